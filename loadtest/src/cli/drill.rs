@@ -7,8 +7,9 @@ use clap::{Args, Subcommand};
 
 use super::row::RowArgs;
 use crate::drill::{
-    DrillFigures, DrillReport, DrillSetting, cost, everybody, failover, grow, headline, idle, life, lists,
-    live, members, notifications, proportion, recovery, rolling, scale, slow, split, steady, storm,
+    DrillFigures, DrillReport, DrillSetting, cost, everybody, failover, far, gateways, grow, headline, idle,
+    life, lists, live, members, notifications, proportion, recovery, rolling, scale, slow, split, steady,
+    storm,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
@@ -64,6 +65,10 @@ enum DrillName {
     People(DrillCommand<proportion::PeopleDrillArgs>),
     /// Compare the CPU time of a message to a long poll for a user in few rooms and in many
     Poll(DrillCommand<proportion::PollDrillArgs>),
+    /// Count the round trips that a client waits for at a far node, at a far gateway, and with nodes in three regions
+    Far(DrillCommand<far::FarArgs>),
+    /// Compare the CPU time and memory of three nodes with few connections on gateways and with many
+    Gateways(DrillCommand<gateways::GatewaysArgs>),
 }
 
 // A drill's own flags, and those that all drills have.
@@ -102,6 +107,8 @@ impl DrillArgs {
             DrillName::Sweep(command) => command.run(row, knobs, proportion::sweep).await,
             DrillName::People(command) => command.run(row, knobs, proportion::people).await,
             DrillName::Poll(command) => command.run(row, knobs, proportion::poll).await,
+            DrillName::Far(command) => command.run(row, knobs, far::run).await,
+            DrillName::Gateways(command) => command.run(row, knobs, gateways::run).await,
         }
     }
 }

@@ -127,7 +127,8 @@ async fn measure(
     wrong: &mut Wrong,
 ) -> anyhow::Result<IdleCost> {
     let nodes = cluster.len();
-    start_anew(cluster, nodes).await?;
+    // What signing up and entering rooms has left in memory would hide what connections need.
+    cluster.restart_all().await?;
     let mut holders = HolderGroup::start(&cluster.nodes(nodes)?, AT_ONCE)?;
     let (mut steps, mut open) = (Vec::new(), 0);
     for connections in args.connections.iter().copied() {
@@ -143,18 +144,6 @@ async fn measure(
         wrong.add_complaints(&holders.complaints());
     }
     cost(nodes, steps)
-}
-
-/// Stops and starts every node: what signing up and entering rooms has left in memory would hide what
-/// connections need.
-async fn start_anew(cluster: &mut LocalCluster, nodes: usize) -> anyhow::Result<()> {
-    let seeds = if nodes > 1 { cluster.peers() } else { Vec::new() };
-    for index in 0..nodes {
-        cluster.stop(index).await?;
-        cluster.start(index, &seeds)?;
-        cluster.wait_well(nodes).await?;
-    }
-    Ok(())
 }
 
 /// Waits, then reads memory.

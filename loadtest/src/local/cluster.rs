@@ -43,6 +43,10 @@ pub struct LocalCluster {
     madang: PathBuf,
     nodes: Vec<LocalNode>,
     addresses: Vec<LocalAddress>,
+    /// Where the nodes reach each other.
+    peers: Vec<String>,
+    /// Those of all nodes.
+    settings: Vec<(String, String)>,
     http: reqwest::Client,
     /// Last, so that it goes after the nodes.
     home: TempDir,
@@ -74,7 +78,10 @@ impl LocalCluster {
         };
         let nodes = (1..).zip(&addresses).map(node).collect();
         let http = http_builder()?.timeout(ASK_WITHIN).build()?;
-        let mut cluster = Self { madang: madang.to_owned(), nodes, addresses, http, home };
+        let peers = addresses.iter().map(|address| address.peer.to_string()).collect();
+        let settings =
+            settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let mut cluster = Self { madang: madang.to_owned(), nodes, addresses, peers, settings, http, home };
         if files == KeepFiles::Yes {
             cluster.keep_files();
         }
@@ -135,7 +142,45 @@ impl LocalCluster {
 
     /// Where the nodes reach each other.
     pub fn peers(&self) -> Vec<String> {
-        self.addresses.iter().map(|address| address.peer.to_string()).collect()
+        self.peers.clone()
+    }
+
+    /// From its next start on a node has these settings too.
+    pub(crate) fn set(&mut self, index: usize, settings: &[(&str, &str)]) -> anyhow::Result<()> {
+        self.node(index)?.relaunch(|launch| launch.with(settings.iter().copied()));
+        Ok(())
+    }
+
+    /// From its next start on the others reach a node at this address, such as that of a relay.
+    pub(crate) fn advertise(&mut self, index: usize, peer: &str) -> anyhow::Result<()> {
+        peer.clone_into(self.peers.get_mut(index).context("no such node")?);
+        self.set(index, &[("MADANG_PEER__ADVERTISE", peer)])
+    }
+
+    /// Starts a gateway with the settings of the nodes, and waits until it is ready. It must be dropped before the cluster.
+    pub(crate) async fn start_gateway(&self) -> anyhow::Result<LocalNode> {
+        let address = free_addresses(1)?.pop().context("no address for a gateway")?;
+        let files = self.home.path().join(format!("gateway-{}", address.http.ip()));
+        let launch = Launch::new(&self.madang, &files.join("data"), &files).at(&address).seeds(&self.peers);
+        let launch = launch.with(self.settings.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+        let mut gateway = LocalNode::new(
+            launch.with([("MADANG_PEER__SECRET", SECRET), ("MADANG_GATEWAY__ENABLED", "true")]),
+        );
+        gateway.start()?;
+        gateway.wait_ready(WELL_WITHIN).await?;
+        Ok(gateway)
+    }
+
+    /// Stops and starts one node after the other, so that they hold nothing in memory of what has happened so far.
+    pub(crate) async fn restart_all(&mut self) -> anyhow::Result<()> {
+        let nodes = self.len();
+        let seeds = if nodes > 1 { self.peers() } else { Vec::new() };
+        for index in 0..nodes {
+            self.stop(index).await?;
+            self.start(index, &seeds)?;
+            self.wait_well(nodes).await?;
+        }
+        Ok(())
     }
 
     /// The process ids of all that run.
@@ -320,8 +365,8 @@ impl LocalCluster {
     /// The shards that a node leads, and how many there are.
     pub async fn led_by(&self, index: usize) -> anyhow::Result<(BTreeSet<u16>, u16)> {
         let status = self.status(index).await?;
-        let peer = self.addresses.get(index).context("no such node")?.peer.to_string();
-        let node = status.node_at(&peer).context("a node that does not know itself")?;
+        let peer = self.peers.get(index).context("no such node")?;
+        let node = status.node_at(peer).context("a node that does not know itself")?;
         Ok((status.led_by(node), status.shards()))
     }
 

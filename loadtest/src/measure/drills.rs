@@ -15,7 +15,7 @@ struct MeasuredDrill {
 }
 
 /// Those that do bad things to nodes come first; the others measure what something costs.
-const DRILLS: [MeasuredDrill; 21] = [
+const DRILLS: [MeasuredDrill; 23] = [
     MeasuredDrill { name: "failover", row: "node with all clients killed", words: "failover" },
     MeasuredDrill { name: "rolling", row: "rolling restart", words: "rolling" },
     MeasuredDrill {
@@ -50,6 +50,8 @@ const DRILLS: [MeasuredDrill; 21] = [
     MeasuredDrill { name: "sweep", row: "a room is deleted", words: "sweep" },
     MeasuredDrill { name: "people", row: "a page of people", words: "people" },
     MeasuredDrill { name: "poll", row: "a message to a long poll", words: "poll" },
+    MeasuredDrill { name: "far", row: "round trips from far away", words: "far" },
+    MeasuredDrill { name: "gateways", row: "connections on gateways", words: "gateways" },
 ];
 /// Those that run unless others are named.
 const USUAL: [&str; 3] = ["failover", "rolling", "grow"];

@@ -1,0 +1,335 @@
+//! Drill `far`: for how many round trips between nodes does a client wait?
+//!
+//! Each node advertises a [`DelayingRelay`], so all links pass through relays. The clients reach their node without delay.
+//! Each round has a user and rooms of its own, which nobody has read at that node, and others keep the shards busy.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail, ensure};
+use clap::Args;
+use reqwest::Method;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::DrillSetting;
+use super::background_senders::Talkers;
+use super::delaying_relay::DelayingRelay;
+use super::faults::Wrong;
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
+use super::setting::EIGHT_SHARDS;
+use crate::accounts::patiently;
+use crate::client::{ClientConnection, ClientResume, HttpClient, NodeUrls, Pushes, SendMessage};
+use crate::flag_values::{number, whole_ms};
+use crate::goal::Goal;
+use crate::local::LocalCluster;
+use crate::scenario::Crowd;
+
+/// The goals, in round trips. What needs none may take a part of one, for the work itself.
+const NO_TRIP: f64 = 0.3;
+const ONE_TRIP: f64 = 1.3;
+const TWO_TRIPS: f64 = 2.3;
+const SEND_IN_LEADING_REGION: f64 = 1.2;
+const REGIONS: [&str; 3] = ["here", "east", "west"];
+/// The shortest election timer is so many round trips long, as the manual advises, and no less than its default.
+const ELECTION_ROUND_TRIPS: u32 = 5;
+const ELECTION_MIN: Duration = Duration::from_millis(500);
+const ROOMS_EACH: usize = 5;
+const FILE_BYTES: usize = 100_000;
+const LIMIT: Duration = Duration::from_secs(60);
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+const HOST: usize = 0;
+
+#[derive(Debug, Args)]
+pub struct FarArgs {
+    /// The round trip between the far node or gateway and the other nodes, in milliseconds
+    #[arg(long, default_value = "150", value_name = "MS", value_parser = whole_ms(10..=300))]
+    far: Duration,
+    /// The round trip between two of the three regions, in milliseconds
+    #[arg(long, default_value = "70", value_name = "MS", value_parser = whole_ms(10..=300))]
+    between_regions: Duration,
+    /// How often each request is measured
+    #[arg(long, default_value_t = 15, value_name = "N", value_parser = number(1..=100))]
+    rounds: usize,
+}
+
+/// For how long a client waits, in round trips.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+pub struct RoundTrips {
+    pub send: f64,
+    pub history: f64,
+    pub rooms: f64,
+    pub connect: f64,
+    pub resume: f64,
+    /// Only at a gateway.
+    pub cached_page: Option<f64>,
+    pub cached_file: Option<f64>,
+}
+
+/// The medians of all rounds at one node or gateway.
+#[derive(Debug, Clone, Serialize)]
+pub struct FarRow {
+    pub client_at: &'static str,
+    pub round_trip_ms: u128,
+    #[serde(flatten)]
+    pub trips: RoundTrips,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct FarFigures {
+    pub rows: Vec<FarRow>,
+}
+
+/// Nodes behind relays.
+struct RelayedCluster<'a> {
+    cluster: LocalCluster,
+    relays: Vec<DelayingRelay>,
+    round_trip: Duration,
+    rounds: usize,
+    run_id: &'a str,
+    /// How many rows were measured.
+    measured: usize,
+}
+
+/// One user of one round, whose rooms have a message each. That of the first room has a file.
+struct FarUser {
+    host: HttpClient,
+    token: String,
+    rooms: Vec<String>,
+    file: String,
+}
+
+pub async fn run(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<FarFigures>> {
+    let far_node = at_far_node(args, setting).await?;
+    let [gateway, near_node] = at_far_gateway(args, setting).await?;
+    let [spread, led_here] = in_three_regions(args, setting).await?;
+    let (edge, here) = (gateway.trips, led_here.trips);
+    let goals = [
+        ("a send at the gateway", ONE_TRIP, edge.send),
+        ("history at the gateway", ONE_TRIP, edge.history),
+        ("the list of rooms at the gateway", ONE_TRIP, edge.rooms),
+        ("a connect at the gateway", TWO_TRIPS, edge.connect),
+        ("a resume at the gateway", TWO_TRIPS, edge.resume),
+        ("a cached page", NO_TRIP, edge.cached_page.unwrap_or(f64::NAN)),
+        ("a cached file", NO_TRIP, edge.cached_file.unwrap_or(f64::NAN)),
+        ("a send in the region of the leaders", SEND_IN_LEADING_REGION, here.send),
+        ("history in the region of the leaders", NO_TRIP, here.history),
+        ("the list of rooms in the region of the leaders", NO_TRIP, here.rooms),
+    ];
+    let goals = goals.map(|(what, most, found)| Goal::below(what, most, found, "round trips")).to_vec();
+    let figures = FarFigures { rows: vec![near_node, far_node, gateway, spread, led_here] };
+    Ok(DrillReport { drill: "far", figures, wrong: Wrong::default(), goals })
+}
+
+/// Three nodes together, and a far one with the least weight.
+async fn at_far_node(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<FarRow> {
+    let mut nodes = RelayedCluster::prepare(4, args.far, args.rounds, setting).await?;
+    nodes.cluster.set(3, &[("MADANG_PEER__WEIGHT", "1")])?;
+    nodes.cluster.start_first(3).await?;
+    nodes.delay_new_links();
+    nodes.cluster.join(3..4)?;
+    nodes.cluster.wait_well(4).await?;
+    let url = nodes.cluster.nodes(4)?.home(3).to_owned();
+    nodes.measure("a far node", &url, None).await
+}
+
+/// The second row shows what the machine itself takes, and that the three nodes are still linked without delay.
+async fn at_far_gateway(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<[FarRow; 2]> {
+    let mut nodes = RelayedCluster::prepare(3, args.far, args.rounds, setting).await?;
+    nodes.cluster.start_all().await?;
+    nodes.delay_new_links();
+    let gateway = nodes.cluster.start_gateway().await?;
+    let (far, near) = (gateway.url(), nodes.cluster.nodes(1)?.first().to_owned());
+    Ok([
+        nodes.measure("a far gateway", &far, Some(LIMIT)).await?,
+        nodes.measure("a near node", &near, None).await?,
+    ])
+}
+
+/// One node in each region: with the leaders spread, and with all of them in the client's region.
+async fn in_three_regions(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<[FarRow; 2]> {
+    let mut nodes =
+        RelayedCluster::prepare(REGIONS.len(), args.between_regions, args.rounds, setting).await?;
+    for (index, region) in REGIONS.into_iter().enumerate() {
+        nodes.cluster.set(index, &[("MADANG_PEER__REGION", region), ("MADANG_PEER__ZONE", region)])?;
+    }
+    nodes.delay_new_links();
+    nodes.cluster.start_all().await?;
+    let (url, [here, ..]) = (nodes.cluster.nodes(1)?.first().to_owned(), REGIONS);
+    let spread = nodes.measure("one of three regions", &url, None).await?;
+    nodes.cluster.command(0, &["lead-in", here])?.run().await?;
+    let deadline = Instant::now() + LIMIT;
+    while !nodes.cluster.led_by(0).await.is_ok_and(|(led, shards)| led.len() == usize::from(shards)) {
+        ensure!(Instant::now() < deadline, "the shards are not led in one region within {LIMIT:?}");
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    Ok([spread, nodes.measure("the region of the leaders", &url, None).await?])
+}
+
+impl<'a> RelayedCluster<'a> {
+    /// No node is started, and no relay delays.
+    async fn prepare(
+        nodes: usize,
+        round_trip: Duration,
+        rounds: usize,
+        setting: &'a DrillSetting,
+    ) -> anyhow::Result<Self> {
+        let election = ELECTION_MIN.max(round_trip * ELECTION_ROUND_TRIPS).as_millis();
+        let (min_ms, max_ms) = (election.to_string(), (2 * election).to_string());
+        let [shards] = EIGHT_SHARDS;
+        let settings = [
+            shards,
+            ("MADANG_RAFT__ELECTION_MIN_MS", min_ms.as_str()),
+            ("MADANG_RAFT__ELECTION_MAX_MS", max_ms.as_str()),
+        ];
+        let (mut cluster, mut relays) = (setting.prepare(nodes, &settings)?, Vec::new());
+        for (index, peer) in cluster.peers().into_iter().enumerate() {
+            let relay = DelayingRelay::start(peer.parse()?).await?;
+            cluster.advertise(index, &relay.address)?;
+            relays.push(relay);
+        }
+        Ok(Self { cluster, relays, round_trip, rounds, run_id: &setting.run_id, measured: 0 })
+    }
+
+    fn delay_new_links(&self) {
+        for relay in &self.relays {
+            relay.delay_new_connections(self.round_trip);
+        }
+    }
+
+    /// Measures at `url`. With `cached_within` it has a cache, which must have a page after this time.
+    async fn measure(
+        &mut self,
+        client_at: &'static str,
+        url: &str,
+        cached_within: Option<Duration>,
+    ) -> anyhow::Result<FarRow> {
+        eprintln!("clients at {client_at}");
+        self.measured += 1;
+        let (near, run_id) = (self.cluster.nodes(3)?, format!("{}x{}", self.run_id, self.measured));
+        let users = FarUser::settle(&near, &run_id, self.rounds).await?;
+        let talkers = Talkers::begin(&near, &run_id, &[]).await?;
+        let mut rounds = Vec::new();
+        for user in &users {
+            rounds.push(user.visit(url, self.round_trip, cached_within).await?);
+        }
+        talkers.end(&[]).await?;
+        Ok(FarRow { client_at, round_trip_ms: self.round_trip.as_millis(), trips: medians(&rounds) })
+    }
+}
+
+impl FarUser {
+    async fn settle(near: &NodeUrls, run_id: &str, users: usize) -> anyhow::Result<Vec<Self>> {
+        let crowd = Crowd::gather(HttpClient::among(near, LIMIT)?, run_id, 1 + users, 8).await?;
+        let mut settled = Vec::new();
+        for user in 1..=users {
+            let halls = crowd.halls(run_id, vec![[HOST, user]; ROOMS_EACH]).await?;
+            let rooms: Vec<String> = halls.into_iter().map(|hall| hall.room).collect();
+            let (host, first) = (crowd.http(HOST)?, rooms.first().context("no room")?);
+            let bytes: Vec<u8> = (0..FILE_BYTES).map(|_| rand::random()).collect();
+            let file = patiently(LIMIT, || host.upload(first, "noise.bin", bytes.clone())).await?.file;
+            let path = format!("/v1/rooms/{first}/messages");
+            let message =
+                json!({ "cid": "file", "text": "a file", "content": { "type": "file", "file": file } });
+            patiently(LIMIT, || host.request::<Value>(Method::POST, &path, &Value::Null, Some(&message)))
+                .await?;
+            let user = Self { host, token: crowd.session(user)?.token.clone(), rooms, file };
+            user.receive_in_each_room("hello").await?;
+            settled.push(user);
+        }
+        Ok(settled)
+    }
+
+    async fn receive_in_each_room(&self, text: &str) -> anyhow::Result<()> {
+        let sends = self.rooms.iter().map(|room| {
+            patiently(LIMIT, move || self.host.send(SendMessage { room, cid: text, text, after: None }))
+        });
+        futures_util::future::try_join_all(sends).await?;
+        Ok(())
+    }
+
+    /// Connects, reads and sends, misses a message in each room, and resumes.
+    async fn visit(
+        &self,
+        url: &str,
+        round_trip: Duration,
+        cached_within: Option<Duration>,
+    ) -> anyhow::Result<RoundTrips> {
+        let [read, written, ..] = self.rooms.as_slice() else { bail!("a user in too few rooms") };
+        let since = |began: Instant| began.elapsed().div_duration_f64(round_trip);
+        let began = Instant::now();
+        let (connection, _, welcome) =
+            ClientConnection::connect(url, &self.token, Pushes::Ignored, LIMIT).await?;
+        let mut trips = RoundTrips { connect: since(began), ..RoundTrips::default() };
+        let call = async |operation: &str, fields: Value| {
+            let began = Instant::now();
+            let response: Value = connection.call(operation, &fields, LIMIT).await?;
+            anyhow::Ok((since(began), response.get("cached").is_some()))
+        };
+        trips.rooms = call("rooms", json!({})).await?.0;
+        trips.history = call("history", json!({ "room": read })).await?.0;
+        trips.send = call("send", json!({ "room": written, "cid": "far", "text": "from far away" })).await?.0;
+        if let Some(limit) = cached_within {
+            let deadline = Instant::now() + limit;
+            while trips.cached_page.is_none() {
+                ensure!(Instant::now() < deadline, "no page is from the cache within {limit:?}");
+                tokio::time::sleep(LOOK_EVERY).await;
+                let (took, is_cached) = call("history", json!({ "room": read, "cached": true })).await?;
+                trips.cached_page = is_cached.then_some(took);
+            }
+            let http = HttpClient::new(url, LIMIT)?.with_token(&self.token);
+            let first = http.download(read, &self.file).await?;
+            let began = Instant::now();
+            let second = http.download(read, &self.file).await?;
+            trips.cached_file = Some(since(began));
+            ensure!(first.len() == FILE_BYTES && second == first, "the cached file has other bytes");
+        }
+        connection.close().await;
+
+        self.receive_in_each_room("missed").await?;
+        let (began, cursor) = (Instant::now(), Some(welcome.cursor.as_str()));
+        let (connection, _, welcome) =
+            ClientConnection::resume(url, &self.token, cursor, Pushes::Ignored, LIMIT).await?;
+        trips.resume = since(began);
+        ensure!(welcome.resume == Some(ClientResume::Ok), "a resume has ended with {:?}", welcome.resume);
+        connection.close().await;
+        Ok(trips)
+    }
+}
+
+fn medians(rounds: &[RoundTrips]) -> RoundTrips {
+    let median = |of: fn(&RoundTrips) -> Option<f64>| {
+        let mut all: Vec<f64> = rounds.iter().filter_map(of).collect();
+        all.sort_by(f64::total_cmp);
+        all.get(all.len() / 2).copied()
+    };
+    RoundTrips {
+        send: median(|round| Some(round.send)).unwrap_or_default(),
+        history: median(|round| Some(round.history)).unwrap_or_default(),
+        rooms: median(|round| Some(round.rooms)).unwrap_or_default(),
+        connect: median(|round| Some(round.connect)).unwrap_or_default(),
+        resume: median(|round| Some(round.resume)).unwrap_or_default(),
+        cached_page: median(|round| round.cached_page),
+        cached_file: median(|round| round.cached_file),
+    }
+}
+
+impl DrillFigures for FarFigures {
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_place = |FarRow { client_at, round_trip_ms, trips }: &FarRow| {
+            row(format!("at {client_at}, in round trips of {round_trip_ms} ms"))
+                .figure("send", trips.send, "")
+                .figure("history", trips.history, "")
+                .figure("rooms", trips.rooms, "")
+                .figure("connect", trips.connect, "")
+                .figure("resume", trips.resume, "")
+                .figure("cached page", trips.cached_page, "")
+                .figure("cached file", trips.cached_file, "")
+                .headline(if trips.cached_page.is_some() {
+                    &["send", "history", "rooms", "connect", "resume", "cached page", "cached file"]
+                } else {
+                    &["send", "history", "rooms", "connect", "resume"]
+                })
+        };
+        self.rows.iter().map(of_place).collect()
+    }
+}
