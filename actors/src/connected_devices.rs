@@ -43,7 +43,7 @@ impl Devices {
 
     /// The sessions of a user that are connected now. A node that does not answer counts as having none.
     pub async fn connected(&self, user: &UserId) -> BTreeSet<SessionId> {
-        let nodes: Vec<u64> = self.cluster.linked().borrow().iter().copied().collect();
+        let nodes = self.cluster.client_nodes();
         let asked = nodes.into_iter().map(|node| {
             let question = Bytes::copy_from_slice(user.as_str().as_bytes());
             self.cluster.request(node, ServiceId::DEVICES, question)

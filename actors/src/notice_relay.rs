@@ -57,8 +57,8 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     /// Sends a notice to the listeners of all nodes. Order: as of calls.
     pub(crate) fn tell(self: &Arc<Self>, notice: &N) {
         (self.tell_here)(notice);
-        for node in self.cluster.linked().borrow().iter() {
-            self.tell_node(*node, notice);
+        for node in self.cluster.client_nodes() {
+            self.tell_node(node, notice);
         }
     }
 
@@ -80,7 +80,12 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     fn take(&self, node: u64) -> Vec<N> {
         let mut lanes = self.lanes.lock();
         let Some(lane) = lanes.get_mut(&node) else { return Vec::new() };
-        (lane.busy, lane.weight) = (!lane.notices.is_empty(), 0);
+        if lane.notices.is_empty() {
+            // Each start of a gateway has a new id.
+            lanes.remove(&node);
+            return Vec::new();
+        }
+        lane.weight = 0;
         std::mem::take(&mut lane.notices)
     }
 

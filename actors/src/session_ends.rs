@@ -59,7 +59,7 @@ impl SessionEnds {
 
     /// Sessions of this user have just ended. Returns when no node that can be reached believes in them any more.
     pub async fn tell_all_nodes(&self, user: &UserId) {
-        let nodes: Vec<u64> = self.cluster.linked().borrow().iter().copied().collect();
+        let nodes = self.cluster.client_nodes();
         let payload = Bytes::copy_from_slice(user.as_str().as_bytes());
         let asked = nodes
             .into_iter()

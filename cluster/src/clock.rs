@@ -43,6 +43,7 @@ pub(crate) struct ClusterClock {
     compared: RwLock<ComparedClocks>,
     keeper: Mutex<Timekeeper>,
     log: LogStore,
+    is_gateway: bool,
 }
 
 /// The result of a comparison. Each time is what it was when this node's steady clock was at zero.
@@ -70,7 +71,8 @@ impl ClusterClock {
             }),
         };
         let keeper = Mutex::new(Timekeeper::new(counted));
-        Self { began_ms: since_boot_ms(), compared: RwLock::default(), keeper, log: resources.log.clone() }
+        let (log, is_gateway) = (resources.log.clone(), resources.options.peers.gateway.is_some());
+        Self { began_ms: since_boot_ms(), compared: RwLock::default(), keeper, log, is_gateway }
     }
 
     /// The cluster's time, in milliseconds since the epoch.
@@ -121,7 +123,9 @@ impl ClusterClock {
 
     fn moment(&self) -> ClockMoment {
         let (steady_ms, compared) = (self.steady_ms(), self.compared.read());
-        let own = wall_ms().saturating_sub(steady_ms);
+        // The clock of a gateway has no vote, like one that was never set.
+        let abstains = self.is_gateway && !compared.others.is_empty();
+        let own = if abstains { 0 } else { wall_ms().saturating_sub(steady_ms) };
         let clock_ms = agreement::agreed(&compared.others, own, compared.counted).saturating_add(steady_ms);
         ClockMoment { steady_ms, clock_ms }
     }

@@ -445,6 +445,8 @@ impl Cluster {
             missing_seeds: missing_seeds(&self.parts.router).len(),
             other_cluster_nodes: self.parts.membership.other_clusters.lock().len(),
             format_version: self.format_version(),
+            gateways: self.gateways().len(),
+            is_gateway: self.is_gateway(),
             disk_check_age_s: self.parts.disk_checks.age_s(),
             replica_check_age_s: self.parts.replica_checks.age_s(),
             backed_up_s: self.parts.router.meta.now().backed_up_ms.unwrap_or(0) / 1_000,
@@ -464,8 +466,13 @@ impl Cluster {
     }
 
     /// Transfers leadership of all groups that this node leads, before it stops. Returns after `limit` at the
-    /// latest. If the time is too short nothing is lost: the other nodes elect new leaders.
+    /// latest. If the time is too short nothing is lost: the other nodes elect new leaders. A gateway only has the nodes
+    /// stop recommending it.
     pub fn drain(&self, limit: Duration) -> BoxFuture<'_, ()> {
+        if self.is_gateway() {
+            self.parts.router.peers.gateways.describe(|own| own.draining = true);
+            return ready(()).boxed();
+        }
         drain(&self.parts.router, limit).boxed()
     }
 

@@ -68,6 +68,7 @@ pub use peers::holdings::{FileCount, FileReporter, NodeFiles, ShardFiles};
 pub use peers::message::{ClientLoad, FormatView};
 pub use peers::overview::{AutomaticShards, GroupView, NodeView, Overview};
 pub use peers::release::NodeRelease;
+pub use peers::round_trips::RoundTrip;
 pub use peers::service::{PeerService, ServiceId};
 pub use peers::shard_usage::ShardUsage;
 pub use placement::controller::Shortfalls;

@@ -2,6 +2,7 @@
 
 pub(crate) mod client;
 mod clocks;
+mod gateways;
 mod growth;
 mod lead_region;
 pub(crate) mod overview;

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use madang_link::{Lane, RequestHandler};
+use madang_link::{Lane, RequestHandler, is_gateway};
 use madang_rules::command::{Command, MetaOp, Op};
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -15,7 +15,7 @@ use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::integrity::replica_check;
 use crate::leader_tasks::expiry_count;
-use crate::membership::leader_news;
+use crate::membership::{leader_news, meta_puller};
 use crate::node_parts::NodeParts;
 use crate::operators::requests::{self, NOT_A_MEMBER};
 use crate::options::PeerOptions;
@@ -94,6 +94,7 @@ impl RequestHandler for PeerRequests {
             Ok(PeerTold::Leads(groups)) => leader_news::heard(&parts.router.groups, from, &groups),
             Ok(PeerTold::Load(load)) => parts.loads.set(from, load),
             Ok(PeerTold::Disk(space)) => disks::heard(&parts.router.peers, from, space),
+            Ok(PeerTold::Region(region)) => parts.router.peers.set_region(from, &region),
             Err(error) => tracing::warn!(from, %error, "a node tells something odd"),
         }
     }
@@ -123,8 +124,12 @@ impl RequestHandler for PeerRequests {
         let router = &parts.router;
         router.peers.add(node);
         leader_news::tell(router, [node]);
-        parts.loads.tell([node]);
+        parts.loads.tell(&[node].into());
         disks::tell(&router.peers, router.identity.node, [node]);
+        // A gateway has no vote, and accepts no more than the nodes do.
+        if is_gateway(node) {
+            return;
+        }
         let own = PeerSettings::of(router.groups.options());
         tokio::spawn(learn(Arc::downgrade(&router.peers), node, own, router.stop.clone()));
     }
@@ -182,6 +187,7 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
             }
             .boxed()
         }
+        Ok(PeerRequest::Pass { from, to, service, payload }) => pass(&parts, (from, to), service, payload),
         Ok(request) => answer(parts, from, request).boxed(),
         Err(error) => ready(Err(error)).boxed(),
     };
@@ -192,10 +198,30 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
     .boxed()
 }
 
+/// Hands a gateway's request to the service here, or to the gateway for which it is meant. Either happens during the call,
+/// which keeps the order.
+fn pass(
+    parts: &NodeParts,
+    (from, to): (u64, u64),
+    service: u8,
+    payload: Bytes,
+) -> BoxFuture<'static, Result<PeerAnswer, ClusterError>> {
+    if to != parts.router.identity.node {
+        return parts.router.peers.ask_now(to, PeerRequest::Pass { from, to, service, payload });
+    }
+    let Some(handler) = parts.services.get(service) else {
+        return ready(Err(ClusterError::Unavailable { why: format!("this node has no service {service}") }))
+            .boxed();
+    };
+    let response = handler.request(from, payload);
+    async move { response.await.map(PeerAnswer::Passed).map_err(|why| ClusterError::Interrupted { why }) }
+        .boxed()
+}
+
 async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
     let (peers, groups) = (&parts.router.peers, &parts.router.groups);
     match request {
-        PeerRequest::Propose { .. } => Err(not_here(Leader::Unknown)),
+        PeerRequest::Propose { .. } | PeerRequest::Pass { .. } => Err(not_here(Leader::Unknown)),
         PeerRequest::Read { group, query } => serve_current(&parts.reads, group, query).await,
         PeerRequest::StaleRead { group, query } => serve_stale(&parts.router, group, query).await,
         PeerRequest::Current { group } => {
@@ -235,6 +261,9 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         }
         PeerRequest::GiveUp(op) => {
             give_up::decide(&parts.router, &parts.controller, op).await.map(PeerAnswer::Proposed)
+        }
+        PeerRequest::FollowMeta { version, digest, sender } => {
+            Ok(meta_puller::serve(&parts.router, *sender, version, digest).await)
         }
         PeerRequest::MayRenew => Ok(PeerAnswer::MayRenew(may_renew(&parts.router))),
         PeerRequest::Relays => Ok(PeerAnswer::Relays(parts.router.peers.links().relays())),

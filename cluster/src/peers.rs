@@ -18,6 +18,7 @@ pub(crate) mod overview;
 pub(crate) mod quiet_heartbeats;
 pub(crate) mod raft_transport;
 pub(crate) mod release;
+pub(crate) mod round_trips;
 pub(crate) mod service;
 pub(crate) mod settings;
 pub(crate) mod settings_exchange;
@@ -47,6 +48,7 @@ use message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, decode_with_shards, encode,
     encode_with_shards, number,
 };
+use round_trips::RoundTrips;
 use settings::PeerLimits;
 
 /// How long a program at an address may take to answer.
@@ -60,6 +62,7 @@ pub(crate) struct Peers {
     /// With them.
     linked_all: watch::Sender<BTreeSet<u64>>,
     pub(crate) gateways: KnownGateways,
+    pub(crate) round_trips: RoundTrips,
     regions: RwLock<BTreeMap<u64, String>>,
     settings: Arc<PeerLimits>,
     disks: NodeDisks,
@@ -82,6 +85,7 @@ impl Peers {
             linked: watch::Sender::default(),
             linked_all: watch::Sender::default(),
             gateways: KnownGateways::default(),
+            round_trips: RoundTrips::default(),
             regions: RwLock::default(),
             settings,
             disks: NodeDisks::default(),
@@ -141,9 +145,9 @@ impl Peers {
         }
     }
 
-    /// Sends the region of this node, which is `me`, to these nodes. That of a gateway is in its description.
+    /// Sends the region of this node, which is `me`, to these nodes.
     pub(crate) fn tell_region(&self, me: u64, nodes: impl IntoIterator<Item = u64>) {
-        let Some(region) = self.regions.read().get(&me).filter(|_| !is_gateway(me)).cloned() else { return };
+        let Some(region) = self.regions.read().get(&me).cloned() else { return };
         let knows = |node: &u64| self.links.version_with(*node).is_some_and(|it| Since::Gateways.is_in(it));
         self.tell(nodes.into_iter().filter(knows), &PeerTold::Region(region));
     }
@@ -159,6 +163,7 @@ impl Peers {
         self.linked.send_if_modified(|linked| linked.remove(&node));
         self.linked_all.send_if_modified(|linked| linked.remove(&node));
         self.gateways.remove(node);
+        self.round_trips.remove(node);
         self.regions.write().remove(&node);
         self.settings.unlinked(node);
         self.disks.remove(node);

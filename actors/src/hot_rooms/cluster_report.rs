@@ -60,7 +60,7 @@ impl HotRoomReporter {
 impl ReporterShared {
     async fn everywhere(&self, limit: usize) -> HotRooms {
         let limit = limit.min(ROOMS_MAX);
-        let nodes = self.cluster.linked().borrow().clone();
+        let nodes = self.cluster.client_nodes();
         let (mut told, mut silent) = (self.here(limit), Vec::new());
         for (node, answer) in join_all(nodes.into_iter().map(|node| self.ask(node, limit))).await {
             match answer {

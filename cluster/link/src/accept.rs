@@ -202,7 +202,9 @@ async fn prepare(shared: &LinksShared, who: &IncomingPeer) -> Result<Prepared, H
     let IncomingPeer { request, version } = who;
     shared.admit(request, *version)?;
     let carrier = shared.ends.get(request.lane).carrier().ok_or(HandshakeRefusal::Stopping)?;
-    let slot = shared.table.slot(request.node, request.lane);
+    let limit = shared.options.gateways_max;
+    let slot = shared.table.slot_for_caller(request.node, request.lane, limit);
+    let slot = slot.ok_or(HandshakeRefusal::TooManyGateways { limit })?;
     let kill = shared.stop.child_token();
     let taken = slot.take(&kill).await.ok_or(HandshakeRefusal::Superseded { node: request.node })?;
     // The peer may have been removed during the wait. From here on a removal finds the link through its

@@ -1,5 +1,5 @@
-//! Maintains the links to peers with a higher node id: dials, runs the handshake and the link, and dials
-//! again.
+//! Maintains the links to peers with a higher node id, and those of a gateway to all peers: dials, runs the handshake and
+//! the link, and dials again.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -16,7 +16,7 @@ use super::handshake::{
     HandshakeError, HandshakeFrame, LinkRequest, LinkTerms, RelayRequest, RetryHint, prove_as_caller, read,
     write,
 };
-use super::identity::{Lane, LinkIdentity, PeerAddress};
+use super::identity::{Lane, LinkIdentity, PeerAddress, is_gateway};
 use super::local_user::SocketEnds;
 use super::relay::{ReachedPeer, reach, wait_for_direct_path};
 use super::run::{AgreedLink, LinkOutcome, run};
@@ -49,8 +49,8 @@ pub(super) fn adjust(shared: &Arc<LinksShared>, standing: &mut KnownPeers) {
         }
         stays
     });
-    // The node with the lower id dials: one direction is enough, and two would compete.
-    for (node, peer) in peers.iter().filter(|(node, _)| **node > myself.node) {
+    // The node with the lower id dials: one direction is enough, and two would compete. Nobody dials a gateway.
+    for (node, peer) in peers.iter().filter(|(node, _)| is_gateway(myself.node) || **node > myself.node) {
         diallers.entry(*node).or_insert_with(|| {
             let stop = shared.stop.child_token();
             for lane in Lane::ALL {

@@ -108,9 +108,11 @@ impl PeerLinks {
     /// Replaces the set of peers; to be called after every change. It may contain this node.
     ///
     /// Peers with a higher id than this node's are dialled, the others are accepted. Links to peers that are
-    /// no longer in the set, or have another data folder now, are cut.
+    /// no longer in the set, or have another data folder now, are cut. Gateways are in no set: they dial all their
+    /// peers, and are accepted from the first call on.
     pub fn set_peers(&self, peers: BTreeMap<u64, PeerAddress>) {
         let mut standing = self.shared.known_peers.lock();
+        standing.has_peers = true;
         let before = std::mem::replace(&mut standing.peers, peers);
         for (node, was) in before {
             if standing.peers.get(&node).is_none_or(|is| is.incarnation != was.incarnation) {

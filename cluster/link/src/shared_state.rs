@@ -20,7 +20,7 @@ use super::envelope::BATCH_BYTES_MAX;
 use super::handshake::{
     HandshakeError, HandshakeRefusal, LinkRequest, LinkTerms, RetryHint, VERSION_OLDEST, admit,
 };
-use super::identity::{Lane, LinkIdentity, PeerAddress, PerLane};
+use super::identity::{Lane, LinkIdentity, PeerAddress, PerLane, is_gateway};
 use super::lane_end::LaneEnd;
 use super::log_limiter::LogLimiter;
 use super::metrics::LinkCounters;
@@ -60,6 +60,8 @@ pub(super) struct LinksShared {
 pub(super) struct KnownPeers {
     pub(super) myself: Option<LinkIdentity>,
     pub(super) peers: BTreeMap<u64, PeerAddress>,
+    /// Whether the peers were set at least once. Before that the layer above would miss the link of a gateway.
+    pub(super) has_peers: bool,
     pub(super) diallers: Diallers,
     /// The stamp of this node's folder.
     pub(super) stamp: Option<FolderStamp>,
@@ -133,6 +135,9 @@ impl LinksShared {
         {
             let standing = self.known_peers.lock();
             admit(request, standing.myself.as_ref(), &standing.peers)?;
+            if is_gateway(request.node) && !standing.has_peers {
+                return Err(HandshakeRefusal::NotJoined);
+            }
         }
         self.check_folder(request.node, &request.terms)?;
         let needed = self.version_needed();

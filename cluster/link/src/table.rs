@@ -7,7 +7,7 @@ use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
 use super::error::LinkError;
-use super::identity::{Lane, PerLane};
+use super::identity::{Lane, PerLane, is_gateway};
 use super::session::LinkSession;
 use super::slot::PeerSlot;
 
@@ -16,7 +16,7 @@ pub(super) struct LinkTable {
     links: RwLock<BTreeMap<u64, PerLane<Option<Arc<LinkSession>>>>>,
     slots: Mutex<HashMap<(u64, Lane), Arc<PeerSlot>>>,
     refusals: Mutex<BTreeMap<u64, String>>,
-    /// The peers and lanes that were ever linked.
+    /// The peers and lanes that were ever linked, without gateways: each start of one has a new id.
     known: Mutex<BTreeSet<(u64, Lane)>>,
     changed: Notify,
     budget_bytes: usize,
@@ -62,7 +62,7 @@ impl LinkTable {
         self.refusals.lock().remove(&node);
         *self.links.write().entry(node).or_default().get_mut(lane) = Some(Arc::clone(session));
         self.changed.notify_one();
-        if self.known.lock().insert((node, lane)) { Before::New } else { Before::Linked }
+        if is_gateway(node) || self.known.lock().insert((node, lane)) { Before::New } else { Before::Linked }
     }
 
     /// Removes a link, unless a newer one has already replaced it.
@@ -94,6 +94,27 @@ impl LinkTable {
     pub(super) fn slot(&self, node: u64, lane: Lane) -> Arc<PeerSlot> {
         let slot = || Arc::new(PeerSlot::new(self.budget_bytes));
         Arc::clone(self.slots.lock().entry((node, lane)).or_insert_with(slot))
+    }
+
+    /// The same for a peer that has dialled. `None`: it is a gateway, and `gateways_max` others hold slots. Forgets the
+    /// gateways that hold none.
+    pub(super) fn slot_for_caller(
+        &self,
+        node: u64,
+        lane: Lane,
+        gateways_max: usize,
+    ) -> Option<Arc<PeerSlot>> {
+        let mut slots = self.slots.lock();
+        if is_gateway(node) {
+            slots.retain(|(peer, _), slot| !is_gateway(*peer) || Arc::strong_count(slot) > 1);
+            let peers = slots.keys().map(|(peer, _)| *peer);
+            let others: BTreeSet<u64> = peers.filter(|peer| is_gateway(*peer) && *peer != node).collect();
+            if others.len() >= gateways_max {
+                return None;
+            }
+        }
+        let slot = || Arc::new(PeerSlot::new(self.budget_bytes));
+        Some(Arc::clone(slots.entry((node, lane)).or_insert_with(slot)))
     }
 
     /// Ends the links to a node that was removed or has another data folder.
@@ -137,5 +158,23 @@ impl LinkTable {
     /// Waits until [`pairs`](Self::pairs) may have changed.
     pub(super) async fn changed(&self) {
         self.changed.notified().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::identity::GATEWAY_IDS;
+
+    #[test]
+    fn gateways_are_limited_and_those_that_are_gone_leave_no_slots() {
+        let (table, first) = (LinkTable::new(1), GATEWAY_IDS.start);
+        let held = table.slot_for_caller(first, Lane::Raft, 1).unwrap();
+        assert!(table.slot_for_caller(first, Lane::Bulk, 1).is_some());
+        assert!(table.slot_for_caller(first + 1, Lane::Raft, 1).is_none());
+        assert!(table.slot_for_caller(2, Lane::Raft, 1).is_some());
+        drop(held);
+        assert!((1..200).all(|next| table.slot_for_caller(first + next, Lane::Raft, 1).is_some()));
+        assert_eq!(table.slots.lock().len(), 2);
     }
 }

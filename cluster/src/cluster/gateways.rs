@@ -35,17 +35,7 @@ impl Cluster {
 
     /// The gateways that can be reached, by id. On a gateway it is among them.
     pub fn gateways(&self) -> BTreeMap<u64, GatewayInfo> {
-        let known = &self.parts.router.peers.gateways;
-        let mut all = known.all();
-        if self.is_gateway() {
-            all.insert(self.node_id(), known.own.borrow().clone());
-        }
-        all
-    }
-
-    /// Reports that this gateway sends its clients away, so that no node recommends it.
-    pub fn note_draining(&self) {
-        self.parts.router.peers.gateways.describe(|own| own.draining = true);
+        self.parts.router.peers.gateways.all()
     }
 
     /// The regions of this node and of the data nodes that can be reached. A node without one is missing.

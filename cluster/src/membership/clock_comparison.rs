@@ -6,6 +6,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_link::is_gateway;
 use madang_rules::meta::{MetaRow, NodeState};
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
@@ -54,6 +55,7 @@ async fn round(router: &ClusterRouter, agreement: &mut ClockAgreement, nodes: Ve
     let have_all_answered = answers.iter().all(|(_, answer)| answer.is_some());
     let mut heard = Vec::new();
     for (node, (reading, counted)) in answers.into_iter().filter_map(|(node, answer)| Some((node, answer?))) {
+        router.peers.round_trips.add(node, reading.heard_ms.saturating_sub(reading.asked_ms));
         agreement.hear(node, reading);
         heard.extend(counted);
     }
@@ -79,11 +81,11 @@ async fn round(router: &ClusterRouter, agreement: &mut ClockAgreement, nodes: Ve
     }
 }
 
-/// This node, and all others but those that hold nothing yet or that others stand in for.
+/// This node unless it is a gateway, and all others but those that hold nothing yet or that others stand in for.
 fn voters(row: &MetaRow, me: u64) -> Vec<u64> {
     let others =
         row.peers_of(me).filter(|(_, node)| !matches!(node.state, NodeState::Joining | NodeState::Away));
-    others.map(|(id, _)| id).chain([me]).collect()
+    others.map(|(id, _)| id).chain((!is_gateway(me)).then_some(me)).collect()
 }
 
 /// What a node's clock shows, and what it has counted; `None`: no answer in time.

@@ -60,10 +60,11 @@ fn missing_key(row: &MetaRow) -> Option<MetaOp> {
     is_missing.then_some(MetaOp::SetLiveKey { key, older_for_ms })
 }
 
-/// How long nodes can go back to the previous release; `None`: until an operator asks for the switch.
+/// How long nodes can go back to the previous release; `None`: until an operator asks for the switch, which also holds
+/// while it would cut a gateway off.
 fn switch_after(router: &ClusterRouter) -> Option<Duration> {
     let after_ms = router.groups.options().peers.format_switch_after_ms;
-    (after_ms > 0).then(|| Duration::from_millis(after_ms))
+    (after_ms > 0 && !router.peers.gateways.has_older()).then(|| Duration::from_millis(after_ms))
 }
 
 /// The format as META's leader sees it, since that node proposes the switch. If it cannot be asked, or its release is

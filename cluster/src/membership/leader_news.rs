@@ -48,6 +48,6 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
             _ = again.tick() => {}
         }
         let Some(router) = router.upgrade() else { return };
-        tell(&router, router.peers.linked());
+        tell(&router, router.peers.linked_all());
     }
 }

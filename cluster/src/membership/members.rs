@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use madang_link::{PROTOCOL_VERSION, PeerAddress, PeerLinks};
+use madang_link::{PROTOCOL_VERSION, PeerAddress, PeerLinks, is_gateway};
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::NewNode;
 use madang_rules::meta::{MetaRow, NodeState};
@@ -58,6 +58,7 @@ impl Membership {
 
     /// Sets the address where clients reach this node.
     pub(crate) fn set_http(&self, address: &str) {
+        self.router.peers.gateways.describe(|own| address.clone_into(&mut own.http));
         self.http.send_if_modified(|known| {
             let changed = known != address;
             address.clone_into(known);
@@ -126,7 +127,10 @@ impl Membership {
         if row.version == 0 {
             return self.meet_first(view);
         }
-        if view.version > row.version && !view.peers.contains_key(&identity.node) {
+        if view.version > row.version
+            && !is_gateway(identity.node)
+            && !view.peers.contains_key(&identity.node)
+        {
             // This node was removed, and META's log no longer reaches it.
             let (mut last, renews) = (MetaRow::clone(&row), view.renewed.contains(&identity.node));
             last.nodes

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_link::is_gateway;
 use madang_rules::meta::{META_KEY, MetaRow, NodeState};
 use madang_rules::replica_id::ReplicaId;
 use tokio::time::timeout;
@@ -28,7 +29,14 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
     let router = &parts.router;
     let statuses = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node);
     let holdings = holdings::of_all_nodes(&router.peers, &router.groups, router.identity.node);
-    let (told, holdings, relayed_links) = tokio::join!(statuses, holdings, relayed_links(router));
+    let (mut told, mut holdings, relayed_links) = tokio::join!(statuses, holdings, relayed_links(router));
+    let (me, mut regions) = (router.identity.node, router.peers.regions());
+    if is_gateway(me) {
+        told.remove(&me);
+        holdings.remove(&me);
+        regions.remove(&me);
+    }
+    let round_trip = router.peers.round_trips.longest(router.groups.options().raft.election_min_ms);
     let is_behind = timeout(CAUGHT_UP_WITHIN, catch_up(router, &told)).await.is_err();
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();
@@ -68,6 +76,9 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         health: Some(health),
         growth: row.growth,
         automatic_shards: cluster.automatic_shards(&router.peers.disks().all()),
+        gateways: router.peers.gateways.all().into_values().collect(),
+        regions,
+        round_trip: round_trip.filter(|_| !is_gateway(me)),
     }
 }
 

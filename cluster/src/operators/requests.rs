@@ -4,11 +4,13 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use madang_link::is_gateway;
+use madang_model::Since;
 use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 use madang_rules::meta::NodeState;
 
 use super::overview::overview;
-use super::{clocks, growth, lead_region};
+use super::{clocks, gateways, growth, lead_region};
 use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
@@ -19,6 +21,7 @@ use crate::peers::release::NodeRelease;
 use crate::peers::service::ServiceId;
 use crate::peers::shard_usage;
 use crate::placement::controller::give_up;
+use crate::replication::identity::Beginning;
 use crate::router::ClusterRouter;
 
 /// How the answer to an operator begins while the node starts.
@@ -34,8 +37,8 @@ const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
     let row = parts.router.meta.now();
-    if !row.nodes.contains_key(&parts.router.identity.node) && !is_from_node(&request) {
-        return OperatorAnswer::Failed(format!("{NOT_A_MEMBER}: it joins, and waits for META's state"));
+    if let Some(why) = why_not(parts, &request) {
+        return OperatorAnswer::Failed(why);
     }
     match request {
         OperatorRequest::Who => OperatorAnswer::Member(parts.membership.view()),
@@ -91,7 +94,23 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::AgreeToClocks { ahead_ms, before } => clocks::agree(&parts.router, ahead_ms, before),
         OperatorRequest::FormatHere => OperatorAnswer::Format(format_version::view_here(&parts.membership)),
         OperatorRequest::Release => OperatorAnswer::Release(NodeRelease::own()),
+        OperatorRequest::Gateway { protocol } => gateways::welcome(parts, protocol),
     }
+}
+
+/// Why this node cannot respond to a request.
+fn why_not(parts: &NodeParts, request: &OperatorRequest) -> Option<String> {
+    let (row, me) = (parts.router.meta.now(), parts.router.identity.node);
+    if is_gateway(me) {
+        let nodes: Vec<&str> = row.alive().map(|(_, node)| node.peer.as_str()).collect();
+        return gateways::needs_data_node(request)
+            .then(|| format!("this is a gateway: ask a node with data, at {}", nodes.join(" or ")));
+    }
+    // A new cluster is in format 1 for a moment, which would turn a gateway away for good.
+    let is_forming = parts.beginning == Beginning::Formed && !row.supports(Since::Gateways);
+    let is_early = is_forming && matches!(request, OperatorRequest::Gateway { .. });
+    (is_early || !row.nodes.contains_key(&me) && !is_from_node(request))
+        .then(|| format!("{NOT_A_MEMBER}: it joins, and waits for META's state"))
 }
 
 /// Whether other nodes ask this. They get an answer also from a node that has not received META's state.
@@ -104,6 +123,7 @@ fn is_from_node(request: &OperatorRequest) -> bool {
 fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> OperatorAnswer {
     use OperatorRequest::{OverviewWithGrowth, OverviewWithHealth};
     overview.automatic_shards = None;
+    (overview.gateways, overview.regions, overview.round_trip) = Default::default();
     overview.growth.take_if(|_| *request != OverviewWithGrowth);
     overview.health.take_if(|_| *request == OperatorRequest::Overview);
     if let Some(health) = &mut overview.health {

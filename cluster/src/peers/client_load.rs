@@ -2,9 +2,10 @@
 //! can be sent where there is room. The numbers are never exact, and nothing that must be right depends on
 //! them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use madang_link::is_gateway;
 use parking_lot::Mutex;
 
 use super::Peers;
@@ -31,13 +32,23 @@ impl ClientLoads {
     /// Sets the load of this node, and sends it to the others.
     pub(crate) fn set_own(&self, load: ClientLoad) {
         self.loads.lock().insert(self.me, load);
-        self.tell(self.peers.linked());
+        if is_gateway(self.me) {
+            self.peers
+                .gateways
+                .describe(|own| (own.clients, own.clients_max) = (load.clients, load.clients_max));
+        }
+        self.tell(&self.peers.linked_all());
     }
 
-    /// Sends the load of this node to these nodes, if it is known yet.
-    pub(crate) fn tell(&self, nodes: impl IntoIterator<Item = u64>) {
+    /// Sends the region of this node to these nodes, and its load if that is known yet. A gateway has both in its
+    /// description instead.
+    pub(crate) fn tell(&self, nodes: &BTreeSet<u64>) {
+        if is_gateway(self.me) {
+            return;
+        }
+        self.peers.tell_region(self.me, nodes.iter().copied());
         let Some(load) = self.loads.lock().get(&self.me).copied() else { return };
-        self.peers.tell(nodes, &PeerTold::Load(load));
+        self.peers.tell(nodes.iter().copied(), &PeerTold::Load(load));
     }
 
     /// Records the load of another node.

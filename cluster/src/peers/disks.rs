@@ -70,7 +70,7 @@ pub(crate) async fn run(peers: Weak<Peers>, me: u64, disk: DataDisk, stop: Cance
                 let Some(peers) = peers.upgrade() else { return };
                 let before = peers.disks().0.write().insert(me, space);
                 if look == 0 || before.map(|before| before.state) != Some(space.state) {
-                    tell(&peers, me, peers.linked());
+                    tell(&peers, me, peers.linked_all());
                 }
             }
             tokio::time::sleep(LOOK_EVERY).await;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use madang_link::PROTOCOL_VERSION;
+use madang_link::{PROTOCOL_VERSION, is_gateway};
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -13,6 +13,8 @@ use super::release::NodeRelease;
 /// What a gateway reports about itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GatewayInfo {
+    /// Its id, which is new at each start.
+    pub gateway: u64,
     /// The address where clients reach it; empty: they are not sent there.
     pub http: String,
     /// Its region; empty: none.
@@ -45,6 +47,7 @@ pub(crate) struct KnownGateways {
 impl Default for KnownGateways {
     fn default() -> Self {
         let own = GatewayInfo {
+            gateway: 0,
             http: String::new(),
             region: String::new(),
             clients: 0,
@@ -58,13 +61,20 @@ impl Default for KnownGateways {
 }
 
 impl KnownGateways {
-    /// All that are linked to this node or listed by another.
+    /// All that are linked to this node or listed by another, and this node if it is one.
     pub(crate) fn all(&self) -> GatewayList {
         let mut all = self.linked.borrow().clone();
         for (id, gateway) in self.listed.read().values().flatten() {
             all.entry(*id).or_insert_with(|| gateway.clone());
         }
+        let own = self.own.borrow();
+        all.extend(is_gateway(own.gateway).then(|| (own.gateway, own.clone())));
         all
+    }
+
+    /// Whether a linked gateway cannot read the newest format.
+    pub(crate) fn has_older(&self) -> bool {
+        self.linked.borrow().values().any(|gateway| gateway.protocol < PROTOCOL_VERSION)
     }
 
     /// Changes what this node reports.

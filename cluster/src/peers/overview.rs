@@ -6,7 +6,9 @@ use madang_rules::meta::{NodeState, ShardGrowth, Tunables};
 use madang_rules::slots::SlotMap;
 use serde::{Deserialize, Serialize};
 
+use super::gateways::GatewayInfo;
 use super::health::ClusterHealth;
+use super::round_trips::RoundTrip;
 
 /// The state of the whole cluster, as one node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,6 +37,15 @@ pub struct Overview {
     /// `None`: only an operator changes the number of shards. Only in the encoding with names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub automatic_shards: Option<AutomaticShards>,
+    /// The gateways that can be reached, by id. Only in the encoding with names, like the next fields.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gateways: Vec<GatewayInfo>,
+    /// The region of each node that has one and can be reached.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub regions: BTreeMap<u64, String>,
+    /// The longest round trip from the node that gathered this to another; `None`: all are near, or it is a gateway.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub round_trip: Option<RoundTrip>,
 }
 
 /// The state of a cluster that chooses its number of shards.
@@ -108,7 +119,12 @@ impl Overview {
 
     /// What needs an operator soon although the cluster is healthy, in words.
     pub fn warnings(&self) -> Vec<String> {
-        self.health.iter().flat_map(ClusterHealth::warnings).chain(self.too_few_shards()).collect()
+        self.health
+            .iter()
+            .flat_map(ClusterHealth::warnings)
+            .chain(self.too_few_shards())
+            .chain(self.round_trip.and_then(RoundTrip::warning))
+            .collect()
     }
 
     /// Advises more shards if a node can lead none: twice as many as nodes or more, all of one size.

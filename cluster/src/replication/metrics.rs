@@ -46,6 +46,10 @@ pub struct ClusterMetrics {
     pub groups_without_leader: usize,
     /// The nodes of the cluster now, running or not.
     pub nodes: usize,
+    /// The gateways that this node reaches now.
+    pub gateways: usize,
+    /// Whether this node is one of them.
+    pub is_gateway: bool,
     /// The shards of the cluster now.
     pub shards: u16,
     /// Seeds of this node that are no nodes of the cluster now.

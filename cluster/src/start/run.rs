@@ -15,14 +15,15 @@ use madang_storage::{LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use super::decision::{Decision, Probe, StartingNode as Asker, decide};
+use super::gateway::{self, GatewayStart};
 use super::{restore, tasks};
 use crate::clock::ClusterClock;
 use crate::error::ClusterError;
 use crate::membership::members::{Membership, describe};
 use crate::membership::meta_follower::recall;
-use crate::membership::{meta_follower, old_copy, successor};
+use crate::membership::{meta_follower, meta_puller, old_copy, successor};
 use crate::node_parts::NodeParts;
-use crate::options::ClusterOptions;
+use crate::options::{ClusterOptions, GatewayOptions};
 use crate::peer_requests::PeerRequests;
 use crate::peers::Peers;
 use crate::peers::client_load::ClientLoads;
@@ -66,6 +67,9 @@ pub(crate) async fn run(
     let peers = &options.peers;
     let requests = Arc::new(PeerRequests::new(peers));
     let links = PeerLinks::listen(peers.link.clone(), Arc::clone(&requests) as _).await?;
+    if let Some(gateway) = peers.gateway.clone() {
+        return run_gateway(options, &gateway, (log, state), links, &requests).await;
+    }
     let place = match Identity::load(&log)? {
         Some(identity) => {
             FoundPlace { identity, beginning: Beginning::Resumed, row: recall(&log)?, known: None }
@@ -95,6 +99,41 @@ pub(crate) async fn run(
     Ok(parts)
 }
 
+/// Starts a gateway. Waits as long as no seed responds, and returns before it is linked.
+async fn run_gateway(
+    options: ClusterOptions,
+    wanted: &GatewayOptions,
+    stores: (LogStore, StateStore),
+    links: PeerLinks,
+    requests: &PeerRequests,
+) -> Result<Arc<NodeParts>, ClusterError> {
+    let mut said = None;
+    let (known, row) = loop {
+        match gateway::ask_seeds(&links, &options.peers.seeds, wanted).await {
+            Ok(GatewayStart::Join(welcome)) => break *welcome,
+            Ok(GatewayStart::Wait { why }) => {
+                say(&mut said, &why);
+                options.peers.waits_for.send_replace(why);
+            }
+            Err(refusal) => {
+                links.shutdown().await;
+                return Err(refusal);
+            }
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    };
+    let identity @ Identity { node, cluster_id, incarnation, shards } = gateway::identity(&known);
+    links.activate(LinkIdentity { cluster_id, node, incarnation, shards }).await?;
+    let region = options.peers.region.clone();
+    let place = FoundPlace { identity, beginning: Beginning::Joined, row: Some(row.clone()), known: None };
+    let parts = Arc::new(assemble(options, stores, links, &place, None));
+    parts.router.peers.gateways.describe(|own| (own.gateway, own.region) = (node, region));
+    requests.open(Arc::downgrade(&parts));
+    meta_puller::take(&parts.membership, row);
+    tasks::start_of_gateway(&parts);
+    Ok(parts)
+}
+
 fn assemble(
     options: ClusterOptions,
     (log, state): (LogStore, StateStore),
@@ -110,6 +149,7 @@ fn assemble(
     let transport = Arc::new(LinkTransport::new(links.clone(), Arc::clone(&settings), pace));
     let timeout = Duration::from_millis(options.command_timeout_ms);
     let peers = Arc::new(Peers::new(links, settings, shards.clone(), timeout));
+    peers.set_region(identity.node, &options.peers.region);
     let resources = GroupResources {
         log,
         state,

@@ -11,7 +11,8 @@ use crate::leader_tasks::sweeper::Sweeping;
 use crate::leader_tasks::task::LeaderTask;
 use crate::leader_tasks::{audit_log, retention, task};
 use crate::membership::{
-    clock_comparison, discovery, format_version, introduction, leader_news, meta_follower, old_copy,
+    clock_comparison, discovery, format_version, gateway_discovery, introduction, leader_news, meta_follower,
+    meta_puller, old_copy,
 };
 use crate::node_parts::NodeParts;
 use crate::peers::{disks, quiet_heartbeats};
@@ -62,6 +63,23 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "leftovers", &router.groups, leftovers::run);
     let weak = Arc::downgrade(router);
     let of_shard = move |shard| weak.upgrade().iter().for_each(|router| start_of_shard(router, shard));
+    router.groups.known_shards().for_each(router.groups.options().supervisor(), of_shard).detach();
+}
+
+/// Starts the tasks of a gateway. It pulls every feed from the start, so that its first client finds a lease.
+pub(super) fn start_of_gateway(parts: &NodeParts) {
+    let (router, membership) = (&parts.router, &parts.membership);
+    start(router, "META puller", membership, meta_puller::run);
+    start(router, "discovery", membership, gateway_discovery::run);
+    start(router, "clock comparison", router, clock_comparison::run);
+    let weak = Arc::downgrade(router);
+    let of_shard = move |shard: ShardId| {
+        let Some(router) = weak.upgrade() else { return };
+        if let Ok(handle) = router.groups.shard(shard) {
+            handle.feed_wanted.send_replace(true);
+        }
+        start(&router, "remote feed", &router, move |router, stop| remote_feed::run(router, shard, stop));
+    };
     router.groups.known_shards().for_each(router.groups.options().supervisor(), of_shard).detach();
 }
 

@@ -80,7 +80,7 @@ pub struct SearchMetrics {
 
 impl ClusterSearch {
     /// Serves `index`, also to other nodes, and feeds it. Must be called on a tokio runtime. In the simulator the index
-    /// stays empty: its library has threads of its own.
+    /// stays empty: its library has threads of its own. So does that of a gateway.
     pub fn start(cluster: Cluster, index: SearchIndex) -> Self {
         let (index, counters) = (Arc::new(index), SearchCounters::default());
         let in_step = Mutex::default();
@@ -95,7 +95,7 @@ impl ClusterSearch {
             work: Arc::default(),
         });
         cluster.serve(ServiceId::SEARCH, Arc::new(peer_requests::SearchForPeers(Arc::downgrade(&shared))));
-        if madang_system::is_simulated() {
+        if madang_system::is_simulated() || cluster.is_gateway() {
             return Self(shared);
         }
         // All end by themselves once nobody else uses the search.

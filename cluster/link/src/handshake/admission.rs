@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::frame::LinkRequest;
 use super::refusal::HandshakeRefusal;
-use crate::identity::{LinkIdentity, PeerAddress};
+use crate::identity::{LinkIdentity, PeerAddress, is_gateway};
 
 /// Checks a link request. The most misleading mistake is reported first: a wrong cluster before a wrong node.
 pub(crate) fn admit(
@@ -30,6 +30,10 @@ pub(crate) fn admit(
     }
     if request.node == myself.node {
         return Err(HandshakeRefusal::Copy { node: myself.node });
+    }
+    // META does not know gateways, and they dial every node.
+    if is_gateway(request.node) {
+        return Ok(());
     }
     let peer = peers.get(&request.node).ok_or(HandshakeRefusal::Unknown { node: request.node })?;
     if peer.incarnation != request.incarnation {

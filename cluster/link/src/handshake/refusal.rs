@@ -71,6 +71,10 @@ pub(crate) enum HandshakeRefusal {
     OldCopy { node: u64 },
     #[error("node {node} has the greater number and must wait to be dialled by node {ours}")]
     WrongDirection { node: u64, ours: u64 },
+    #[error(
+        "this node has its limit of {limit} gateways: stop one, or raise peer.gateways_max on every node"
+    )]
+    TooManyGateways { limit: usize },
     #[error("a newer connection of node {node} took the place of this one")]
     Superseded { node: u64 },
     #[error("this node cannot relay to node {node}: it does not reach both of you, or relays too many links")]
@@ -107,6 +111,7 @@ impl HandshakeRefusal {
             | Self::OtherFolder { .. }
             | Self::OldCopy { .. }
             | Self::WrongDirection { .. }
+            | Self::TooManyGateways { .. }
             | Self::AnswerTooLarge { .. } => RetryHint::Later,
         }
     }

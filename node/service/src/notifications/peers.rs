@@ -110,7 +110,7 @@ impl NotificationsShared {
     }
 
     fn all_nodes(&self) -> Vec<u64> {
-        let others = self.parts.cluster.peers().borrow().clone();
+        let others = self.parts.cluster.client_nodes();
         others.into_iter().chain([self.parts.cluster.node_id()]).collect()
     }
 
@@ -140,7 +140,7 @@ impl NotificationsShared {
 
     /// Shows a notification on all open pages of the user. Returns the connected devices.
     pub(super) async fn show(self: &Arc<Self>, notification: PageNotification) -> Vec<SessionId> {
-        if self.parts.cluster.peers().borrow().is_empty() {
+        if self.parts.cluster.client_nodes().is_empty() {
             return self.show_here(&notification);
         }
         if self.has_pages() {

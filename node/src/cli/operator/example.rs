@@ -41,6 +41,9 @@ pub(super) fn three_nodes() -> Overview {
         health: None,
         growth: None,
         automatic_shards: None,
+        gateways: Vec::new(),
+        regions: Default::default(),
+        round_trip: None,
     }
 }
 

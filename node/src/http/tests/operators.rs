@@ -39,6 +39,9 @@ impl ClusterSource for OneNode {
             health: None,
             growth: None,
             automatic_shards: None,
+            gateways: Vec::new(),
+            regions: Default::default(),
+            round_trip: None,
         };
         Box::pin(ready(overview))
     }
