@@ -16,14 +16,15 @@ use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
 use crate::connected_devices::Devices;
 use crate::counters::ActorCounters;
+use crate::followed::Followed;
 use crate::frame_encoder::FrameEncoder;
 use crate::hot_rooms::{HotRoomBoard, HotRoomReporter};
 use crate::hub::Hubs;
 use crate::live_parts::LivePartRelay;
 use crate::metrics::ActorMeter;
+use crate::newest_events::TailBudget;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
-use crate::room::TailBudget;
 use crate::rooms::{RoomActors, RoomsForPeers};
 use crate::session_ends::SessionEnds;
 use crate::shedder;
@@ -43,6 +44,7 @@ pub struct Actors {
     presence: PresenceHandle,
     devices: Devices,
     session_ends: Arc<SessionEnds>,
+    followed: Followed,
     live_parts: LivePartRelay,
     heats: HotRoomReporter,
     meter: ActorMeter,
@@ -103,7 +105,7 @@ impl Actors {
             OnOff::Off => PresenceHandle::off(connected_users.clone()),
         };
         let devices = Devices::new(cluster.clone(), connected_users.clone());
-        let leases = audiences.session_leases();
+        let (leases, followed) = (audiences.session_leases(), audiences.followed().clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, leases, &options);
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
         let live_parts =
@@ -145,6 +147,7 @@ impl Actors {
             presence,
             devices,
             session_ends,
+            followed,
             live_parts,
             heats,
             meter,
@@ -178,6 +181,11 @@ impl Actors {
     /// Carries out the ends of sessions.
     pub fn session_ends(&self) -> &Arc<SessionEnds> {
         &self.session_ends
+    }
+
+    /// What a gateway's cache may rely on.
+    pub fn followed(&self) -> &Followed {
+        &self.followed
     }
 
     /// Brings the parts of live messages to listeners.

@@ -12,7 +12,7 @@
 //! which the cluster's state machines make. No actor blocks on a reply of another actor.
 //!
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
-//! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`],
+//! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`], [`followed`] (what a gateway may cache),
 //! [`presence`], `heat` and [`hot_rooms`], [`shed`] and `shedder` (load shedding for
 //! rooms that cost too much), [`typing`] and [`live_parts`] (both by `notice_relay`),
 //! [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
@@ -30,6 +30,7 @@ mod counters;
 pub mod error;
 pub mod feed_position;
 mod feed_subscription;
+pub mod followed;
 pub mod frame_encoder;
 mod heat;
 pub mod hot_rooms;
@@ -37,6 +38,7 @@ pub mod hub;
 mod linked_tasks;
 pub mod live_parts;
 mod metrics;
+mod newest_events;
 mod notice_relay;
 pub mod options;
 pub mod outbound;

@@ -8,8 +8,8 @@ use madang_supervision::TaskSupervisor;
 use crate::counters::ActorCounters;
 use crate::hot_rooms::{BoardSummary, HotRoomBoard};
 use crate::hub::Hubs;
+use crate::newest_events::TailBudget;
 use crate::presence::ConnectedUsers;
-use crate::room::TailBudget;
 
 /// A snapshot. Fields that say "now" are gauges; all others count since the node started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

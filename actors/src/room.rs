@@ -3,19 +3,18 @@
 //! It holds soft state only. The replicated state machine decides on order, membership and permissions. A
 //! failed owner is started again, and only rate limits are lost with it.
 //!
-//! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room), `newest_events` (the cache),
+//! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room),
 //! `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted and what is read),
-//! `waiting_commands` (how many commands wait), `actor`. The rate limits are those of [`crate::admission`].
+//! `waiting_commands` (how many commands wait), `actor`. The rate limits are those of [`crate::admission`], and the
+//! cache is [`crate::newest_events`].
 
 mod mailbox;
-pub(crate) use mailbox::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
+pub(crate) use mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 
 mod shared_reads;
 
-mod newest_events;
-mod typing_rate;
-pub(crate) use newest_events::TailBudget;
 mod heat_report;
+mod typing_rate;
 
 mod machine;
 

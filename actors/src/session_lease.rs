@@ -82,7 +82,12 @@ impl SessionLeases {
 
     /// When the lease of the user's shard ends or ended; `None`: there was none since the node started.
     pub fn end(&self, user: &UserId) -> Option<Instant> {
-        self.of(self.slots().of_user(user))?.borrow().map(|end| self.real_end(end))
+        self.end_of_shard(self.slots().of_user(user))
+    }
+
+    /// The same for a shard.
+    pub(crate) fn end_of_shard(&self, shard: ShardId) -> Option<Instant> {
+        self.of(shard)?.borrow().map(|end| self.real_end(end))
     }
 
     /// Whether the user's shard has a lease now.

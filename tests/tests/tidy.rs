@@ -58,7 +58,7 @@ const CLUSTER_MODULES: &str = "
 const ACTOR_MODULES: &str = "
     error options wire counters reply restartable_ref commands_in_flight cluster_port linked_tasks
     feed_subscription notice_relay admission heat shed hot_rooms views feed_position frame_encoder outbound
-    session_lease hub shedder presence connected_devices session_ends audience typing live_parts room
+    session_lease newest_events followed hub shedder presence connected_devices session_ends audience typing live_parts room
     shard_router rooms supervisor metrics actors lib";
 
 /// The same for the service.
@@ -99,6 +99,7 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("node/service/src/files/threads.rs", 2),
     ("node/service/src/notifications/queue.rs", 1),
     ("node/service/src/service/accounts/last_seen.rs", 1),
+    ("node/service/src/service/gateway_cache.rs", 1),
     ("actors/src/audience/actor.rs", 3),
     ("actors/src/presence/homes.rs", 1),
     ("actors/src/room/actor.rs", 3),

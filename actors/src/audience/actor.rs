@@ -207,6 +207,7 @@ impl Actor for Audience {
 
 impl AudienceState {
     fn fed(&mut self, events: &[ShardEvent], myself: &ActorRef<AudienceMessage>) {
+        self.parts.audiences.followed().fed(events);
         let mut skipped = false;
         let (mut receipts, mut resized) = (Vec::new(), Vec::new());
         let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
@@ -278,6 +279,7 @@ impl AudienceState {
 
     /// Looks all rooms up again, then all users: until that is done, it is unknown what was missed.
     fn skipped(&mut self, myself: &ActorRef<AudienceMessage>) {
+        self.parts.audiences.followed().skipped(self.parts.shard);
         self.lease.skipped();
         let look = self.progress.skipped();
         self.read_tails(Some(look), Vec::new(), RETRY_MS_MIN, myself);
@@ -432,6 +434,7 @@ impl AudienceState {
         page: Result<madang_cluster::EventPage, ClusterError>,
         myself: &ActorRef<AudienceMessage>,
     ) {
+        self.parts.audiences.followed().healed(&room);
         let mut sink = self.sink();
         let heal = match page {
             Ok(page) => self.audience.table.lock().page(room, &page.events, &mut sink),

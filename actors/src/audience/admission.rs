@@ -23,6 +23,8 @@ impl UserEventParts {
         room: RoomId,
         entry: &UserRoomRow,
     ) -> Result<Option<RoomAdmission>, Unreadable> {
+        // What is read here may be ahead of the feed.
+        let _ahead = self.audiences.followed().note_command(user, Some(room));
         if self.hubs.begun(vec![room]).await == Begun::Unknown {
             return Err(Unreadable("nobody knows yet where its log ends".to_owned()));
         }

@@ -20,6 +20,7 @@ use super::machine::AudienceMachine;
 use super::mailbox::AudienceMessage;
 use crate::cluster_port::ClusterPort;
 use crate::feed_position::Positions;
+use crate::followed::Followed;
 use crate::hub::{HubId, Interest};
 use crate::restartable_ref::RestartableRef;
 use crate::session_lease::SessionLeases;
@@ -34,6 +35,7 @@ struct AudiencesShared {
     shards: GrowingTable<Arc<ShardAudience>>,
     /// Their map is that of the audiences.
     leases: SessionLeases,
+    followed: Followed,
 }
 
 /// One shard's audience: the actor's address, and the state that outlives the actor.
@@ -54,7 +56,8 @@ impl Audiences {
     /// Creates the audiences of all shards, without listeners.
     pub fn new(cluster: Arc<dyn ClusterPort>) -> Self {
         let leases = SessionLeases::new(cluster.slots());
-        Self(Arc::new(AudiencesShared { cluster, shards: GrowingTable::default(), leases }))
+        let followed = Followed::new(leases.clone());
+        Self(Arc::new(AudiencesShared { cluster, shards: GrowingTable::default(), leases, followed }))
     }
 
     /// The map by which rooms and users belong to audiences: the cluster's, which this follows first. Not to be called while a
@@ -107,6 +110,11 @@ impl Audiences {
         &self.0.leases
     }
 
+    /// The topics that the audiences follow.
+    pub(crate) fn followed(&self) -> &Followed {
+        &self.0.followed
+    }
+
     /// A hub listens to these rooms from now on: every event that is applied after this call reaches it, in
     /// order. Earlier events are in the log. Returns at once: for rooms without a listener it reads one row
     /// each, all of a shard together. Where this node has no replica, the audience does that later.
@@ -130,6 +138,7 @@ impl Audiences {
                 let is_unknown = |room: &RoomId| {
                     if !table.is_heard(room) {
                         self.0.cluster.want_topic(FeedTopic::Room(*room));
+                        self.0.followed.add_room(*room);
                     }
                     table.add_listener(hub, *room, heads.get(room).copied())
                 };
@@ -168,6 +177,7 @@ impl Audiences {
         if let Some(mut table) = self.table_of(&room).filter(|table| table.is_heard(&room)) {
             table.remove_listener(hub, room);
             if !table.is_heard(&room) {
+                self.0.followed.remove_room(&room);
                 self.0.cluster.forgo_topic(FeedTopic::Room(room));
             }
         }
@@ -279,6 +289,7 @@ impl Interest for Audiences {
 
     fn user_came(&self, user: &UserId) {
         self.0.cluster.want_topic(FeedTopic::User(user.clone()));
+        self.0.followed.add_user(user);
         let shard = self.slots().of_user(user);
         // With the lock, for the same reason as in `listen`.
         let _table = self.of_shard(shard).map(|seats| seats.table.lock());
@@ -286,6 +297,7 @@ impl Interest for Audiences {
     }
 
     fn user_left(&self, user: &UserId) {
+        self.0.followed.remove_user(user);
         self.0.cluster.forgo_topic(FeedTopic::User(user.clone()));
     }
 

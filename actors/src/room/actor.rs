@@ -12,16 +12,16 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 
 use super::heat_report::{HeatReport, LOOK_EVERY, NextLook};
 use super::machine::{RoomEffect, RoomMachine};
-use super::mailbox::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
-use super::newest_events::TailBudget;
+use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
-use super::waiting_commands::CommandGuard;
+use super::waiting_commands::WaitingCommandGuard;
 use crate::cluster_port::{ClusterPort, TypingPermission};
 use crate::counters::{ActiveRoom, ActorCounters};
 use crate::error::ActorError;
 use crate::heat::RequestKind;
 use crate::hot_rooms::HotRoomBoard;
+use crate::newest_events::{PageRequest, TailBudget};
 use crate::options::ActorOptions;
 use crate::typing::TypingRelay;
 
@@ -149,7 +149,7 @@ impl OwnerState {
         if let Err(refused) = admitted {
             return answer.send(Err(refused));
         }
-        let counted = CommandGuard::new(&self.in_flight);
+        let counted = WaitingCommandGuard::new(&self.in_flight);
         let then = move |outcome: CommandAnswer| {
             drop((permit, counted));
             answer.send(match outcome {

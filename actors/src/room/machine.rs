@@ -8,13 +8,12 @@ use madang_rules::command::RoomOp;
 use madang_rules::event::RoomEvent;
 use madang_rules::meta::JoinLimits;
 
-use super::mailbox::PageRequest;
-use super::newest_events::{NewestEvents, TailBudget};
 use super::shared_reads::{PageKey, ReadDone, ReadJoined, SharedPage, SharedReads};
 use super::typing_rate::TypingRate;
 use crate::admission::{Admission, Bucket, TooFast, UserRates};
 use crate::error::ActorError;
 use crate::heat::RequestKind;
+use crate::newest_events::{NewestEvents, PageRequest, TailBudget};
 use crate::options::{ActorOptions, SendRate};
 
 /// How often one user may try to join. Further tries do not use up the rate that all users share.

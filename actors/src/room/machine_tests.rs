@@ -9,10 +9,9 @@ use madang_rules::meta::JoinLimits;
 use proptest::prelude::*;
 
 use super::machine::{RoomEffect, RoomMachine};
-use super::mailbox::PageRequest;
-use super::newest_events::{NewestEvents, TailBudget};
 use crate::error::ActorError;
 use crate::fake_cluster::{event, page_of, send, user};
+use crate::newest_events::{NewestEvents, PageRequest, TailBudget};
 use crate::options::{ActorOptions, SendRate};
 
 const ROOM: RoomId = RoomId([1; 16]);

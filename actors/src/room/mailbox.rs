@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use madang_cluster::{ClusterError, EventPage, LogPage};
+use madang_cluster::{ClusterError, EventPage};
 use madang_model::id::{SessionId, UserId};
 use madang_rules::command::{Outcome, RoomOp};
 use madang_rules::event::RoomEvent;
@@ -10,6 +10,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::shared_reads::{PageKey, SharedPage};
 use crate::cluster_port::ShardLog;
+use crate::newest_events::PageRequest;
 use crate::reply::ReplyTo;
 use crate::typing::Typing;
 
@@ -72,17 +73,4 @@ pub(crate) struct PageReader {
     pub(crate) answer: ReplyTo<EventPage>,
     /// One of the shard's permits for reads, released with the answer.
     pub(crate) permit: OwnedSemaphorePermit,
-}
-
-/// Describes a page of a log.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct PageRequest {
-    /// The page's position in the log.
-    pub(crate) page: LogPage,
-    /// Events in the page at most.
-    pub(crate) limit: usize,
-    /// Bytes in the page at most. One event always fits.
-    pub(crate) bytes_max: usize,
-    /// The newest seq of the log at the time of the request. A page from the cache must be at least as new.
-    pub(crate) at_least: u64,
 }

@@ -5,16 +5,16 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Counts one command until it is dropped.
 #[derive(Debug)]
-pub(super) struct CommandGuard(Arc<AtomicUsize>);
+pub(super) struct WaitingCommandGuard(Arc<AtomicUsize>);
 
-impl CommandGuard {
+impl WaitingCommandGuard {
     pub(super) fn new(commands: &Arc<AtomicUsize>) -> Self {
         commands.fetch_add(1, Ordering::Relaxed);
         Self(commands.clone())
     }
 }
 
-impl Drop for CommandGuard {
+impl Drop for WaitingCommandGuard {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }

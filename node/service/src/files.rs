@@ -13,7 +13,7 @@
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
 //! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `open_uploads`, `uploads`,
-//! `complete`, `pictures`, `copies`, `reading`, `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`;
+//! `complete`, `pictures`, `copies`, `part_cache`, `reading`, `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`;
 //! `bucket`, `unnamed_objects`, `bucket_reconciler`.
 
 mod bucket;
@@ -27,6 +27,7 @@ mod missing;
 mod named_files;
 mod nodes;
 mod open_uploads;
+mod part_cache;
 mod peer_requests;
 pub(crate) mod pictures;
 mod reading;
@@ -57,6 +58,7 @@ pub use complete::CompleteUpload;
 pub use error::FilesError;
 pub use for_backups::read_stored;
 pub(crate) use open_uploads::UploadExcess;
+pub(crate) use part_cache::{HitCounts, PartCache};
 pub use reading::FileReader;
 pub use reconciler::REMOVED_AFTER;
 pub use uploads::{UploadProgress, UploadWriter};

@@ -14,6 +14,7 @@ mod command_line;
 pub(crate) mod files;
 #[doc(hidden)]
 pub mod fuzz;
+mod gateway_cache;
 pub mod import;
 mod json_size;
 pub mod messages;
@@ -36,6 +37,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use madang_actors::connected_devices::Devices;
+pub use madang_actors::followed::CommandGuard;
+use madang_actors::followed::Followed;
 use madang_actors::presence::PresenceHandle;
 use madang_actors::rooms::RoomActors;
 use madang_actors::session_ends::SessionEnds;
@@ -63,6 +66,7 @@ use accounts::last_seen::LastSeenWriter;
 use accounts::second_factor::MetDemands;
 use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
+use gateway_cache::GatewayCache;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
@@ -76,6 +80,7 @@ pub use accounts::mail::MailedLink;
 pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
 pub use files::uploads::{NewUpload, UploadState};
+pub use gateway_cache::GatewayCacheMetrics;
 pub use messages::changes::Quote;
 pub use messages::polls::OwnVote;
 pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
@@ -129,6 +134,8 @@ pub struct ServiceOptions {
     pub system_name: String,
     /// How long a reported file stays after its last report was closed.
     pub reported_files: Duration,
+    /// The memory of the cache, if this node is a gateway; 0: it has none.
+    pub cache_bytes: usize,
 }
 
 /// What the service depends on.
@@ -143,6 +150,8 @@ pub struct ServiceParts {
     pub devices: Devices,
     /// Carries out the ends of sessions on all nodes.
     pub session_ends: Arc<SessionEnds>,
+    /// What a gateway's cache may rely on.
+    pub followed: Followed,
     /// Hashes and checks passwords.
     pub passwords: Passwords,
     /// Uploaded files.
@@ -169,6 +178,7 @@ struct ServiceShared {
     session_ends: Arc<SessionEnds>,
     /// When a session was last let in by rows of this node that had no lease.
     unleased_check_at: Mutex<Option<Instant>>,
+    cache: Option<GatewayCache>,
     passwords: Passwords,
     options: ServiceOptions,
     seen: LastSeenWriter,
@@ -199,6 +209,7 @@ impl Service {
             presence,
             devices,
             session_ends,
+            followed,
             passwords,
             files,
             search,
@@ -212,6 +223,7 @@ impl Service {
         let _review = ReportedFileReview::start(cluster.clone(), options.reported_files);
         let room_orders = RoomOrders::new(options.room_orders);
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {
+            cache: GatewayCache::start(&cluster, followed, options.cache_bytes),
             _filling: DefaultRoomFilling::start(cluster.clone(), shared.clone()),
             cluster,
             rooms,

@@ -386,6 +386,7 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         presence: actors.presence().clone(),
         devices: actors.devices().clone(),
         session_ends: actors.session_ends().clone(),
+        followed: actors.followed().clone(),
         passwords,
         files,
         search,

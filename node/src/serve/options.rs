@@ -312,6 +312,7 @@ pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOp
             waiting_max: config.session.seen_waiting_max,
         },
         cluster_bytes_max: config.files.cluster_bytes_max,
+        cache_bytes: config.gateway.cache_bytes,
         room_orders: RoomOrderOptions {
             kept_ms: config.rooms.list_order_ms,
             kept_bytes_max: config.rooms.list_order_bytes_max,

@@ -1,6 +1,7 @@
 //! The tables of metrics of all parts, one table per subject. Names must not change, because dashboards use
 //! them. There are no labels for rooms and users, because there are too many.
 
+mod cache;
 mod edge;
 
 use std::sync::{Arc, OnceLock, Weak};
@@ -18,6 +19,7 @@ use madang_service::webhooks::WebhookMetrics;
 use madang_storage::{DataDisk, LogMetrics, LogStore, RowCounts, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 
+use self::cache::CACHE;
 use self::edge::{EDGE, EdgeMetrics};
 use super::backlog_metric::BacklogMetric;
 use super::collector::{MetricRow, MetricSource, MetricTable, Spread};
@@ -70,6 +72,8 @@ impl MeasuredParts {
         registry.register_collector(MetricTable::new(LINES, lines_dropped));
         let files = service.clone();
         registry.register_collector(MetricTable::new(FILES, move || files.file_metrics()));
+        let cache = service.clone();
+        registry.register_collector(MetricTable::new(CACHE, move || cache.cache_metrics()));
         let notifications = service.clone();
         registry.register_collector(MetricTable::new(NOTIFICATIONS, move || {
             notifications.notification_metrics()

@@ -43,7 +43,7 @@ impl PeerService for FilesForBackups {
 async fn read(files: &ClusterFiles, request: StoredFileRequest) -> Result<Bytes, FilesError> {
     let StoredFileRequest { shard, stored, at } = request;
     let end = stored.bytes.min(at.saturating_add((PARTS_AT_ONCE * PART_BYTES) as u64));
-    let mut reader = files.open(ShardId(shard), stored, at..end).await?;
+    let mut reader = files.open(ShardId(shard), stored, at..end, None).await?;
     let mut bytes = BytesMut::new();
     while let Some(part) = reader.next().await? {
         bytes.extend_from_slice(&part);

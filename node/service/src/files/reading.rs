@@ -9,6 +9,7 @@ use madang_model::id::ShardId;
 use madang_model::row::StoredFile;
 
 use super::bucket::ReadFromBucket;
+use super::part_cache::PartCache;
 use super::wire::{FileReply, FileRequest};
 use super::{ClusterFiles, FilesError, FilesShared, PART_BYTES};
 
@@ -26,20 +27,32 @@ pub struct FileReader {
     stream: Option<ReadFromBucket>,
     /// Another node had the last part.
     is_elsewhere: bool,
+    cache: Option<PartCache>,
 }
 
 impl ClusterFiles {
     /// Opens a range of a file that `shard` names. Errors: it cannot be read now.
-    pub async fn open(
+    pub(crate) async fn open(
         &self,
         shard: ShardId,
         stored: StoredFile,
         range: Range<u64>,
+        cache: Option<PartCache>,
     ) -> Result<FileReader, FilesError> {
         let files = Arc::clone(&self.0);
         let (at, to) = (range.start, range.end);
-        let mut reader =
-            FileReader { files, shard, stored, at, to, first: None, stream: None, is_elsewhere: false };
+        let cache = cache.filter(|_| PartCache::takes(stored));
+        let mut reader = FileReader {
+            files,
+            shard,
+            stored,
+            at,
+            to,
+            first: None,
+            stream: None,
+            is_elsewhere: false,
+            cache,
+        };
         reader.first = reader.next().await?;
         Ok(reader)
     }
@@ -66,6 +79,19 @@ impl FileReader {
     }
 
     async fn part(&mut self) -> Result<Bytes, FilesError> {
+        // An open stream cannot skip a part.
+        let cache = self.cache.as_ref().filter(|_| self.stream.is_none());
+        if let Some(part) = cache.and_then(|cache| cache.get(self.stored, self.at)) {
+            return Ok(part);
+        }
+        let part = self.stored_part().await?;
+        if let Some(cache) = self.cache.as_ref().filter(|_| !part.is_empty()) {
+            cache.keep(self.stored, self.at, &part);
+        }
+        Ok(part)
+    }
+
+    async fn stored_part(&mut self) -> Result<Bytes, FilesError> {
         if let Some(stream) = &mut self.stream {
             return self.files.noted(stream.next().await);
         }

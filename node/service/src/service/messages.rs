@@ -2,6 +2,7 @@
 
 pub(crate) mod annotations;
 mod buttons;
+mod cached_history;
 pub(crate) mod changes;
 mod custom_retry;
 mod history_page;

@@ -18,6 +18,7 @@ use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};
+use crate::http::handle::caller;
 use crate::http::problem;
 use crate::http::state::HttpState;
 use crate::operations::file_error;
@@ -97,7 +98,10 @@ async fn who(
     (room, file): (RoomId, FileId),
 ) -> Result<Caller, ApiError> {
     if asked.sign.is_empty() {
-        return session(state, request, BotAccess::Read).await;
+        return match connected_person(request, state).await {
+            Some(person) => Ok(person),
+            None => session(state, request, BotAccess::Read).await,
+        };
     }
     let wrong =
         |_| ApiError::new(ErrorKind::Unauthenticated, "this address of a file is not valid: get a new one");
@@ -109,6 +113,14 @@ async fn who(
     };
     let signer = operations(state)?.service().signer(room, file, address).await;
     signer.map_err(|error| file_error(&error))
+}
+
+/// The owner of the token, if a gateway's cache can tell.
+async fn connected_person(request: &HttpRequest, state: &HttpState) -> Option<Caller> {
+    let service = Some(operations(state).ok()?.service()).filter(|service| service.has_cache())?;
+    let client = caller(request, state.trusted_proxies.client(request.head())).ok()?;
+    let token = client.token.filter(|_| client.as_user.is_none())?;
+    service.connected_person(token.expose()).await
 }
 
 /// The wanted size of a picture, or the next larger one that there is.

@@ -1,11 +1,12 @@
 //! The pictures that users show to others. Whoever knows the id of a picture may see it: only users learn it.
 
-use madang_cluster::ShardReader;
+use madang_cluster::{Freshness, ShardReader};
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId, ShardId, UserId};
 use madang_model::row::PictureRow;
 use madang_protocol::accounts::{Empty, Profile};
 use madang_rules::command::AccountOp;
+use tokio::time::Instant;
 
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;
@@ -54,21 +55,42 @@ impl Service {
         owner: &PictureOwner,
         id: FileId,
     ) -> Result<Option<(PictureRow, FileReader)>, ServiceError> {
-        let (cluster, slots) = (&self.0.cluster, self.0.cluster.slots());
+        let slots = self.0.cluster.slots();
         let shard = match owner {
             PictureOwner::User(user) => {
                 self.check_format(Since::ManagedAccounts).map(|()| slots.of_user(user))
             }
             PictureOwner::Room(room) => self.check_format(Since::RoomPictures).map(|()| slots.of_room(room)),
         }?;
-        let mut found = owner.picture(&cluster.reader_now(shard)?, id).await?;
-        if found.is_none() {
-            // The picture may be so new that only its shard's leader has it.
-            found = owner.picture(&cluster.reader(shard).await?, id).await?;
-        }
-        let Some(row) = found else { return Ok(None) };
-        let reader = self.0.files.open(shard, row.stored, 0..row.stored.bytes).await?;
+        let Some(row) = self.picture_row(owner, id, shard).await? else { return Ok(None) };
+        let reader = self.0.files.open(shard, row.stored, 0..row.stored.bytes, self.part_cache()).await?;
         Ok(Some((row, reader)))
+    }
+
+    async fn picture_row(
+        &self,
+        owner: &PictureOwner,
+        id: FileId,
+        shard: ShardId,
+    ) -> Result<Option<PictureRow>, ServiceError> {
+        let (cluster, cache) = (&self.0.cluster, self.0.cache.as_ref());
+        let known = match cache {
+            Some(cache) => {
+                let known = cache.pictures.get(&(owner.clone(), id));
+                known.filter(|(began, _)| cache.followed.is_recent(*began)).map(|(_, row)| row)
+            }
+            None => owner.picture(&cluster.reader_now(shard)?, id).await?,
+        };
+        if known.is_some() {
+            return Ok(known);
+        }
+        // The picture may be so new that only its shard's leader has it.
+        let (began, reader) = (Instant::now(), cluster.reader(shard).await?);
+        let found = owner.picture(&reader, id).await?;
+        if let (Some(cache), Some(row), Freshness::Current) = (cache, &found, reader.freshness()) {
+            cache.pictures.insert((owner.clone(), id), (began, row.clone()));
+        }
+        Ok(found)
     }
 
     /// Stores the thumbnail of a picture whose bytes are all there, where the shard is.
@@ -85,7 +107,7 @@ impl Service {
 }
 
 /// Whose picture it is.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum PictureOwner {
     /// That of a user.
     User(UserId),

@@ -12,6 +12,7 @@ use madang_model::row::SessionRow;
 use madang_rules::command::{AccountLinkOp, AccountOp, SecondFactorOp, ServerAccountOp};
 
 use super::sessions::WRONG_TOKEN;
+use crate::auth::SessionToken;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
@@ -70,6 +71,38 @@ impl Service {
             *self.0.unleased_check_at.lock() = Some(Instant::now());
         }
         self.known_session_row(user, session).await
+    }
+
+    /// The same for a download. A gateway remembers the sessions of the users who are connected to it.
+    pub(in crate::service) async fn session_row_for_download(
+        &self,
+        user: &UserId,
+        session: &SessionId,
+    ) -> Result<Option<SessionRow>, ServiceError> {
+        let stamped = self.0.cache.as_ref().and_then(|cache| Some((cache, cache.followed.user_stamp(user)?)));
+        let Some((cache, stamp)) = stamped else { return self.session_row(user, session).await };
+        let key = (user.clone(), *session);
+        if let Some(row) = cache.sessions.get(&key, stamp) {
+            return Ok(Some(row));
+        }
+        let row = self.current_session_row(user, session).await?;
+        if let Some(row) = &row {
+            cache.sessions.keep(key, stamp, row.clone());
+        }
+        Ok(row)
+    }
+
+    /// The caller of a download, if the token is that of a person who is connected to this gateway and may read. `None`:
+    /// it needs the usual checks.
+    pub async fn connected_person(&self, token: &str) -> Option<Caller> {
+        let (cache, token) = (self.0.cache.as_ref()?, SessionToken::parse(token).ok()?);
+        cache.followed.user_stamp(&token.user)?;
+        let row = self.session_row_for_download(&token.user, &token.session).await.ok()??;
+        if row.scopes.is_some() || !token.fits(&row.token_hash) {
+            return None;
+        }
+        let caller = self.caller(token.user, token.session, None).await.ok()?;
+        self.is_known_to_meet_demand(&caller).then_some(caller)
     }
 
     /// Refuses a command if the caller's session, authenticated since `began`, may have ended.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use madang_cluster::Freshness;
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
@@ -23,6 +24,15 @@ impl Service {
     /// A file that the caller may read: of a message in a room that the caller has joined, or an own upload.
     /// The staff may also read what was reported.
     pub async fn file(&self, caller: &Caller, room: RoomId, file: FileId) -> Result<FileRow, ServiceError> {
+        // A key's standing in a room changes without an event.
+        let cache = self.0.cache.as_ref().filter(|_| !caller.is_key());
+        let cache = cache.and_then(|cache| Some((cache, cache.followed.room_stamp(&room)?)));
+        if let Some((cache, stamp)) = cache
+            && cache.members.get(&(room, caller.user.clone()), stamp).is_some()
+            && let Some(row) = cache.files.get(&(room, file), stamp)
+        {
+            return Ok(row);
+        }
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
         let row = match reader.file(&room, &file).await? {
@@ -33,6 +43,14 @@ impl Service {
         };
         let Some(row) = row else { return Err(Refusal::NoFile.into()) };
         let is_joined = readers.joined(&caller.user, &room).await.is_ok();
+        if let Some((cache, stamp)) = cache
+            && is_joined
+            && matches!(row.state, FileState::Sent { .. })
+            && readers.freshness() == Freshness::Current
+        {
+            cache.members.keep((room, caller.user.clone()), stamp, ());
+            cache.files.keep((room, file), stamp, row.clone());
+        }
         let may_read = match row.state {
             FileState::Waiting => is_joined && row.user == caller.user,
             FileState::Sent { .. } => is_joined,
@@ -80,7 +98,7 @@ impl Service {
     ) -> Result<Caller, ServiceError> {
         const WRONG: ServiceError =
             ServiceError::Unauthenticated("this address of a file is not valid (any more): get a new one");
-        let row = self.session_row(&address.user, &address.session).await?;
+        let row = self.session_row_for_download(&address.user, &address.session).await?;
         let SessionRow { token_hash, scopes, .. } = row.ok_or(WRONG)?;
         self.key_that_signed(&token_hash, |key| address.is_valid(key, (&room, &file), self.now_ms()))
             .ok_or(WRONG)?;
@@ -96,6 +114,6 @@ impl Service {
         stored: StoredFile,
         range: Range<u64>,
     ) -> Result<FileReader, ServiceError> {
-        Ok(self.0.files.open(self.0.cluster.slots().of_room(&room), stored, range).await?)
+        Ok(self.0.files.open(self.0.cluster.slots().of_room(&room), stored, range, self.part_cache()).await?)
     }
 }

@@ -277,7 +277,7 @@ impl Service {
     }
 }
 
-fn is_being_written(event: &RoomEvent) -> bool {
+pub(super) fn is_being_written(event: &RoomEvent) -> bool {
     live_content(event).is_ok_and(|(_, extra)| extra.is_being_written())
 }
 

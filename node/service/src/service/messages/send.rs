@@ -198,13 +198,7 @@ impl Service {
     /// A page of a room's log, oldest first. Errors: as for a room that the caller may not see, or a refusal
     /// if the caller has not joined.
     pub async fn history(&self, caller: &Caller, request: History) -> Result<Page, ServiceError> {
-        let max = self.0.options.history_page_max;
-        // The default is never more than the operator allows. A client that asks for more gets an error.
-        let limit = Operation::History.page_items(request.limit);
-        let limit = if request.limit.is_some() { limit } else { limit.min(max) };
-        if limit > max {
-            return Err(ServiceError::TooLarge { what: "field `limit`", limit: max as u64 });
-        }
+        let limit = self.history_limit(&request)?;
         let wanted = match (request.before, request.after, request.around) {
             (Some(seq), ..) => LogPage::Before(seq),
             (None, Some(seq), _) => LogPage::After(seq),
@@ -216,6 +210,18 @@ impl Service {
         let from = Arc::new(readers.of_room(&room).await?.clone());
         let page = self.0.rooms.history(from, room, wanted, limit, self.0.options.history_bytes_max).await?;
         self.page_response(&readers, (caller, room), page, wanted).await
+    }
+
+    /// How many events a page has at most.
+    pub(super) fn history_limit(&self, request: &History) -> Result<usize, ServiceError> {
+        let max = self.0.options.history_page_max;
+        // The default is never more than the operator allows. A client that asks for more gets an error.
+        let limit = Operation::History.page_items(request.limit);
+        let limit = if request.limit.is_some() { limit } else { limit.min(max) };
+        if limit > max {
+            return Err(ServiceError::TooLarge { what: "field `limit`", limit: max as u64 });
+        }
+        Ok(limit)
     }
 
     /// A page of a room's log or of a thread, with the texts of live messages and the caller's own reactions.

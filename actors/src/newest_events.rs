@@ -8,12 +8,23 @@ use madang_cluster::{EventPage, LogPage};
 use madang_model::row::EventBody;
 use madang_rules::event::{LogChange, RoomEvent};
 
-use super::mailbox::PageRequest;
-
 /// The approximate memory of an event besides its text.
 const EVENT_BYTES: usize = 256;
 /// A full cache is shortened by this share of its limit, so that not every event moves it.
 const TRIM_SHARE: usize = 8;
+
+/// Describes a page of a log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct PageRequest {
+    /// The page's position in the log.
+    pub(crate) page: LogPage,
+    /// Events in the page at most.
+    pub(crate) limit: usize,
+    /// Bytes in the page at most. One event always fits.
+    pub(crate) bytes_max: usize,
+    /// The newest seq of the log at the time of the request. A page from the cache must be at least as new.
+    pub(crate) at_least: u64,
+}
 
 /// The memory limit for the cached events of all rooms of a node. Clones share it.
 #[derive(Debug, Clone)]
@@ -50,7 +61,7 @@ impl TailBudget {
 /// The newest events of one room. Invariant: their seqs have no gap, and end at the newest seq that is known.
 /// It may be empty when the node's memory limit is reached.
 #[derive(Debug)]
-pub(super) struct NewestEvents {
+pub(crate) struct NewestEvents {
     events: VecDeque<Arc<RoomEvent>>,
     /// The newest seq known, even if its event is not cached.
     last_seq: u64,
@@ -63,29 +74,34 @@ pub(super) struct NewestEvents {
 
 impl NewestEvents {
     /// Without any event.
-    pub(super) fn new(events_max: usize, budget: TailBudget) -> Self {
+    pub(crate) fn new(events_max: usize, budget: TailBudget) -> Self {
         let events_max = events_max.max(1);
         Self { events: VecDeque::new(), last_seq: 0, oldest_seq: 1, bytes: 0, events_max, budget }
     }
 
     /// Sets how many events are cached.
-    pub(super) fn keep(&mut self, events_max: usize) {
+    pub(crate) fn keep(&mut self, events_max: usize) {
         self.events_max = events_max.max(1);
         self.trim();
     }
 
     /// Whether it has events, and may hold more than a load of `events` would bring.
-    pub(super) fn is_longer_than(&self, events: usize) -> bool {
+    pub(crate) fn is_longer_than(&self, events: usize) -> bool {
         !self.events.is_empty() && self.events_max > events
     }
 
     /// The newest seq known; 0: none.
-    pub(super) fn last_seq(&self) -> u64 {
+    pub(crate) fn last_seq(&self) -> u64 {
         self.last_seq
     }
 
+    /// The cached events, oldest first.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Arc<RoomEvent>> {
+        self.events.iter()
+    }
+
     /// Adds a new event of the log. A repeat is dropped. After a gap the earlier events are dropped.
-    pub(super) fn push(&mut self, event: Arc<RoomEvent>) {
+    pub(crate) fn push(&mut self, event: Arc<RoomEvent>) {
         if event.seq > self.last_seq {
             self.append(event);
             self.trim();
@@ -95,7 +111,7 @@ impl NewestEvents {
     /// Takes the newest events from a read of the log. Events that came meanwhile are kept if there is no
     /// gap. The limits may be exceeded until [`trim`](Self::trim), so that readers who waited for this load
     /// can be served from it.
-    pub(super) fn load(&mut self, page: EventPage) {
+    pub(crate) fn load(&mut self, page: EventPage) {
         if let Some(first) = page.events.first().filter(|_| !page.more) {
             self.oldest_seq = first.seq;
         }
@@ -115,7 +131,7 @@ impl NewestEvents {
     }
 
     /// Drops the oldest events until the limits are met.
-    pub(super) fn trim(&mut self) {
+    pub(crate) fn trim(&mut self) {
         if self.events.len() > self.events_max + self.events_max / TRIM_SHARE {
             self.forget(self.events.len() - self.events_max);
         } else if self.budget.is_exceeded() {
@@ -124,7 +140,7 @@ impl NewestEvents {
     }
 
     /// The page, if all of it is cached. The same rules apply as for a page that is read from the log.
-    pub(super) fn page(&self, wanted: PageRequest) -> Option<EventPage> {
+    pub(crate) fn page(&self, wanted: PageRequest) -> Option<EventPage> {
         let first = self.events.front()?.seq;
         if self.last_seq() < wanted.at_least {
             return None;
