@@ -27,8 +27,8 @@ use crate::newest_events::PageRequest;
 use crate::session_lease::{SESSION_LEASE, SessionLeases};
 use cached_rooms::CachedRooms;
 
-/// How many of a room's newest events are cached.
-pub const CACHED_EVENTS: usize = 100;
+/// How many of a room's newest events are cached: the largest page.
+pub const CACHED_EVENTS: usize = 200;
 
 /// The version of a room or a user on this node. No stamp comes back once it has changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -68,7 +68,8 @@ impl Service {
     }
 
     async fn load_events(self, user: UserId, room: RoomId, load: EventsLoad) -> Option<()> {
-        let (readers, bytes_max) = (self.readers(), self.0.options.history_bytes_max);
+        // More than a page takes, so that the cache can tell where a page of large events ends.
+        let (readers, bytes_max) = (self.readers(), self.0.options.history_bytes_max.saturating_mul(2));
         // A deleted room keeps its events and its listeners for a moment.
         readers.joined(&user, &room).await.ok()?;
         let reader = readers.of_room(&room).await.ok()?;
