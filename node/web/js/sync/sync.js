@@ -196,7 +196,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   async function history(room, where, read = call) {
     try {
-      const page = await historyPastVotes(read, { room, limit: PAGE, ...where });
+      const page = await historyPastVotes(read, { room, limit: PAGE, cached: true, ...where });
       if (page.stale) foundStale(room);
       return page;
     } catch (error) {

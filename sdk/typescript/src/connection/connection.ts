@@ -3,6 +3,7 @@
 import type { Connected, TokenRenewed } from '../api.js';
 import { asMadangError, closed, MadangError, NotSent, offline } from '../errors.js';
 import { wrongAddresses } from './address-check.js';
+import { NearestNode } from './nearest-node.js';
 import { NodeAddresses } from './node-addresses.js';
 import { NodeCheck } from './node-check.js';
 import { afterClose, reconnectDelayMs } from './reconnect.js';
@@ -70,6 +71,7 @@ export class Connection {
   readonly addresses: NodeAddresses;
   readonly #options: ConnectionOptions;
   readonly #nodeCheck: NodeCheck;
+  readonly #nearest = new NearestNode();
   #state: ConnectionState = { state: 'closed', error: offline() };
   #session = new AbortController();
   #user = '';
@@ -161,12 +163,22 @@ export class Connection {
     this.leaveIfSilent();
     const socket = this.#socket;
     if (socket === null || this.#state.state !== 'online') throw new NotSent();
-    const answer = socket.command(operation, request, timeoutMs);
+    const answer = socket.command(operation, forNode(this.#state.server, operation, request), timeoutMs);
     answer.then(
       (said) => socket === this.#socket && this.#nodeCheck.answered(said),
       (error: unknown) => socket === this.#socket && this.#nodeCheck.failed(error),
     );
+    const move = () => this.#moveNearer();
+    answer.then(move, move);
     return answer;
+  }
+
+  /** Resumes at a nearer node, if one was found. Not while a command waits: it would fail, and may not be repeatable. */
+  #moveNearer(): void {
+    const { nearer } = this.#nearest;
+    if (nearer === undefined || !this.#socket?.isIdle) return;
+    this.addresses.redirect([nearer]);
+    this.#dial();
   }
 
   #dial(): void {
@@ -214,6 +226,7 @@ export class Connection {
     this.#silenceMaxMs = ping_ms + PING_LATE_MS;
     this.#onlineAt = Date.now();
     if (server.token_ms !== undefined && this.#options.renewToken !== undefined) this.#renewal.start(server.token_ms);
+    if (server.regions) void this.#nearest.race(this.addresses.all).then(() => this.#moveNearer());
     this.#enter({ state: 'online', resume, server });
   }
 
@@ -299,6 +312,7 @@ export class Connection {
     clearTimeout(this.#silenceTimer);
     this.#renewal.stop();
     this.#nodeCheck.stop();
+    this.#nearest.stop();
     this.#socket?.close();
     this.#socket = null;
   }
@@ -318,6 +332,10 @@ export class Connection {
     this.#options.onState(state);
   }
 }
+
+/** A request as this node takes it. One without a cache may be of a release that refuses the field `cached`. */
+export const forNode = ({ cache }: Connected, operation: string, request: unknown): unknown =>
+  operation === 'history' && !cache ? { ...(request as object), cached: undefined } : request;
 
 const expires = () => new MadangError({ name: 'expires', message: 'the token expires soon' });
 

@@ -83,7 +83,7 @@ export class NodeCheck {
 }
 
 /** `hidden`: a proxy does not let the question through. */
-const readiness = (url: string) =>
+export const readiness = (url: string) =>
   request({ method: 'HEAD', url: `${url}/readyz`, timeoutMs: CHECK_MS }).then(
     () => 'ready' as const,
     (error: unknown) => (asMadangError(error).temporary ? ('failing' as const) : ('hidden' as const)),

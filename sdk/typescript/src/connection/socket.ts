@@ -57,6 +57,11 @@ export class Socket {
     return Date.now() - this.#heardAt;
   }
 
+  /** Whether no command waits for its answer. */
+  get isIdle(): boolean {
+    return this.#commands.size === 0;
+  }
+
   /** Resolves with the answer. Rejects with the server's error, `timeout`, or `offline` if the connection breaks. */
   command(operation: string, request: unknown, timeoutMs: number): Promise<unknown> {
     const id = this.#nextId++;

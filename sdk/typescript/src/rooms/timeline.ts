@@ -15,7 +15,7 @@ export interface TimelineEvents {
 }
 
 export interface TimelineOptions {
-  read(where: { before?: number; after?: number; limit?: number }): Promise<Page>;
+  read(where: { before?: number; after?: number; limit?: number; cached?: boolean }): Promise<Page>;
   readLive: LiveTextsOptions['read'];
   stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
   me: string;
@@ -156,7 +156,7 @@ export class Timeline extends Emitter<TimelineEvents> {
   }
 
   async #restart(): Promise<void> {
-    const { events, more } = await this.#options.read({});
+    const { events, more } = await this.#options.read({ cached: true });
     this.#from = events[0]?.seq ?? 0;
     this.#through = events.at(-1)?.seq ?? 0;
     this.#end = Math.max(this.#end, this.#through);

@@ -7,6 +7,7 @@ import {
   Connection,
   type ConnectionOptions,
   type ConnectionState,
+  forNode,
 } from '../connection/connection.js';
 import { endSession } from '../connection/http.js';
 import { closed, MadangError, NotSent, offline } from '../errors.js';
@@ -168,8 +169,10 @@ export class SharedConnection implements ClientConnection {
   async command(operation: string, request: unknown, timeoutMs: number): Promise<unknown> {
     if (this.#isHolder) return this.#own.command(operation, request, timeoutMs);
     if (this.#state.state !== 'online') throw new NotSent();
+    // Here too, since the holder may be a tab of an older release.
+    const sent = forNode(this.#state.server, operation, request);
     this.leaveIfSilent();
-    return this.#commands.send(operation, request, timeoutMs);
+    return this.#commands.send(operation, sent, timeoutMs);
   }
 
   /** This tab connects, and goes on where it has followed the holder before. */

@@ -12,7 +12,7 @@ export async function* texts(...all) {
 }
 
 /** `refuse(name, request)` may name an error. `my` is what it says of the user in each room. */
-export function fakeNode({ user = 'minji', bytesMax = 4_096 } = {}) {
+export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
   const logs = { r: [], s: [] };
   const sockets = new Set();
   const node = { logs, asked: [], refuse: () => {}, my: { state: 'joined', read_seq: 0, unread: 0, mentions: 0 } };
@@ -47,6 +47,7 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096 } = {}) {
       ping_ms: 1e6,
       cursor: 'c',
       nodes: [],
+      cache,
       limits: { frame_bytes_max: 65_536, text_bytes_max: bytesMax },
     }),
     rooms: () => ({ rooms: Object.keys(logs).map(roomOf), next: null }),
