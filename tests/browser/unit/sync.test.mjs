@@ -267,5 +267,5 @@ test('scrolling in the messages of an earlier visit does not keep the room from 
   await sync.connected();
   await until('the first page is there', whole);
   assert.equal(store.state.timelines.get('R').restored, false);
-  assert.deepEqual(askedHistory, { room: 'R', limit: 100 });
+  assert.deepEqual(askedHistory, { room: 'R', limit: 100, cached: true });
 });
