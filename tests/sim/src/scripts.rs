@@ -15,6 +15,7 @@ macro_rules! scripts {
 
 mod automatic_shards;
 mod batching;
+mod cache_hits;
 mod careful_retention;
 mod clock;
 mod costs;
@@ -38,6 +39,7 @@ mod splits;
 const FILES: &[&[NamedScript]] = &[
     automatic_shards::SCRIPTS,
     batching::SCRIPTS,
+    cache_hits::SCRIPTS,
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
     costs::SCRIPTS,

@@ -48,6 +48,18 @@ impl HttpClient {
         self.learn(turn, answer_to(request, &path).await)
     }
 
+    /// Sets the caller's picture. Answers its path.
+    pub async fn set_picture(&self, body: impl Into<Body>) -> Result<String, ClientError> {
+        #[derive(Deserialize)]
+        struct WithPicture {
+            picture: String,
+        }
+        let path = "/v1/me/picture";
+        let (turn, request) = self.begin(Method::PUT, path);
+        let WithPicture { picture } = self.learn(turn, answer_to(request.body(body), path).await)?;
+        Ok(picture)
+    }
+
     /// Begins an upload in parts. Answers its path, which is the same on every node.
     pub async fn begin_upload(&self, room: &str, bytes: u64) -> Result<String, ClientError> {
         let path = format!("/v1/rooms/{room}/uploads");
