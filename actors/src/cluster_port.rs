@@ -12,6 +12,7 @@ use madang_cluster::{
     Cluster, ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
     PeerService, ServiceId, ShardReader,
 };
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
 use madang_rules::command::Op;
@@ -121,6 +122,11 @@ pub trait PeerNodes: Send + Sync + 'static {
         nodes.filter(|node| !madang_cluster::is_gateway(*node)).collect()
     }
 
+    /// The nodes that pull the events of a topic from this one.
+    fn watchers_of(&self, _topic: &FeedTopic) -> Vec<u64> {
+        Vec::new()
+    }
+
     /// Registers the handler of other nodes' requests to a service. Once for each service.
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>);
 
@@ -169,6 +175,11 @@ pub trait ClusterPort: Proposer + PeerNodes {
     /// See [`Cluster::lacks_majority`].
     fn lacks_majority(&self, _shard: ShardId) -> BoxFuture<'_, bool> {
         Box::pin(std::future::ready(false))
+    }
+
+    /// Whether the cluster has switched to a format that has this feature.
+    fn supports(&self, _feature: Since) -> bool {
+        true
     }
 
     /// The guarantee that this node breaks on purpose, for a test.
@@ -236,6 +247,10 @@ impl PeerNodes for Cluster {
 
     fn holders(&self, shard: ShardId) -> Vec<u64> {
         Self::holders(self, shard)
+    }
+
+    fn watchers_of(&self, topic: &FeedTopic) -> Vec<u64> {
+        Self::watchers_of(self, topic)
     }
 
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>) {
@@ -381,6 +396,10 @@ impl ClusterPort for Cluster {
 
     fn fault_switch(&self) -> FaultSwitch {
         Self::fault_switch(self)
+    }
+
+    fn supports(&self, feature: Since) -> bool {
+        Self::supports(self, feature)
     }
 
     fn tuned(&self) -> Tunables {

@@ -1,6 +1,8 @@
 //! An in-memory cluster for tests. It accepts every send at once. Tests can hold answers back, silence the
 //! feed, make reads fail, and set the leader. Several can be linked as nodes.
 
+mod peer_nodes;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
@@ -29,8 +31,7 @@ use tokio::sync::{broadcast, watch};
 use tokio::time::Instant;
 
 use crate::cluster_port::{
-    ClusterPort, EndedSessions, Observers, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog,
-    TypingPermission,
+    ClusterPort, EndedSessions, Observers, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission,
 };
 use crate::views::{OwnMembership, RoomView, RoomViewer, Unreadable};
 
@@ -51,6 +52,12 @@ pub(crate) struct FakeCluster {
     links: Mutex<BTreeMap<u64, Weak<Self>>>,
     linked: watch::Sender<BTreeSet<u64>>,
     services: Mutex<HashMap<ServiceId, Arc<dyn PeerService>>>,
+    /// Whether it votes in all shards, or in none.
+    pub(crate) is_voter: AtomicBool,
+    /// The wanted topics, each as often as it is wanted.
+    topics: Mutex<Vec<FeedTopic>>,
+    /// The messages about presence, each behind its receiver.
+    pub(crate) presence_sent: Mutex<Vec<(u64, Bytes)>>,
     shards: KnownShards,
     /// Shards whose feed is requested.
     pub(crate) wanted: Mutex<BTreeSet<ShardId>>,
@@ -104,6 +111,9 @@ impl FakeCluster {
             links: Mutex::default(),
             linked: watch::Sender::default(),
             services: Mutex::default(),
+            is_voter: AtomicBool::new(!madang_cluster::is_gateway(node)),
+            topics: Mutex::default(),
+            presence_sent: Mutex::default(),
             shards: KnownShards::new(slots),
             wanted: Mutex::default(),
             // Also for the shards that tests split off.
@@ -222,39 +232,6 @@ impl Proposer for FakeCluster {
             Some(held) => held.push((then, reply)),
             None => then(Ok(Ok(reply))),
         }
-    }
-}
-
-impl PeerNodes for FakeCluster {
-    fn node_id(&self) -> u64 {
-        self.node
-    }
-
-    fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
-        Ok(self.own_leaders.lock().get(&shard).cloned().unwrap_or_else(|| self.leader.subscribe()))
-    }
-
-    fn linked(&self) -> watch::Receiver<BTreeSet<u64>> {
-        self.linked.subscribe()
-    }
-
-    fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>) {
-        self.services.lock().insert(service, handler);
-    }
-
-    fn request(&self, node: u64, service: ServiceId, payload: Bytes) -> ReadFuture<'static, Bytes> {
-        if service == ServiceId::ROOMS {
-            self.requests.fetch_add(1, Ordering::Relaxed);
-        }
-        let peer = self.links.lock().get(&node).and_then(Weak::upgrade);
-        let handler = peer.and_then(|peer| peer.services.lock().get(&service).cloned());
-        let Some(handler) = handler else {
-            let why = format!("node {node} is not linked");
-            return Box::pin(ready(Err(ClusterError::Unavailable { why })));
-        };
-        // Called now, so that requests begin in the order of calls.
-        let answer = handler.request(self.node, payload);
-        Box::pin(async move { answer.await.map_err(|why| ClusterError::Interrupted { why }) })
     }
 }
 
@@ -382,9 +359,16 @@ impl ClusterPort for FakeCluster {
         Ok(self.complete_at.subscribe())
     }
 
-    fn want_topic(&self, _: FeedTopic) {}
+    fn want_topic(&self, topic: FeedTopic) {
+        self.topics.lock().push(topic);
+    }
 
-    fn forgo_topic(&self, _: FeedTopic) {}
+    fn forgo_topic(&self, topic: FeedTopic) {
+        let mut topics = self.topics.lock();
+        if let Some(at) = topics.iter().position(|wanted| *wanted == topic) {
+            topics.swap_remove(at);
+        }
+    }
 
     fn want_feed(&self, shard: ShardId) {
         self.wanted.lock().insert(shard);

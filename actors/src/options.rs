@@ -111,6 +111,8 @@ pub struct PresenceOptions {
     pub room_members_max: u64,
     /// Whether contacts get presence changes without sharing a room.
     pub to_contacts: OnOff,
+    /// Whether a data node does without the boards of shards for which it has no voter.
+    pub only_watched: OnOff,
 }
 
 impl Default for ActorOptions {
@@ -162,6 +164,7 @@ impl Default for PresenceOptions {
             grace_ms: 5_000,
             room_members_max: 200,
             to_contacts: OnOff::On,
+            only_watched: OnOff::Off,
         }
     }
 }

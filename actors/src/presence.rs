@@ -5,7 +5,7 @@
 //! Nodes report their connected users to the homes, and the homes post on every node's *board* what others
 //! may see. Between two nodes this is one stream of bounded portions in each direction, for all shards
 //! (`node_exchange`). Reads are answered from the board, and its changes are pushed to listeners on the node
-//! (`announcer`).
+//! (`announcer`). A gateway has no boards, and gets only the changes that its listeners see (`boardless`).
 //!
 //! Nobody goes offline because a home moves. The boards keep what the old home posted until the new one is
 //! *settled*: every reachable node has reported, and the grace period has passed. The users of an unreachable
@@ -23,8 +23,8 @@
 //!
 //! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
 //! (what a home knows), `machine` (the decisions for one user), `board` (what the homes post). Between nodes:
-//! `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`. The actors:
-//! `mailbox`, `actor`. For the listeners: `announcer`.
+//! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `boardless`. The
+//! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcer`.
 
 pub(crate) mod handle_state;
 pub use crate::views::{Attention, Availability, VisiblePresence};
@@ -36,9 +36,11 @@ mod board;
 mod home;
 mod machine;
 
+mod observed;
 mod outgoing_updates;
 mod wire;
 
+mod boardless;
 mod homes;
 mod node_exchange;
 mod peer_requests;
@@ -49,10 +51,13 @@ mod mailbox;
 mod thread;
 
 mod announcer;
+mod pending_notices;
 pub(crate) use announcer::Announcer;
 
 #[cfg(test)]
 mod board_tests;
+#[cfg(test)]
+mod boardless_tests;
 #[cfg(test)]
 mod home_tests;
 #[cfg(test)]
@@ -107,6 +112,7 @@ impl PresenceHandle {
         options: PresenceOptions,
     ) -> io::Result<Self> {
         let core = Arc::new(PresenceCore::new(cluster.clone(), connected_users.clone(), options));
+        core.review_boards();
         let thread = PresenceThread::start()?;
         let registry = Mutex::new(start_registry(&thread, &core));
         let inner =
@@ -156,7 +162,7 @@ impl PresenceHandle {
             PresenceChanged::Yes => inner.report(user),
             PresenceChanged::No => {}
             PresenceChanged::Unknown => {
-                for node in inner.core.cluster.linked().borrow().iter().copied() {
+                for node in inner.core.cluster.client_nodes() {
                     let (core, news) =
                         (inner.core.clone(), PresenceUpdate::Attend(user.clone(), session, attention));
                     tokio::spawn(async move {
@@ -191,16 +197,18 @@ impl PresenceHandle {
         }
     }
 
-    /// A user blocked or unblocked another one who is connected to this node.
+    /// A user blocked or unblocked another one.
     pub(crate) fn block_changed(&self, user: &UserId, other: &UserId) {
         if let Some(inner) = &self.inner {
             inner.core.block_changed(user, other);
         }
     }
 
-    /// Changes of presence settings in this shard may have been missed.
+    /// The feed of this shard has skipped. So changes of presence settings may have been missed, and the changes that
+    /// the feed's source passes on.
     pub(crate) fn rows_may_have_changed(&self, shard: ShardId) {
         let Some(inner) = &self.inner else { return };
+        inner.core.tell_boards();
         let Some(shard) = inner.core.shard(shard) else { return };
         let users: Vec<UserId> = match &*shard.home.lock() {
             Some(home) => home.users().cloned().collect(),
@@ -220,12 +228,13 @@ impl PresenceHandle {
     }
 }
 
-/// Checks devices for inactivity as long as presence exists.
+/// Checks devices for inactivity, and which boards this node needs, as long as presence exists.
 async fn sweep(inner: std::sync::Weak<PresenceShared>) {
     loop {
         let Some(every) = inner.upgrade().map(|inner| inner.core.options.idle_after_ms / 4) else { return };
         tokio::time::sleep(Duration::from_millis(every.max(1)).min(SWEEP_EVERY)).await;
         let Some(inner) = inner.upgrade() else { return };
+        inner.core.review_boards();
         let now_ms = inner.core.now_ms();
         inner.core.connected_users.sweep(now_ms).iter().for_each(|user| inner.report(user));
     }

@@ -125,9 +125,7 @@ impl UserEventTask {
 
     /// A user blocked another one, who gets no presence of the user from now on, or unblocked them.
     pub(super) fn blocked(&self, user: &UserId, other: &UserId) {
-        if self.parts.connected_users.is_here(other) {
-            self.parts.presence.block_changed(user, other);
-        }
+        self.parts.presence.block_changed(user, other);
     }
 
     /// A session was ended.

@@ -1,5 +1,5 @@
 //! Pushes presence changes from the board to listeners on this node: the user's contacts, and the members of
-//! the user's smaller rooms.
+//! the user's smaller rooms. For the homes on this node it also finds those listeners on nodes without boards.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use madang_cluster::ClusterError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberState};
 
+use super::observed::ObservedChange;
 use super::shared_state::PresenceCore;
 use crate::cluster_port::{Observers, RoomHead, ShardLog};
 use crate::frame_encoder::FrameEncoder;
@@ -31,6 +32,14 @@ struct FailedNotice {
     shown: VisiblePresence,
 }
 
+/// Where the listeners are for whom changes are announced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum NoticeScope {
+    Here,
+    /// On nodes without the user's board.
+    Boardless,
+}
+
 /// Pushes presence changes to listeners on this node.
 #[derive(Clone)]
 pub(crate) struct Announcer {
@@ -43,15 +52,34 @@ pub(crate) struct Announcer {
 }
 
 impl Announcer {
+    /// Runs without end.
+    pub(super) async fn run(self, core: Arc<PresenceCore>) {
+        tokio::join!(
+            self.announce(&core, NoticeScope::Here),
+            self.announce(&core, NoticeScope::Boardless),
+            self.push_arrived(&core),
+            core.boardless.repeat(),
+        );
+    }
+
     /// Announces changes one user after the other, without end. Several changes of a user meanwhile are
     /// announced as one.
-    pub(super) async fn run(self, core: Arc<PresenceCore>) {
+    async fn announce(&self, core: &PresenceCore, scope: NoticeScope) {
+        let pending = match scope {
+            NoticeScope::Here => &core.pending_notices,
+            NoticeScope::Boardless => &core.boardless.pending,
+        };
         loop {
-            let news: Vec<(UserId, VisiblePresence)> = core.pending_notices.lock().drain().collect();
-            let partings = std::mem::take(&mut *core.block_changes.lock());
+            let mut news: Vec<(UserId, VisiblePresence)> = pending.changes.lock().drain().collect();
+            let mut partings = std::mem::take(&mut *pending.blocks.lock());
             if news.is_empty() && partings.is_empty() {
-                core.wake.notified().await;
+                pending.wake.notified().await;
                 continue;
+            }
+            if scope == NoticeScope::Boardless {
+                let is_needed = core.exchange.has_boardless();
+                news.retain(|(user, _)| is_needed && core.seen(user).is_some());
+                partings.retain(|(user, _)| is_needed && core.seen(user).is_some());
             }
             let mut failed = false;
             for (user, other) in partings {
@@ -59,21 +87,20 @@ impl Announcer {
                 let is_news = news.iter().any(|(who, _)| *who == user);
                 // If the user was offline anyway, a notice would only reveal the block.
                 let was_seen = is_news || core.announced(&user).state != Availability::Offline;
-                if was_seen && self.part(&core, &user, &other).await.is_err() {
+                if was_seen && self.part(core, scope, &user, &other).await.is_err() {
                     failed = true;
-                    core.block_changed(&user, &other);
+                    pending.add_block(&user, &other);
                 }
             }
-            let notices = news.into_iter().map(|(user, shown)| self.notice(&core, user, shown));
-            let mut notices = stream::iter(notices).buffered(LOOKS_AT_ONCE);
-            while let Some(notice) = notices.next().await {
-                match notice {
-                    Ok(Some(notice)) => self.hubs.notice(&notice),
-                    Ok(None) => {}
+            let changes = news.into_iter().map(|(user, shown)| self.observe(core, scope, user, shown));
+            let mut changes = stream::iter(changes).buffered(LOOKS_AT_ONCE);
+            while let Some(change) = changes.next().await {
+                match change {
+                    Ok(change) => self.deliver(core, scope, change),
                     Err(FailedNotice { user, shown }) => {
                         failed = true;
                         // A newer change is kept.
-                        core.pending_notices.lock().entry(user).or_insert(shown);
+                        pending.changes.lock().entry(user).or_insert(shown);
                     }
                 }
             }
@@ -83,38 +110,68 @@ impl Announcer {
         }
     }
 
-    /// The notice for a changed user; `None`: nobody on this node needs it.
-    async fn notice(
+    /// Pushes the changes of users whose board this node lacks, without end.
+    async fn push_arrived(&self, core: &PresenceCore) {
+        loop {
+            for mut change in core.boardless.next_arrived().await {
+                change.rooms.retain(|room| self.is_told_here(room));
+                self.deliver(core, NoticeScope::Here, change);
+                tokio::task::coop::consume_budget().await;
+            }
+        }
+    }
+
+    /// Finds who is told of a changed user.
+    async fn observe(
         &self,
         core: &PresenceCore,
+        scope: NoticeScope,
         user: UserId,
         shown: VisiblePresence,
-    ) -> Result<Option<Notice>, FailedNotice> {
+    ) -> Result<ObservedChange, FailedNotice> {
         // Reads of local rows never wait, so yield to other tasks now and then.
         tokio::task::coop::consume_budget().await;
-        let (rooms, circle) = match self.whom_to_tell(core, &user).await {
-            Ok(found) => found,
+        let found = self.whom_to_tell(core, scope, &user).await;
+        match found {
+            Ok((rooms, Observers { contacts, blocked })) => {
+                Ok(ObservedChange { user, shown, rooms, users: contacts, except: blocked, passed_on: false })
+            }
             Err(error) => {
                 tracing::debug!(%error, "cannot tell yet who came or went");
-                return Err(FailedNotice { user, shown });
+                Err(FailedNotice { user, shown })
             }
-        };
-        let Observers { contacts, blocked } = circle;
-        let users: Vec<UserId> =
-            contacts.into_iter().filter(|contact| core.connected_users.is_here(contact)).collect();
-        if rooms.is_empty() && users.is_empty() {
-            return Ok(None);
         }
-        let line = self.encoder.presence(&user, &shown);
-        Ok(Some(Notice { about: user, rooms, users, except: blocked, line }))
+    }
+
+    fn deliver(&self, core: &PresenceCore, scope: NoticeScope, mut change: ObservedChange) {
+        if scope == NoticeScope::Boardless {
+            return core.send_to_holders(&change);
+        }
+        change.users.retain(|user| core.connected_users.is_here(user));
+        if change.has_observers() {
+            let ObservedChange { user, shown, rooms, users, except, .. } = change;
+            let line = self.encoder.presence(&user, &shown);
+            self.hubs.notice(&Notice { about: user, rooms, users, except, line });
+        }
+    }
+
+    /// Whether a room has listeners on this node that get presence now.
+    fn is_told_here(&self, room: &RoomId) -> bool {
+        (self.has_listeners)(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
     }
 
     /// After a block, tells `other` one last time about `user`: offline. After an unblock, sends the current
     /// state. Only if `other` otherwise gets the user's presence, or the notice would reveal the block.
-    async fn part(&self, core: &PresenceCore, user: &UserId, other: &UserId) -> Result<(), ClusterError> {
+    async fn part(
+        &self,
+        core: &PresenceCore,
+        scope: NoticeScope,
+        user: &UserId,
+        other: &UserId,
+    ) -> Result<(), ClusterError> {
         let shared = async {
             let mine = core.cluster.reader_now(core.shard_of(user))?;
-            let told = self.rooms_to_tell(core, &*mine, user).await?;
+            let told = self.rooms_to_tell(core, scope, &*mine, user).await?;
             let theirs = core.cluster.reader_now(core.shard_of(other))?.rooms_of(other).await?;
             let joined = theirs.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
             let joined: HashSet<RoomId> = joined.map(|(room, _)| room).collect();
@@ -127,9 +184,8 @@ impl Announcer {
         })?;
         if let Some(is_blocked) = is_blocked {
             let shown = if is_blocked { VisiblePresence::hidden() } else { core.announced(user) };
-            let line = self.encoder.presence(user, &shown);
-            let (rooms, users, except) = (Vec::new(), vec![other.clone()], Vec::new());
-            self.hubs.notice(&Notice { about: user.clone(), rooms, users, except, line });
+            let users = vec![other.clone()];
+            self.deliver(core, scope, ObservedChange { users, ..ObservedChange::new(user.clone(), shown) });
         }
         Ok(())
     }
@@ -137,6 +193,7 @@ impl Announcer {
     async fn whom_to_tell(
         &self,
         core: &PresenceCore,
+        scope: NoticeScope,
         user: &UserId,
     ) -> Result<(Vec<RoomId>, Observers), ClusterError> {
         let of_user = core.cluster.reader_now(core.shard_of(user))?;
@@ -149,13 +206,14 @@ impl Announcer {
             let bots = async { core.cluster.reader_now(core.shard_of(&blocked))?.bots(&blocked).await };
             observers.blocked.extend(bots.await.unwrap_or_default());
         }
-        Ok((self.rooms_to_tell(core, &*of_user, user).await?, observers))
+        Ok((self.rooms_to_tell(core, scope, &*of_user, user).await?, observers))
     }
 
-    /// The user's rooms that have listeners on this node, are not too large and have presence switched on.
+    /// The user's rooms that may have listeners in the scope, are not too large and have presence switched on.
     async fn rooms_to_tell(
         &self,
         core: &PresenceCore,
+        scope: NoticeScope,
         of_user: &dyn ShardLog,
         user: &UserId,
     ) -> Result<Vec<RoomId>, ClusterError> {
@@ -164,9 +222,7 @@ impl Announcer {
         rooms.retain(|(_, row)| row.state == Some(MemberState::Joined));
         let mut told = Vec::new();
         // Most rooms of most users have listeners on other nodes only.
-        let told_of = |room: &RoomId| {
-            (self.has_listeners)(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
-        };
+        let told_of = |room: &RoomId| scope == NoticeScope::Boardless || self.is_told_here(room);
         for (room, _) in rooms.into_iter().rev().filter(|(room, _)| told_of(room)) {
             let shard = slots.of_room(&room);
             let head = match core.cluster.reader_now(shard)?.head(&room).await {

@@ -3,6 +3,8 @@
 //!
 //! Posts are accepted from one home at a time. When the home moves, its posts stay: the new home first
 //! collects the reports of all nodes, and only when it is settled are users removed whom it has not posted.
+//!
+//! A *closed* board only follows the home, and has no users: see `boardless`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,6 +41,9 @@ pub(super) struct PresenceBoard {
     mark: u32,
     /// Whether any home has posted all that it knows at least once.
     whole: bool,
+    is_closed: bool,
+    /// It was opened again. It refuses posts, so that the home begins with all that it knows.
+    awaits_list: bool,
     users: BTreeMap<UserId, Posted>,
 }
 
@@ -51,8 +56,30 @@ struct Posted {
 impl PresenceBoard {
     /// The home is on this node from now on.
     pub(super) fn lead(&mut self, epoch: u64) {
-        self.home = AcceptedHome::Here(epoch);
+        (self.home, self.awaits_list) = (AcceptedHome::Here(epoch), false);
         self.mark = self.mark.wrapping_add(1);
+    }
+
+    /// Takes posts from now on. Returns whether the board was closed.
+    pub(super) fn open(&mut self) -> bool {
+        if self.is_closed {
+            (self.whole, self.awaits_list) = (false, true);
+        }
+        std::mem::take(&mut self.is_closed)
+    }
+
+    /// Forgets all users and takes no posts, unless the home is on this node. Returns whether that changed anything.
+    pub(super) fn close(&mut self) -> bool {
+        if self.is_closed || matches!(self.home, AcceptedHome::Here(_)) {
+            return false;
+        }
+        (self.is_closed, self.users) = (true, BTreeMap::new());
+        true
+    }
+
+    /// Whether the board takes no posts.
+    pub(super) fn is_closed(&self) -> bool {
+        self.is_closed
     }
 
     /// The home is not on this node any more.
@@ -73,7 +100,7 @@ impl PresenceBoard {
             }
             Leader::Node(_) | Leader::Unknown => {}
         }
-        self.home = AcceptedHome::There(node, epoch);
+        (self.home, self.awaits_list) = (AcceptedHome::There(node, epoch), false);
         self.mark = self.mark.wrapping_add(1);
         Ok(())
     }
@@ -82,7 +109,7 @@ impl PresenceBoard {
     pub(super) fn split_off(&mut self, moves: impl Fn(&UserId) -> bool) -> Self {
         let (users, staying) = std::mem::take(&mut self.users).into_iter().partition(|(user, _)| moves(user));
         self.users = staying;
-        Self { mark: self.mark, whole: self.whole, users, ..Self::default() }
+        Self { mark: self.mark, whole: self.whole, is_closed: self.is_closed, users, ..Self::default() }
     }
 
     /// Sets which other nodes can be reached now.
@@ -99,8 +126,11 @@ impl PresenceBoard {
         by: AcceptedHome,
         posts: Vec<(UserId, VisiblePresence)>,
     ) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
-        if self.home != by {
+        if !self.accepts(by) {
             return Err(NotTheHome);
+        }
+        if self.is_closed {
+            return Ok(Vec::new());
         }
         let mark = self.mark;
         let mut news = Vec::new();
@@ -130,7 +160,7 @@ impl PresenceBoard {
 
     /// The home is settled: users whom it has not posted are offline. Returns them.
     pub(super) fn settled(&mut self, by: AcceptedHome) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
-        if self.home != by {
+        if !self.accepts(by) {
             return Err(NotTheHome);
         }
         self.mark_complete();
@@ -157,7 +187,7 @@ impl PresenceBoard {
 
     /// The home has posted all that it knows so far.
     pub(super) fn known(&mut self, by: AcceptedHome) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
-        if self.home != by {
+        if !self.accepts(by) {
             return Err(NotTheHome);
         }
         self.mark_complete();
@@ -169,6 +199,11 @@ impl PresenceBoard {
         self.whole = true;
     }
 
+    /// Whether it takes the posts of this home.
+    pub(super) fn accepts(&self, by: AcceptedHome) -> bool {
+        self.home == by && !self.awaits_list
+    }
+
     /// The accepted home.
     pub(super) fn home(&self) -> AcceptedHome {
         self.home
@@ -177,7 +212,12 @@ impl PresenceBoard {
     /// Whether any home has ever posted all that it knows. Before that, a user who is missing here may be
     /// online.
     pub(super) fn is_complete(&self) -> bool {
-        self.whole
+        self.whole && !self.is_closed
+    }
+
+    /// Whether the board is open, and not complete yet.
+    pub(super) fn is_filling(&self) -> bool {
+        !self.whole && !self.is_closed
     }
 
     /// What others see of a user who is online or idle.

@@ -84,13 +84,18 @@ impl PresenceShared {
         }
         let slots = core.slots();
         let epoch: u64 = rand::random();
-        let before: Vec<(UserId, Attention)> = {
+        let (was_closed, before): (bool, Vec<(UserId, Attention)>) = {
             let mut board = shard.board.lock();
+            let was_closed = board.open();
             board.lead(epoch);
             let word =
                 |(user, shown): (&UserId, &VisiblePresence)| Some((user.clone(), shown.state.attention()?));
-            board.online_users().filter_map(word).collect()
+            (was_closed, board.online_users().filter_map(word).collect())
         };
+        if was_closed {
+            core.tell_boards();
+        }
+        core.boardless.repeat_soon();
         let (mut home, lease) = PresenceHome::begin(epoch, before);
         let leases = home.linked(&core.cluster.linked().borrow());
         *shard.home.lock() = Some(home);
@@ -138,6 +143,7 @@ impl PresenceShared {
     /// Sets which other nodes can be reached now.
     fn linked(self: &Arc<Self>, nodes: &BTreeSet<u64>) {
         self.core.tell_these(nodes);
+        self.core.boardless.repeat_soon();
         for (id, shard) in self.core.shards() {
             shard.board.lock().linked(nodes);
             let leases = shard.home.lock().as_mut().map_or_else(Vec::new, |home| home.linked(nodes));
@@ -188,8 +194,8 @@ impl PresenceShared {
             }
             PresenceUpdate::Still(homes) => {
                 let believed = |(id, epoch): &(ShardId, u64)| {
-                    let home = self.core.shard(*id).map(|shard| shard.board.lock().home());
-                    home == Some(AcceptedHome::There(from, *epoch))
+                    let home = AcceptedHome::There(from, *epoch);
+                    self.core.shard(*id).is_some_and(|shard| shard.board.lock().accepts(home))
                 };
                 homes.iter().filter(|home| !believed(home)).map(|(id, _)| Refused::NotTheHome(*id)).collect()
             }
@@ -224,6 +230,16 @@ impl PresenceShared {
                 self.split_shards();
                 Vec::new()
             }
+            PresenceUpdate::NoPosts(shards) => {
+                self.core.hear_no_posts(from, shards);
+                Vec::new()
+            }
+            PresenceUpdate::Observed(change) => {
+                self.core.hear_observed(change);
+                Vec::new()
+            }
+            // It changes nothing.
+            PresenceUpdate::Shown(_) => Vec::new(),
         }
     }
 
@@ -268,6 +284,11 @@ impl PresenceShared {
         post: impl FnOnce(&mut PresenceBoard) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
     ) -> Vec<Refused> {
         let Some(shard) = self.core.shard(id) else { return vec![Refused::NotTheHome(id)] };
+        let is_closed = shard.board.lock().is_closed();
+        if is_closed {
+            // The home may not know it, for example because the shard is new.
+            self.core.tell_boards();
+        }
         let posted = post(&mut shard.board.lock());
         match posted {
             Ok(news) => {

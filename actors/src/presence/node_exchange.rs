@@ -5,13 +5,14 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_cluster::{ClusterError, ServiceId};
+use madang_cluster::{ClusterError, ServiceId, is_gateway};
 use madang_model::id::{ShardId, UserId};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
+use super::observed::ObservedChange;
 use super::outgoing_updates::{NextUpdate, OutgoingUpdates, PresenceChange, Topic, USERS_AT_ONCE};
 use super::shared_state::PresenceCore;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
@@ -35,7 +36,6 @@ struct PeerUpdates {
 }
 
 /// The pending updates for one node.
-#[derive(Default)]
 struct PendingUpdates {
     telling: Mutex<OutgoingUpdates>,
     wake: Notify,
@@ -65,8 +65,22 @@ impl Exchange {
     /// Queues a user's change for all nodes.
     pub(super) fn changed_for_all(&self, topic: Topic, user: &UserId, shown: &Arc<VisiblePresence>) {
         for told in self.0.lock().values() {
-            told.side.change(|telling| telling.changed(topic, user, Some(shown.clone())));
+            if told.side.telling.lock().takes_users(topic) {
+                told.side.change(|telling| telling.changed(topic, user, Some(shown.clone())));
+            }
         }
+    }
+
+    /// Queues a change with its observers for one node.
+    pub(super) fn observed(&self, node: u64, change: ObservedChange) {
+        if let Some(told) = self.0.lock().get(&node) {
+            told.side.change(|telling| telling.observed(change));
+        }
+    }
+
+    /// Whether any node lacks a board.
+    pub(super) fn has_boardless(&self) -> bool {
+        self.0.lock().values().any(|told| told.side.telling.lock().lacks_boards())
     }
 
     /// Changes the pending updates of all nodes.
@@ -101,21 +115,37 @@ impl PresenceCore {
         }
     }
 
+    /// A node says of which shards it has no board.
+    pub(super) fn hear_no_posts(self: &Arc<Self>, node: u64, shards: Vec<ShardId>) {
+        if !shards.is_empty() {
+            self.boardless.begin();
+        }
+        self.tell_too(node, |telling| telling.set_no_posts(shards.into_iter().collect()));
+        self.boardless.repeat_soon();
+    }
+
     /// Applies a change to a node's pending updates. A node that is new first gets everything that the homes
     /// on this node have posted.
     fn tell_too(self: &Arc<Self>, node: u64, change: impl FnOnce(&mut OutgoingUpdates)) {
         let mut all = self.exchange.0.lock();
         let told = all.entry(node).or_insert_with(|| {
-            let side = Arc::new(PendingUpdates::default());
+            let mut telling = OutgoingUpdates::default();
+            if is_gateway(node) {
+                self.boardless.begin();
+                telling = OutgoingUpdates::for_gateway();
+            }
+            if self.may_lack_boards() {
+                telling.tell_boards();
+            }
             for (id, shard) in self.shards() {
                 if let Some(home) = &*shard.home.lock() {
-                    let mut telling = side.telling.lock();
                     telling.begin(Topic::Posted(id), home.epoch());
                     if home.is_settled() {
                         telling.settle(Topic::Posted(id));
                     }
                 }
             }
+            let side = Arc::new(PendingUpdates { telling: Mutex::new(telling), wake: Notify::new() });
             let told = side.clone();
             let task = move |core| tell(told.clone(), node, core);
             PeerUpdates { side, _task: self.cluster.supervisor().start_on("presence updates", self, task) }
@@ -145,7 +175,7 @@ async fn tell(side: Arc<PendingUpdates>, node: u64, core: Weak<PresenceCore>) {
         };
         let Some(core) = core.upgrade() else { return };
         let told = match next {
-            NextUpdate::List(topic, epoch) => tell_all(&core, node, topic, epoch).await,
+            NextUpdate::List(topic, epoch) => tell_all(&core, &side, node, topic, epoch).await,
             NextUpdate::Settled(Topic::Posted(shard), epoch) => {
                 send_updates(&core, node, vec![PresenceUpdate::Settled(shard, epoch)]).await
             }
@@ -154,6 +184,14 @@ async fn tell(side: Arc<PendingUpdates>, node: u64, core: Weak<PresenceCore>) {
                 let news =
                     changes.into_iter().map(|(topic, epoch, changes)| part(&core, topic, epoch, changes));
                 send_updates(&core, node, news.collect()).await
+            }
+            NextUpdate::NoPosts => {
+                let news = vec![PresenceUpdate::NoPosts(core.shards_without_board())];
+                send_updates(&core, node, news).await
+            }
+            NextUpdate::Observed(changes) => {
+                let news = changes.into_iter().map(PresenceUpdate::Observed).collect();
+                send_updates(&core, node, news).await
             }
         };
         again_at = take(&side, node, told).await.or(again_at);
@@ -192,18 +230,20 @@ async fn remind(core: &PresenceCore, side: &PendingUpdates, node: u64) -> Result
     }
 }
 
-/// Sends a whole topic. Stops if the node refuses a part of it.
+/// Sends a whole topic; to a node without its board, only the beginning and the end. Stops if the node refuses a part.
 async fn tell_all(
     core: &PresenceCore,
+    side: &PendingUpdates,
     node: u64,
     topic: Topic,
     epoch: u64,
 ) -> Result<Vec<Refused>, ClusterError> {
+    let takes_users = || side.telling.lock().takes_users(topic);
     let (begin, changes, end) = match topic {
         Topic::Remembered(shard) => (None, on_board(core, shard), None),
         Topic::Posted(shard) => (
             Some(PresenceUpdate::Home(shard, epoch)),
-            on_board(core, shard),
+            if takes_users() { on_board(core, shard) } else { Vec::new() },
             Some(PresenceUpdate::Known(shard, epoch)),
         ),
         Topic::Connected(shard) => {
@@ -215,6 +255,9 @@ async fn tell_all(
     };
     let mut portion = Vec::from_iter(begin);
     for changes in changes.chunks(USERS_AT_ONCE) {
+        if !takes_users() {
+            break;
+        }
         portion.push(part(core, topic, epoch, changes.to_vec()));
         let refused = send_updates(core, node, std::mem::take(&mut portion)).await?;
         if !refused.is_empty() {
@@ -261,8 +304,17 @@ fn part(core: &PresenceCore, topic: Topic, epoch: u64, changes: Vec<PresenceChan
 pub(super) async fn send_updates(
     core: &PresenceCore,
     node: u64,
-    mut news: Vec<PresenceUpdate>,
+    news: Vec<PresenceUpdate>,
 ) -> Result<Vec<Refused>, ClusterError> {
+    Ok(request(core, node, news).await?.refused)
+}
+
+/// Sends a message, and returns the whole reply.
+pub(super) async fn request(
+    core: &PresenceCore,
+    node: u64,
+    mut news: Vec<PresenceUpdate>,
+) -> Result<PresenceReply, ClusterError> {
     // Read after the updates were made, so it is at least the map by which they were.
     let slots = *core.slots();
     if slots.has_grown() {
@@ -271,5 +323,5 @@ pub(super) async fn send_updates(
     let odd = |error: wire::WireError| ClusterError::Misfit(error.to_string());
     let payload = wire::write(&news).map_err(odd)?;
     let answer = core.cluster.request(node, ServiceId::PRESENCE, payload).await?;
-    Ok(wire::read::<PresenceReply>(&answer).map_err(odd)?.refused)
+    wire::read::<PresenceReply>(&answer).map_err(odd)
 }

@@ -1,11 +1,13 @@
 //! The presence updates that one other node has yet to get: connections to this node, for the homes over
-//! there, and posts of the homes on this node, for its boards. Pure.
+//! there, and posts of the homes on this node, for its boards. Where it has no board, only the changes
+//! that it observes. Pure.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use madang_model::id::{ShardId, UserId};
 
+use super::observed::{ObservedChange, ObservedQueue};
 use crate::views::VisiblePresence;
 
 /// Users in one message.
@@ -34,6 +36,10 @@ pub(super) enum NextUpdate {
     Settled(Topic, u64),
     /// Send these users' changes.
     Changed(Vec<(Topic, u64, Vec<PresenceChange>)>),
+    /// Send which boards this node lacks.
+    NoPosts,
+    /// Send these changes for nodes without boards.
+    Observed(Vec<ObservedChange>),
 }
 
 /// A user with a change, and what is sent of it. Connections are looked up when the message is made.
@@ -43,6 +49,24 @@ pub(super) type PresenceChange = (UserId, Option<Arc<VisiblePresence>>);
 #[derive(Debug, Default)]
 pub(super) struct OutgoingUpdates {
     topics: BTreeMap<Topic, TopicState>,
+    boards: PeerBoards,
+    /// Whether the node has been told which boards this one lacks; `None`: it need not be.
+    knows_own_boards: Option<bool>,
+    observed: ObservedQueue,
+    /// The observed changes of the last message, which may not have arrived.
+    observed_sent: Vec<ObservedChange>,
+    /// Observed changes and topics take turns, so that neither waits for the other to end.
+    is_observed_first: bool,
+}
+
+/// The boards of the other node.
+#[derive(Debug, Default)]
+enum PeerBoards {
+    #[default]
+    All,
+    AllBut(BTreeSet<ShardId>),
+    /// It is a gateway.
+    Nothing,
 }
 
 #[derive(Debug)]
@@ -70,6 +94,53 @@ enum SettleState {
 }
 
 impl OutgoingUpdates {
+    /// The updates for a gateway, which gets no posts.
+    pub(super) fn for_gateway() -> Self {
+        Self { boards: PeerBoards::Nothing, ..Self::default() }
+    }
+
+    /// The node has no boards of these shards. It gets the full list of those that it has opened.
+    pub(super) fn set_no_posts(&mut self, shards: BTreeSet<ShardId>) {
+        match &self.boards {
+            PeerBoards::All => {}
+            PeerBoards::AllBut(before) => {
+                for shard in before.difference(&shards) {
+                    if let Some(state) = self.topics.get_mut(&Topic::Posted(*shard)) {
+                        state.again();
+                    }
+                }
+            }
+            PeerBoards::Nothing => return,
+        }
+        self.boards = if shards.is_empty() { PeerBoards::All } else { PeerBoards::AllBut(shards) };
+    }
+
+    /// Whether the node lacks any board.
+    pub(super) fn lacks_boards(&self) -> bool {
+        !matches!(self.boards, PeerBoards::All)
+    }
+
+    /// Whether the node takes the users of a topic.
+    pub(super) fn takes_users(&self, topic: Topic) -> bool {
+        match (topic, &self.boards) {
+            (Topic::Posted(shard), PeerBoards::AllBut(shards)) => !shards.contains(&shard),
+            (Topic::Posted(_), PeerBoards::Nothing) => false,
+            _ => true,
+        }
+    }
+
+    /// Has the node told which boards this one lacks.
+    pub(super) fn tell_boards(&mut self) {
+        self.knows_own_boards = Some(false);
+    }
+
+    /// Queues a change. One that is passed on is only for a node that lacks boards.
+    pub(super) fn observed(&mut self, change: ObservedChange) {
+        if !change.passed_on || self.lacks_boards() {
+            self.observed.push(change);
+        }
+    }
+
     /// Starts to send a topic from the beginning, for the home of this epoch.
     pub(super) fn begin(&mut self, topic: Topic, epoch: u64) {
         let state = TopicState {
@@ -109,6 +180,9 @@ impl OutgoingUpdates {
 
     /// A user's state has changed.
     pub(super) fn changed(&mut self, topic: Topic, user: &UserId, shown: Option<Arc<VisiblePresence>>) {
+        if !self.takes_users(topic) {
+            return;
+        }
         // A change before the list is sent is part of the list.
         let Some(state) = self.topics.get_mut(&topic).filter(|state| state.listed == ListState::Yes) else {
             return;
@@ -120,8 +194,27 @@ impl OutgoingUpdates {
         }
     }
 
-    /// Takes the next message; `None`: the node is up to date.
+    /// Takes the next message; `None`: the node is up to date. The last one has arrived, unless it [failed](Self::failed).
     pub(super) fn next(&mut self) -> Option<NextUpdate> {
+        self.observed_sent = Vec::new();
+        if self.knows_own_boards == Some(false) {
+            self.knows_own_boards = Some(true);
+            return Some(NextUpdate::NoPosts);
+        }
+        self.is_observed_first = !self.is_observed_first;
+        if self.is_observed_first {
+            self.next_observed().or_else(|| self.next_of_topics())
+        } else {
+            self.next_of_topics().or_else(|| self.next_observed())
+        }
+    }
+
+    fn next_observed(&mut self) -> Option<NextUpdate> {
+        self.observed_sent = self.observed.take();
+        (!self.observed_sent.is_empty()).then(|| NextUpdate::Observed(self.observed_sent.clone()))
+    }
+
+    fn next_of_topics(&mut self) -> Option<NextUpdate> {
         if let Some((topic, state)) = self.topics.iter_mut().find(|(_, state)| state.listed == ListState::No)
         {
             state.listed = ListState::Yes;
@@ -159,10 +252,16 @@ impl OutgoingUpdates {
     /// The last message may be lost: sends everything again.
     pub(super) fn failed(&mut self) {
         self.topics.values_mut().for_each(TopicState::again);
+        self.knows_own_boards = self.knows_own_boards.and(Some(false));
+        self.observed.put_back(std::mem::take(&mut self.observed_sent));
     }
 
     /// The node does not accept this node as the shard's home; it may do so in a moment.
     pub(super) fn not_the_home(&mut self, shard: ShardId) {
+        // It may have been restarted with other settings. If it still has no board, the posts make it say so.
+        if let PeerBoards::AllBut(shards) = &mut self.boards {
+            shards.remove(&shard);
+        }
         if let Some(state) = self.topics.get_mut(&Topic::Posted(shard)) {
             state.again();
             state.listed = ListState::Later;
@@ -268,6 +367,41 @@ mod tests {
         telling.try_again();
         assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
         assert_eq!(telling.next(), Some(NextUpdate::Settled(POSTED, 7)));
+    }
+
+    #[test]
+    fn a_node_gets_no_posts_without_a_board_and_the_list_when_it_has_one_again() {
+        let mut telling = OutgoingUpdates::default();
+        telling.begin(POSTED, 7);
+        telling.next();
+        telling.set_no_posts([ShardId(2)].into());
+        telling.changed(POSTED, &user("jun"), None);
+        assert_eq!(telling.next(), None);
+        telling.set_no_posts([ShardId(3)].into());
+        assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
+    }
+
+    #[test]
+    fn observed_changes_and_missing_boards_are_sent_until_they_arrive() {
+        let change = ObservedChange {
+            users: vec![user("minji")],
+            passed_on: true,
+            ..ObservedChange::new(user("jun"), VisiblePresence::default())
+        };
+        let (mut with_boards, mut telling) = (OutgoingUpdates::default(), OutgoingUpdates::for_gateway());
+        with_boards.observed(change.clone());
+        with_boards.failed();
+        assert_eq!(with_boards.next(), None);
+        telling.observed(change.clone());
+        telling.tell_boards();
+        for _ in 0..2 {
+            telling.failed();
+            assert_eq!(telling.next(), Some(NextUpdate::NoPosts));
+            assert_eq!(telling.next(), Some(NextUpdate::Observed(vec![change.clone()])));
+        }
+        assert_eq!(telling.next(), None);
+        telling.failed();
+        assert_eq!((telling.next(), telling.next()), (Some(NextUpdate::NoPosts), None));
     }
 
     #[test]

@@ -1,13 +1,15 @@
 //! Handles what other nodes say about presence.
 
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::PeerService;
+use madang_model::id::UserId;
 
 use super::handle_state::PresenceShared;
+use super::shared_state::PresenceCore;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
 use crate::wire;
 
@@ -18,11 +20,15 @@ pub(super) struct PresenceForPeers(pub(super) Weak<PresenceShared>);
 impl PeerService for PresenceForPeers {
     fn request(&self, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let heard = match (wire::read::<Vec<PresenceUpdate>>(&payload), self.0.upgrade()) {
-            (Ok(news), Some(inner)) => {
+            (Ok(mut news), Some(inner)) => {
+                let asked = news.pop_if(|last| matches!(last, PresenceUpdate::Shown(_)));
                 let mut refused: Vec<Refused> =
                     news.into_iter().flat_map(|news| inner.hear(from, news)).collect();
                 refused.dedup();
-                wire::write(&PresenceReply { refused }).map_err(|error| error.to_string())
+                if let Some(PresenceUpdate::Shown(users)) = asked {
+                    return show(inner.core.clone(), users, refused).boxed();
+                }
+                encode(&PresenceReply { refused, shown: Vec::new() })
             }
             (Err(error), _) => {
                 tracing::warn!(from, %error, "who is on another node is not known");
@@ -32,4 +38,17 @@ impl PeerService for PresenceForPeers {
         };
         ready(heard).boxed()
     }
+}
+
+/// Responds with what the boards of this node have of these users, if it has all their boards.
+async fn show(core: Arc<PresenceCore>, users: Vec<UserId>, refused: Vec<Refused>) -> Result<Bytes, String> {
+    let mut shown = core.read_boards(&users).await;
+    if users.iter().any(|user| core.lacks_board(user)) {
+        shown.clear();
+    }
+    encode(&PresenceReply { refused, shown })
+}
+
+fn encode(reply: &PresenceReply) -> Result<Bytes, String> {
+    wire::write(reply).map_err(|error| error.to_string())
 }

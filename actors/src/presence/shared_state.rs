@@ -4,7 +4,6 @@
 //! Lock order: the map of shards before a home or a board, and a home before the connected users. No lock is taken
 //! while a board's is held.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -15,14 +14,15 @@ use madang_model::row::{PresenceRow, Visibility};
 use madang_rules::command::{AccountOp, Op, PresenceOp};
 use madang_rules::slots::SlotMap;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
-use tokio::sync::Notify;
 
 use super::board::{AcceptedHome, PresenceBoard};
+use super::boardless::BoardlessChanges;
 use super::connected_users::{ConnectedUsers, PresenceChanged};
 use super::home::{PresenceHome, SightingSource};
 use super::machine::HomeView;
 use super::node_exchange::Exchange;
 use super::outgoing_updates::Topic;
+use super::pending_notices::PendingNotices;
 use crate::cluster_port::ClusterPort;
 use crate::options::PresenceOptions;
 use crate::views::{Attention, Availability, VisiblePresence};
@@ -32,22 +32,15 @@ const LOOK_AGAIN: Duration = Duration::from_millis(20);
 /// How long a reader waits for that.
 const WHOLE_WITHIN: Duration = Duration::from_secs(2);
 
-/// Pending notices about blocks at most.
-const PARTINGS_MAX: usize = 1_000;
-
 /// The state that the parts of presence share on one node.
 pub(crate) struct PresenceCore {
     pub(super) cluster: Arc<dyn ClusterPort>,
     pub(super) connected_users: ConnectedUsers,
     pub(super) options: PresenceOptions,
     pub(super) exchange: Exchange,
-    /// Changes that are still to be sent to listeners here.
-    pub(super) pending_notices: Mutex<HashMap<UserId, VisiblePresence>>,
-    /// Users who were just blocked or unblocked, each behind the user who did it. They are still to be told.
-    /// At most [`PARTINGS_MAX`].
-    pub(super) block_changes: Mutex<Vec<(UserId, UserId)>>,
-    /// Notified when there is a change or a block to announce.
-    pub(super) wake: Notify,
+    /// What the boards have for the listeners here.
+    pub(super) pending_notices: PendingNotices,
+    pub(super) boardless: BoardlessChanges,
     /// The map by which users are in `shards`. It follows the cluster's.
     slots: RwLock<SlotMap>,
     shards: GrowingTable<PresenceShard>,
@@ -79,9 +72,8 @@ impl PresenceCore {
             connected_users,
             options,
             exchange: Exchange::default(),
-            pending_notices: Mutex::default(),
-            block_changes: Mutex::default(),
-            wake: Notify::new(),
+            pending_notices: PendingNotices::default(),
+            boardless: BoardlessChanges::default(),
             slots: RwLock::new(slots),
             shards,
             began: Instant::now(),
@@ -93,15 +85,12 @@ impl PresenceCore {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// `user` blocked or unblocked `other`. Above the limit the notice is dropped: `other` sees the change
-    /// with the next read.
+    /// `user` blocked or unblocked `other`. On a node without the board of `user`, `other` is told by the home.
     pub(super) fn block_changed(&self, user: &UserId, other: &UserId) {
-        let mut partings = self.block_changes.lock();
-        if partings.len() < PARTINGS_MAX {
-            partings.push((user.clone(), other.clone()));
+        if self.connected_users.is_here(other) && !self.lacks_board(user) {
+            self.pending_notices.add_block(user, other);
         }
-        drop(partings);
-        self.wake.notify_one();
+        self.boardless.add_block(user, other);
     }
 
     /// The shard that has the user's rows.
@@ -233,24 +222,34 @@ impl PresenceCore {
         self.cluster.submit(shard, Op::User { user: user.clone(), op }, Box::new(then));
     }
 
-    /// Queues changes for the listeners on this node.
+    /// Queues changes of a board for the listeners on this node, and on the nodes without boards.
     pub(super) fn queue_notices(&self, news: Vec<(UserId, VisiblePresence)>) {
         if !news.is_empty() {
-            self.pending_notices.lock().extend(news);
-            self.wake.notify_one();
+            self.boardless.add(&news);
+            self.pending_notices.add(news);
         }
     }
 
-    /// What others see of these users, in their order; `None`: offline. Right after the node's start it waits
-    /// a moment for homes that have not posted yet.
+    /// What others see of these users, in their order; `None`: offline.
     pub(super) async fn read(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
+        let here = self.read_boards(users).await;
+        if !self.may_lack_boards() {
+            return here;
+        }
+        let elsewhere = self.read_elsewhere(users).await;
+        users.iter().zip(here).map(|(user, here)| elsewhere.get(user).cloned().or(here)).collect()
+    }
+
+    /// The same from the boards of this node. Right after the node's start it waits a moment for homes that have not
+    /// posted yet.
+    pub(super) async fn read_boards(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
         let slots = *self.slots();
         let mut shards: Vec<ShardId> = users.iter().map(|user| slots.of_user(user)).collect();
         shards.sort_unstable();
         shards.dedup();
         let whole = async {
             for shard in shards.iter().filter_map(|shard| self.shard(*shard)) {
-                while !shard.board.lock().is_complete() {
+                while shard.board.lock().is_filling() {
                     tokio::time::sleep(LOOK_AGAIN).await;
                 }
             }

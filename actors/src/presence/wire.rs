@@ -4,6 +4,7 @@
 use madang_model::id::{SessionId, ShardId, UserId};
 use serde::{Deserialize, Serialize};
 
+use super::observed::ObservedChange;
 use crate::views::{Attention, VisiblePresence};
 
 /// From one node to another. A message is acknowledged before the next one is sent.
@@ -43,6 +44,16 @@ pub(super) enum PresenceUpdate {
     /// From any node, first in each message once a shard has been split: there are at least so many shards.
     #[serde(rename = "11")]
     Shards(u16),
+    /// From any node: all shards of which it has no board. It may also have missed changes. From format 12 on.
+    #[serde(rename = "240")]
+    NoPosts(Vec<ShardId>),
+    /// From a home to a holder of the rooms and users in it, and from there to the nodes that pull their events. From
+    /// format 12 on.
+    #[serde(rename = "241")]
+    Observed(ObservedChange),
+    /// From a node without their board, last in its message: what do others see of these users? From format 12 on.
+    #[serde(rename = "242")]
+    Shown(Vec<UserId>),
 }
 
 /// The answer to such a message.
@@ -50,6 +61,9 @@ pub(super) enum PresenceUpdate {
 pub(super) struct PresenceReply {
     /// What was refused.
     pub(super) refused: Vec<Refused>,
+    /// The response to [`PresenceUpdate::Shown`], in its order; `None`: offline. Empty if this node lacks a board too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) shown: Vec<Option<VisiblePresence>>,
 }
 
 /// What was refused, and why.
@@ -65,6 +79,7 @@ pub(super) enum Refused {
 
 #[cfg(test)]
 mod tests {
+    use madang_model::id::RoomId;
     use madang_model::row::Status;
 
     use super::*;
@@ -102,7 +117,28 @@ mod tests {
         check(&PresenceUpdate::Still(vec![(shard, 7)]), "81a13891920307");
         check(&PresenceUpdate::Shards(6), "81a2313106");
         let refused = vec![Refused::NotTheHome(shard), Refused::NoHomeHere(shard, 7)];
-        check(&PresenceReply { refused }, "919281a1310381a132920307");
+        check(&PresenceReply { refused, shown: Vec::new() }, "919281a1310381a132920307");
+    }
+
+    #[test]
+    fn messages_for_nodes_without_boards_never_change() {
+        check(&PresenceUpdate::NoPosts(vec![ShardId(3)]), "81a33234309103");
+        let change = ObservedChange {
+            user: user("jun"),
+            shown: VisiblePresence::default(),
+            rooms: vec![RoomId([1; 16])],
+            users: vec![user("ana")],
+            except: vec![user("bob")],
+            passed_on: true,
+        };
+        let room = "01".repeat(16);
+        check(
+            &PresenceUpdate::Observed(change),
+            &format!("81a332343196a36a756e93a131c0c091c410{room}91a3616e6191a3626f62c3"),
+        );
+        check(&PresenceUpdate::Shown(vec![user("jun")]), "81a332343291a36a756e");
+        let shown = vec![None, Some(VisiblePresence::default())];
+        check(&PresenceReply { refused: Vec::new(), shown }, "929092c093a131c0c0");
     }
 
     proptest::proptest! {

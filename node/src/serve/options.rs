@@ -231,6 +231,7 @@ fn presence(config: &Config) -> PresenceOptions {
         grace_ms: presence.grace_ms,
         room_members_max: presence.room_members_max,
         to_contacts: if config.product.closed { OnOff::Off } else { OnOff::On },
+        only_watched: if presence.only_watched { OnOff::On } else { OnOff::Off },
     }
 }
 

@@ -1,0 +1,217 @@
+//! Presence for nodes without boards: gateways, and with `only_watched` a data node in the shards for which it has no voter.
+//!
+//! Changes follow the topics of the feeds. The home finds who sees a change, and sends it to the holders of those rooms and
+//! users. Each holder passes it to the nodes that pull one of these topics from it. Reads ask the home, or another holder.
+//!
+//! There is no list that would repair a lost change. Instead the homes repeat their recent changes after a link, a home or
+//! the source of a feed has changed. A node that is cut off for longer sends its clients away, and they read again.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use madang_model::Since;
+use madang_model::id::{ShardId, UserId};
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::time::Instant;
+
+use super::board::AcceptedHome;
+use super::node_exchange::request;
+use super::observed::{ObservedChange, ObservedQueue, RecentChanges};
+use super::outgoing_updates::OutgoingUpdates;
+use super::pending_notices::PendingNotices;
+use super::shared_state::PresenceCore;
+use super::wire::PresenceUpdate;
+use crate::options::OnOff;
+use crate::views::VisiblePresence;
+
+/// The delay of a repeat, in which other nodes find the new source of a feed.
+const REPEAT_AFTER: Duration = Duration::from_secs(3);
+
+/// The changes on their way to nodes without boards, this one included.
+#[derive(Default)]
+pub(super) struct BoardlessChanges {
+    /// Whether such a node was ever linked. Until then nothing is recorded.
+    is_used: AtomicBool,
+    /// Those whose observers are still to be found, if their home is on this node.
+    pub(super) pending: PendingNotices,
+    /// Also those of homes on other nodes, which this node may succeed. Locked before `pending`.
+    recent: Mutex<RecentChanges>,
+    repeat_wanted: Notify,
+    /// Those for the listeners on this node.
+    arrived: Mutex<ObservedQueue>,
+    has_arrived: Notify,
+}
+
+impl BoardlessChanges {
+    /// A node without boards is linked.
+    pub(super) fn begin(&self) {
+        self.is_used.store(true, Ordering::Relaxed);
+    }
+
+    /// Takes changes of a board on this node.
+    pub(super) fn add(&self, changes: &[(UserId, VisiblePresence)]) {
+        if self.is_used.load(Ordering::Relaxed) {
+            let mut recent = self.recent.lock();
+            recent.note(changes, Instant::now());
+            self.pending.add(changes.to_vec());
+        }
+    }
+
+    /// `user` blocked or unblocked `other`.
+    pub(super) fn add_block(&self, user: &UserId, other: &UserId) {
+        if self.is_used.load(Ordering::Relaxed) {
+            self.pending.add_block(user, other);
+        }
+    }
+
+    /// Changes may get lost just now.
+    pub(super) fn repeat_soon(&self) {
+        if self.is_used.load(Ordering::Relaxed) {
+            self.repeat_wanted.notify_one();
+        }
+    }
+
+    /// Repeats the recent changes whenever that is wanted, without end.
+    pub(super) async fn repeat(&self) {
+        loop {
+            self.repeat_wanted.notified().await;
+            tokio::time::sleep(REPEAT_AFTER).await;
+            let mut recent = self.recent.lock();
+            self.pending.add(recent.all(Instant::now()));
+        }
+    }
+
+    /// Waits for changes that are for the listeners on this node.
+    pub(super) async fn next_arrived(&self) -> Vec<ObservedChange> {
+        loop {
+            let changes = self.arrived.lock().take();
+            if !changes.is_empty() {
+                return changes;
+            }
+            self.has_arrived.notified().await;
+        }
+    }
+}
+
+impl PresenceCore {
+    /// Whether this node does without the boards of shards for which it has no voter.
+    pub(super) fn may_lack_boards(&self) -> bool {
+        let is_wanted = self.options.only_watched == OnOff::On;
+        self.cluster.is_gateway() || is_wanted && self.cluster.supports(Since::Gateways)
+    }
+
+    /// Follows this node's votes with its boards. A delay does no harm, because presence is right with or without a board.
+    pub(super) fn review_boards(&self) {
+        if !self.may_lack_boards() {
+            return;
+        }
+        let mut has_changed = false;
+        for (id, shard) in self.shards() {
+            let votes = self.cluster.votes(id);
+            let mut board = shard.board.lock();
+            has_changed |= if votes { board.open() } else { board.close() };
+        }
+        if has_changed {
+            self.tell_boards();
+        }
+    }
+
+    /// Tells all nodes which boards this one lacks. Their homes then repeat the recent changes.
+    pub(super) fn tell_boards(&self) {
+        if self.may_lack_boards() {
+            self.exchange.for_all(OutgoingUpdates::tell_boards);
+        }
+    }
+
+    /// The shards of which this node has no board.
+    pub(super) fn shards_without_board(&self) -> Vec<ShardId> {
+        self.shards().filter(|(_, shard)| shard.board.lock().is_closed()).map(|(id, _)| id).collect()
+    }
+
+    /// Whether this node has no board of the user's shard.
+    pub(super) fn lacks_board(&self, user: &UserId) -> bool {
+        let slots = self.slots();
+        self.shard(slots.of_user(user)).is_some_and(|shard| shard.board.lock().is_closed())
+    }
+
+    /// Sends a change of a home on this node to the holders of its rooms and users.
+    pub(super) fn send_to_holders(&self, change: &ObservedChange) {
+        let slots = self.cluster.slots();
+        for (node, part) in change.by_node(|topic| self.cluster.holders(topic.shard(slots))) {
+            if node == self.cluster.node_id() {
+                self.pass_on(&part);
+            } else {
+                self.exchange.observed(node, part);
+            }
+        }
+    }
+
+    /// Handles a change from a home, or from a holder. A complete board has announced it already, or will.
+    pub(super) fn hear_observed(&self, change: ObservedChange) {
+        if !change.passed_on {
+            self.pass_on(&change);
+        }
+        let id = self.slots().of_user(&change.user);
+        if !self.shard(id).is_some_and(|shard| shard.board.lock().is_complete()) {
+            self.boardless.arrived.lock().push(change);
+            self.boardless.has_arrived.notify_one();
+        }
+    }
+
+    fn pass_on(&self, change: &ObservedChange) {
+        for (node, part) in change.by_node(|topic| self.cluster.watchers_of(topic)) {
+            self.exchange.observed(node, ObservedChange { passed_on: true, ..part });
+        }
+    }
+
+    /// Asks other nodes for those of these users whose board this node lacks. Returns the ones who are online or idle. A
+    /// user for whom no node responds counts as offline.
+    pub(super) async fn read_elsewhere(&self, users: &[UserId]) -> BTreeMap<UserId, VisiblePresence> {
+        let slots = *self.slots();
+        let mut open: Vec<UserId> = users.iter().filter(|user| self.lacks_board(user)).cloned().collect();
+        let (mut found, mut with_board) = (BTreeMap::new(), BTreeMap::<ShardId, Vec<u64>>::new());
+        let mut attempt = 0;
+        while !open.is_empty() {
+            let mut by_node = BTreeMap::<u64, Vec<UserId>>::new();
+            for user in std::mem::take(&mut open) {
+                let id = slots.of_user(&user);
+                let nodes = with_board.entry(id).or_insert_with(|| self.nodes_with_board(id));
+                if let Some(node) = nodes.get(attempt) {
+                    by_node.entry(*node).or_default().push(user);
+                }
+            }
+            let requests: Vec<_> = by_node.into_iter().map(|(node, asked)| self.ask(node, asked)).collect();
+            for (asked, shown) in join_all(requests).await {
+                if shown.len() == asked.len() {
+                    found.extend(
+                        asked.into_iter().zip(shown).filter_map(|(user, shown)| Some((user, shown?))),
+                    );
+                } else {
+                    open.extend(asked);
+                }
+            }
+            attempt += 1;
+        }
+        found
+    }
+
+    /// The shard's home, then its other holders.
+    fn nodes_with_board(&self, id: ShardId) -> Vec<u64> {
+        let home = match self.shard(id).map(|shard| shard.board.lock().home()) {
+            Some(AcceptedHome::There(node, _)) => Some(node),
+            _ => None,
+        };
+        let mut others = self.cluster.holders(id);
+        others.retain(|node| Some(*node) != home && *node != self.cluster.node_id());
+        home.into_iter().chain(others).collect()
+    }
+
+    /// The users again, and what a node has of them; nothing if it lacks a board or does not respond.
+    async fn ask(&self, node: u64, users: Vec<UserId>) -> (Vec<UserId>, Vec<Option<VisiblePresence>>) {
+        let reply = request(self, node, vec![PresenceUpdate::Shown(users.clone())]).await;
+        (users, reply.map(|reply| reply.shown).unwrap_or_default())
+    }
+}

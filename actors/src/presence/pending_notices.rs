@@ -1,0 +1,42 @@
+//! The changes and blocks that wait for the announcer.
+
+use std::collections::HashMap;
+
+use madang_model::id::UserId;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+
+use crate::views::VisiblePresence;
+
+/// Pending notices about blocks at most.
+const BLOCKS_MAX: usize = 1_000;
+
+/// What is still to be announced.
+#[derive(Default)]
+pub(super) struct PendingNotices {
+    /// The newest state of each user.
+    pub(super) changes: Mutex<HashMap<UserId, VisiblePresence>>,
+    /// Users who were just blocked or unblocked, each behind the user who did it.
+    pub(super) blocks: Mutex<Vec<(UserId, UserId)>>,
+    /// Notified when there is a change or a block.
+    pub(super) wake: Notify,
+}
+
+impl PendingNotices {
+    /// Adds changes, in place of earlier ones of their users.
+    pub(super) fn add(&self, changes: Vec<(UserId, VisiblePresence)>) {
+        self.changes.lock().extend(changes);
+        self.wake.notify_one();
+    }
+
+    /// `user` blocked or unblocked `other`. Above the limit the notice is dropped: `other` sees the change
+    /// with the next read.
+    pub(super) fn add_block(&self, user: &UserId, other: &UserId) {
+        let mut blocks = self.blocks.lock();
+        if blocks.len() < BLOCKS_MAX {
+            blocks.push((user.clone(), other.clone()));
+        }
+        drop(blocks);
+        self.wake.notify_one();
+    }
+}
