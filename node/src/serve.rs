@@ -15,6 +15,7 @@ mod departure;
 mod disk_watch;
 mod drain;
 mod error;
+mod gateway_folder;
 mod in_place;
 mod node;
 mod open_files;

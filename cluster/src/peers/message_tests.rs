@@ -12,6 +12,7 @@ use serde::de::DeserializeOwned;
 
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
 use super::feed_request::{FeedTopic, FeedWait, TopicChange};
+use super::gateways::GatewayInfo;
 use super::health::{ClusterHealth, RelayedLink};
 use super::holdings::{FileCount, NodeFiles, NodeHoldings, ShardFiles};
 use super::message::{
@@ -188,4 +189,34 @@ fn what_is_said_about_shards_never_changes() {
     check(&OperatorAnswer::Replaced(true), "81a3323330c3");
     check(&OperatorAnswer::ShardsRefused("a".to_owned()), "81a3313534a161");
     check(&OperatorAnswer::ShardUsage(usage.into()), "81a33135358101920203");
+}
+
+#[test]
+fn what_is_said_about_gateways_never_changes() {
+    let (http, region, release) = ("a".to_owned(), "b".to_owned(), "c".to_owned());
+    let info = GatewayInfo {
+        gateway: 1,
+        http,
+        region,
+        clients: 2,
+        clients_max: 3,
+        release,
+        protocol: 12,
+        draining: true,
+    };
+    let described = "9801a161a1620203a1630cc3";
+    let follow = PeerRequest::FollowMeta { version: 4, digest: 5, sender: Box::new(info.clone()) };
+    check(&follow, &format!("81a3323430930405{described}"));
+    check(
+        &PeerAnswer::Meta { row: None, gateways: [(1, info)].into() },
+        &format!("81a332343092c08101{described}"),
+    );
+    check(
+        &PeerRequest::Pass { from: 1, to: 2, service: 3, payload: vec![4].into() },
+        "81a332343194010203c40104",
+    );
+    check(&PeerAnswer::Passed(vec![4].into()), "81a3323431c40104");
+    check(&PeerTold::Region("a".to_owned()), "81a3323431a161");
+    check(&OperatorRequest::Gateway { protocol: 12 }, "81a3323430910c");
+    check(&OperatorAnswer::GatewayRefused("a".to_owned()), "81a3323431a161");
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::settings::{SettingFlags, non_empty_path, path};
 use super::time_limit::duration;
-use crate::config::{LiveConfig, LiveSource, Origin};
+use crate::config::{Flag, LiveConfig, LiveSource, Origin};
 use crate::serve::{Serve, serve};
 use crate::telemetry::{LogFilter, start_logging};
 
@@ -26,6 +26,10 @@ pub(super) struct ServeArgs {
     #[command(flatten)]
     settings: SettingFlags,
 
+    /// Hold connections and no data, for the cluster of --seeds (gateway.enabled)
+    #[arg(long)]
+    gateway: bool,
+
     /// Write {"http": URL, "peer": HOST:PORT, "node": ID, "pid": PID} to this file once the node is ready for
     /// clients
     #[arg(long, value_name = "FILE", env = "MADANG_READY_FILE", value_parser = path())]
@@ -38,7 +42,12 @@ pub(super) struct ServeArgs {
 }
 
 pub(super) fn run(args: ServeArgs) -> anyhow::Result<()> {
-    let layers = args.settings.layers()?;
+    let mut layers = args.settings.layers()?;
+    layers.flags.extend(args.gateway.then(|| Flag {
+        key: "gateway.enabled",
+        flag: "--gateway",
+        value: "true".to_owned(),
+    }));
     let loaded = layers.clone().load()?;
     let (log, _end) = start_logging(&loaded.config.log, &loaded.config.traces)?;
     let settings = loaded.summary();

@@ -59,6 +59,7 @@ pub fn check(config: &Config) -> Result<(), Vec<String>> {
         rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned()).collect();
     wrong.extend(http::errors(http));
     wrong.extend(peer::errors(peer));
+    wrong.extend(peer::gateway_error(&config.gateway, peer));
     wrong.extend(files::errors(files));
     wrong.extend(identity::errors(jwt, openid));
     for name in &safety.admins {

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::hash::Hash;
 
-use madang_cluster::{Cluster, Leader};
+use madang_cluster::{ClientLoad, Cluster, Leader, is_gateway};
 use madang_model::id::{ShardId, UserId};
 use madang_rules::meta::NodeState;
 
-use super::rank::{Candidate, rank, spread};
+use super::rank::{Candidate, has_places, near, rank, spread};
 use crate::client::WebOrigin;
 use crate::edge::Origins;
 
@@ -42,6 +43,9 @@ impl Directory {
         if serving.iter().all(|candidate| candidate.node == me) {
             return Vec::new();
         }
+        if has_places(&serving) {
+            return self.near(serving, Some(self.home_shard(user)), user);
+        }
         if self.lacks_homes(&serving) {
             return spread(serving, user);
         }
@@ -53,6 +57,9 @@ impl Directory {
     pub fn other_nodes(&self, shard: Option<ShardId>) -> Vec<String> {
         let (me, mut serving) = (self.cluster.node_id(), self.serving());
         serving.retain(|candidate| candidate.node != me);
+        if self.chosen.is_none() && has_places(&serving) {
+            return self.near(serving, shard, rand::random::<u64>());
+        }
         // A node that is cut off knows neither homes nor loads, and would send all to the same node.
         if self.chosen.is_some() || self.lacks_homes(&serving) {
             return spread(serving, rand::random::<u64>());
@@ -67,20 +74,24 @@ impl Directory {
         regions.filter(|region| !region.is_empty()).collect::<BTreeSet<_>>().len() > 1
     }
 
-    /// The addresses of all nodes that are not removed.
+    /// The addresses of all nodes that are not removed, then those of the gateways.
     pub fn all(&self) -> Vec<String> {
         let meta = self.cluster.meta().borrow().clone();
-        meta.alive().filter(|(_, node)| !node.http.is_empty()).map(|(_, node)| url(&node.http)).collect()
+        let of_gateways: BTreeSet<String> = self.cluster.gateways().into_values().map(|it| it.http).collect();
+        let all = meta.alive().map(|(_, node)| &node.http).chain(&of_gateways);
+        all.filter(|http| !http.is_empty()).map(|http| url(http)).collect()
     }
 
     /// The address of this node, or of another one if this one has none. Empty: clients are sent to no node.
     pub fn own(&self) -> String {
         let (me, meta) = (self.cluster.node_id(), self.cluster.meta().borrow().clone());
-        let own = meta.alive().find(|(id, node)| *id == me && !node.http.is_empty());
-        own.map_or_else(|| self.all().into_iter().next().unwrap_or_default(), |(_, node)| url(&node.http))
+        let own = meta.alive().find(|(id, _)| *id == me).map(|(_, node)| node.http.clone());
+        let own = own.or_else(|| self.cluster.gateways().remove(&me).map(|gateway| gateway.http));
+        let own = own.filter(|http| !http.is_empty());
+        own.map_or_else(|| self.all().into_iter().next().unwrap_or_default(), |http| url(&http))
     }
 
-    /// Nodes that are up and reachable and have an address for clients.
+    /// Nodes and gateways that are up and reachable and have an address for clients.
     fn serving(&self) -> Vec<Candidate> {
         let (meta, loads) = (self.cluster.meta().borrow().clone(), self.cluster.loads());
         let mut reached = self.chosen.clone().unwrap_or_else(|| self.cluster.peers().borrow().clone());
@@ -88,13 +99,32 @@ impl Directory {
         let up = meta.alive().filter(|(id, node)| {
             node.state == NodeState::Up && reached.contains(id) && !node.http.is_empty()
         });
-        up.map(|(node, row)| Candidate { node, url: url(&row.http), load: loads.get(&node).copied() })
-            .collect()
+        let mut regions = self.cluster.regions();
+        let nodes = up.map(|(node, row)| {
+            let region = regions.remove(&node).unwrap_or_default();
+            Candidate { node, url: url(&row.http), region, load: loads.get(&node).copied() }
+        });
+        let gateways =
+            self.cluster.gateways().into_values().filter(|it| {
+                self.chosen.is_none() && !it.draining && it.clients_max > 0 && !it.http.is_empty()
+            });
+        let gateways = gateways.map(|it| {
+            let load = Some(ClientLoad { clients: it.clients, clients_max: it.clients_max });
+            Candidate { node: it.gateway, url: url(&it.http), region: it.region, load }
+        });
+        nodes.chain(gateways).collect()
+    }
+
+    /// The order in a cluster with gateways or regions, as seen from the region of this node.
+    fn near(&self, serving: Vec<Candidate>, shard: Option<ShardId>, client: impl Hash) -> Vec<String> {
+        let region = self.cluster.regions().remove(&self.cluster.node_id()).unwrap_or_default();
+        let home = shard.filter(|_| !self.lacks_homes(&serving)).and_then(|shard| self.home(shard));
+        near(serving, &region, home, client)
     }
 
     /// Whether some of these nodes are nobody's home, and would get no clients if homes came first.
     fn lacks_homes(&self, serving: &[Candidate]) -> bool {
-        usize::from(self.cluster.slots().shards()) < serving.len()
+        usize::from(self.cluster.slots().shards()) < serving.iter().filter(|it| !is_gateway(it.node)).count()
     }
 
     fn home(&self, shard: ShardId) -> Option<u64> {

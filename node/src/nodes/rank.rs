@@ -1,9 +1,10 @@
 //! The order in which a client should try nodes. Pure.
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
-use madang_cluster::ClientLoad;
+use madang_cluster::{ClientLoad, is_gateway};
 
 /// The most nodes in a list for clients.
 const TOLD_MAX: usize = 8;
@@ -15,6 +16,8 @@ pub struct Candidate {
     pub node: u64,
     /// The address for clients.
     pub url: String,
+    /// Its region; empty: none.
+    pub region: String,
     /// Its load; `None`: it has not reported any yet.
     pub load: Option<ClientLoad>,
 }
@@ -36,6 +39,39 @@ pub(super) fn spread(mut candidates: Vec<Candidate>, client: impl Hash) -> Vec<S
     let hasher = BuildHasherDefault::<DefaultHasher>::default();
     candidates.sort_by_cached_key(|it| (it.is_full(), hasher.hash_one((&client, it.node))));
     first_urls(candidates)
+}
+
+/// Whether the order must be that of [`near`].
+pub(super) fn has_places(candidates: &[Candidate]) -> bool {
+    candidates.iter().any(|it| is_gateway(it.node) || !it.region.is_empty())
+}
+
+/// Sorts the addresses of a cluster with gateways or regions: full nodes last, then `region` first, gateways before data
+/// nodes, and among those the `home` first. Loads count in tenths, and equal ones are spread like in [`spread`]. The best of
+/// each region is in the list, so that a client can find out which is nearest.
+pub(super) fn near(
+    mut candidates: Vec<Candidate>,
+    region: &str,
+    home: Option<u64>,
+    client: impl Hash,
+) -> Vec<String> {
+    let hasher = BuildHasherDefault::<DefaultHasher>::default();
+    candidates.sort_by_cached_key(|it| {
+        let tenths =
+            it.load.map_or(0, |load| u64::from(load.clients) * 10 / u64::from(load.clients_max.max(1)));
+        let place = (it.is_full(), it.region != region, !is_gateway(it.node), Some(it.node) != home);
+        (place, tenths, hasher.hash_one((&client, it.node)))
+    });
+    // Nodes behind one load balancer have one address.
+    let (mut urls, mut regions) = (BTreeSet::new(), BTreeSet::new());
+    candidates.retain(|it| urls.insert(it.url.clone()));
+    let mut chosen: Vec<(usize, Candidate)> = candidates.into_iter().enumerate().collect();
+    let firsts: BTreeSet<usize> =
+        chosen.iter().filter(|(_, it)| regions.insert(it.region.clone())).map(|(index, _)| *index).collect();
+    chosen.sort_by_key(|(index, _)| !firsts.contains(index));
+    chosen.truncate(TOLD_MAX);
+    chosen.sort_by_key(|(index, _)| *index);
+    chosen.into_iter().map(|(_, it)| it.url).collect()
 }
 
 fn first_urls(candidates: Vec<Candidate>) -> Vec<String> {
@@ -62,7 +98,12 @@ mod tests {
     use super::*;
 
     fn node(node: u64, clients: u32, clients_max: u32) -> Candidate {
-        Candidate { node, url: format!("http://{node}"), load: Some(ClientLoad { clients, clients_max }) }
+        Candidate {
+            node,
+            url: format!("http://{node}"),
+            region: String::new(),
+            load: Some(ClientLoad { clients, clients_max }),
+        }
     }
 
     fn order(candidates: &[Candidate], home: Option<u64>) -> String {
@@ -107,6 +148,41 @@ mod tests {
             let first = lists.iter().filter(|list| list[0] == url).count();
             assert!((850..1_150).contains(&first), "{url} is first for {first}");
         }
+    }
+
+    /// Its address is its name, which begins with its region.
+    fn at(name: &str, id: u64, clients: u32) -> Candidate {
+        let region = name.chars().take(1).collect();
+        Candidate { url: name.to_owned(), region, ..node(id, clients, 100) }
+    }
+
+    const GATEWAY: u64 = madang_link::GATEWAY_IDS.start;
+
+    #[test]
+    fn the_own_region_comes_first_and_in_it_gateways_by_their_load() {
+        let nodes = vec![
+            at("a-node", 1, 0),
+            at("a-home", 2, 90),
+            at("b-node", 3, 0),
+            at("a-full", GATEWAY, 100),
+            at("a-busy", GATEWAY + 1, 80),
+            at("a-idle", GATEWAY + 2, 10),
+            at("b-gateway", GATEWAY + 3, 0),
+        ];
+        assert!(has_places(&nodes) && !has_places(&[node(1, 0, 1)]));
+        assert_eq!(
+            near(nodes, "a", Some(2), 0).join(" "),
+            "a-idle a-busy a-home a-node b-gateway b-node a-full"
+        );
+    }
+
+    #[test]
+    fn equal_gateways_share_the_clients_and_leave_room_for_other_regions() {
+        let mut nodes: Vec<_> = (0..10).map(|n| at(&format!("a{n}"), GATEWAY + n, n as u32)).collect();
+        nodes.extend([at("b", 1, 0), at("c", 2, 50), at("c", 3, 50)]);
+        let lists: Vec<_> = (0..500).map(|client| near(nodes.clone(), "a", None, client)).collect();
+        assert!(lists.iter().all(|list| list.len() == TOLD_MAX && list[6..] == ["b", "c"]));
+        assert_eq!(lists.iter().map(|list| &list[0]).collect::<BTreeSet<_>>().len(), 10);
     }
 
     #[test]

@@ -1,10 +1,10 @@
 //! The addresses at which others reach this node if the settings do not name them. For other nodes it is the
 //! listen address, or the seed that belongs to this machine. For clients it is the listen address, or none.
 
-use std::net::{SocketAddr, ToSocketAddrs, UdpSocket};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs, UdpSocket};
 
 use crate::config::address::host_and_port;
-use crate::config::{Http, Peer};
+use crate::config::{Config, Http, Peer};
 
 /// The error if no such address can be found.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,7 +24,18 @@ pub(super) fn for_nodes(peer: &Peer) -> Result<String, NoAdvertiseAddress> {
 
 /// The address for clients of a node that listens at `bound`. Empty if it is unknown: clients must not get an
 /// address that means another machine to them.
-pub(super) fn for_clients(http: &Http, peer: &Peer, bound: SocketAddr) -> String {
+pub(super) fn for_clients_of(config: &Config, bound: SocketAddr) -> String {
+    let Config { http, peer, gateway, .. } = config;
+    let is_loopback = |seed: &String| {
+        let host = seed.rsplit_once(':').map_or("", |(host, _)| host.trim_matches(['[', ']']));
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
+    };
+    // Nobody dials a gateway, so only its seeds tell whether the cluster has other machines.
+    let is_elsewhere = gateway.enabled && bound.ip().is_loopback() && !peer.seeds.iter().all(is_loopback);
+    if is_elsewhere && http.advertise.is_empty() { String::new() } else { for_clients(http, peer, bound) }
+}
+
+fn for_clients(http: &Http, peer: &Peer, bound: SocketAddr) -> String {
     let is_elsewhere = bound.ip().is_loopback() && !peer.listen.ip().is_loopback();
     let address = match http.advertise.as_str() {
         "" if bound.ip().is_unspecified() || is_elsewhere => return String::new(),
@@ -104,6 +115,17 @@ mod tests {
         assert_eq!(told("0.0.0.0:80", "https://a.example", here), "https://a.example");
         assert_eq!(told("127.0.0.1:80", "", here), "127.0.0.1:80", "the whole cluster is on this machine");
         assert_eq!(told("127.0.0.1:80", "", "10.0.0.1:7400"), "", "behind a proxy, which nobody named");
+    }
+
+    #[test]
+    fn a_gateway_on_loopback_is_recommended_only_in_a_cluster_on_this_machine() {
+        let told = |seeds: &[&str]| {
+            let mut config = Config { peer: peer("127.0.0.1:7400", seeds), ..Config::default() };
+            config.gateway.enabled = true;
+            for_clients_of(&config, "127.0.0.1:80".parse().unwrap())
+        };
+        assert_eq!(told(&["127.0.0.1:1", "localhost:2", "[::1]:3"]), "127.0.0.1:80");
+        assert_eq!(told(&["node-1.example:7400"]), "");
     }
 
     #[test]

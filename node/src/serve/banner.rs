@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::net::SocketAddr;
 use std::path::Path;
 
-use madang_cluster::Beginning;
+use madang_cluster::{Beginning, is_gateway};
 use madang_protocol::accounts::invitations::SignUpBy;
 
 use super::this_machine::ThisMachine;
@@ -70,7 +70,10 @@ impl Banner<'_> {
             ("metrics", format!("{http}://{at}/metrics")),
             ("nodes", format!("{}  (other nodes, and `madang status`)", reachable(self.peer))),
             ("data", self.data.display().to_string()),
-            ("node", format!("{} of cluster {}, {}", self.node, self.cluster, self.beginning())),
+            (
+                if is_gateway(self.node) { "gateway" } else { "node" },
+                format!("{} of cluster {}, {}", self.node, self.cluster, self.beginning()),
+            ),
             ("settings", self.settings.to_owned()),
         ];
         let mut text = format!("madang {} is ready.\n\n", env!("CARGO_PKG_VERSION"));
@@ -78,7 +81,9 @@ impl Banner<'_> {
             // Writing to a string cannot fail.
             let _ = writeln!(text, "  {name:NAME_WIDTH$}  {value}");
         }
-        if self.nodes == 1 && self.seeds > 1 {
+        if is_gateway(self.node) {
+            text.push_str("\nThis gateway holds no data, and may be stopped at any time.\n");
+        } else if self.nodes == 1 && self.seeds > 1 {
             let status = self.command_line.of("status");
             let _ = writeln!(
                 text,

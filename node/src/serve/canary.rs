@@ -7,6 +7,9 @@
 //!
 //! A shard that has no majority fails on every node, so it does not count against one that reaches most other nodes.
 //!
+//! A gateway only reads, or the writes would grow with the gateways. It is ready while its feeds are confirmed, which is what
+//! its sessions need.
+//!
 //! It writes one row per shard, which says that a reserved user is not in a reserved room. Each write replaces
 //! the row, so nothing grows.
 
@@ -142,6 +145,7 @@ async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
 async fn probe_shard(cluster: &Cluster, shard: ShardId, user: &UserId, kind: ProbeKind) -> Finding {
     let began = Instant::now();
     let probed = match kind {
+        _ if cluster.is_gateway() => wait_for_lease(cluster, shard, user).await,
         ProbeKind::Write => probe(cluster, shard, user).await,
         ProbeKind::Read => read_current(cluster, shard, user).await,
     };
@@ -182,6 +186,18 @@ async fn read_current(cluster: &Cluster, shard: ShardId, user: &UserId) -> Resul
     let reader = cluster.reader(shard).await?;
     reader.user_room(user, &PROBE_ROOM).await?;
     if reader.freshness() == Freshness::Current { Ok(()) } else { Err(ProbeError::Stale) }
+}
+
+/// Waits until the feed is confirmed. The read before that finds out whether the shard has a majority.
+async fn wait_for_lease(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), ProbeError> {
+    read_current(cluster, shard, user).await?;
+    let mut complete_at = cluster.feed_complete_at(shard)?;
+    let confirmed = complete_at.wait_for(|at| at.is_some_and(|at| at.elapsed() < 2 * CONFIRMED_WITHIN));
+    match tokio::time::timeout(WITHIN, confirmed).await.map(|confirmed| confirmed.is_ok()) {
+        Ok(true) => Ok(()),
+        Ok(false) => Err(ProbeError::Feed),
+        Err(_) => Err(ProbeError::Late),
+    }
 }
 
 /// Reads the row that was just written.

@@ -74,6 +74,12 @@ pub enum NodeError {
         /// What is wrong with it.
         why: madang_text::TextProblem,
     },
+    /// A gateway was started in the folder of a node with data.
+    #[error(
+        "node.data_dir has the data of a node, and a gateway holds none: give the gateway another folder, or start this \
+         node without --gateway"
+    )]
+    GatewayOnData,
     /// Other nodes could not reach this one.
     #[error(transparent)]
     Address(#[from] NoAdvertiseAddress),

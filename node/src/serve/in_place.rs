@@ -30,6 +30,9 @@ pub(super) async fn run(cluster: Cluster, readiness: Readiness, stop: Cancellati
 
 /// Errors: what is still missing.
 async fn check(cluster: &Cluster) -> Result<(), String> {
+    if cluster.is_gateway() {
+        return Ok(());
+    }
     // A new node reads META's log from its beginning. Before its own joining no group wants it, so nothing seems missing.
     if cluster.meta().borrow().state_of(cluster.node_id()).is_none() {
         return Err("this node has yet to learn its place from META".to_owned());

@@ -1,5 +1,6 @@
 //! Builds the parts of a node, from the storage up to the edge, and stops them in order.
 
+use std::fs::File;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
@@ -32,7 +33,7 @@ use super::error::NodeError;
 use super::open_files::SocketLimits;
 use super::overrides::{NoOverrides, Overrides};
 use super::secret::SecretForms;
-use super::{advertise, bucket, certificate, options, renewal, stores};
+use super::{advertise, bucket, certificate, gateway_folder, options, renewal, stores};
 use crate::command_line::OperatorCommandLine;
 use crate::config::{Config, LiveConfig, SecretText, setting_warnings};
 use crate::content_filter::ContentFilter;
@@ -74,6 +75,8 @@ pub struct RunningNode {
     metrics: Arc<Metrics>,
     /// Background tasks: the canary, and those that follow META and report the load.
     background: BackgroundTasks,
+    /// Keeps other gateways out of the folder of this one.
+    _lock: Option<File>,
 }
 
 impl RunningNode {
@@ -99,7 +102,7 @@ impl RunningNode {
         warn_of_settings(&config);
         let room = SocketLimits::make(config.http.connections_max);
         let memory = options::memory(&config);
-        let (log, state) = stores::open_watched(&config, &memory, disk, overrides).await?;
+        let (log, state, lock) = stores::open_watched(&config, &memory, disk, overrides).await?;
         let rows = state.row_counts();
         let secret = spellings.clone().choose_accepted(&config).await;
         let mut options = options::cluster(&config, secret.as_ref())?;
@@ -148,7 +151,7 @@ impl RunningNode {
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
         let bound = edge.addrs().first().copied().unwrap_or(config.http.listen);
-        cluster.serves_clients_at(&advertise::for_clients(&config.http, &config.peer, bound));
+        cluster.serves_clients_at(&advertise::for_clients_of(&config, bound));
         // Nothing else sets it.
         let _ = this_edge.set(Arc::downgrade(&edge));
         let farewell = ClientDrain::new(edge.clone(), directory, &config.drain);
@@ -162,6 +165,7 @@ impl RunningNode {
             readiness,
             metrics,
             background: beside,
+            _lock: lock,
         })
     }
 
@@ -354,13 +358,13 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
     let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk, .. } = below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
-    let (folder, data_disk) = (config.node.data_dir.join("files"), stores::data_disk(config));
+    let (folder, data_disk) = (gateway_folder::of(config).join("files"), stores::data_disk(config));
     let files =
         blocking("opening the folder for files", move || FileStore::open(&folder, data_disk)).await??;
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
     let files = ClusterFiles::start(cluster.clone(), files, bucket, below.files_removed_after);
-    let folder = config.node.data_dir.join("search");
+    let folder = gateway_folder::of(config).join("search");
     let index = blocking("opening the search index", move || {
         SearchIndex::open(&folder, IndexOptions::default(), Instant::now())
     })

@@ -37,12 +37,15 @@ const HISTORY_BYTES_MAX: usize = 256 * 1024;
 const WRITE_AGE_ERROR_MS: u64 = 2_000;
 /// Password hashes that may wait for each one that is computed: about two seconds' worth.
 const HASHES_WAITING_EACH: usize = 32;
+/// The cache and the write buffers of a gateway's stores, which stay empty.
+const GATEWAY_STORE_BYTES: usize = 4 << 20;
 
 /// The memory that both stores share.
 pub(super) fn memory(config: &Config) -> SharedMemory {
+    let most = if config.gateway.enabled { GATEWAY_STORE_BYTES } else { usize::MAX };
     SharedMemory::new(MemoryLimits {
-        cache_bytes: config.storage.cache_bytes,
-        memtable_bytes: config.storage.write_buffer_bytes,
+        cache_bytes: config.storage.cache_bytes.min(most),
+        memtable_bytes: config.storage.write_buffer_bytes.min(most),
     })
 }
 
@@ -167,7 +170,8 @@ fn peers(config: &Config, secret: Option<&SecretText>) -> Result<PeerOptions, No
 /// The options of the links to other nodes.
 pub(super) fn link(config: &Config, secret: Option<&SecretText>) -> Result<LinkOptions, NodeError> {
     let peer = &config.peer;
-    let advertise = advertise::for_nodes(peer)?;
+    // Nobody dials a gateway.
+    let advertise = if config.gateway.enabled { String::new() } else { advertise::for_nodes(peer)? };
     let usual = LinkOptions::default();
     // The largest message must fit into a request together with a full batch of other commands.
     let request_bytes_max = usual.request_bytes_max.max(config.limits.text_bytes_max + ENTRY_BYTES);

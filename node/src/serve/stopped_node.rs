@@ -57,7 +57,7 @@ fn unused_folder(parent: &Path, name: &str) -> PathBuf {
     folder
 }
 
-fn has_stores(folder: &Path) -> bool {
+pub(super) fn has_stores(folder: &Path) -> bool {
     folder.join("log").is_dir() || folder.join("state").is_dir()
 }
 

@@ -1,5 +1,7 @@
 //! Opens the log and the state in the data folder.
 
+use std::fs::File;
+
 use madang_storage::{
     DataDisk, LogOptions, LogStore, SharedMemory, SpaceSettings, StateOptions, StateStore, open_data_folder,
 };
@@ -8,7 +10,7 @@ use super::disk_watch::DiskWatch;
 use super::error::NodeError;
 use super::node::blocking;
 use super::overrides::{NoOverrides, Overrides};
-use super::{options, renewal};
+use super::{gateway_folder, options, renewal};
 use crate::config::Config;
 
 /// Opens both stores of a node that does not run. On a full disk they fail instead of waiting.
@@ -16,17 +18,25 @@ pub(crate) async fn open_stores(config: &Config) -> Result<(LogStore, StateStore
     open(config, &options::memory(config), DataDisk::default(), &NoOverrides).await
 }
 
-/// Opens both stores of a node that starts. `watch` learns when one of them fails.
+/// Opens both stores of a node that starts. `watch` learns when one of them fails. A gateway keeps the file open for
+/// as long as it runs.
 pub(super) async fn open_watched(
     config: &Config,
     memory: &SharedMemory,
     watch: &DiskWatch,
     overrides: &dyn Overrides,
-) -> Result<(LogStore, StateStore), NodeError> {
+) -> Result<(LogStore, StateStore, Option<File>), NodeError> {
+    let (data_dir, is_gateway) = (config.node.data_dir.clone(), config.gateway.enabled);
+    let lock = match is_gateway {
+        true => {
+            Some(blocking("emptying the gateway's folder", move || gateway_folder::claim(&data_dir)).await??)
+        }
+        false => None,
+    };
     let (log, state) = open(config, memory, data_disk(config), overrides).await?;
     log.on_fence(watch.listener());
     state.on_fence(watch.listener());
-    Ok((log, state))
+    Ok((log, state, lock))
 }
 
 /// The disk of the data folder, with the limits of the settings.
@@ -35,7 +45,7 @@ pub(crate) fn data_disk(config: &Config) -> DataDisk {
         full_bytes: config.storage.disk_free_bytes_min,
         uploads_bytes: config.files.disk_free_bytes_min,
     };
-    DataDisk::new(&config.node.data_dir, settings)
+    DataDisk::new(&gateway_folder::of(config), settings)
 }
 
 /// Recovery reads from disk for as long as it takes.
@@ -45,7 +55,7 @@ async fn open(
     disk: DataDisk,
     overrides: &dyn Overrides,
 ) -> Result<(LogStore, StateStore), NodeError> {
-    let folder = config.node.data_dir.clone();
+    let folder = gateway_folder::of(config);
     let mut log = LogOptions { disk: disk.clone(), ..options::log(config, memory) };
     let mut state = StateOptions { disk, ..options::state(memory) };
     overrides.stores(&mut log, &mut state);

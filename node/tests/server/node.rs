@@ -50,6 +50,16 @@ impl TestNode {
         Self::start_in(Arc::new(TempDir::new().unwrap()), change).await
     }
 
+    /// A gateway of this node's cluster.
+    pub(crate) async fn gateway(&self, change: impl FnOnce(&mut Config)) -> Self {
+        Self::start_with(|config| {
+            config.gateway.enabled = true;
+            config.peer.seeds = vec![self.peer()];
+            change(config);
+        })
+        .await
+    }
+
     /// Three nodes that found each other and can lose one.
     pub(crate) async fn start_three(change: impl Fn(&mut Config)) -> Vec<Self> {
         let nodes = Self::start_at_once(3, change).await;
@@ -182,7 +192,7 @@ impl TestNode {
 }
 
 /// A port that the system gives to nobody else. On Linux a node can listen there while it is held.
-fn hold_port() -> TcpSocket {
+pub(crate) fn hold_port() -> TcpSocket {
     let socket = TcpSocket::new_v4().unwrap();
     socket.set_reuseaddr(true).unwrap();
     socket.bind(([127, 0, 0, 1], 0).into()).unwrap();

@@ -100,3 +100,26 @@ test('busy rooms keep their order and show how long they are hot', () => {
   });
   assert.deepEqual(silent, [3]);
 });
+
+test('gateways are shown apart from the nodes, and an older node has none', () => {
+  assert.deepEqual(present(well()).gateways, []);
+  const gateway = (id, more) => ({ gateway: id, clients: 0, clients_max: 10, draining: false, ...more });
+  const { nodes, gateways } = present({
+    ...well(),
+    node: 7,
+    regions: { 1: 'seoul' },
+    gateways: [gateway(7), gateway(8, { clients_max: 0 }), gateway(9, { draining: true })],
+  });
+  assert.deepEqual(
+    nodes.map(({ region }) => region),
+    ['seoul', undefined, undefined],
+  );
+  assert.deepEqual(
+    gateways.map(({ condition, here }) => [condition, here]),
+    [
+      ['up', true],
+      ['joining', false],
+      ['draining', false],
+    ],
+  );
+});

@@ -165,3 +165,19 @@ async fn every_probe_is_answered() {
     }
     assert!(node.stop().await.success());
 }
+
+#[test]
+fn gateways_have_the_image_and_the_seeds_of_the_nodes_and_labels_of_their_own() {
+    let text = read("kubernetes/gateways.yaml");
+    let objects: Vec<Value> =
+        text.split("\n---\n").map(|object| serde_saphyr::from_str(object).unwrap()).collect();
+    let pod = &objects.iter().find(|object| object["kind"] == "Deployment").unwrap()["spec"]["template"];
+    let nodes = manifest();
+    let of_node = &nodes["StatefulSet madang"]["spec"]["template"];
+    assert_ne!(pod["metadata"]["labels"]["app"], of_node["metadata"]["labels"]["app"]);
+    let (gateway, node) = (&pod["spec"]["containers"][0], &of_node["spec"]["containers"][0]);
+    assert_eq!(gateway["image"], node["image"]);
+    let (gateway, node) = (pod_environment(gateway), pod_environment(node));
+    assert_eq!(gateway["MADANG_PEER__SEEDS"], node["MADANG_PEER__SEEDS"]);
+    assert_eq!(settings(&gateway)["gateway"]["enabled"].as_bool(), Some(true));
+}

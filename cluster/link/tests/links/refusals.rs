@@ -1,8 +1,10 @@
 //! A refused node learns the reason and what to do, and is admitted once that is done.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use futures_util::FutureExt;
-use madang_link::{ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions};
+use madang_link::{ClusterSecret, GATEWAY_IDS, Lane, LinkError, LinkIdentity, LinkOptions};
 use madang_test_support::wait_until;
 
 use crate::support::{ECHO, Node, SOON, calm, myself};
@@ -94,4 +96,28 @@ async fn a_node_that_has_not_joined_refuses_links_and_takes_them_later() {
     two.knows(myself(1), one.address());
     two.links.activate(myself(2)).await.unwrap();
     one.is_linked_to(2).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn gateways_dial_a_node_that_does_not_know_them_up_to_its_limit() {
+    let node = Node::start(LinkOptions { gateways_max: 1, ..calm() }, myself(1)).await;
+    node.links.set_peers(BTreeMap::new());
+    let first = Node::start(calm(), myself(GATEWAY_IDS.start)).await;
+    first.knows(myself(1), node.address());
+    node.is_linked_to(GATEWAY_IDS.start).await;
+    let second = Node::start(calm(), myself(GATEWAY_IDS.start + 1)).await;
+    second.knows(myself(1), node.address());
+    wait_until("a refusal", SOON, || {
+        refusal(&second, 1).is_some_and(|why| why.contains("peer.gateways_max"))
+    })
+    .await;
+    first.links.shutdown().await;
+    second.is_linked_to(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_gateway_of_another_cluster_is_refused() {
+    let stranger = LinkIdentity { cluster_id: [8; 16], ..myself(GATEWAY_IDS.start) };
+    let (_one, _two, why) = why(calm(), stranger, myself(2), myself(1)).await;
+    assert!(why.contains("two clusters never merge"), "{why}");
 }

@@ -22,7 +22,7 @@ pub(crate) fn encode_named<T: Serialize>(message: &T) -> Result<Bytes, ClusterEr
     Ok(bytes.into())
 }
 
-/// Encodes a [`PeerRequest`] or a [`PeerAnswer`]. After a split it begins with the number of shards that this node knows.
+/// Encodes a request to a peer, or its answer. After a split it begins with the number of shards that this node knows.
 pub(crate) fn encode_with_shards<T: Serialize>(
     message: &T,
     shards: &KnownShards,

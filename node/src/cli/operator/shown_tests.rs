@@ -1,8 +1,8 @@
 //! Tests that compare the operators' output with the expected text.
 
 use madang_cluster::{
-    AutomaticShards, ClusterHealth, DiskSpace, DiskState, FileCopying, FormatView, GroupView, Overview,
-    StorageHealth,
+    AutomaticShards, ClusterHealth, DiskSpace, DiskState, FileCopying, FormatView, GatewayInfo, GroupView,
+    Overview, RoundTrip, StorageHealth,
 };
 use madang_rules::meta::{ShardGrowth, Tunables};
 
@@ -269,4 +269,36 @@ fn one_node_says_that_it_has_the_only_copy() {
     overview.nodes.truncate(1);
     let text = super::status_text::status(&overview);
     assert!(text.contains("(META version 7, one copy only)") && text.contains("Add two nodes"), "{text}");
+}
+
+#[test]
+fn gateways_regions_and_a_long_round_trip_are_shown() {
+    let gateway = GatewayInfo {
+        gateway: 1 << 52,
+        http: "edge:7300".to_owned(),
+        region: "paris".to_owned(),
+        clients: 12,
+        clients_max: 100,
+        release: "0.3.0".to_owned(),
+        protocol: 12,
+        draining: true,
+    };
+    let overview = Overview {
+        gateways: vec![gateway],
+        regions: [(1, "seoul"), (2, "paris"), (3, "seoul")]
+            .map(|(node, name)| (node, name.to_owned()))
+            .into(),
+        round_trip: Some(RoundTrip { node: 2, ms: 240, election_min_ms: 500 }),
+        ..well()
+    };
+    let text = status_text::status(&overview).split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in [
+        "4503599627370496 draining edge:7300 paris 12 100 0.3.0",
+        "regions paris: nodes 2; seoul: nodes 1,3",
+        "latency 240 ms to node 2 and back",
+        "set raft.election_min_ms to at least 1200",
+    ] {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+    assert!(overview.ailments().is_empty());
 }

@@ -7,7 +7,7 @@ use madang_cluster::{AutomaticShards, ClusterHealth, DiskSpace, FormatView, Grou
 use madang_model::Since;
 use madang_protocol::rooms::role::RoomKind;
 
-use super::tables::nodes;
+use super::tables::{gateways, nodes};
 
 /// The name of META's group in an overview.
 const META: &str = "meta";
@@ -21,11 +21,15 @@ pub(super) fn status(overview: &Overview) -> String {
         format!("cluster {cluster}, as node {node} sees it (META version {version}, {copies})\n\n");
     text.push_str(&nodes(overview));
     text.push('\n');
+    if !overview.gateways.is_empty() {
+        text.push_str(&gateways(overview));
+        text.push('\n');
+    }
     let lines = [("shards", shards(overview)), ("moving", moving(overview)), ("lag", lag(overview))];
     let health = overview.health.iter().flat_map(|health| health_lines(overview, health));
     let automatic =
         overview.automatic_shards.as_ref().map(|automatic| ("splits", splits(overview, automatic)));
-    for (name, value) in lines.into_iter().chain(automatic).chain(health) {
+    for (name, value) in lines.into_iter().chain(automatic).chain(places(overview)).chain(health) {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
     }
@@ -82,6 +86,19 @@ fn shards(overview: &Overview) -> String {
     let all = shards.len();
     let part = |n: usize| if n == all { "all".to_owned() } else { n.to_string() };
     format!("{all}; with a leader: {}; where they should be: {}", part(led), part(settled))
+}
+
+/// The regions of the nodes, and the longest round trip.
+fn places(overview: &Overview) -> impl Iterator<Item = (&'static str, String)> {
+    let names: BTreeSet<&String> = overview.regions.values().collect();
+    let nodes =
+        |name: &String| join_ids(overview.regions.iter().filter(|(_, it)| *it == name).map(|(node, _)| node));
+    let regions: Vec<String> =
+        names.into_iter().map(|name| format!("{name}: nodes {}", nodes(name))).collect();
+    let regions = (!regions.is_empty()).then(|| ("regions", regions.join("; ")));
+    let trip =
+        overview.round_trip.map(|trip| ("latency", format!("{} ms to node {} and back", trip.ms, trip.node)));
+    regions.into_iter().chain(trip)
 }
 
 /// What a cluster that chooses its number of shards will do next.

@@ -1,7 +1,7 @@
 //! Tables of nodes, groups, rooms and tunable settings. Pure: formats what nodes report.
 
 use comfy_table::{CellAlignment, Table, presets};
-use madang_cluster::{GroupView, NodeView, Overview};
+use madang_cluster::{GatewayInfo, GroupView, NodeView, Overview};
 use madang_protocol::staff::tunables::TunableReport;
 
 use super::status_text::{group_name, join_ids, room_kind, time};
@@ -17,6 +17,31 @@ pub(super) fn nodes(overview: &Overview) -> String {
         table(&["node", "state", "reached", "clients at", "nodes at", "zone", "leads", "votes"], &[0, 6, 7]);
     for node in &overview.nodes {
         table.add_row(node_row(node));
+    }
+    plain(&table)
+}
+
+/// The table of gateways.
+pub(super) fn gateways(overview: &Overview) -> String {
+    let mut table =
+        table(&["gateway", "state", "clients at", "region", "clients", "at most", "release"], &[0, 4, 5]);
+    for GatewayInfo { gateway, http, region, clients, clients_max, release, draining, .. } in
+        &overview.gateways
+    {
+        let state = match (*draining, *clients_max) {
+            (true, _) => "draining",
+            (false, 0) => "starting",
+            (false, _) => "up",
+        };
+        table.add_row(vec![
+            gateway.to_string(),
+            state.to_owned(),
+            or_nothing(http),
+            or_nothing(region),
+            clients.to_string(),
+            clients_max.to_string(),
+            release.clone(),
+        ]);
     }
     plain(&table)
 }

@@ -5,7 +5,7 @@ use madang_cluster::FormatView;
 use super::contact::ContactFlags;
 use super::{status_text, wait};
 use crate::cli::confirmation;
-use crate::cli::output::{CommandEnd, print};
+use crate::cli::output::{CommandEnd, note, print};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct UpgradeArgs {
@@ -31,6 +31,15 @@ pub(in crate::cli) fn run(args: UpgradeArgs) -> anyhow::Result<CommandEnd> {
     let mut contact = contact.open()?;
     wait(async {
         let mut format = contact.format().await?;
+        if format.version < format.newest {
+            let gateways = contact.overview().await.map(|overview| overview.gateways).unwrap_or_default();
+            let older = gateways.iter().filter(|it| it.protocol < format.newest).map(|it| it.gateway);
+            let older: Vec<u64> = older.collect();
+            if !older.is_empty() {
+                let older = status_text::join_ids(&older);
+                note(&format!("These gateways run an older release, and `--finish` ends them: {older}\n"));
+            }
+        }
         if finish && format.version < format.newest {
             // While nodes hold the upgrade back, the cluster refuses, and names them.
             if format.held_back_by.is_empty()

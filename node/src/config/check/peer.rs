@@ -1,7 +1,7 @@
 //! Checks the settings of the port for other nodes.
 
 use crate::config::address::host_and_port;
-use crate::config::section::Peer;
+use crate::config::section::{GatewaySettings, Peer};
 
 /// All errors, each as a sentence that says what to do.
 pub(super) fn errors(peer: &Peer) -> Vec<String> {
@@ -17,6 +17,12 @@ pub(super) fn errors(peer: &Peer) -> Vec<String> {
         ));
     }
     wrong
+}
+
+/// A gateway forms no cluster, and remembers none.
+pub(super) fn gateway_error(gateway: &GatewaySettings, peer: &Peer) -> Option<String> {
+    let why = "a gateway needs peer.seeds (--seeds): the host:port of some nodes of its cluster";
+    (gateway.enabled && peer.seeds.is_empty()).then(|| why.to_owned())
 }
 
 /// Checks an address that other nodes or clients get to know, if it is set.

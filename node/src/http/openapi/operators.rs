@@ -53,7 +53,8 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("ailments", list("The problems found, as sentences.", text(""))),
         ("warnings", list("What needs an operator soon, also in a healthy cluster.", text(""))),
     ];
-    let about = "The state of the cluster. Its other fields list the nodes and the raft groups.";
+    let about =
+        "The state of the cluster. Its other fields list the nodes, the gateways and the raft groups.";
     vec![
         ("Health", object("A node is well.", [("status", word("", &["alive", "ready"]))])),
         ("ClusterReport", partial(object(about, report))),

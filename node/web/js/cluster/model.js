@@ -7,7 +7,7 @@ const ON_THEIR_WAY_MAX = 16;
 /** In clusters with more nodes than this, a tile shows only the nodes that belong to its group. */
 const NODES_IN_ROW_MAX = 7;
 
-/** Returns `{ healthy, ailments, warnings, summary, nodes, groups, moves, lag }`, ready to be drawn. */
+/** Returns `{ healthy, ailments, warnings, summary, nodes, gateways, groups, moves, lag }`, ready to be drawn. */
 export function present(report) {
   return {
     healthy: report.healthy,
@@ -15,6 +15,7 @@ export function present(report) {
     warnings: report.warnings ?? [],
     summary: report.health ? [...spare(report), backup(report.health)] : [],
     nodes: report.nodes.map((node) => presentNode(node, report)),
+    gateways: (report.gateways ?? []).map((gateway) => presentGateway(gateway, report)),
     groups: report.groups.map((group) => presentGroup(group, report.nodes)),
     moves: report.groups.filter((group) => group.leader !== null && !group.settled).map(presentMove),
     lag: largestLag(report.groups),
@@ -28,17 +29,23 @@ const condition = (node) => (node.reachable ? node.state : 'away');
 
 const nameOf = (group) => ({ meta: group.group === META, shard: group.group });
 
-function presentNode(node, { node: asked, health }) {
+function presentNode(node, { node: asked, health, regions }) {
   const disk = health?.disks[node.node];
   const aheadMs = health?.clocks.wrong[node.node];
   return {
     ...node,
     condition: condition(node),
     here: node.node === asked,
+    region: regions?.[node.node],
     disk: disk && { free: mebibytes(disk.free_bytes), total: mebibytes(disk.total_bytes) },
     filesMissing: health?.storage?.copying[node.node]?.missing,
     clockAheadSeconds: aheadMs && Math.round(aheadMs / 1000),
   };
+}
+
+function presentGateway(gateway, { node: asked }) {
+  const serving = gateway.clients_max > 0 ? 'up' : 'joining';
+  return { ...gateway, condition: gateway.draining ? 'draining' : serving, here: gateway.gateway === asked };
 }
 
 const mebibytes = (bytes) => Math.floor(bytes / 2 ** 20);

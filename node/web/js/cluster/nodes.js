@@ -1,21 +1,17 @@
-// A node as a card: number, condition, addresses, disk, and how many groups it leads.
+// Nodes and gateways as cards: number, condition, addresses, and what each one holds.
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 
+/** A gateway's id has 16 random digits, and the last ones tell it from the others. */
+const ID_DIGITS_SHOWN = 6;
+
 export function nodeCard(node) {
-  const { condition, http, peer, zone, leads, votes, here, weight, disk, filesMissing, clockAheadSeconds } = node;
+  const { http, peer, zone, region, leads, votes, weight, disk, filesMissing, clockAheadSeconds } = node;
   const rows = [
-    [
-      t('cluster.clientsAt'),
-      http &&
-        h(
-          'a',
-          { href: `${http.includes('://') ? http : `${location.protocol}//${http}`}/cluster`, rel: 'noopener' },
-          http,
-        ),
-    ],
+    [t('cluster.clientsAt'), http && link(http)],
     [t('cluster.nodesAt'), peer],
+    [t('cluster.region'), region],
     [t('cluster.zone'), zone],
     [t('cluster.weight'), weight !== 100 && String(weight)],
     [
@@ -25,17 +21,36 @@ export function nodeCard(node) {
     [t('cluster.files'), filesMissing && t('cluster.filesMissing', { count: filesMissing.toLocaleString() })],
     [t('cluster.clock'), clockAheadSeconds && t('cluster.clockOff', { seconds: Math.abs(clockAheadSeconds) })],
   ];
+  const figures = [figure(leads, t('cluster.leads')), figure(votes, t('cluster.votes'))];
+  return card(node, { node: node.node }, t('cluster.node', { node: node.node }), figures, rows);
+}
+
+export function gatewayCard(gateway) {
+  const { gateway: id, http, region, release, clients, clients_max: most } = gateway;
+  const rows = [
+    [t('cluster.clientsAt'), http && link(http)],
+    [t('cluster.region'), region],
+    [t('cluster.release'), release],
+  ];
+  const figures = [
+    figure(clients.toLocaleString(), t('cluster.connections')),
+    figure(most.toLocaleString(), t('cluster.connectionsMax')),
+  ];
+  return card(gateway, { gateway: id }, `…${String(id).slice(-ID_DIGITS_SHOWN)}`, figures, rows);
+}
+
+function card({ condition, here }, data, title, figures, rows) {
   return h(
     'li',
-    { class: 'node-card', data: { node: node.node, condition } },
+    { class: 'node-card', data: { ...data, condition } },
     h(
       'div',
       { class: 'node-head' },
-      h('strong', {}, t('cluster.node', { node: node.node })),
+      h('strong', {}, title),
       here && h('small', {}, t('cluster.here')),
       h('span', { class: 'pill' }, t(`state.${condition}`)),
     ),
-    h('div', { class: 'node-figures' }, figure(leads, t('cluster.leads')), figure(votes, t('cluster.votes'))),
+    h('div', { class: 'node-figures' }, figures),
     h(
       'dl',
       {},
@@ -43,5 +58,8 @@ export function nodeCard(node) {
     ),
   );
 }
+
+const link = (http) =>
+  h('a', { href: `${http.includes('://') ? http : `${location.protocol}//${http}`}/cluster`, rel: 'noopener' }, http);
 
 const figure = (value, name) => h('div', {}, h('strong', {}, String(value)), h('small', {}, name));

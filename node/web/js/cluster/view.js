@@ -1,11 +1,11 @@
-// The view of the cluster page: health, nodes, busiest rooms, groups and moves.
+// The view of the cluster page: health, nodes, gateways, busiest rooms, groups and moves.
 
 import { h, icon, logo, reconcile } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { languageSwitch } from '../views/shared/language-switch.js';
 import { themeSwitch } from '../views/shared/theme-switch.js';
 import { groupTile, legend } from './groups.js';
-import { nodeCard } from './nodes.js';
+import { gatewayCard, nodeCard } from './nodes.js';
 import { roomRow, roomsTable } from './rooms.js';
 import { groupName, numbers } from './text.js';
 
@@ -14,6 +14,8 @@ export function clusterView({ setLanguage, useSecret }) {
   const summary = h('p', { class: 'facts' });
   const facts = h('p', { class: 'facts' });
   const nodes = keyedList('ul', 'nodes', (node) => node.node, nodeCard);
+  const gateways = keyedList('ul', 'nodes', ({ gateway }) => gateway, gatewayCard);
+  const gatewaySection = h('section', {}, h('h2', {}, t('cluster.gateways')), gateways.el);
   const groups = keyedList('ul', 'groups', (group) => group.shard, groupTile);
   const moves = keyedList('ul', 'moves', (move) => move.shard, moveRow);
   const rooms = keyedList('tbody', '', ({ room }) => room, roomRow);
@@ -27,6 +29,7 @@ export function clusterView({ setLanguage, useSecret }) {
     'div',
     { class: 'board', hidden: true },
     h('section', {}, h('h2', {}, t('cluster.nodes')), nodes.el),
+    gatewaySection,
     busy,
     h('section', {}, h('h2', {}, t('cluster.shards')), legend(), groups.el),
     h('section', {}, h('h2', {}, t('cluster.moves')), moves.el, noMoves, lag),
@@ -68,6 +71,8 @@ export function clusterView({ setLanguage, useSecret }) {
       replication: report.replication,
     });
     nodes.update(shown.nodes);
+    gateways.update(shown.gateways);
+    gatewaySection.hidden = shown.gateways.length === 0;
     updateRooms(shown.busy);
     groups.update(shown.groups);
     moves.update(shown.moves);
