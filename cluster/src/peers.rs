@@ -48,7 +48,7 @@ use message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, decode_with_shards, encode,
     encode_with_shards, number,
 };
-use round_trips::RoundTrips;
+use round_trips::PeerRoundTrips;
 use settings::PeerLimits;
 
 /// How long a program at an address may take to answer.
@@ -62,7 +62,7 @@ pub(crate) struct Peers {
     /// With them.
     linked_all: watch::Sender<BTreeSet<u64>>,
     pub(crate) gateways: KnownGateways,
-    pub(crate) round_trips: RoundTrips,
+    pub(crate) round_trips: PeerRoundTrips,
     regions: RwLock<BTreeMap<u64, String>>,
     settings: Arc<PeerLimits>,
     disks: NodeDisks,
@@ -85,7 +85,7 @@ impl Peers {
             linked: watch::Sender::default(),
             linked_all: watch::Sender::default(),
             gateways: KnownGateways::default(),
-            round_trips: RoundTrips::default(),
+            round_trips: PeerRoundTrips::default(),
             regions: RwLock::default(),
             settings,
             disks: NodeDisks::default(),

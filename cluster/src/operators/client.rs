@@ -290,7 +290,7 @@ impl Operator {
 }
 
 /// That is how every release answers a request that it does not know.
-fn is_unknown_request(why: &str) -> bool {
+pub(crate) fn is_unknown_request(why: &str) -> bool {
     why.contains("cannot be read: unknown variant")
 }
 

@@ -39,9 +39,9 @@ impl RoundTrip {
 
 /// The last measurements for each linked node, in milliseconds.
 #[derive(Default)]
-pub(crate) struct RoundTrips(Mutex<BTreeMap<u64, VecDeque<u64>>>);
+pub(crate) struct PeerRoundTrips(Mutex<BTreeMap<u64, VecDeque<u64>>>);
 
-impl RoundTrips {
+impl PeerRoundTrips {
     pub(crate) fn add(&self, node: u64, ms: u64) {
         let mut all = self.0.lock();
         let measured = all.entry(node).or_default();
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn only_a_node_that_is_always_far_asks_for_longer_timers() {
-        let trips = RoundTrips::default();
+        let trips = PeerRoundTrips::default();
         [900, 1, 700, 800, 600].into_iter().for_each(|ms| trips.add(2, ms));
         [150, 160, 400, 151].into_iter().for_each(|ms| trips.add(3, ms));
         assert_eq!(trips.longest(500), None);

@@ -8,14 +8,13 @@ use madang_link::{GATEWAY_IDS, LinkError, PROTOCOL_VERSION, PeerLinks};
 use madang_rules::meta::MetaRow;
 
 use crate::error::ClusterError;
+use crate::operators::client::is_unknown_request;
 use crate::options::GatewayOptions;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::replication::identity::Identity;
 
 /// How long a seed may take to respond.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(3);
-/// What every release says of a request that it does not know.
-const UNREADABLE: &str = "cannot be read";
 const OLDER_NODE: &str = "its release has no gateways: upgrade all nodes, and run `madang upgrade --finish`";
 
 /// What a seed says to a gateway.
@@ -58,7 +57,7 @@ async fn ask(links: &PeerLinks, seed: &str) -> SeedVerdict {
         Ok(Ok(OperatorAnswer::GatewayRefused(why))) | Err(LinkError::Refused { why }) => {
             SeedVerdict::Refused(why)
         }
-        Ok(Ok(OperatorAnswer::Failed(why))) if !why.contains(UNREADABLE) => SeedVerdict::Unreachable(why),
+        Ok(Ok(OperatorAnswer::Failed(why))) if !is_unknown_request(&why) => SeedVerdict::Unreachable(why),
         Ok(Ok(_)) => SeedVerdict::Refused(OLDER_NODE.to_owned()),
         Ok(Err(error)) => SeedVerdict::Unreachable(error.to_string()),
         Err(error) => SeedVerdict::Unreachable(error.to_string()),

@@ -25,6 +25,8 @@ const NAMED_BY_CONTENT: &str = "page/";
 /// The file that names the installed page.
 const MANIFEST: &str = "manifest.webmanifest";
 
+/// The most addresses in the policy, since proxies limit the size of headers. A page skips the gateways beyond them.
+const POLICY_NODES_MAX: usize = 64;
 /// Scripts and styles may only come from the node itself. [`policy`] adds the other nodes.
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
                    form-action 'self'; frame-ancestors 'none'";
@@ -115,7 +117,12 @@ fn answer(file: &EmbeddedFile, known: Option<IfNoneMatch>, policy: &str) -> Http
 /// them files, and shows files that they serve.
 fn policy(nodes: &[String]) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || ".-_:/[]".contains(c);
-    let nodes: Vec<&str> = nodes.iter().map(String::as_str).filter(|url| url.chars().all(plain)).collect();
+    let nodes: Vec<&str> = nodes
+        .iter()
+        .map(String::as_str)
+        .filter(|url| url.chars().all(plain))
+        .take(POLICY_NODES_MAX)
+        .collect();
     let files = nodes.iter().fold(String::new(), |files, url| files + " " + url);
     let sockets = nodes.iter().filter_map(|url| url.strip_prefix("http"));
     let sockets = sockets.fold(String::new(), |sockets, rest| sockets + " ws" + rest);
