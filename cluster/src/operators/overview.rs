@@ -79,6 +79,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         gateways: router.peers.gateways.all().into_values().collect(),
         regions,
         round_trip: round_trip.filter(|_| !is_gateway(me)),
+        lead_region: Some(row.lead_region.clone()).filter(|region| !region.is_empty()),
     }
 }
 

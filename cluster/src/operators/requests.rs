@@ -123,7 +123,7 @@ fn is_from_node(request: &OperatorRequest) -> bool {
 fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> OperatorAnswer {
     use OperatorRequest::{OverviewWithGrowth, OverviewWithHealth};
     overview.automatic_shards = None;
-    (overview.gateways, overview.regions, overview.round_trip) = Default::default();
+    (overview.gateways, overview.regions, overview.round_trip, overview.lead_region) = Default::default();
     overview.growth.take_if(|_| *request != OverviewWithGrowth);
     overview.health.take_if(|_| *request == OperatorRequest::Overview);
     if let Some(health) = &mut overview.health {

@@ -46,6 +46,9 @@ pub struct Overview {
     /// The longest round trip from the node that gathered this to another; `None`: all are near, or it is a gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub round_trip: Option<RoundTrip>,
+    /// The region in which shards are led; `None`: anywhere.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lead_region: Option<String>,
 }
 
 /// The state of a cluster that chooses its number of shards.
@@ -123,8 +126,30 @@ impl Overview {
             .iter()
             .flat_map(ClusterHealth::warnings)
             .chain(self.too_few_shards())
+            .chain(self.led_elsewhere())
             .chain(self.round_trip.and_then(RoundTrip::warning))
             .collect()
+    }
+
+    /// Names the shards that cannot be led in the region that an operator has named.
+    fn led_elsewhere(&self) -> Option<String> {
+        const NAMED_MAX: usize = 16;
+        let region = self.lead_region.as_ref()?;
+        let is_there = |node: &u64| self.regions.get(node) == Some(region);
+        let shards = self.groups.iter().skip(1).filter(|shard| shard.leader.is_some());
+        let elsewhere: Vec<&str> = shards
+            .filter(|shard| !shard.voters.iter().any(is_there))
+            .map(|shard| shard.group.as_str())
+            .collect();
+        let (named, further) = elsewhere.split_at(elsewhere.len().min(NAMED_MAX));
+        let further = if further.is_empty() { String::new() } else { format!(" and {} more", further.len()) };
+        (!named.is_empty()).then(|| {
+            format!(
+                "these shards have no reachable voter in the region {region}, and are led elsewhere: {}{further}; start \
+                 a node there, set peer.zone to each node's region, or run `madang lead-in --anywhere`",
+                named.join(",")
+            )
+        })
     }
 
     /// Advises more shards if a node can lead none: twice as many as nodes or more, all of one size.

@@ -26,6 +26,7 @@ mod ended;
 mod failover;
 mod gateway_cache;
 mod gateways;
+mod lead_region;
 mod leaving_in_resume;
 mod lost_shard;
 mod majority;
@@ -50,6 +51,7 @@ const FILES: &[&[NamedScript]] = &[
     failover::SCRIPTS,
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
+    lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
     lost_shard::SCRIPTS,
     majority::SCRIPTS,

@@ -44,6 +44,7 @@ pub(super) fn three_nodes() -> Overview {
         gateways: Vec::new(),
         regions: Default::default(),
         round_trip: None,
+        lead_region: None,
     }
 }
 

@@ -53,6 +53,21 @@ fn more_shards_are_advised_while_a_node_can_lead_none_and_then_their_splits_are_
 }
 
 #[test]
+fn the_region_of_the_leaders_is_shown_with_the_shards_that_have_no_voter_there() {
+    let mut overview = example::three_nodes();
+    overview.lead_region = Some("seoul".to_owned());
+    overview.regions = [(3, "seoul".to_owned())].into();
+    let text = status_text::status(&overview);
+    assert!(text.contains("\nleaders in seoul\n") && !text.contains("led elsewhere"), "{text}");
+    overview.groups[2].voters.remove(&3);
+    let text = status_text::status(&overview);
+    assert!(
+        text.contains("no reachable voter in the region seoul, and are led elsewhere: 1; start"),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_cluster_that_splits_by_itself_says_what_comes_next_and_advises_nothing() {
     let check = |needed_shards: u16, held_back_by: Option<&str>, wanted: u16, line: &str| {
         let mut overview = example::three_nodes();

@@ -29,7 +29,10 @@ pub(super) fn status(overview: &Overview) -> String {
     let health = overview.health.iter().flat_map(|health| health_lines(overview, health));
     let automatic =
         overview.automatic_shards.as_ref().map(|automatic| ("splits", splits(overview, automatic)));
-    for (name, value) in lines.into_iter().chain(automatic).chain(places(overview)).chain(health) {
+    let leaders = overview.lead_region.as_ref().map(|region| ("leaders", format!("in {region}")));
+    for (name, value) in
+        lines.into_iter().chain(automatic).chain(places(overview)).chain(leaders).chain(health)
+    {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
     }

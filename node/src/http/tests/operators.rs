@@ -42,6 +42,7 @@ impl ClusterSource for OneNode {
             gateways: Vec::new(),
             regions: Default::default(),
             round_trip: None,
+            lead_region: None,
         };
         Box::pin(ready(overview))
     }

@@ -9,7 +9,7 @@ use madang_loadtest::client::{PushFeed, RetryPolicy, ServerPush};
 use madang_test_support::ask_until;
 use madang_tests::people::{LIMIT, Person};
 use serde_json::{Value, json};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::neighbours::text;
 use crate::operator::PATIENCE;
@@ -23,6 +23,7 @@ const NOT_BEFORE: Duration = secs(4);
 scripts![
     who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does,
     a_rolling_restart_takes_nobody_offline_on_any_node,
+    nodes_that_keep_only_their_own_shards_push_and_read_everybody,
 ];
 
 fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does() -> Script {
@@ -87,6 +88,46 @@ fn a_rolling_restart_takes_nobody_offline_on_any_node() -> Script {
         }
         wait_until_all_are(&urls, &people, "offline").await;
     })
+}
+
+fn nodes_that_keep_only_their_own_shards_push_and_read_everybody() -> Script {
+    Script::nodes(5).shards(8).set("presence.only_watched", true).run(async |cluster| {
+        cluster.wait_until_balanced().await;
+        let (urls, people) = (cluster.urls(), people_in_a_room(cluster, 16).await);
+        // One watches on each node that stays, with or without the room's shard. The others are on the one that dies.
+        let (watchers, walkers) = people.split_at(4);
+        let mut feeds = join_all(watchers.iter().zip(&urls[1..]).map(|(who, url)| who.listen(url))).await;
+        wait_until_all_are(&urls, watchers, "online").await;
+        let _connections = join_all(walkers.iter().map(|walker| walker.listen(&urls[0]))).await;
+        for (_, feed) in &mut feeds {
+            timeout(LIMIT, receive_all(feed, walkers, "online")).await.expect("all have come");
+        }
+        wait_until_all_are(&urls, &people, "online").await;
+
+        cluster.kill(cluster.any());
+        for (_, feed) in &mut feeds {
+            timeout(LIMIT, receive_all(feed, walkers, "offline")).await.expect("all have gone");
+        }
+        wait_until_all_are(&urls[1..], walkers, "offline").await;
+        wait_until_all_are(&urls[1..], watchers, "online").await;
+    })
+}
+
+/// Waits for pushes, which may be repeated, that these people are in a state; panics if anybody else goes offline.
+async fn receive_all(feed: &mut PushFeed, people: &[Person], state: &str) {
+    let all: BTreeSet<String> = people.iter().map(|person| person.user.clone()).collect();
+    let mut awaited = all.clone();
+    while !awaited.is_empty() {
+        let (_, push) = feed.next().await.expect("a connection that stays");
+        let ServerPush::Other(name, presence) = push else { continue };
+        if name == "presence" {
+            let user = text(&presence["user"]);
+            assert!(presence["state"] != "offline" || all.contains(&user), "{presence} is not true");
+            if presence["state"] == state {
+                awaited.remove(&user);
+            }
+        }
+    }
 }
 
 /// So many people in one room that their homes are on all nodes.
