@@ -86,6 +86,17 @@ fn the_last_node_can_neither_leave_nor_be_removed_and_nobody_is_asked_who_is_not
 }
 
 #[test]
+fn the_region_of_the_leaders_is_named_and_one_without_a_node_is_refused() {
+    let node = Serving::start(&["--set", "peer.region=seoul"]);
+    let ask = |line: &str| run(&[line.split(' ').collect(), vec!["--node", node.peer()]].concat());
+    let region = || serde_json::from_str::<Value>(&ask("status --json").out).unwrap()["lead_region"].take();
+    let refused = ask("lead-in paris");
+    assert!(refused.code == Some(1) && refused.err.contains("the regions are seoul"), "{}", refused.err);
+    assert_eq!((ask("lead-in seoul").code, region()), (Some(0), Value::from("seoul")));
+    assert_eq!((ask("lead-in --anywhere").code, region()), (Some(0), Value::Null));
+}
+
+#[test]
 fn shards_are_listed_and_split_and_a_number_that_cannot_be_reached_is_refused_with_the_cause() {
     let node = Serving::start(&[]);
     let ask = |line: &str| run(&[line.split(' ').collect(), vec!["--node", node.peer()]].concat());
