@@ -36,6 +36,10 @@ impl CommandsInFlight {
         own.have_overlapped |= own.count > 1;
         CommandInFlight { all: self.clone(), key }
     }
+
+    pub(crate) fn has(&self, room: RoomId, user: UserId) -> bool {
+        self.0.lock().contains_key(&(room, user))
+    }
 }
 
 impl CommandInFlight {

@@ -7,6 +7,7 @@ mod session_cursor;
 
 use madang_model::id::{RoomId, ShardId};
 use madang_rules::slots::SlotMap;
+use serde::{Deserialize, Serialize};
 
 pub use cursor::Cursors;
 pub use session_cursor::{ExactCursor, SessionStart};
@@ -26,11 +27,28 @@ pub struct FeedPos {
 ///
 /// The feed of a shard that is split off goes on from its parent's. So the position of the parent also stands for a shard
 /// that is not among these, and must not go beyond the split before they have [grown](Self::grow).
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "SentPositions", into = "SentPositions")]
 pub struct Positions {
     /// The map with which the cluster began.
     first: SlotMap,
     by_shard: Vec<u64>,
+}
+
+/// [`Positions`] between nodes: the number of shards with which the cluster began, and the position in each shard.
+#[derive(Serialize, Deserialize)]
+struct SentPositions(u16, Vec<u64>);
+
+impl From<Positions> for SentPositions {
+    fn from(positions: Positions) -> Self {
+        Self(positions.first.shards(), positions.by_shard)
+    }
+}
+
+impl From<SentPositions> for Positions {
+    fn from(SentPositions(first_shards, by_shard): SentPositions) -> Self {
+        Self { first: SlotMap::new(first_shards), by_shard }
+    }
 }
 
 impl Positions {

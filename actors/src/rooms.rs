@@ -177,6 +177,11 @@ impl RoomActors {
         OrderedCommand { rooms: self.clone(), in_flight, op, answer }
     }
 
+    /// Whether a command of [`Self::submit_in_order`] has no response yet.
+    pub fn has_command_in_flight(&self, room: RoomId, user: &UserId) -> bool {
+        self.0.in_flight.has(room, user.clone())
+    }
+
     /// Submits a command once. The receiver always gets an answer.
     pub(crate) fn submit(
         &self,

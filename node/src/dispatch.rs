@@ -6,7 +6,7 @@ use futures_util::future::BoxFuture;
 use madang_model::id::UserId;
 use madang_protocol::error::ApiError;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::{Request, Response};
+use madang_protocol::operation::{Request, Response, WrittenRequest};
 
 use crate::client::{ClientAddress, RequestSource};
 
@@ -34,6 +34,16 @@ pub trait Dispatch: Send + Sync + 'static {
         request: Request,
     ) -> BoxFuture<'static, Result<Response, ApiError>>;
 
+    /// The same, but another node may carry it out. Only then `written` is called, for the text of the request.
+    fn dispatch_written(
+        &self,
+        caller: ClientCaller,
+        request: Request,
+        _written: &dyn Fn() -> Option<WrittenRequest>,
+    ) -> BoxFuture<'static, Result<Response, ApiError>> {
+        self.dispatch(caller, request)
+    }
+
     /// Counts a step of a login that is no request. Errors: there were too many logins from this address.
     fn count_login(&self, _remote: ClientAddress) -> Result<(), ApiError> {
         Ok(())
@@ -47,6 +57,15 @@ impl<D: Dispatch + ?Sized> Dispatch for Arc<D> {
         request: Request,
     ) -> BoxFuture<'static, Result<Response, ApiError>> {
         (**self).dispatch(caller, request)
+    }
+
+    fn dispatch_written(
+        &self,
+        caller: ClientCaller,
+        request: Request,
+        written: &dyn Fn() -> Option<WrittenRequest>,
+    ) -> BoxFuture<'static, Result<Response, ApiError>> {
+        (**self).dispatch_written(caller, request, written)
     }
 
     fn count_login(&self, remote: ClientAddress) -> Result<(), ApiError> {

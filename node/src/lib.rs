@@ -4,7 +4,7 @@
 //! decisions about rooms and users: [`operations`] passes requests on to the service in `madang_service`.
 //!
 //! Reading order: [`serve`] (how a node is put together), [`edge`], [`session`], [`stomp`], [`http`],
-//! [`dispatch`], [`operations`].
+//! [`dispatch`], [`operations`], [`forwarding`].
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
@@ -19,6 +19,7 @@ mod derived_key;
 pub mod dispatch;
 pub mod edge;
 mod error_cause;
+pub mod forwarding;
 pub mod http;
 pub mod identity;
 pub mod import;

@@ -14,7 +14,7 @@ use governor::middleware::NoOpMiddleware;
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
 use madang_protocol::error::{ApiError, ErrorKind};
-use madang_protocol::operation::{Operation, Request, Response};
+use madang_protocol::operation::{Operation, Request, Response, WrittenRequest};
 
 use crate::client::ClientAddress;
 use crate::config::Limits;
@@ -85,6 +85,18 @@ where
     ) -> BoxFuture<'static, Result<Response, ApiError>> {
         match self.check(caller.remote, request.operation()) {
             Ok(()) => self.inner.dispatch(caller, request),
+            Err(error) => Box::pin(ready(Err(error))),
+        }
+    }
+
+    fn dispatch_written(
+        &self,
+        caller: ClientCaller,
+        request: Request,
+        written: &dyn Fn() -> Option<WrittenRequest>,
+    ) -> BoxFuture<'static, Result<Response, ApiError>> {
+        match self.check(caller.remote, request.operation()) {
+            Ok(()) => self.inner.dispatch_written(caller, request, written),
             Err(error) => Box::pin(ready(Err(error))),
         }
     }

@@ -10,6 +10,7 @@ mod accounts;
 mod dispatch;
 mod errors;
 mod files;
+mod forwarded;
 mod mail;
 mod own_messages;
 mod sending;
@@ -19,6 +20,7 @@ mod web_previews;
 mod webhooks;
 
 pub use dispatch::{OperationParts, Operations};
+pub(crate) use errors::{ERROR_REASONS, api_error};
 pub(crate) use files::{file_error, uploaded};
 
 #[cfg(doc)]

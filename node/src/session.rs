@@ -4,12 +4,14 @@
 //! [`machine`] decides (pure) and [`actor`](WebSocketSession) carries out its effects.
 //! [`frame_encoder`](JsonFrames) encodes pushes, `missed_events` those for a resumed session, and
 //! `drain_notice` the last one. `expected_bytes` tracks
-//! how much output the running commands will cause. A session owns no state that must survive it: it undoes all
+//! how much output the running commands will cause, and `command_order` keeps them in order if some run on
+//! another node. A session owns no state that must survive it: it undoes all
 //! its registrations when it closes. [`ListeningSession`] is one without commands, for event streams and long polls.
 //!
 //! Sockets belong to the edge, and the effects of operations to the service.
 
 mod actor;
+mod command_order;
 mod drain_notice;
 mod expected_bytes;
 mod frame_encoder;
@@ -17,7 +19,7 @@ mod listening;
 mod machine;
 #[cfg(test)]
 mod machine_tests;
-mod missed_events;
+pub(crate) mod missed_events;
 mod output;
 
 pub use actor::{SessionOptions, SessionParts, WebSocketSession};

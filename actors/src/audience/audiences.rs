@@ -287,6 +287,15 @@ impl Interest for Audiences {
         self.unlisten(hub, room);
     }
 
+    fn offer_heads(&self, heads: &[(RoomId, u64)]) {
+        for (room, head) in heads {
+            let has_begun = self.table_of(room).is_some_and(|mut table| table.offer_head(room, *head));
+            if has_begun && let Some(audience) = self.of_shard(self.slots().of_room(room)) {
+                audience.looked_up.notify_waiters();
+            }
+        }
+    }
+
     fn user_came(&self, user: &UserId) {
         self.0.cluster.want_topic(FeedTopic::User(user.clone()));
         self.0.followed.add_user(user);

@@ -96,6 +96,9 @@ enum ListenState {
         /// The newest seq as read since then. Events between the beginning and this read are still coming.
         head: Option<u64>,
     },
+    /// Like `Unknown`, but with a seq from before the beginning. The events in between are not delivered, since listeners
+    /// read them from the log, unless the feed skips before it has shown the beginning.
+    Offered { head: u64 },
     /// No listener lacks an event.
     Live,
     /// The log is being read, one page at a time.
@@ -123,6 +126,25 @@ impl AudienceMachine {
             entry.listeners.push(ListeningHub { hub, delivered_seq: passed.or(head).unwrap_or(0) });
         }
         begins && head.is_none()
+    }
+
+    /// Takes a room's newest seq as read before this call, if nobody knows one yet: every event that is applied after this
+    /// call is delivered. Returns whether the room has begun by that.
+    pub(super) fn offer_head(&mut self, room: &RoomId, head: u64) -> bool {
+        let waiting =
+            self.rooms.get_mut(room).filter(|room| room.state == ListenState::Unknown { head: None });
+        let Some(room) = waiting else { return false };
+        (room.state, room.target) = (ListenState::Offered { head }, room.target.max(head));
+        true
+    }
+
+    /// The feed skips, so its next event of a room does not show where listening began. To be called before that event.
+    pub(super) fn skipped(&mut self) {
+        for room in self.rooms.values_mut() {
+            if let ListenState::Offered { head } = room.state {
+                room.begin_at(head);
+            }
+        }
     }
 
     /// A hub stops listening to a room.
@@ -165,6 +187,7 @@ impl AudienceMachine {
     pub(super) fn has_delivered(&self, room: &RoomId, seq: u64) -> bool {
         self.rooms.get(room).is_none_or(|room| match room.state {
             ListenState::Unknown { head } => head.is_some_and(|head| head >= seq),
+            ListenState::Offered { .. } => room.target >= seq,
             ListenState::Live | ListenState::Healing => {
                 room.listeners.iter().all(|listener| listener.delivered_seq >= seq)
             }
@@ -194,9 +217,11 @@ impl AudienceMachine {
     /// Takes an event from the feed.
     pub(super) fn fed(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> Option<Heal> {
         let room = self.rooms.get_mut(&event.room)?;
-        if let ListenState::Unknown { head } = room.state {
-            let before = event.seq.saturating_sub(1);
-            room.begin_at(head.map_or(before, |head| head.min(before)));
+        let before = event.seq.saturating_sub(1);
+        match room.state {
+            ListenState::Unknown { head } => room.begin_at(head.map_or(before, |head| head.min(before))),
+            ListenState::Offered { .. } => room.begin_at(before),
+            ListenState::Live | ListenState::Healing => {}
         }
         room.target = room.target.max(event.seq);
         if room.state != ListenState::Live {
@@ -215,7 +240,7 @@ impl AudienceMachine {
             ListenState::Unknown { head: None } => room.state = ListenState::Unknown { head: Some(last_seq) },
             // A second read, so the feed has skipped: what came after the first read is in the log.
             ListenState::Unknown { head: Some(head) } => room.begin_at(head),
-            ListenState::Live | ListenState::Healing => {}
+            ListenState::Offered { .. } | ListenState::Live | ListenState::Healing => {}
         }
         room.target = room.target.max(last_seq);
         if room.state == ListenState::Live { self.settle(id, HubFull::No) } else { None }
@@ -261,7 +286,7 @@ impl AudienceMachine {
             self.remove(&id);
             return None;
         };
-        if matches!(room.state, ListenState::Unknown { .. }) {
+        if matches!(room.state, ListenState::Unknown { .. } | ListenState::Offered { .. }) {
             return None;
         }
         let healed = room.state == ListenState::Healing;

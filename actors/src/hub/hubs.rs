@@ -107,6 +107,11 @@ impl Hubs {
         }
     }
 
+    /// Lets rooms that have a listener [begin](Self::begun) without a look-up. The newest seqs must have been read before.
+    pub fn offer_heads(&self, heads: &[(RoomId, u64)]) {
+        self.0.interest.iter().for_each(|interest| interest.offer_heads(heads));
+    }
+
     /// The position of every feed when rooms of its shard were last looked up. [`begun`](Self::begun) waits for
     /// such a look-up where this node has no replica.
     pub fn looked_up_at(&self) -> Positions {

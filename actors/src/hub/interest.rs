@@ -19,6 +19,8 @@ pub trait Interest: Send + Sync {
     fn gained(&self, hub: HubId, rooms: &[RoomId]);
     /// The hub's last session left the room.
     fn lost(&self, hub: HubId, room: RoomId);
+    /// These rooms had these newest seqs some time before this call.
+    fn offer_heads(&self, _heads: &[(RoomId, u64)]) {}
     /// A session of this user opens.
     fn user_came(&self, _user: &UserId) {}
     /// It has closed.

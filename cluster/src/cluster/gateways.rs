@@ -1,17 +1,24 @@
 //! Gateways and regions, as the layers above see them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
-use madang_link::is_gateway;
+use bytes::Bytes;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use madang_link::{Lane, is_gateway};
 use madang_model::id::ShardId;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::meta::MetaRow;
 use tokio::sync::watch;
 use tokio::time::Instant;
+use tracing::Instrument;
 
-use super::Cluster;
+use super::{Cluster, TRACED};
+use crate::error::ClusterError;
 use crate::peers::feed_request::FeedTopic;
 use crate::peers::gateways::GatewayInfo;
+use crate::peers::service::ServiceId;
 
 impl Cluster {
     /// Whether this node is a gateway: it holds sessions, and never a replica or a vote.
@@ -56,6 +63,19 @@ impl Cluster {
     /// The guarantee that this node breaks on purpose, for a test.
     pub fn fault_switch(&self) -> FaultSwitch {
         self.parts.router.groups.options().fault_switch
+    }
+
+    /// Like [`Self::request`] to a data node, for work that may take longer than one command.
+    pub fn request_within(
+        &self,
+        node: u64,
+        service: ServiceId,
+        payload: Bytes,
+        limit: Duration,
+    ) -> BoxFuture<'static, Result<Bytes, ClusterError>> {
+        let response = self.parts.router.peers.links().request(node, Lane::Bulk, service.0, payload, limit);
+        let span = tracing::info_span!(target: TRACED, "ask node", node);
+        async move { Ok(response.await?) }.instrument(span).boxed()
     }
 
     /// Records that another node has just run an operation for this one. Its response may show the present state of any

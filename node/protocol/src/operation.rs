@@ -2,9 +2,13 @@
 //! document and the dispatch are made from it, so they cannot disagree. A row without one of its columns does
 //! not compile.
 
+mod place;
 mod types;
+mod written;
 
+pub use place::OperationPlace;
 pub use types::{Access, AnswerSize, BotAccess, KeyRule, Operation, Pace, Request, Response, Schemas};
+pub use written::{ResponseSummary, WrittenRequest, WrittenResponse};
 
 /// Hands the table to the macro `$make`. It has a chapter for each page in `docs/api`. A row is
 ///

@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 
 use super::error::ApiError;
 use super::json;
-use super::operation::{Operation, Request};
+use super::operation::{Operation, Request, WrittenRequest};
 
 /// The largest command id: the largest integer that JavaScript represents exactly.
 pub const ID_MAX: u64 = (1 << 53) - 1;
@@ -34,6 +34,8 @@ pub struct ClientCommand {
     pub request: Request,
     /// The length of the JSON object in bytes.
     pub bytes: usize,
+    /// The text of the request, if it was [kept](IncomingObject::parse_keeping).
+    pub written: Option<WrittenRequest>,
 }
 
 /// An object that is not a valid command. The client gets an error, and the connection stays open.
@@ -51,6 +53,14 @@ impl IncomingObject {
     /// # Errors
     /// `bad_request` with the reason. `id` is set if it could be read.
     pub fn parse(text: &str) -> Result<Self, InvalidCommand> {
+        Self::parse_keeping(text, |_| false)
+    }
+
+    /// The same, with a copy of the request's text if `keeps` wants one.
+    ///
+    /// # Errors
+    /// As [`parse`](Self::parse).
+    pub fn parse_keeping(text: &str, keeps: impl FnOnce(&Request) -> bool) -> Result<Self, InvalidCommand> {
         let nameless = |error| InvalidCommand { id: None, error };
         let frame: RequestFrame<'_> = serde_json::from_str(json::strip_byte_order_mark(text))
             .map_err(|error| nameless(ApiError::bad_request(format!("not a command: {error}"))))?;
@@ -80,7 +90,8 @@ impl IncomingObject {
             id: Some(id),
             error: ApiError { message: format!("{name}: {}", error.message), ..error },
         })?;
-        Ok(Self::Command(ClientCommand { id, request, bytes: text.len() }))
+        let written = keeps(&request).then(|| WrittenRequest::Text(fields.get().to_owned()));
+        Ok(Self::Command(ClientCommand { id, request, bytes: text.len(), written }))
     }
 }
 
@@ -288,7 +299,8 @@ mod tests {
         #[test]
         fn every_valid_id_is_given_back(id in 1..=ID_MAX) {
             let text = format!(r#"{{"id":{id},"me":{{}}}}"#);
-            let expected = ClientCommand { id, request: Request::Me(Default::default()), bytes: text.len() };
+            let request = Request::Me(Default::default());
+            let expected = ClientCommand { id, request, bytes: text.len(), written: None };
             proptest::prop_assert_eq!(IncomingObject::parse(&text), Ok(IncomingObject::Command(expected)));
         }
     }

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use madang_model::id::{Cid, SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes};
 use madang_rules::command::RoomOp;
+use serde::{Deserialize, Serialize};
 
 use crate::error::ServiceError;
 
-/// The authenticated user and device that make a request.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+/// The authenticated user and device that make a request. It is sent between nodes with a forwarded operation.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Caller {
     /// The user.
     pub user: UserId,
@@ -25,7 +26,7 @@ pub struct Caller {
 }
 
 /// A server key that acts as a user, or as the owner of a room.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ActingKey {
     /// The key's name.
     pub name: String,

@@ -8,7 +8,7 @@ use actix_web::http::{Method, StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_model::id::UserId;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::Access;
+use madang_protocol::operation::{Access, WrittenRequest};
 use madang_protocol::{ApiError, ErrorKind, Request, Response, json};
 use serde_json::{Map, Value};
 use tracing::Instrument;
@@ -81,18 +81,29 @@ async fn carry_out(
         let message = "this needs a header `Authorization: Bearer <token>`";
         return Err(ApiError::new(ErrorKind::Unauthenticated, message).into());
     }
-    let path = path_fields(http);
-    let request = if matches!(route.method, Method::GET | Method::DELETE) {
-        from_query(route, http.query_string(), &path)?
+    let response = if matches!(route.method, Method::GET | Method::DELETE) {
+        let query = query_fields(http.query_string(), &path_fields(http));
+        let request = Request::read_query(route.operation, &query)?;
+        state.dispatch.dispatch_written(caller, request, &|| Some(WrittenRequest::Query(query.clone())))
     } else {
         let body = read_body(http, body, state).await?;
-        let mut fields = body_fields(&body, path)?;
-        if route.operation.access() == Access::Ordered && !fields.contains_key("cid") {
-            fields.extend(idempotency_key(http).map(|key| ("cid".to_owned(), Value::String(key))));
-        }
-        Request::read_parsed(route.operation, Value::Object(fields), &body)?
+        let request = Request::read_parsed(route.operation, tree(route, http, &body)?, &body)?;
+        let written = || {
+            let tree = tree(route, http, &body).ok()?.to_string();
+            Some(WrittenRequest::Parsed { tree, body: String::from_utf8_lossy(&body).into_owned() })
+        };
+        state.dispatch.dispatch_written(caller, request, &written)
     };
-    Ok(state.dispatch.dispatch(caller, request).await?)
+    Ok(response.await?)
+}
+
+/// All fields of a request with a body.
+fn tree(route: &Route, http: &HttpRequest, body: &[u8]) -> Result<Value, ApiError> {
+    let mut fields = body_fields(body, path_fields(http))?;
+    if route.operation.access() == Access::Ordered && !fields.contains_key("cid") {
+        fields.extend(idempotency_key(http).map(|key| ("cid".to_owned(), Value::String(key))));
+    }
+    Ok(Value::Object(fields))
 }
 
 /// Who asks: the token in the header, if there is one.
@@ -127,12 +138,11 @@ fn path_fields(http: &HttpRequest) -> BTreeMap<String, String> {
     http.match_info().iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
 }
 
-fn from_query(route: &Route, query: &str, path: &BTreeMap<String, String>) -> Result<Request, ApiError> {
+/// The fields of a request in its query and its path, as one query.
+fn query_fields(query: &str, path: &BTreeMap<String, String>) -> String {
     // A form sends the fields that nobody filled in, too.
     let filled = form_urlencoded::parse(query.as_bytes()).filter(|(_, value)| !value.is_empty());
-    let fields =
-        form_urlencoded::Serializer::new(String::new()).extend_pairs(filled).extend_pairs(path).finish();
-    Request::read_query(route.operation, &fields)
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(filled).extend_pairs(path).finish()
 }
 
 /// The key by which a repeated request is recognised, for clients that send one with every request.
@@ -167,11 +177,8 @@ fn body_fields(body: &[u8], path: BTreeMap<String, String>) -> Result<Map<String
 }
 
 fn success(route: &Route, answer: &Response) -> HttpResponse {
-    let status = match answer {
-        // Nothing was created by this request: the first one did.
-        Response::Send(sent) | Response::Forward(sent) | Response::ServerSend(sent) if sent.dup => 200,
-        _ => route.status,
-    };
+    // A repeat has created nothing: the first request did.
+    let status = if answer.summary().is_repeat { 200 } else { route.status };
     match serde_json::to_vec(answer) {
         Ok(body) => HttpResponse::build(StatusCode::from_u16(status).unwrap_or_default())
             .insert_header((header::CACHE_CONTROL, "no-store"))

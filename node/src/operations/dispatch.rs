@@ -5,8 +5,10 @@ use std::time::Instant;
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
+use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
-use madang_protocol::operation::{Access, BotAccess, KeyRule, for_each_operation};
+use madang_protocol::fields::Secret;
+use madang_protocol::operation::{Access, BotAccess, KeyRule, WrittenRequest, for_each_operation};
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
@@ -17,6 +19,7 @@ use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
 use crate::dispatch::{ClientCaller, Dispatch};
+use crate::forwarding::Forwarder;
 use crate::identity::{DeviceTokens, Issuers};
 use crate::mail::Mailer;
 use crate::nodes::Directory;
@@ -49,6 +52,8 @@ pub struct OperationParts {
     pub mailer: Mailer,
     /// How operators run a command for this node, as far as users may know it.
     pub command_line: OperatorCommandLine,
+    /// Has other nodes run the operations whose data this one lacks.
+    pub forwarder: Forwarder,
 }
 
 /// Carries out requests with the service. Clones share everything.
@@ -65,10 +70,11 @@ pub struct Operations {
     pub(super) issuers: Issuers,
     pub(super) mailer: Mailer,
     pub(super) command_line: Arc<OperatorCommandLine>,
+    pub(super) forwarder: Arc<Forwarder>,
     times: OperationTimes,
 }
 
-pub(super) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
+pub(crate) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
 
 impl Operations {
     /// What every token and key has.
@@ -88,6 +94,7 @@ impl Operations {
             issuers: parts.issuers,
             mailer: parts.mailer,
             command_line: Arc::new(parts.command_line),
+            forwarder: Arc::new(parts.forwarder),
             times: OperationTimes::default(),
         }
     }
@@ -100,25 +107,64 @@ impl Operations {
     /// Carries out the request of an authenticated caller. Order: a send is queued behind the caller's
     /// earlier sends before this returns; every other operation starts when the future is polled.
     pub fn run(&self, caller: Caller, request: Request) -> ResponseFuture {
+        self.admit(caller, request, |caller, request| self.begin(caller, request))
+    }
+
+    /// Checks access and rates, and measures what `begin` starts.
+    pub(super) fn admit(
+        &self,
+        caller: Caller,
+        request: Request,
+        begin: impl FnOnce(Caller, Request) -> ResponseFuture,
+    ) -> ResponseFuture {
         let allowed = check_access(&caller, request.operation().bots())
             .and_then(|()| self.paces.check(&caller, &request));
-        match allowed {
-            Ok(()) => {
-                let name = request.operation().name();
-                let span = traces::of_operation(name);
-                if span.is_disabled() {
-                    return self.times.measure(name, self.begin(caller, request)).boxed();
-                }
-                let response = span.in_scope(|| self.begin(caller, request));
-                self.times.measure(name, traces::follow(span, response)).boxed()
-            }
-            Err(error) => ready(Err(error)).boxed(),
+        if let Err(error) = allowed {
+            return ready(Err(error)).boxed();
         }
+        let name = request.operation().name();
+        let (span, noted) =
+            (traces::of_operation(name), self.note_command(&caller.user, self.changed_room(&request)));
+        let response = if span.is_disabled() {
+            self.times.measure(name, begin(caller, request)).boxed()
+        } else {
+            let response = span.in_scope(|| begin(caller, request));
+            self.times.measure(name, traces::follow(span, response)).boxed()
+        };
+        match noted {
+            Some(noted) => response.inspect(move |_| drop(noted)).boxed(),
+            None => response,
+        }
+    }
+
+    /// Carries out a request here, after checking its token. Returns the response, and the user as whom it ran.
+    pub(crate) async fn run_by_token(
+        &self,
+        token: &Secret,
+        client: &ClientCaller,
+        request: Request,
+    ) -> Result<(Response, UserId), ApiError> {
+        let (operation, began) = (request.operation(), Instant::now());
+        let caller = match operation.only_reads() {
+            true => self.identify(token.expose(), Self::ANY_TOKEN).await?,
+            false => self.identify_for_command(token.expose(), Self::ANY_TOKEN).await?,
+        };
+        if !works_without_factor(operation) {
+            self.check_demand(&caller).await?;
+        }
+        let acting = self.acting((&caller, client), operation.bots(), operation.key_rule()).await?;
+        let user = acting.user.clone();
+        let response = self.run(acting, request).await?;
+        if operation.only_reads() {
+            let checked = self.service.check_after_read(&caller, began).await;
+            checked.map_err(|error| errors::api_error(operation, &error))?;
+        }
+        Ok((response, user))
     }
 
     /// Calls the handler, after the checks of a closed server and of a demand for a second factor. Sends must be queued at
     /// once: they need none of the former, and the latter was made with their token.
-    fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
+    pub(crate) fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
         let operation = request.operation();
         let is_closed = self.service.options().closed.is_some();
         let meets_demand =
@@ -222,6 +268,11 @@ impl Operations {
     /// The nodes that clients are sent to.
     pub fn directory(&self) -> &Directory {
         &self.directory
+    }
+
+    /// Has other nodes run operations.
+    pub fn forwarder(&self) -> &Forwarder {
+        &self.forwarder
     }
 
     /// Sends mail.
@@ -338,24 +389,15 @@ impl Dispatch for Operations {
             return self.handle_public(request);
         };
         let operations = self.clone();
-        async move {
-            let (operation, began) = (request.operation(), Instant::now());
-            let caller = match operation.only_reads() {
-                true => operations.identify(token.expose(), Self::ANY_TOKEN).await?,
-                false => operations.identify_for_command(token.expose(), Self::ANY_TOKEN).await?,
-            };
-            if !works_without_factor(operation) {
-                operations.check_demand(&caller).await?;
-            }
-            let acting =
-                operations.acting((&caller, &client), operation.bots(), operation.key_rule()).await?;
-            let response = operations.run(acting, request).await?;
-            if !operation.only_reads() {
-                return Ok(response);
-            }
-            let checked = operations.service.check_after_read(&caller, began).await;
-            checked.map(|()| response).map_err(|error| errors::api_error(operation, &error))
-        }
-        .boxed()
+        async move { Ok(operations.run_by_token(&token, &client, request).await?.0) }.boxed()
+    }
+
+    fn dispatch_written(
+        &self,
+        client: ClientCaller,
+        request: Request,
+        written: &dyn Fn() -> Option<WrittenRequest>,
+    ) -> ResponseFuture {
+        self.dispatch_or_forward(client, request, written)
     }
 }

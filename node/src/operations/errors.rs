@@ -11,8 +11,12 @@ use crate::identity::IdentityError;
 /// How long a client should wait before it tries an overloaded or unavailable node again, in milliseconds.
 const RETRY_AFTER_MS: u64 = 500;
 
+const TOO_MANY_SESSIONS: &str = "too_many_sessions";
+/// All values of [`ApiError::reason`].
+pub(crate) const ERROR_REASONS: [&str; 1] = [TOO_MANY_SESSIONS];
+
 /// The error that the client of `operation` gets.
-pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError {
+pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError {
     let kind = match error {
         ServiceError::BadRequest { .. } => ErrorKind::BadRequest,
         ServiceError::Unauthenticated(_) | ServiceError::SessionDisplaced => ErrorKind::Unauthenticated,
@@ -58,7 +62,7 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::Refused(Refusal::WrongOffset { length }) => {
             ApiError { length: Some(*length), ..api_error }
         }
-        ServiceError::SessionDisplaced => ApiError { reason: Some("too_many_sessions"), ..api_error },
+        ServiceError::SessionDisplaced => ApiError { reason: Some(TOO_MANY_SESSIONS), ..api_error },
         _ => api_error,
     }
 }

@@ -40,6 +40,7 @@ use crate::content_filter::ContentFilter;
 use crate::edge::{
     EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, Tls, WebSocketProtocol, answer_while_waiting,
 };
+use crate::forwarding::{self, Forwarder};
 use crate::http::state::HttpState;
 use crate::http::{ClusterAccess, LiveClusterSource, app};
 use crate::identity::Issuers;
@@ -282,6 +283,7 @@ fn metrics(push: &PushServices, operations: &Operations, measured: MeasuredParts
         push.metrics().register(registry);
         operations.times().register(registry);
         operations.mailer().register(registry);
+        operations.forwarder().register(registry);
         measured.register(registry, operations.openid().cloned());
     }))
 }
@@ -416,6 +418,7 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         limits: options::client_limits(config),
         issuers,
         mailer: below.mailer,
+        forwarder: Forwarder::new(cluster.clone(), &config.peer),
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     }))
 }
@@ -447,6 +450,7 @@ fn start_edge(
         presence: actors.presence().clone(),
         options: options::sessions(&config, cluster.node_id()),
     });
+    forwarding::serve(cluster, &sessions);
     let listening = Some(Arc::clone(&sessions));
     let factory: SessionFactory = Arc::new(move |protocol| match protocol {
         WebSocketProtocol::Madang => Box::new(WebSocketSession::new(Arc::clone(&sessions))),

@@ -1,6 +1,7 @@
 //! The session on its worker thread: receives the client's objects, carries out the effects of the machine, and
 //! sends replies as they complete.
 
+mod forwarded;
 mod lease;
 mod opening;
 mod token_expiry;
@@ -15,12 +16,14 @@ use madang_actors::hub::{Hubs, LocalHub, SendInFlight, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
 use madang_protocol::accounts::ClientLimits;
+use madang_protocol::fields::Secret;
 use madang_protocol::operation::AnswerSize;
 use madang_protocol::response::WebSocketReply;
 use madang_protocol::{ApiError, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
+use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
 use crate::dispatch::{ClientCaller, Dispatch};
@@ -105,7 +108,8 @@ impl SessionHandler for WebSocketSession {
 
     fn on_text(&mut self, text: &str) {
         if let Some(live) = &self.live {
-            let object = expected_bytes::read(text, live.parts.options.limits.text_bytes_max);
+            let text_bytes_max = live.parts.options.limits.text_bytes_max;
+            let object = expected_bytes::read(text, text_bytes_max, |request| live.may_forward(request));
             let effect = live.machine.borrow_mut().on_object(object, live.room());
             live.update_expected_bytes();
             if let Some(effect) = effect {
@@ -135,6 +139,8 @@ pub(super) struct SessionShared {
     used: Cell<Option<CoarseTime>>,
     /// The last command that has waited for a lease.
     last_waiting: Cell<Option<lease::CommandStarted>>,
+    /// The commands in flight to shards for which this node has no voter.
+    order: RefCell<CommandOrder>,
 }
 
 /// The session's registration in the hub of this thread. It is undone exactly once.
@@ -148,33 +154,29 @@ impl SessionShared {
     pub(super) fn new(parts: Arc<SessionParts>, link: SessionLink) -> Self {
         let machine = RefCell::new(SessionMachine::new(parts.options.limits.commands_in_flight_max));
         let (place, pages) = (RefCell::new(None), Semaphore::new(1));
-        Self { parts, link, machine, place, pages, used: Cell::default(), last_waiting: Cell::default() }
+        Self {
+            parts,
+            link,
+            machine,
+            place,
+            pages,
+            used: Cell::default(),
+            last_waiting: Cell::default(),
+            order: RefCell::default(),
+        }
     }
 
     fn carry_out(self: &Rc<Self>, effect: SessionEffect) {
         match effect {
             SessionEffect::CheckToken { id, token } => {
-                let live = Rc::clone(self);
-                self.link.spawn(async move {
-                    let checked =
-                        live.parts.operations.authenticate(token.expose(), live.link.source()).await;
-                    let effects = live.machine.borrow_mut().on_token(id, checked);
-                    live.update_expected_bytes();
-                    effects.into_iter().for_each(|effect| live.carry_out(effect));
-                });
+                self.link.spawn(Rc::clone(self).check_token(id, token));
             }
-            SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), caller, cursor),
+            SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), (caller, None), cursor),
             SessionEffect::RunPublic { id, request } => {
-                let caller = ClientCaller {
-                    token: None,
-                    remote: self.link.remote(),
-                    source: self.link.source(),
-                    as_user: None,
-                };
-                let answer = self.parts.public.dispatch(caller, request);
+                let answer = self.parts.public.dispatch(self.client(), request);
                 self.answer(id, answer, AfterAnswer::Continue, None);
             }
-            SessionEffect::Run { id, caller, request, then, brings } => {
+            SessionEffect::Run { id, caller, request, written, then, brings } => {
                 let echo = Some(ExpectedOutput::of(&request, brings, then));
                 self.used(&caller);
                 match then {
@@ -188,7 +190,7 @@ impl SessionShared {
                     let live = Rc::clone(self);
                     let answer = async move {
                         let _turn = live.page_turn().await;
-                        let page = live.run(caller, request).await;
+                        let page = live.run(caller, request, written).await;
                         let writes = PAGE.with(Rc::clone);
                         let _place = writes.acquire().await;
                         tokio::task::yield_now().await;
@@ -197,7 +199,7 @@ impl SessionShared {
                     return self.answer(id, answer, then, echo);
                 }
                 // Called here and not in the spawned task, so that sends keep the order in which they arrive.
-                let answer = self.run(caller, request);
+                let answer = self.run(caller, request, written);
                 self.answer(id, answer, then, echo);
             }
             SessionEffect::Refuse { id, error } => self.reply(id, Err(&error)),
@@ -206,6 +208,29 @@ impl SessionShared {
                 self.link.close(close);
             }
         }
+    }
+
+    async fn check_token(self: Rc<Self>, id: u64, token: Secret) {
+        let (checked, mut rooms) =
+            match self.parts.operations.authenticate_to_open(&token, &self.client()).await {
+                Ok((caller, rooms)) => (Ok(caller), rooms),
+                Err(error) => (Err(error), None),
+            };
+        let effects = self.machine.borrow_mut().on_token(id, checked);
+        self.update_expected_bytes();
+        for effect in effects {
+            match effect {
+                SessionEffect::Welcome { id, caller, cursor } => {
+                    self.welcome(Some(id), (caller, rooms.take()), cursor)
+                }
+                effect => self.carry_out(effect),
+            }
+        }
+    }
+
+    /// The client, without its token.
+    fn client(&self) -> ClientCaller {
+        ClientCaller { token: None, remote: self.link.remote(), source: self.link.source(), as_user: None }
     }
 
     /// Sends the reply once `answer` is ready.
@@ -220,10 +245,10 @@ impl SessionShared {
         let send = echo.filter(ExpectedOutput::has_event).and_then(|_| self.send_began());
         self.link.spawn(async move {
             let outcome = answer.await;
-            if let Ok(Response::Join(room) | Response::JoinLink(room) | Response::CreateRoom(room)) = &outcome
+            if let Some(room) = outcome.as_ref().ok().and_then(|response| response.summary().entered)
                 && let Some((hub, key)) = live.with_registration(|hub, key| (hub.clone(), key))
             {
-                let _ = tokio::time::timeout(HEARD_WITHIN, hub.hears(key, room.room)).await;
+                let _ = tokio::time::timeout(HEARD_WITHIN, hub.hears(key, room)).await;
             }
             if echo.is_some_and(|echo| echo.waits) {
                 live.wait_until_read().await;

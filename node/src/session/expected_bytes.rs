@@ -32,9 +32,13 @@ pub(super) struct ExpectedOutput {
 }
 
 /// Parses an object from the client. For a forward it adds the longest text, since the text is not in the
-/// command.
-pub(super) fn read(text: &str, text_bytes_max: usize) -> Result<IncomingObject, InvalidCommand> {
-    let mut object = IncomingObject::parse(text);
+/// command. `keeps` says whether the request's text is needed too.
+pub(super) fn read(
+    text: &str,
+    text_bytes_max: usize,
+    keeps: impl FnOnce(&Request) -> bool,
+) -> Result<IncomingObject, InvalidCommand> {
+    let mut object = IncomingObject::parse_keeping(text, keeps);
     if let Ok(IncomingObject::Command(ClientCommand { request: Request::Forward(_), bytes, .. })) =
         &mut object
     {
@@ -63,12 +67,7 @@ impl ExpectedOutput {
 
     /// The room and seq of the event that belongs to this response.
     pub(super) fn event(self, answer: &Result<Response, ApiError>) -> Option<(RoomId, u64)> {
-        match answer {
-            Ok(Response::Send(sent) | Response::Forward(sent) | Response::Edit(sent)) => {
-                Some((self.room?, sent.seq))
-            }
-            _ => None,
-        }
+        Some((self.room?, answer.as_ref().ok()?.summary().seq?))
     }
 
     /// Waits until the event that belongs to this response was pushed on this thread.

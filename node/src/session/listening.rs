@@ -22,7 +22,7 @@ impl ListeningSession {
         cursor: Option<String>,
     ) -> Self {
         let live = Rc::new(SessionShared::new(Arc::clone(parts), link));
-        live.welcome(None, caller, cursor);
+        live.welcome(None, (caller, None), cursor);
         Self(live)
     }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use madang_actors::outbound::Close;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::Access;
+use madang_protocol::operation::{Access, WrittenRequest};
 use madang_protocol::{ApiError, ClientCommand, ErrorKind, IncomingObject, InvalidCommand, Request};
 use madang_service::service::caller::Caller;
 
@@ -50,6 +50,8 @@ pub(super) enum SessionEffect {
         caller: Caller,
         /// The request.
         request: Request,
+        /// Its text, if another node may run it.
+        written: Option<WrittenRequest>,
         /// What to do after the response.
         then: AfterAnswer,
         /// The approximate number of bytes sent to this client as a result; passed back to
@@ -254,7 +256,11 @@ impl SessionMachine {
         Some(self.begin(command, brings))
     }
 
-    fn begin(&mut self, ClientCommand { id, request, .. }: ClientCommand, brings: u32) -> SessionEffect {
+    fn begin(
+        &mut self,
+        ClientCommand { id, request, written, .. }: ClientCommand,
+        brings: u32,
+    ) -> SessionEffect {
         match (&self.phase, request) {
             (SessionPhase::Unauthenticated | SessionPhase::TokenUnchecked, Request::Connect(connect)) => {
                 let checking = Checking { cursor: connect.cursor, waiting: VecDeque::new() };
@@ -277,7 +283,7 @@ impl SessionMachine {
                 if then == AfterAnswer::Close {
                     self.phase = SessionPhase::Ended;
                 }
-                SessionEffect::Run { id, caller, request, then, brings }
+                SessionEffect::Run { id, caller, request, written, then, brings }
             }
             (_, request) => {
                 let what = format!("`{}` needs `connect` first", request.operation().name());

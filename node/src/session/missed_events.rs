@@ -2,13 +2,31 @@
 
 use bytes::Bytes;
 use madang_protocol::Push;
-use madang_service::service::{MissedEvents, responses};
+use madang_service::service::{MissedEvents, ResumeLimits, Resumed, responses};
 
 use super::frame_encoder::encode;
+use crate::forwarding::wire::EncodedResume;
+
+/// The most that a session may have missed whose frames may have `bytes_max` together.
+pub(crate) fn limits(bytes_max: usize) -> ResumeLimits {
+    let limits = ResumeLimits::default();
+    ResumeLimits { bytes_max: limits.bytes_max.min(bytes_max), ..limits }
+}
+
+pub(crate) fn encoded(resumed: Resumed, bytes_max: usize) -> EncodedResume {
+    match resumed {
+        Resumed::Missed(mut missed) => {
+            let (told, ended_stays) = (missed.told.clone(), std::mem::take(&mut missed.ended_stays));
+            EncodedResume::Missed { frames: frames(missed, bytes_max), told, ended_stays }
+        }
+        Resumed::Limited => EncodedResume::Limited,
+        Resumed::Reset => EncodedResume::Reset,
+    }
+}
 
 /// The frames of all pushes; `None` if they exceed `bytes_max` together. A client that gets more than its queue
 /// holds is closed and would come back for the same events, so the encoded length counts.
-pub(super) fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes>> {
+fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes>> {
     let mut left = bytes_max;
     let frames = pushes(missed).map(|push| {
         let frame = encode(&push);

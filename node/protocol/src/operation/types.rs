@@ -77,6 +77,7 @@ use super::super::webhooks::{
     CreateWebhook, MyWebhook, NewWebhook, OfWebhook, RoomListeners, SetMyWebhook, Webhooks,
 };
 use super::for_each_operation;
+use super::written::WrittenResponse;
 
 /// Who may use an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -247,6 +248,8 @@ macro_rules! define {
         #[derive(Debug, Clone, PartialEq)]
         pub enum Response {
             $($( $(#[doc = $doc])* $op($response), )*)*
+            /// The response of another node, to any operation.
+            Written(WrittenResponse),
         }
 
         impl Operation {
@@ -391,14 +394,20 @@ macro_rules! define {
         impl Response {
             /// The operation that this answers.
             pub const fn operation(&self) -> Operation {
-                match self { $($( Self::$op(_) => Operation::$op, )*)* }
+                match self {
+                    $($( Self::$op(_) => Operation::$op, )*)*
+                    Self::Written(written) => written.operation,
+                }
             }
         }
 
         /// The answer object itself, without the operation's name.
         impl Serialize for Response {
             fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-                match self { $($( Self::$op(answer) => answer.serialize(to), )*)* }
+                match self {
+                    $($( Self::$op(answer) => answer.serialize(to), )*)*
+                    Self::Written(written) => written.json.serialize(to),
+                }
             }
         }
     };

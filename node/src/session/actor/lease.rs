@@ -7,6 +7,7 @@ use std::rc::Rc;
 use futures_util::FutureExt;
 use futures_util::future::Either;
 use madang_actors::rooms::for_client;
+use madang_protocol::operation::WrittenRequest;
 use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::oneshot;
@@ -24,6 +25,7 @@ impl SessionShared {
         self: &Rc<Self>,
         caller: Caller,
         request: Request,
+        written: Option<WrittenRequest>,
     ) -> impl Future<Output = Result<Response, ApiError>> + use<> {
         let live = Rc::clone(self);
         let request = match request {
@@ -31,7 +33,7 @@ impl SessionShared {
                 return Either::Left(live.renew_token(caller, renewal.token).boxed_local());
             }
             request if request.operation().only_reads() => {
-                return Either::Left(live.read(caller, request).boxed_local());
+                return Either::Left(live.read(caller, request, written).boxed_local());
             }
             request => request,
         };
@@ -45,6 +47,9 @@ impl SessionShared {
             && self.parts.operations.service().session_leases().holds(&caller.user)
         {
             return match request {
+                request if self.needs_order(&caller, &request) => {
+                    Either::Left(self.start_in_order(caller, request, written))
+                }
                 // A send goes on if its client hangs up, for as long as it may wait for a leader.
                 Request::Send(_) => Either::Right(self.parts.operations.run(caller, request)),
                 request => Either::Left(self.start(caller, request).boxed_local()),
@@ -60,14 +65,17 @@ impl SessionShared {
             if !has_lease || live.link.outbound().is_ending() {
                 return Err(Operations::session_unconfirmed(request.operation()));
             }
-            let answer = live.start(caller, request);
+            let answer = match live.needs_order(&caller, &request) {
+                true => live.start_in_order(caller, request, written),
+                false => live.start(caller, request).boxed_local(),
+            };
             drop(started);
             answer.await
         };
         Either::Left(in_turn.boxed_local())
     }
 
-    fn start(
+    pub(super) fn start(
         &self,
         caller: Caller,
         request: Request,
@@ -76,10 +84,15 @@ impl SessionShared {
         for_client(move || !outbound.is_open(), self.parts.operations.run(caller, request))
     }
 
-    async fn read(self: Rc<Self>, caller: Caller, request: Request) -> Result<Response, ApiError> {
+    async fn read(
+        self: Rc<Self>,
+        caller: Caller,
+        request: Request,
+        written: Option<WrittenRequest>,
+    ) -> Result<Response, ApiError> {
         let (service, user, operation) =
             (self.parts.operations.service(), caller.user.clone(), request.operation());
-        let response = self.parts.operations.run(caller, request).await?;
+        let response = self.start_read(caller, request, written).await?;
         let may_show = service.may_show(&user) || service.session_leases().wait(&user).await;
         if may_show && !self.link.outbound().is_ending() {
             Ok(response)

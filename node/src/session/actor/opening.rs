@@ -12,17 +12,18 @@ use madang_model::id::RoomId;
 use madang_protocol::accounts::{ClientLimits, Connected, Resume};
 use madang_protocol::{ApiError, ErrorKind, Response};
 use madang_service::service::caller::Caller;
-use madang_service::service::{ResumeLimits, Resumed, RoomList, ServiceError};
+use madang_service::service::{ListedRooms, RoomList, ServiceError};
 
 use super::{HubRegistration, SessionShared};
+use crate::forwarding::wire::EncodedResume;
 use crate::session::{drain_notice, missed_events};
 
 /// How often a user's room list is read until it stays unchanged. It only changes if the user joined or left a
 /// room in the milliseconds before.
-const ROOM_LIST_READS_MAX: usize = 8;
+pub(super) const ROOM_LIST_READS_MAX: usize = 8;
 
 /// Rooms that a session subscribes to before other work of the thread gets its turn.
-const ROOMS_AT_ONCE: usize = 256;
+pub(super) const ROOMS_AT_ONCE: usize = 256;
 
 /// The pause before a session that does not hear all its rooms checks whether it could, in milliseconds. Each has its own,
 /// since they all resume then.
@@ -37,13 +38,24 @@ struct RoomSubscriptions {
     is_complete: bool,
 }
 
+/// What a session has found out before it answers `connect`.
+pub(super) struct OpenedRooms {
+    pub(super) list_pos: u64,
+    /// All joined rooms, unless the subscriptions are [complete](RoomSubscriptions::is_complete).
+    pub(super) incomplete: Option<Vec<(RoomId, u64)>>,
+    /// How far the feeds had come, if another node has looked.
+    pub(super) ends: Option<Positions>,
+    /// `None`: the client has no cursor.
+    pub(super) resumed: Option<EncodedResume>,
+}
+
 impl SessionShared {
     /// Registers the session, subscribes it to its rooms, pushes what it missed, then answers `connect`. `id`: that of
-    /// the command, if there was one.
+    /// the command, if there was one. `rooms`: the user's, if another node has read them with the token.
     pub(in crate::session) fn welcome(
         self: &Rc<Self>,
         id: Option<u64>,
-        caller: Caller,
+        (caller, rooms): (Caller, Option<ListedRooms>),
         cursor: Option<String>,
     ) {
         let hub = self.parts.hubs.local();
@@ -63,7 +75,7 @@ impl SessionShared {
         *self.place.borrow_mut() = Some(HubRegistration { key, caller: caller.clone(), _token_watch });
         let live = Rc::clone(self);
         self.link.spawn(async move {
-            if let Err(error) = live.open(id, &caller, cursor.as_deref()).await {
+            if let Err(error) = live.open(id, (&caller, rooms), cursor.as_deref()).await {
                 tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                 let close = match error {
                     ServiceError::Unauthenticated(_) => Close::REVOKED,
@@ -79,36 +91,40 @@ impl SessionShared {
         });
     }
 
-    async fn open(&self, id: Option<u64>, caller: &Caller, cursor: Option<&str>) -> Result<(), ServiceError> {
+    async fn open(
+        &self,
+        id: Option<u64>,
+        (caller, rooms): (&Caller, Option<ListedRooms>),
+        cursor: Option<&str>,
+    ) -> Result<(), ServiceError> {
         let service = self.parts.operations.service();
+        let opening = service.note_opening(&caller.user);
         // With the lease comes the feed of the user's shard. Without one the session still opens, to read.
         service.session_leases().wait(&caller.user).await;
         let since = match cursor {
             Some(cursor) => Some(service.read_cursor(cursor).await),
             None => None,
         };
-        let RoomSubscriptions { list, freshness, is_complete } = self.subscribe_to_all_rooms(caller).await?;
-        let list_pos = list.pos();
-        let incomplete = (!is_complete).then(|| list.joined());
-        let resumed = match &since {
-            None => None,
-            Some(None) => Some(Resumed::Reset),
-            Some(Some(since)) if is_complete && freshness == Freshness::Current => {
-                Some(self.missed(caller, since, list).await)
-            }
-            Some(Some(_)) => Some(Resumed::Limited),
+        let (mut opened, mut heard) = (None, Vec::new());
+        if self.opening_target(caller).is_some() {
+            opened = Box::pin(self.open_elsewhere((caller, rooms), cursor, &mut heard)).await;
+        }
+        let OpenedRooms { list_pos, incomplete, ends, resumed } = match opened {
+            Some(opened) => opened,
+            None => self.open_here(caller, since.as_ref(), heard).await?,
         };
+        // It is shown nothing unless it is known not to have ended.
+        let is_hidden = matches!(resumed, Some(EncodedResume::Missed { .. }))
+            && !service.session_leases().wait(&caller.user).await;
+        drop(opening);
         let resume = match resumed {
             None => None,
-            Some(Resumed::Reset) => Some(Resume::Reset),
-            Some(Resumed::Limited) => Some(Resume::Limited),
-            Some(Resumed::Missed(missed)) => {
-                let told = missed.told.clone();
-                for stay in &missed.ended_stays {
-                    self.with_registration(|hub, key| hub.forget(key, *stay));
+            Some(EncodedResume::Reset) => Some(Resume::Reset),
+            Some(EncodedResume::Missed { frames, told, ended_stays }) if !is_hidden => {
+                for stay in ended_stays {
+                    self.with_registration(|hub, key| hub.forget(key, stay));
                 }
-                if let Some(frames) = missed_events::frames(missed, self.parts.options.page_backlog_bytes_max)
-                {
+                if let Some(frames) = frames {
                     for frame in frames {
                         // The link handles a peer that is too slow or gone.
                         let _ = self.link.push(frame);
@@ -119,14 +135,16 @@ impl SessionShared {
                 }
                 Some(Resume::Limited)
             }
+            Some(EncodedResume::Limited | EncodedResume::Missed { .. }) => Some(Resume::Limited),
         };
-        let mut positions = self.first_positions(caller, list_pos);
+        let mut positions = self.first_positions(caller, list_pos, ends.as_ref());
         if let (Some(Resume::Limited), Some(Some(since))) = (resume, &since) {
             positions.advance_all(since);
         }
         let connected = self.connected(caller, resume, &positions);
         // The cursor in the response covers the pushes that have waited, so they are released first.
-        let start = if is_complete { SessionStart::Anew(positions) } else { SessionStart::Incomplete };
+        let start =
+            if incomplete.is_none() { SessionStart::Anew(positions) } else { SessionStart::Incomplete };
         if let Some(joined) = &incomplete {
             self.with_registration(|hub, key| hub.note_not_begun(key, joined.iter().map(|(room, _)| *room)));
         }
@@ -138,11 +156,40 @@ impl SessionShared {
         Ok(())
     }
 
+    /// Subscribes to the user's rooms and finds what was missed, with reads of this node. `since`: the cursor's positions, if
+    /// there is a cursor. `heard`: the subscriptions so far.
+    async fn open_here(
+        &self,
+        caller: &Caller,
+        since: Option<&Option<Positions>>,
+        heard: Vec<(RoomId, u64)>,
+    ) -> Result<OpenedRooms, ServiceError> {
+        let RoomSubscriptions { list, freshness, is_complete } =
+            self.subscribe_to_all_rooms(caller, heard).await?;
+        let (list_pos, incomplete) = (list.pos(), (!is_complete).then(|| list.joined()));
+        let resumed = match since {
+            None => None,
+            Some(None) => Some(EncodedResume::Reset),
+            Some(Some(since)) if is_complete && freshness == Freshness::Current => {
+                let (service, bytes_max) =
+                    (self.parts.operations.service(), self.parts.options.page_backlog_bytes_max);
+                let resumed = service.missed(caller, since, list, missed_events::limits(bytes_max)).await;
+                Some(missed_events::encoded(resumed, bytes_max))
+            }
+            Some(Some(_)) => Some(EncodedResume::Limited),
+        };
+        Ok(OpenedRooms { list_pos, incomplete, ends: None, resumed })
+    }
+
     /// Subscribes to all rooms of the user. The session is already registered, so later changes of the room
     /// list arrive as events. The list is read again until it is no older than the subscriptions.
-    async fn subscribe_to_all_rooms(&self, caller: &Caller) -> Result<RoomSubscriptions, ServiceError> {
+    async fn subscribe_to_all_rooms(
+        &self,
+        caller: &Caller,
+        mut heard: Vec<(RoomId, u64)>,
+    ) -> Result<RoomSubscriptions, ServiceError> {
         let home = self.parts.operations.service().user_room_list(caller).await?;
-        let (mut list, mut heard) = (home.rooms().await?, Vec::new());
+        let mut list = home.rooms().await?;
         for _ in 0..ROOM_LIST_READS_MAX {
             let joined = list.joined();
             self.with_registration(|hub, key| hub.list_read(key, list.pos()));
@@ -169,7 +216,7 @@ impl SessionShared {
     }
 
     /// Subscribes to `rooms` and unsubscribes from those in `before` that are not among them. Both are sorted.
-    async fn update_subscriptions(&self, rooms: &[(RoomId, u64)], before: &[(RoomId, u64)]) {
+    pub(super) async fn update_subscriptions(&self, rooms: &[(RoomId, u64)], before: &[(RoomId, u64)]) {
         for room in before.iter().filter(|room| rooms.binary_search(room).is_err()) {
             self.with_registration(|hub, key| hub.forget(key, *room));
         }
@@ -182,21 +229,11 @@ impl SessionShared {
     }
 
     /// Does not wait for the rooms of a shard without a majority.
-    async fn has_begun(&self, rooms: &[(RoomId, u64)]) -> bool {
+    pub(super) async fn has_begun(&self, rooms: &[(RoomId, u64)]) -> bool {
         let (hubs, rooms) = (&self.parts.hubs, rooms.iter().map(|(room, _)| *room).collect());
         let (served, without_majority) = self.parts.operations.service().partition_by_majority(rooms).await;
         hubs.begun(served).await == Begun::Yes
             && hubs.begun(without_majority).now_or_never() == Some(Begun::Yes)
-    }
-
-    /// What the session has missed. It is shown nothing unless it is known not to have ended.
-    async fn missed(&self, caller: &Caller, since: &Positions, list: RoomList) -> Resumed {
-        let (service, limits) = (self.parts.operations.service(), ResumeLimits::default());
-        let bytes_max = limits.bytes_max.min(self.parts.options.page_backlog_bytes_max);
-        match service.missed(caller, since, list, ResumeLimits { bytes_max, ..limits }).await {
-            Resumed::Missed(_) if !service.session_leases().wait(&caller.user).await => Resumed::Limited,
-            resumed => resumed,
-        }
     }
 
     /// Waits until all rooms of the user can be heard, then closes the connection: the client resumes from the only cursor
@@ -219,10 +256,13 @@ impl SessionShared {
 
     /// Where a session begins that does not resume: at the hub's positions, unless later ones are known that also
     /// lie before the answer to `connect`.
-    fn first_positions(&self, caller: &Caller, list_pos: u64) -> Positions {
+    fn first_positions(&self, caller: &Caller, list_pos: u64, ends: Option<&Positions>) -> Positions {
         let (service, hubs) = (self.parts.operations.service(), &self.parts.hubs);
-        let (home, looked_up_at) =
+        let (home, mut looked_up_at) =
             (self.parts.operations.directory().home_shard(&caller.user), hubs.looked_up_at());
+        if let Some(ends) = ends {
+            looked_up_at.advance_all(ends);
+        }
         let mut positions = service.cursors().start();
         positions.advance_all(&hubs.local().delivered_positions());
         // In a shard without a replica here, the hub's position stands still while nobody listens. The next resume

@@ -184,6 +184,11 @@ impl Service {
         self.submit_op(&caller.user, room, self.command_of(caller, op))
     }
 
+    /// Whether a command that [`Self::send`] or the like has submitted on this node has no response yet.
+    pub fn has_command_in_flight(&self, caller: &Caller, room: RoomId) -> bool {
+        self.0.rooms.has_command_in_flight(room, &caller.user)
+    }
+
     /// The current limit for a message's text. It is never above what every other node accepts.
     pub fn text_bytes_max(&self) -> usize {
         self.0.options.text_bytes_max.min(self.0.cluster.text_bytes_max())
