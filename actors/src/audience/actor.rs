@@ -1,12 +1,14 @@
 //! The audience actor: receives the feed, reads the log in tasks of its own, and sends frames to the hubs.
 
+mod receipts;
+
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_cluster::{ClusterError, LogEnds, LogPage};
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::RoomId;
 use madang_model::row::UnreadCounts;
 use madang_rules::event::ShardEvent;
 use madang_supervision::TaskGuard;
@@ -24,7 +26,7 @@ use super::mailbox::AudienceMessage;
 use super::member_counts::{ChangedCounts, changes_size};
 use super::progress_timer::ProgressTimer;
 use super::read_pushes::ReadPushes;
-use super::receipt_batch::{GATHER_FOR, Gathered, PendingReceipts, ReceiptMark};
+use super::receipt_batch::{Gathered, PendingReceipts, ReceiptMark};
 use super::user_events::{UserEventParts, UserEventTask};
 use crate::audience::member_counts;
 use crate::cluster_port::ShardLog;
@@ -33,7 +35,6 @@ use crate::feed_subscription::{FeedMessage, forward_feed};
 use crate::linked_tasks::LinkedTasks;
 use crate::options::{ActorOptions, shard_share};
 use crate::session_ends::SessionEnds;
-use crate::shed::ShedClass;
 
 /// Events in one page that heals a gap.
 const PAGE_EVENTS: usize = 200;
@@ -262,16 +263,17 @@ impl AudienceState {
                     self.user_events.tell_of(user, |encoder| encoder.block(other, *blocked));
                     self.user_events.blocked(user, other);
                 }
-                ShardEvent::Skipped => skipped = true,
+                ShardEvent::Skipped => {
+                    self.begin_at_offered_heads();
+                    skipped = true;
+                }
                 ShardEvent::LeftOut { pos } => self.progress.heard(*pos),
                 ShardEvent::Presence { user, row } => self.user_events.shows(user, row),
                 ShardEvent::Outbox | ShardEvent::Sweep => {}
             }
         }
         resized.into_iter().for_each(|room| self.gather_size(room, myself));
-        for (room, user, mark) in receipts {
-            self.gather_receipt(room, user, mark, myself);
-        }
+        self.gather_receipts(receipts, myself);
         if skipped {
             self.skipped(myself);
         }
@@ -280,13 +282,21 @@ impl AudienceState {
     /// Looks all rooms up again, then all users: until that is done, it is unknown what was missed.
     fn skipped(&mut self, myself: &ActorRef<AudienceMessage>) {
         self.parts.audiences.followed().skipped(self.parts.shard);
+        self.begin_at_offered_heads();
         self.lease.skipped();
         let look = self.progress.skipped();
         self.read_tails(Some(look), Vec::new(), RETRY_MS_MIN, myself);
     }
 
+    /// To be called before the first event after a skip, and before a look-up of all rooms, which must heal these too.
+    fn begin_at_offered_heads(&self) {
+        let fed_pos = self.progress.heard_pos().max(self.audience.reached.load(Ordering::Acquire));
+        self.audience.table.lock().begin_at_offered_heads(fed_pos);
+    }
+
     /// The feed's position is known: looks the rooms up in chunks.
     fn look_at_rooms(&mut self, look: LookId, myself: &ActorRef<AudienceMessage>) {
+        self.begin_at_offered_heads();
         let rooms = self.audience.table.lock().all_rooms();
         let mut parts: Vec<Vec<RoomId>> = rooms.chunks(TAILS_AT_ONCE).map(<[RoomId]>::to_vec).collect();
         if parts.is_empty() {
@@ -337,31 +347,6 @@ impl AudienceState {
             Some(FeedWish::Want) => cluster.want_feed(shard),
             Some(FeedWish::Forgo) => cluster.forgo_feed(shard),
             None => {}
-        }
-    }
-
-    /// Adds a receipt to the batch if a hub listens to the room.
-    fn gather_receipt(
-        &mut self,
-        room: RoomId,
-        user: &UserId,
-        mark: ReceiptMark,
-        myself: &ActorRef<AudienceMessage>,
-    ) {
-        let heard = self.audience.table.lock().is_heard(&room);
-        let told = heard && !self.parts.hubs.levels().sheds(&room, ShedClass::Receipts);
-        if told && self.receipts.add(room, user, mark) == Gathered::First {
-            myself.send_after(GATHER_FOR, || AudienceMessage::SendReceipts);
-        }
-    }
-
-    fn tell_receipts(&mut self) {
-        let receipts = self.receipts.take();
-        let mut sink = self.sink();
-        let table = self.audience.table.lock();
-        for ((room, user), mark) in receipts {
-            let frame = self.parts.encoder.receipt(&room, &user, mark.read_seq, mark.received_seq);
-            table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
         }
     }
 

@@ -46,6 +46,11 @@ impl FeedProgress {
         self.heard = self.heard.max(pos);
     }
 
+    /// The newest position received.
+    pub(super) fn heard_pos(&self) -> u64 {
+        self.heard
+    }
+
     /// The feed skipped, or the actor is new: starts a look-up of all rooms, which first reads the feed's
     /// position. It replaces a look-up in progress.
     pub(super) fn skipped(&mut self) -> LookId {

@@ -70,6 +70,8 @@ struct HeardRoom {
     state: ListenState,
     /// The newest seq known.
     target: u64,
+    /// Events before this position of the feed are passed over.
+    first_pos: u64,
     /// The last delay, if there was one.
     wait: Option<Wait>,
 }
@@ -96,8 +98,8 @@ enum ListenState {
         /// The newest seq as read since then. Events between the beginning and this read are still coming.
         head: Option<u64>,
     },
-    /// Like `Unknown`, but with a seq from before the beginning. The events in between are not delivered, since listeners
-    /// read them from the log, unless the feed skips before it has shown the beginning.
+    /// Like `Unknown`, but with a seq from before the beginning. The events in between are not delivered: a session that
+    /// has resumed has them from the log, and may no longer recognise them as repeats.
     Offered { head: u64 },
     /// No listener lacks an event.
     Live,
@@ -119,7 +121,7 @@ impl AudienceMachine {
         let begins = !self.rooms.contains_key(&room);
         let entry = self.rooms.entry(room).or_insert_with(|| {
             let state = if head.is_some() { ListenState::Live } else { ListenState::Unknown { head } };
-            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), wait: None }
+            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos: 0, wait: None }
         });
         if entry.listeners.iter().all(|listener| listener.hub != hub) {
             let passed = entry.listeners.iter().map(|listener| listener.delivered_seq).max();
@@ -138,11 +140,13 @@ impl AudienceMachine {
         true
     }
 
-    /// The feed skips, so its next event of a room does not show where listening began. To be called before that event.
-    pub(super) fn skipped(&mut self) {
+    /// Lets the rooms with an offered head begin there, because the feed may lack events after `fed_pos`. It has brought
+    /// none of theirs up to that position, so those are from before the beginning.
+    pub(super) fn begin_at_offered_heads(&mut self, fed_pos: u64) {
         for room in self.rooms.values_mut() {
             if let ListenState::Offered { head } = room.state {
                 room.begin_at(head);
+                room.first_pos = fed_pos.saturating_add(1);
             }
         }
     }
@@ -344,12 +348,13 @@ impl HeardRoom {
 
     /// Offers an event to the hubs for which it is the next one.
     fn offer(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> HubFull {
-        let mut full = HubFull::No;
+        let (mut full, is_passed_over) = (HubFull::No, event.row.pos < self.first_pos);
         self.listeners.retain_mut(|listener| {
             if listener.delivered_seq + 1 != event.seq {
                 return true;
             }
-            match sink.offer(listener.hub, event) {
+            let taken = if is_passed_over { OfferAnswer::Yes } else { sink.offer(listener.hub, event) };
+            match taken {
                 OfferAnswer::Yes => listener.delivered_seq = event.seq,
                 OfferAnswer::Full => full = HubFull::Yes,
                 OfferAnswer::Gone => return false,

@@ -100,6 +100,33 @@ fn a_room_that_could_not_be_looked_up_is_heard_from_its_next_event_on() {
     assert_eq!(hubs.heard[&ONE], [11]);
 }
 
+/// A room that was at seq 10 some time before hub 1 began to listen.
+fn offered() -> (AudienceMachine, Hubs) {
+    let mut machine = AudienceMachine::default();
+    machine.add_listener(ONE, ROOM, None);
+    assert!(!machine.has_begun(&ROOM) && machine.offer_head(&ROOM, 10) && machine.has_begun(&ROOM));
+    (machine, Hubs::default())
+}
+
+#[test]
+fn a_room_with_an_offered_head_is_heard_from_the_first_event_of_the_feed_on() {
+    let (mut machine, mut hubs) = offered();
+    assert!(!machine.offer_head(&ROOM, 12) && !live().0.offer_head(&ROOM, 12));
+    assert_eq!(machine.head(ROOM, 12), None);
+    assert!(machine.has_delivered(&ROOM, 12) && !machine.has_delivered(&ROOM, 13));
+    assert_eq!(machine.fed(&at(13), &mut hubs), None);
+    assert_eq!(hubs.heard[&ONE], [13]);
+}
+
+#[test]
+fn after_a_skip_a_room_with_an_offered_head_misses_nothing_that_the_feed_had_not_passed() {
+    let (mut machine, mut hubs) = offered();
+    machine.begin_at_offered_heads(11);
+    assert_eq!(machine.fed(&at(14), &mut hubs), read(10));
+    assert_eq!(machine.page(ROOM, &page(11..=14), &mut hubs), None);
+    assert_eq!(hubs.heard[&ONE], [12, 13, 14]);
+}
+
 #[test]
 fn what_is_applied_while_a_room_is_looked_up_is_heard_when_the_feed_brings_it() {
     let (mut machine, mut hubs) = (AudienceMachine::default(), Hubs::default());

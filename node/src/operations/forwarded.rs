@@ -36,6 +36,10 @@ impl Operations {
         written: Option<WrittenRequest>,
     ) -> ResponseFuture {
         self.admit(caller, request, |caller, request| {
+            // The cache serves nobody until this node has checked the demand for a second factor itself.
+            if self.service.has_cache() && !self.service.is_known_to_meet_demand(&caller) {
+                return self.begin(caller, request);
+            }
             if let Request::History(history) = &request
                 && let Some(page) = self.service.cached_history(&caller, history)
             {

@@ -24,6 +24,7 @@ mod cursors;
 mod drain;
 mod ended;
 mod failover;
+mod forwarding;
 mod gateway_cache;
 mod gateways;
 mod lead_region;
@@ -49,6 +50,7 @@ const FILES: &[&[NamedScript]] = &[
     drain::SCRIPTS,
     ended::SCRIPTS,
     failover::SCRIPTS,
+    forwarding::SCRIPTS,
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
     lead_region::SCRIPTS,
