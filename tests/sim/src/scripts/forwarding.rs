@@ -117,8 +117,8 @@ fn forwarded_commands_keep_their_order_among_sends() -> Script {
             let commands = [
                 ("edit", json!({ "room": room, "seq": seq, "text": name })),
                 ("send", json!({ "room": room, "cid": name, "text": name })),
-                ("react", json!({ "room": room, "seq": seq, "emoji": "👍" })),
-                ("react", json!({ "room": room, "seq": seq, "emoji": "👍", "on": false })),
+                ("edit", json!({ "room": room, "seq": seq, "text": "again" })),
+                ("send", json!({ "room": room, "cid": format!("last{round}"), "text": name })),
             ];
             for (operation, fields) in commands {
                 replies.push(connection.begin(operation, &fields).await.expect(operation));
