@@ -11,7 +11,7 @@ mod cached_rooms;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, OnceLock};
 
 use madang_cluster::{EventPage, LogPage};
@@ -81,6 +81,8 @@ struct FollowedTopics {
     /// The last number that a stamp or a load was given.
     counter: u64,
     skips: BTreeMap<ShardId, u64>,
+    /// The shards whose hubs may still lack events after a skip. A listener may have been banned by one of them.
+    behind: BTreeSet<ShardId>,
     /// The number of each room's last change.
     rooms: BTreeMap<RoomId, u64>,
     users: BTreeMap<UserId, FollowedUser>,
@@ -104,9 +106,9 @@ impl Followed {
     /// Tracks the topics that are added from now on, and caches up to `bytes_max` of events.
     pub fn start(&self, bytes_max: usize, fault: FaultSwitch) {
         self.topics.get_or_init(|| {
-            let (skips, rooms, users) = Default::default();
+            let (skips, behind, rooms, users) = Default::default();
             let events = CachedRooms::new(bytes_max);
-            Mutex::new(FollowedTopics { counter: 0, skips, rooms, users, events, fault })
+            Mutex::new(FollowedTopics { counter: 0, skips, behind, rooms, users, events, fault })
         });
     }
 
@@ -220,6 +222,14 @@ impl Followed {
     pub(crate) fn skipped(&self, shard: ShardId) {
         if let Some(mut topics) = self.lock() {
             *topics.skips.entry(shard).or_default() += 1;
+            topics.behind.insert(shard);
+        }
+    }
+
+    /// The hubs were given all that a shard's feed has skipped.
+    pub(crate) fn caught_up(&self, shard: ShardId) {
+        if let Some(mut topics) = self.lock() {
+            topics.behind.remove(&shard);
         }
     }
 
@@ -235,6 +245,9 @@ impl Followed {
     fn find_page(&self, user: &UserId, room: RoomId, wanted: PageRequest) -> Option<NewestPage> {
         let mut topics = self.lock().filter(|_| wanted.limit <= CACHED_EVENTS)?;
         self.feed(&topics, |slots| slots.of_user(user))?;
+        if topics.behind.contains(&self.leases.slots().of_room(&room)) {
+            return None;
+        }
         let (feed, complete_at) = self.feed(&topics, |slots| slots.of_room(&room))?;
         let stamp = TopicStamp { feed, changed: *topics.rooms.get(&room)? };
         if !topics.events.has(&room, feed) {

@@ -329,7 +329,9 @@ impl AudienceState {
     /// Tells the hubs how far the feed was delivered, behind all that was sent to them before. Returns whether they know it.
     fn tell_reach(&self) -> bool {
         let healing = self.audience.table.lock().healing();
-        self.progress.through(healing).is_some_and(|through| self.user_events.reached(through))
+        let Some(through) = self.progress.through(healing) else { return false };
+        self.parts.audiences.followed().caught_up(self.parts.shard);
+        self.user_events.reached(through)
     }
 
     /// Requests the feed as long as this node has a listener to a room of the shard, or a connected user

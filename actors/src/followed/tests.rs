@@ -82,7 +82,10 @@ fn a_page_follows_the_feed_also_while_it_is_loaded() {
 #[test]
 fn what_may_hide_a_change_ends_the_stamp_the_page_and_its_load() {
     let cases: [fn(&Followed); 5] = [
-        |followed| followed.skipped(FIRST_SHARD),
+        |followed| {
+            followed.skipped(FIRST_SHARD);
+            followed.caught_up(FIRST_SHARD);
+        },
         |followed| followed.healed(&ROOM),
         |followed| followed.leases.split_off(FIRST_SHARD, ShardId(1)),
         |followed| followed.fed(&[happened(3, EventBody::RoomDeleted, Vec::new())]),
@@ -158,6 +161,16 @@ fn a_removed_member_gets_no_page_even_before_the_hub_knows() {
     load(&followed, ROOM);
     followed.fed(&[happened(3, EventBody::Kicked { target: user("jun") }, Vec::new())]);
     assert_eq!(texts(&followed, ROOM), None);
+}
+
+#[test]
+fn after_a_skip_no_page_is_served_until_the_hubs_know_who_was_removed() {
+    let followed = started(usize::MAX);
+    followed.skipped(FIRST_SHARD);
+    assert!(matches!(followed.newest_page(&user("jun"), ROOM, 50, usize::MAX), NewestPage::Unusable));
+    followed.caught_up(FIRST_SHARD);
+    load(&followed, ROOM);
+    assert_eq!(texts(&followed, ROOM).unwrap(), "m1, m2");
 }
 
 #[test]
