@@ -7,7 +7,8 @@ use super::types::{Operation, Request};
 /// Where an operation runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OperationPlace {
-    /// At the entry: it needs no token, hashes a password, counts by the client's address, or concerns the entry itself.
+    /// At the entry: it needs no token, hashes a password, counts by the client's address, or concerns the entry itself,
+    /// such as the settings in force there.
     Entry,
     /// A session hands it straight to the room's owner, which takes one round trip already. Over HTTP it is like `Data`.
     RoomOwner,
@@ -49,6 +50,7 @@ places! {
         Connect RenewToken SignUp SignUpPolicy Login Nodes ChangePassword CreateResetLink CheckResetLink
         ResetPassword RequestReset SetMail ConfirmMail DeleteAccount BeginSecondFactor ConfirmSecondFactor
         RenewRecoveryCodes EndSecondFactor LinkCard Focus RenewPassword CreateWebhook SetPresence
+        Tunables Tune SetCommunity RemoveLogo
     }
     room_owner {
         Send Typing Append
@@ -68,10 +70,9 @@ places! {
         Block Unblock FindUsers People Privacy SetPrivacy Subscribe Unsubscribe NotificationSettings
         SetNotifications NotificationShown Inbox ReadInbox Report Reports MoveReport DeleteReported Staff
         Appoint Suspend Restore Suspensions InviteToSignUp SignUpInvitations RevokeSignUpInvitation Audit
-        Accounts Account EndSession RemoveSecondFactor Readmit AllRooms DefaultRooms FirstAdmin Tunables Tune
-        SetCommunity RemoveLogo CreateBot Bots DeleteBot CreateBotToken BotTokens RevokeBotToken Presence
-        ServerKeys RevokeServerKey ServerUser ServerDeleteUser ServerRooms ServerRoom SetCommands SetMyWebhook
-        MyWebhook DeleteMyWebhook
+        Accounts Account EndSession RemoveSecondFactor Readmit AllRooms DefaultRooms FirstAdmin CreateBot Bots
+        DeleteBot CreateBotToken BotTokens RevokeBotToken Presence ServerKeys RevokeServerKey ServerUser
+        ServerDeleteUser ServerRooms ServerRoom SetCommands SetMyWebhook MyWebhook DeleteMyWebhook
     }
 }
 

@@ -1,10 +1,11 @@
 //! A server that demands a second factor.
 
 use madang_protocol::staff::community::SecondFactorPolicy;
+use madang_test_support::ask_until;
 use serde_json::json;
 
 use super::{Authenticator, get, post, reply};
-use crate::node::{PASSWORD, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 const HELD: &str = "second_factor_required";
 
@@ -84,4 +85,27 @@ async fn nothing_is_demanded_of_a_user_of_single_sign_on() {
     let state = hana.ask("second_factor", json!({})).await;
     assert_eq!((&state["required"], &state["available"]), (&json!(false), &json!(false)));
     assert_eq!(hana.refused("begin_second_factor", json!({ "password": PASSWORD })).await, "bad_request");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_demand_holds_at_a_gateway_from_its_response_on() {
+    let node = TestNode::start_with(crate::server_keys::with_root).await;
+    let gateway = node.gateway(crate::server_keys::with_root).await;
+    let (mut root, mut jun) = (gateway.newcomer("root").await, gateway.newcomer("jun").await);
+    let room = jun.create_room("group", &[]).await;
+    let page = json!({ "room": room, "cached": true });
+    ask_until("the page is cached", LIMIT, async || jun.ask("history", page.clone()).await["cached"] == true)
+        .await;
+
+    root.ask("set_community", json!({ "second_factor": "everybody", "team_name": "Yard" })).await;
+    let policy = reply(&gateway, "sign_up_policy", json!({})).await;
+    assert_eq!(policy["sign_up_policy"]["team_name"], "Yard");
+    assert_eq!(jun.refused("history", page).await, HELD);
+    assert_eq!(jun.refused("rooms", json!({})).await, HELD);
+    assert_eq!(jun.refused("leave", json!({ "room": room })).await, HELD);
+    assert_eq!(reply(&gateway, "connect", json!({ "token": jun.token })).await["error"]["name"], HELD);
+    let (path, send) = (format!("/v1/rooms/{room}/messages"), json!({ "cid": "c", "text": "hi" }));
+    assert_eq!(get(&gateway, &jun.token, &path).await.unwrap_err(), HELD);
+    assert_eq!(post(&gateway, &jun.token, &path, send).await.unwrap_err(), HELD);
+    assert_eq!(get(&gateway, &jun.token, "/v1/me").await.unwrap()["user"], "jun");
 }
