@@ -19,6 +19,7 @@ mod document;
 mod export;
 mod feeds_by_room;
 mod files;
+mod gateway_rights;
 mod gateways;
 mod hook;
 mod hot_rooms;

@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use madang_loadtest::client::{ClientConnection, ClientResume, PushFeed, Pushes, ServerPush};
 use madang_model::id::ShardId;
+use madang_test_support::ask_until;
 use madang_tests::community::log_out;
 use madang_tests::people::{LIMIT, Person};
 use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
 use crate::machine::Machine;
+use crate::operator::PATIENCE;
 use crate::script::{Script, SimCluster, get, metric, millis, post, say, secs};
 
 const KEPT: Pushes = Pushes::Kept { max: 1_000 };
@@ -24,6 +26,7 @@ scripts![
     forwarded_commands_keep_their_order_among_sends,
     a_room_that_is_entered_or_left_while_a_gateway_opens_a_session_counts,
     a_session_that_ends_while_a_gateway_opens_it_is_closed,
+    nothing_is_lost_or_doubled_at_a_gateway_while_shards_are_split,
 ];
 
 /// The one of four nodes that has no voter of the only shard.
@@ -180,4 +183,72 @@ fn a_session_that_ends_while_a_gateway_opens_it_is_closed() -> Script {
             }
         }
     })
+}
+
+fn nothing_is_lost_or_doubled_at_a_gateway_while_shards_are_split() -> Script {
+    Script::nodes(3).shards(2).gateways(1).run(async |cluster| {
+        let ([gateway], [minji, jun]) = (cluster.gateways::<1>(), cluster.people(["minji", "jun"]).await);
+        let (url, mut rooms) = (gateway.url(), Vec::new());
+        for _ in 0..6 {
+            let room = cluster.room_of(&[&minji, &jun]).await;
+            let last = say(&minji, &url, &room, "first").await;
+            rooms.push(EditedRoom { room, last });
+        }
+        let connection = minji.connect(&url).await.expect("a connection");
+        let writer = (&minji, url.as_str(), &connection);
+        let welcome = ClientConnection::connect(&url, &jun.token, KEPT, LIMIT).await.expect("a connection").2;
+        let (mut cursor, before) = (welcome.cursor, forwarded(gateway).await);
+
+        cluster.operator().want_shards(7).await.expect("more shards");
+        ask_until("the shards are split, and a session resumes", PATIENCE, async || {
+            let overview = cluster.operator().overview().await.expect("an overview");
+            let is_over = overview.slots().shards() == 7 && overview.ailments().is_empty();
+            send_and_edit(writer, &mut rooms).await;
+            let resumes = ClientConnection::resume(&url, &jun.token, Some(&cursor), KEPT, LIMIT);
+            let (resumed, ()) = tokio::join!(resumes, send_and_edit(writer, &mut rooms));
+            let (_connection, mut feed, welcome) = resumed.expect("a connection");
+            let is_whole = welcome.resume == Some(ClientResume::Ok);
+            if is_whole {
+                hears_the_last_four_events(&mut feed, &rooms).await;
+            }
+            cursor = welcome.cursor;
+            is_over && is_whole
+        })
+        .await;
+        assert!(forwarded(gateway).await > before);
+    })
+}
+
+/// A room whose log ends at `last`.
+struct EditedRoom {
+    room: String,
+    last: u64,
+}
+
+/// Sends a message to each room over HTTP, and edits it over the connection. Each must add exactly one event.
+async fn send_and_edit(
+    (person, url, connection): (&Person, &str, &ClientConnection),
+    rooms: &mut [EditedRoom],
+) {
+    for EditedRoom { room, last } in rooms {
+        let seq = say(person, url, room, &format!("m{last}")).await;
+        let edit = json!({ "room": room, "seq": seq, "text": "edited" });
+        let edited = connection.call::<Value>("edit", &edit, LIMIT).await.expect("an ack");
+        assert_eq!((seq, edited["seq"].as_u64()), (*last + 1, Some(*last + 2)));
+        *last += 2;
+    }
+}
+
+/// Earlier events may come too, but each only once, and without a hole.
+async fn hears_the_last_four_events(feed: &mut PushFeed, rooms: &[EditedRoom]) {
+    let mut events = Vec::new();
+    ask_until("the edits are pushed", LIMIT, async || {
+        events.extend(events_of(feed));
+        rooms.iter().all(|edited| events.contains(&(edited.room.clone(), edited.last)))
+    })
+    .await;
+    for EditedRoom { room, last } in rooms {
+        let seqs: Vec<u64> = events.iter().filter(|(of, _)| of == room).map(|(_, seq)| *seq).collect();
+        assert_eq!(seqs, (seqs[0].min(last - 3)..=*last).collect::<Vec<_>>(), "{room}");
+    }
 }
