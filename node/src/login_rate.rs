@@ -226,6 +226,7 @@ mod tests {
             password: Secret::new("password"),
             code: None,
             device: None,
+            is_transient: false,
         })
     }
 

@@ -27,7 +27,7 @@ const drawnQr = ({ page }, size) =>
 test('a user sets it up, saves the recovery codes, renews them and turns it off', async () => {
   const password = 'password-haru';
   const haru = await site.open('/', await site.signUp('haru'));
-  await haru.openAccount('security');
+  await haru.openSecurity();
   await haru.press('second-factor');
   await haru.enter({ password: 'not my password' });
   await haru.sees('Wrong password.');
@@ -45,11 +45,13 @@ test('a user sets it up, saves the recovery codes, renews them and turns it off'
   await haru.sees('You have 10 recovery codes left');
   await assert.rejects(site.logIn('haru'), /code_required/);
 
+  const button = await haru.page.locator('[data-do=end-factor]').elementHandle();
   await haru.press('second-factor');
   await haru.check('factor-renew');
   await haru.enter({ password, code: codes[0] });
   const renewed = await shownCodes(haru);
   await haru.press('codes-kept');
+  await haru.page.waitForFunction((old) => !old.isConnected, button);
   await haru.press('end-factor');
   await haru.enter({ password, code: codes[1] });
   await haru.sees('This code is wrong');
@@ -91,9 +93,10 @@ test('the chat page, the staff page and a reset link ask for a code', async () =
 test('who has tried too many codes learns how long to wait, and an admin removes the factor', async () => {
   const { secret } = await withFactor(await site.signUp('yuna'), 'yuna');
   const code = appCode(secret, 20);
-  for (let n = 0; n < 5; n++) await assert.rejects(site.logIn('yuna', { code }), /wrong_code/);
   const yuna = await site.open('/');
   await yuna.logIn('yuna');
+  await yuna.page.locator('input[name=code]:focus').waitFor();
+  for (let n = 0; n < 5; n++) await assert.rejects(site.logIn('yuna', { code }), /wrong_code/);
   await yuna.enter({ code });
   await yuna.sees('Too many attempts. Try again in');
   await yuna.leave();
@@ -113,15 +116,24 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   const row = admin.page.locator('[data-configured=second_factor]');
   await row.locator('select').selectOption('everybody');
   await row.locator('button').click();
+  await admin.sees('Set it up for your own account first');
+  await withFactor(site.admin, 'minji');
+  const moderator = await site.signUp('dain');
+  await site.admin.post('staff/dain', { role: 'moderator' });
+  await row.locator('button').click();
   await admin.dialog().locator('.danger').click();
   await admin.page.locator('dialog').waitFor({ state: 'detached' });
   await admin.page.reload();
-  await admin.sees('This server requires two-factor');
-  await admin.enter({ password: 'password-minji' });
-  await admin.enter({ code: appCode(await shownSecret(admin)) });
-  await admin.press('codes-kept');
   assert.equal(await row.locator('select').inputValue(), 'everybody');
   await admin.leave();
+
+  const dain = await site.open('/staff#users/sora', moderator);
+  await dain.sees('This server requires two-factor');
+  await dain.enter({ password: 'password-dain' });
+  await dain.enter({ code: appCode(await shownSecret(dain)) });
+  await dain.press('codes-kept');
+  await dain.page.locator('.facts').waitFor();
+  await dain.leave();
 
   const sora = await site.open('/', null, PHONE);
   await sora.logIn('sora');
@@ -141,7 +153,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   await shownCodes(sora);
   await sora.check('factor-demanded-codes');
   await sora.press('codes-kept');
-  await sora.openAccount('security');
+  await sora.openSecurity();
   await sora.sees('이 서버에서는 필수라서');
   await sora.leave();
 });
