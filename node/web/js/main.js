@@ -42,6 +42,7 @@ import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
 import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 import { closeDialogs } from './views/shared/dialog.js';
+import { isPageCovered } from './views/shared/panel.js';
 import { keepPressedButtons } from './views/shared/pressed-buttons.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
@@ -128,8 +129,7 @@ const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
 /** Whether somebody sees the open 'room' or 'thread' now. On narrow screens a thread or the members cover the room. */
 function sees(part) {
-  if (gate.isShown() || !attention.isAttended() || document.querySelector('dialog[open], [aria-modal]') !== null)
-    return false;
+  if (gate.isShown() || !attention.isAttended() || isPageCovered()) return false;
   return part === 'thread' || THREE_COLUMNS.matches || (store.state.thread === null && !store.state.peopleShown);
 }
 
@@ -252,7 +252,7 @@ function connectionChanged(link) {
   void app.activity.connected();
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
   void app.notifications.connected();
-  void loadTeam();
+  void loadTeam(call('sign_up_policy', {}));
   openJoinLink();
 }
 
@@ -367,9 +367,9 @@ if (storedToken === null) {
   unsent.clear();
   void files.open(displacedUser.read());
   void lastState.forget();
+  void loadTeam();
   mount();
 } else startSession(storedToken);
 router.start();
 void target.followStored();
 void worker.start();
-void loadTeam();
