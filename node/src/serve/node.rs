@@ -121,8 +121,7 @@ impl RunningNode {
         }
 
         let (actors, hubs, encoder) = start_actors(&config, &cluster, overrides).await?;
-        let directory = Directory::new(cluster.clone());
-        let push = push_services(&live, &cluster)?;
+        let (directory, push) = (Directory::new(cluster.clone()), push_services(&live, &cluster)?);
         let below = BelowService {
             cluster: &cluster,
             actors: &actors,
