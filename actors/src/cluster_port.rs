@@ -12,10 +12,12 @@ use madang_cluster::{
     Cluster, ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
     PeerService, ServiceId, ShardReader,
 };
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
 use madang_rules::command::Op;
 use madang_rules::event::FeedBatch;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::meta::Tunables;
 use madang_rules::slots::SlotMap;
 use madang_supervision::TaskSupervisor;
@@ -96,8 +98,34 @@ pub trait PeerNodes: Send + Sync + 'static {
     /// A shard's leader, and its changes.
     fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError>;
 
-    /// The other nodes that can be reached, and changes of that.
+    /// The data nodes and gateways that are linked to this node, and changes of that.
     fn linked(&self) -> watch::Receiver<BTreeSet<u64>>;
+
+    /// All other nodes that may have clients: the linked ones, and on a gateway the other gateways.
+    fn client_nodes(&self) -> Vec<u64> {
+        self.linked().borrow().iter().copied().collect()
+    }
+
+    /// Whether this node is a gateway.
+    fn is_gateway(&self) -> bool {
+        madang_cluster::is_gateway(self.node_id())
+    }
+
+    /// Whether this node has a voter of a shard.
+    fn votes(&self, _shard: ShardId) -> bool {
+        !self.is_gateway()
+    }
+
+    /// The nodes that hold a replica of a shard, linked or not. This node may be one of them.
+    fn holders(&self, _shard: ShardId) -> Vec<u64> {
+        let nodes = self.client_nodes().into_iter().chain([self.node_id()]);
+        nodes.filter(|node| !madang_cluster::is_gateway(*node)).collect()
+    }
+
+    /// The nodes that pull the events of a topic from this one.
+    fn watchers_of(&self, _topic: &FeedTopic) -> Vec<u64> {
+        Vec::new()
+    }
 
     /// Registers the handler of other nodes' requests to a service. Once for each service.
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>);
@@ -149,6 +177,16 @@ pub trait ClusterPort: Proposer + PeerNodes {
         Box::pin(std::future::ready(false))
     }
 
+    /// Whether the cluster has switched to a format that has this feature.
+    fn supports(&self, _feature: Since) -> bool {
+        true
+    }
+
+    /// The guarantee that this node breaks on purpose, for a test.
+    fn fault_switch(&self) -> FaultSwitch {
+        FaultSwitch::None
+    }
+
     /// The current values of the settings that can be changed while the cluster runs.
     fn tuned(&self) -> Tunables;
 
@@ -196,7 +234,23 @@ impl PeerNodes for Cluster {
     }
 
     fn linked(&self) -> watch::Receiver<BTreeSet<u64>> {
-        self.peers()
+        self.linked_all()
+    }
+
+    fn client_nodes(&self) -> Vec<u64> {
+        Self::client_nodes(self)
+    }
+
+    fn votes(&self, shard: ShardId) -> bool {
+        Self::votes(self, shard)
+    }
+
+    fn holders(&self, shard: ShardId) -> Vec<u64> {
+        Self::holders(self, shard)
+    }
+
+    fn watchers_of(&self, topic: &FeedTopic) -> Vec<u64> {
+        Self::watchers_of(self, topic)
     }
 
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>) {
@@ -338,6 +392,14 @@ impl ClusterPort for Cluster {
 
     fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {
         Self::lacks_majority(self, shard)
+    }
+
+    fn fault_switch(&self) -> FaultSwitch {
+        Self::fault_switch(self)
+    }
+
+    fn supports(&self, feature: Since) -> bool {
+        Self::supports(self, feature)
     }
 
     fn tuned(&self) -> Tunables {

@@ -18,10 +18,11 @@ use tracing::Instrument;
 use crate::cluster_port::ShardLog;
 use crate::commands_in_flight::{CommandInFlight, CommandsInFlight};
 use crate::error::ActorError;
+use crate::newest_events::PageRequest;
 use crate::options::{ActorOptions, shard_share};
 use crate::reply::{ReplyTo, within};
 use crate::restartable_ref::RestartableRef;
-use crate::room::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
+use crate::room::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use crate::shard_router::ShardMessage;
 use crate::typing::Typing;
 pub(crate) use peer_requests::RoomsForPeers;
@@ -174,6 +175,11 @@ impl RoomActors {
         let in_flight = self.0.in_flight.add(room, user.clone());
         let answer = self.submit(room, user.clone(), op.clone());
         OrderedCommand { rooms: self.clone(), in_flight, op, answer }
+    }
+
+    /// Whether a command of [`Self::submit_in_order`] has no response yet.
+    pub fn has_command_in_flight(&self, room: RoomId, user: &UserId) -> bool {
+        self.0.in_flight.has(room, user.clone())
     }
 
     /// Submits a command once. The receiver always gets an answer.

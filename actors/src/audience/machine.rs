@@ -70,6 +70,8 @@ struct HeardRoom {
     state: ListenState,
     /// The newest seq known.
     target: u64,
+    /// Events before this position of the feed are passed over.
+    first_pos: u64,
     /// The last delay, if there was one.
     wait: Option<Wait>,
 }
@@ -96,6 +98,9 @@ enum ListenState {
         /// The newest seq as read since then. Events between the beginning and this read are still coming.
         head: Option<u64>,
     },
+    /// Like `Unknown`, but with a seq from before the beginning. The events in between are not delivered: a session that
+    /// has resumed has them from the log, and may no longer recognise them as repeats.
+    Offered { head: u64 },
     /// No listener lacks an event.
     Live,
     /// The log is being read, one page at a time.
@@ -116,13 +121,34 @@ impl AudienceMachine {
         let begins = !self.rooms.contains_key(&room);
         let entry = self.rooms.entry(room).or_insert_with(|| {
             let state = if head.is_some() { ListenState::Live } else { ListenState::Unknown { head } };
-            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), wait: None }
+            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos: 0, wait: None }
         });
         if entry.listeners.iter().all(|listener| listener.hub != hub) {
             let passed = entry.listeners.iter().map(|listener| listener.delivered_seq).max();
             entry.listeners.push(ListeningHub { hub, delivered_seq: passed.or(head).unwrap_or(0) });
         }
         begins && head.is_none()
+    }
+
+    /// Takes a room's newest seq as read before this call, if nobody knows one yet: every event that is applied after this
+    /// call is delivered. Returns whether the room has begun by that.
+    pub(super) fn offer_head(&mut self, room: &RoomId, head: u64) -> bool {
+        let waiting =
+            self.rooms.get_mut(room).filter(|room| room.state == ListenState::Unknown { head: None });
+        let Some(room) = waiting else { return false };
+        (room.state, room.target) = (ListenState::Offered { head }, room.target.max(head));
+        true
+    }
+
+    /// Lets the rooms with an offered head begin there, because the feed may lack events after `fed_pos`. It has brought
+    /// none of theirs up to that position, so those are from before the beginning.
+    pub(super) fn begin_at_offered_heads(&mut self, fed_pos: u64) {
+        for room in self.rooms.values_mut() {
+            if let ListenState::Offered { head } = room.state {
+                room.begin_at(head);
+                room.first_pos = fed_pos.saturating_add(1);
+            }
+        }
     }
 
     /// A hub stops listening to a room.
@@ -165,6 +191,7 @@ impl AudienceMachine {
     pub(super) fn has_delivered(&self, room: &RoomId, seq: u64) -> bool {
         self.rooms.get(room).is_none_or(|room| match room.state {
             ListenState::Unknown { head } => head.is_some_and(|head| head >= seq),
+            ListenState::Offered { .. } => room.target >= seq,
             ListenState::Live | ListenState::Healing => {
                 room.listeners.iter().all(|listener| listener.delivered_seq >= seq)
             }
@@ -194,9 +221,11 @@ impl AudienceMachine {
     /// Takes an event from the feed.
     pub(super) fn fed(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> Option<Heal> {
         let room = self.rooms.get_mut(&event.room)?;
-        if let ListenState::Unknown { head } = room.state {
-            let before = event.seq.saturating_sub(1);
-            room.begin_at(head.map_or(before, |head| head.min(before)));
+        let before = event.seq.saturating_sub(1);
+        match room.state {
+            ListenState::Unknown { head } => room.begin_at(head.map_or(before, |head| head.min(before))),
+            ListenState::Offered { .. } => room.begin_at(before),
+            ListenState::Live | ListenState::Healing => {}
         }
         room.target = room.target.max(event.seq);
         if room.state != ListenState::Live {
@@ -215,7 +244,7 @@ impl AudienceMachine {
             ListenState::Unknown { head: None } => room.state = ListenState::Unknown { head: Some(last_seq) },
             // A second read, so the feed has skipped: what came after the first read is in the log.
             ListenState::Unknown { head: Some(head) } => room.begin_at(head),
-            ListenState::Live | ListenState::Healing => {}
+            ListenState::Offered { .. } | ListenState::Live | ListenState::Healing => {}
         }
         room.target = room.target.max(last_seq);
         if room.state == ListenState::Live { self.settle(id, HubFull::No) } else { None }
@@ -261,7 +290,7 @@ impl AudienceMachine {
             self.remove(&id);
             return None;
         };
-        if matches!(room.state, ListenState::Unknown { .. }) {
+        if matches!(room.state, ListenState::Unknown { .. } | ListenState::Offered { .. }) {
             return None;
         }
         let healed = room.state == ListenState::Healing;
@@ -319,12 +348,13 @@ impl HeardRoom {
 
     /// Offers an event to the hubs for which it is the next one.
     fn offer(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> HubFull {
-        let mut full = HubFull::No;
+        let (mut full, is_passed_over) = (HubFull::No, event.row.pos < self.first_pos);
         self.listeners.retain_mut(|listener| {
             if listener.delivered_seq + 1 != event.seq {
                 return true;
             }
-            match sink.offer(listener.hub, event) {
+            let taken = if is_passed_over { OfferAnswer::Yes } else { sink.offer(listener.hub, event) };
+            match taken {
                 OfferAnswer::Yes => listener.delivered_seq = event.seq,
                 OfferAnswer::Full => full = HubFull::Yes,
                 OfferAnswer::Gone => return false,

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use madang_actors::hub::HubOptions;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
-use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions, SplitOptions};
+use madang_cluster::{
+    ClusterOptions, DiskCheckOptions, ENTRY_BYTES, GatewayOptions, PeerOptions, RaftOptions, SplitOptions,
+};
 use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
@@ -35,16 +37,19 @@ const HISTORY_BYTES_MAX: usize = 256 * 1024;
 const WRITE_AGE_ERROR_MS: u64 = 2_000;
 /// Password hashes that may wait for each one that is computed: about two seconds' worth.
 const HASHES_WAITING_EACH: usize = 32;
+/// The cache and the write buffers of a gateway's stores, which stay empty.
+const GATEWAY_STORE_BYTES: usize = 4 << 20;
 
 /// The memory that both stores share.
 pub(super) fn memory(config: &Config) -> SharedMemory {
+    let most = if config.gateway.enabled { GATEWAY_STORE_BYTES } else { usize::MAX };
     SharedMemory::new(MemoryLimits {
-        cache_bytes: config.storage.cache_bytes,
-        memtable_bytes: config.storage.write_buffer_bytes,
+        cache_bytes: config.storage.cache_bytes.min(most),
+        memtable_bytes: config.storage.write_buffer_bytes.min(most),
     })
 }
 
-/// If set to 1, the node acknowledges writes that are not synced. This and the next three variables exist only
+/// If set to 1, the node acknowledges writes that are not synced. This and the next five variables exist only
 /// for tests that must detect such faults: they are not settings, and only debug builds read them.
 const WITHOUT_FSYNC: &str = "MADANG_TEST_WITHOUT_FSYNC";
 /// If set to 1, the node acknowledges writes that no other node has.
@@ -54,6 +59,10 @@ const WITHOUT_DEDUP: &str = "MADANG_TEST_WITHOUT_DEDUP";
 
 /// If set to 1, a backup has the rows of different moments.
 const BACKUP_WITHOUT_CUT: &str = "MADANG_TEST_BACKUP_WITHOUT_CUT";
+/// If set to 1, a gateway's cache is used without a lease.
+const CACHE_IGNORES_LEASE: &str = "MADANG_TEST_CACHE_IGNORES_LEASE";
+/// If set to 1, no event outdates an entry of a gateway's cache.
+const CACHE_IGNORES_STAMP: &str = "MADANG_TEST_CACHE_IGNORES_STAMP";
 
 /// The name of the supervised tasks that panic once the node has started. Only debug builds read it.
 pub(super) fn panicking_task() -> Option<String> {
@@ -93,6 +102,12 @@ fn fault_switch() -> FaultSwitch {
     } else if is_set(BACKUP_WITHOUT_CUT) {
         tracing::error!("{BACKUP_WITHOUT_CUT} is set: backups WILL contradict themselves");
         FaultSwitch::BackupWithoutCut
+    } else if is_set(CACHE_IGNORES_LEASE) {
+        tracing::error!("{CACHE_IGNORES_LEASE} is set: a gateway that is cut off WILL serve banned users");
+        FaultSwitch::CacheIgnoresLease
+    } else if is_set(CACHE_IGNORES_STAMP) {
+        tracing::error!("{CACHE_IGNORES_STAMP} is set: a gateway WILL serve what was deleted");
+        FaultSwitch::CacheIgnoresStamp
     } else {
         FaultSwitch::None
     }
@@ -141,6 +156,11 @@ fn peers(config: &Config, secret: Option<&SecretText>) -> Result<PeerOptions, No
         // Set once the node listens.
         http: String::new(),
         zone: peer.zone.clone(),
+        region: peer.region.clone(),
+        gateway: config
+            .gateway
+            .enabled
+            .then(|| GatewayOptions { cluster_id: config.gateway.cluster_id.clone() }),
         weight: peer.weight,
         format_switch_after_ms: peer.format_switch_after_ms,
         ..PeerOptions::default()
@@ -150,7 +170,8 @@ fn peers(config: &Config, secret: Option<&SecretText>) -> Result<PeerOptions, No
 /// The options of the links to other nodes.
 pub(super) fn link(config: &Config, secret: Option<&SecretText>) -> Result<LinkOptions, NodeError> {
     let peer = &config.peer;
-    let advertise = advertise::for_nodes(peer)?;
+    // Nobody dials a gateway.
+    let advertise = if config.gateway.enabled { String::new() } else { advertise::for_nodes(peer)? };
     let usual = LinkOptions::default();
     // The largest message must fit into a request together with a full batch of other commands.
     let request_bytes_max = usual.request_bytes_max.max(config.limits.text_bytes_max + ENTRY_BYTES);
@@ -160,6 +181,7 @@ pub(super) fn link(config: &Config, secret: Option<&SecretText>) -> Result<LinkO
         secret: secret.map(|secret| ClusterSecret::new(secret.reveal())),
         tls: tls(config),
         heartbeat_ms: peer.heartbeat_ms,
+        gateways_max: peer.gateways_max,
         request_bytes_max,
         queue_bytes_max: usual.queue_bytes_max.max(2 * request_bytes_max),
         ..usual
@@ -213,6 +235,7 @@ fn presence(config: &Config) -> PresenceOptions {
         grace_ms: presence.grace_ms,
         room_members_max: presence.room_members_max,
         to_contacts: if config.product.closed { OnOff::Off } else { OnOff::On },
+        only_watched: if presence.only_watched { OnOff::On } else { OnOff::Off },
     }
 }
 
@@ -294,6 +317,7 @@ pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOp
             waiting_max: config.session.seen_waiting_max,
         },
         cluster_bytes_max: config.files.cluster_bytes_max,
+        cache_bytes: config.gateway.cache_bytes,
         room_orders: RoomOrderOptions {
             kept_ms: config.rooms.list_order_ms,
             kept_bytes_max: config.rooms.list_order_bytes_max,

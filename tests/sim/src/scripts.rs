@@ -15,6 +15,7 @@ macro_rules! scripts {
 
 mod automatic_shards;
 mod batching;
+mod cache_hits;
 mod careful_retention;
 mod clock;
 mod costs;
@@ -23,6 +24,10 @@ mod cursors;
 mod drain;
 mod ended;
 mod failover;
+mod forwarding;
+mod gateway_cache;
+mod gateways;
+mod lead_region;
 mod leaving_in_resume;
 mod lost_shard;
 mod majority;
@@ -36,6 +41,7 @@ mod splits;
 const FILES: &[&[NamedScript]] = &[
     automatic_shards::SCRIPTS,
     batching::SCRIPTS,
+    cache_hits::SCRIPTS,
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
     costs::SCRIPTS,
@@ -44,6 +50,10 @@ const FILES: &[&[NamedScript]] = &[
     drain::SCRIPTS,
     ended::SCRIPTS,
     failover::SCRIPTS,
+    forwarding::SCRIPTS,
+    gateway_cache::SCRIPTS,
+    gateways::SCRIPTS,
+    lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
     lost_shard::SCRIPTS,
     majority::SCRIPTS,

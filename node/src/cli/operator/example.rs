@@ -41,6 +41,10 @@ pub(super) fn three_nodes() -> Overview {
         health: None,
         growth: None,
         automatic_shards: None,
+        gateways: Vec::new(),
+        regions: Default::default(),
+        round_trip: None,
+        lead_region: None,
     }
 }
 
