@@ -73,6 +73,7 @@ pub(crate) struct FakeCluster {
     pub(crate) session_count: AtomicUsize,
     /// The observers of users.
     pub(crate) circles: Mutex<HashMap<UserId, Observers>>,
+    pub(crate) circles_read: AtomicUsize,
     /// The features of all rooms.
     pub(crate) features: Mutex<Features>,
     /// The users' presence settings.
@@ -126,6 +127,7 @@ impl FakeCluster {
             session_count: AtomicUsize::default(),
             shows: Mutex::default(),
             circles: Mutex::default(),
+            circles_read: AtomicUsize::new(0),
             features: Mutex::default(),
             joined: AtomicUsize::new(2),
             deposed: AtomicUsize::new(0),
@@ -328,6 +330,7 @@ impl ShardLog for FakeCluster {
     }
 
     fn circle<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Observers> {
+        self.circles_read.fetch_add(1, Ordering::Relaxed);
         Box::pin(ready(Ok(self.circles.lock().get(user).cloned().unwrap_or_default())))
     }
 

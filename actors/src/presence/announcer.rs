@@ -80,6 +80,9 @@ impl Announcer {
                 let is_needed = core.exchange.has_boardless();
                 news.retain(|(user, _)| is_needed && core.seen(user).is_some());
                 partings.retain(|(user, _)| is_needed && core.seen(user).is_some());
+            } else if core.boardless.is_used() && core.connected_users.connections() == 0 {
+                // A node behind gateways need not read everybody's rooms. Who connects later reads the board.
+                news.clear();
             }
             let mut failed = false;
             for (user, other) in partings {

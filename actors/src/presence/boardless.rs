@@ -51,9 +51,14 @@ impl BoardlessChanges {
         self.is_used.store(true, Ordering::Relaxed);
     }
 
+    /// Whether a node without boards was ever linked.
+    pub(super) fn is_used(&self) -> bool {
+        self.is_used.load(Ordering::Relaxed)
+    }
+
     /// Takes changes of a board on this node.
     pub(super) fn add(&self, changes: &[(UserId, VisiblePresence)]) {
-        if self.is_used.load(Ordering::Relaxed) {
+        if self.is_used() {
             let mut recent = self.recent.lock();
             recent.note(changes, Instant::now());
             self.pending.add(changes.to_vec());
@@ -62,14 +67,14 @@ impl BoardlessChanges {
 
     /// `user` blocked or unblocked `other`.
     pub(super) fn add_block(&self, user: &UserId, other: &UserId) {
-        if self.is_used.load(Ordering::Relaxed) {
+        if self.is_used() {
             self.pending.add_block(user, other);
         }
     }
 
     /// Changes may get lost just now.
     pub(super) fn repeat_soon(&self) {
-        if self.is_used.load(Ordering::Relaxed) {
+        if self.is_used() {
             self.repeat_wanted.notify_one();
         }
     }

@@ -136,6 +136,26 @@ fn a_gateway_tells_contacts_and_hides_a_user_from_one_who_is_blocked() {
 }
 
 #[test]
+fn a_node_behind_gateways_looks_for_listeners_only_while_it_has_connections() {
+    run(async {
+        let (home, minji) = (node(1, &[]).await, user("minji"));
+        let holder = node(2, &[&home]).await;
+        let gateway = node(GATEWAY, &[&home, &holder]).await;
+        wait_until("the holder knows the gateway", LIMIT, || core(&holder).exchange.has_boardless()).await;
+        gateway.0.actors.presence().opened(&minji, PHONE);
+        wait_until("it is posted", LIMIT, || state(&holder.0, &minji) == Availability::Online).await;
+        wait_until("it is taken", LIMIT, || core(&holder).pending_notices.changes.lock().is_empty()).await;
+        assert_eq!(holder.1.circles_read.load(Ordering::Relaxed), 0);
+
+        let mut jun = watch(&holder.0, &holder.1, &minji);
+        holder.0.actors.presence().opened(&user("jun"), SessionId([9; 16]));
+        gateway.0.actors.presence().attend(&minji, PHONE, Attention::Away);
+        wait_until("jun is told", LIMIT, || jun.heard().contains("minji idle")).await;
+        stop([home, holder, gateway]).await;
+    });
+}
+
+#[test]
 fn a_change_during_a_short_cut_is_repeated() {
     run(async {
         let (home, minji) = (node(1, &[]).await, user("minji"));
