@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use madang_link::is_gateway;
 use madang_model::Since;
 use madang_rules::command::{MetaOp, Outcome};
 use tokio::time::timeout;
@@ -20,7 +21,8 @@ pub(super) async fn set(router: &ClusterRouter, region: String) -> Result<Outcom
         let why = "a region can be named once the upgrade of this cluster is finished: see `madang upgrade`";
         return Err(ClusterError::Misfit(why.to_owned()));
     }
-    let known: BTreeSet<String> = router.peers.regions().into_values().collect();
+    let of_nodes = router.peers.regions().into_iter().filter(|(node, _)| !is_gateway(*node));
+    let known: BTreeSet<String> = of_nodes.map(|(_, region)| region).collect();
     if !region.is_empty() && !known.contains(&region) {
         let advice = match Vec::from_iter(known).join(", ") {
             known if known.is_empty() => "set peer.region on the nodes first".to_owned(),
