@@ -22,6 +22,7 @@ use crate::goal::Goal;
 use crate::hold::HeldKind;
 use crate::latency::LatencySummary;
 use crate::local::{LocalCluster, LocalNode};
+use crate::meters::counted;
 use crate::process::{cpu_time, memory_bytes};
 
 const NODES: usize = 3;
@@ -29,6 +30,12 @@ const NODES: usize = 3;
 const TIMES_WITH_MANY: f64 = 1.5;
 /// Connections that are opened at the same time, at each gateway.
 const AT_ONCE: usize = 64;
+/// Connections that are ordered at a time, at each gateway. A holder stops trying a minute after the order.
+const ORDERED_AT_ONCE: usize = 1_000;
+/// By then the users of a killed gateway have begun to go offline: more than `presence.grace_ms`.
+const OFFLINE_AFTER: Duration = Duration::from_secs(8);
+/// How long the nodes may take to store that all devices have connected.
+const SEEN_WITHIN: Duration = Duration::from_secs(300);
 /// Those who receive the messages of one sender.
 const LISTENERS_EACH: usize = 10;
 const ROOM_SIZE: usize = 20;
@@ -75,6 +82,8 @@ pub struct GatewaysTurn {
     pub acks: LatencySummary,
     pub nodes: Vec<ProcessUse>,
     pub gateways: Vec<ProcessUse>,
+    /// The part of the nodes' memory that is in the bounded caches of their stores.
+    pub stores_bytes: u64,
     pub level: Level,
 }
 
@@ -114,6 +123,9 @@ pub async fn run(
     let (mut turns, mut wrong) = (Vec::new(), Wrong::default());
     for connections in [few, many].into_iter().cycle().take(2 * args.turns) {
         eprintln!("{connections} connections on {} gateways", args.gateways);
+        // Or the restarted nodes would be sent the presence of all users of the last turn.
+        tokio::time::sleep(OFFLINE_AFTER).await;
+        cluster.wait_quiet().await?;
         cluster.restart_all().await?;
         let connected = tokens.get(..connections).context("a connection without a user")?;
         turns.push(take_turn(args, &setting.run_id, &cluster, (connected, &listeners), &mut wrong).await?);
@@ -154,15 +166,20 @@ async fn take_turn(
     }
     let urls: NodeUrls = gateways.iter().map(LocalNode::url).collect::<Vec<_>>().join(",").parse()?;
     let mut holders = HolderGroup::start(&urls, AT_ONCE)?;
-    wrong.add_complaints(&holders.open(HeldKind::WebSocket, tokens).await?.complaints);
+    for some in tokens.chunks(ORDERED_AT_ONCE * args.gateways) {
+        wrong.add_complaints(&holders.open(HeldKind::WebSocket, some).await?.complaints);
+    }
     let talkers = Talkers::begin(&urls, run_id, listeners).await?;
     tokio::time::sleep(args.warm_up).await;
+    let node_urls = cluster.nodes(NODES)?;
+    wait_until_seen(&node_urls.iter().chain(urls.iter()).collect::<Vec<_>>()).await?;
 
     let pids: Vec<u32> =
         cluster.pids().into_iter().chain(gateways.iter().filter_map(LocalNode::pid)).collect();
     let from = Instant::now();
     let mut nodes = watch(&pids, args.duration).await.context("a node or a gateway has ended")?;
     let to = Instant::now();
+    let stores = cluster.store_bytes().await.context("a node does not say what its stores keep")?;
     let talked = talkers.end(&[(from, to)]).await?;
     let listeners = listeners.iter().map(|some| some.len() as u64).sum();
     let level = Level::wait(&mut holders, &talked.ends, listeners).await?;
@@ -170,7 +187,28 @@ async fn take_turn(
     let acks = talked.acks.first().copied().unwrap_or_default();
     let (messages_per_s, of_gateways) =
         (acks.count as f64 / (to - from).as_secs_f64(), nodes.split_off(NODES));
-    Ok(GatewaysTurn { connections: tokens.len(), messages_per_s, acks, nodes, gateways: of_gateways, level })
+    Ok(GatewaysTurn {
+        connections: tokens.len(),
+        messages_per_s,
+        acks,
+        nodes,
+        gateways: of_gateways,
+        stores_bytes: stores.into_iter().sum(),
+        level,
+    })
+}
+
+/// Waits until it is stored when the devices were last seen. These writes are a cost of connecting, and follow it slowly.
+async fn wait_until_seen(urls: &[&str]) -> anyhow::Result<()> {
+    let began = Instant::now();
+    while counted(urls.iter().copied(), "madang_devices_seen_waiting").await != Some(0) {
+        ensure!(
+            began.elapsed() < SEEN_WITHIN,
+            "last seen times still wait to be stored after {SEEN_WITHIN:?}"
+        );
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    Ok(())
 }
 
 /// Waits for so long, and returns what each of these processes has used.
@@ -209,7 +247,8 @@ impl DrillFigures for GatewaysFigures {
                         .megabytes("memory", used.memory_bytes)
                 }));
             }
-            loads.push(row(label).figure("messages", turn.messages_per_s, "/s").times("ack", &turn.acks));
+            let load = row(label).figure("messages", turn.messages_per_s, "/s").times("ack", &turn.acks);
+            loads.push(load.megabytes("caches of the nodes' stores", turn.stores_bytes));
         }
         rows.append(&mut loads);
         let connections: Vec<String> =
