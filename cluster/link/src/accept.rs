@@ -210,6 +210,6 @@ async fn prepare(shared: &LinksShared, who: &IncomingPeer) -> Result<Prepared, H
     // The peer may have been removed during the wait. From here on a removal finds the link through its
     // `kill` token.
     shared.admit(request, *version)?;
-    let terms = shared.terms(carrier.gateway());
+    let terms = shared.terms(carrier.pipe());
     Ok(Prepared { carrier, terms, kill, slot, taken })
 }

@@ -1,12 +1,12 @@
-//! All use of ractor_cluster: one node server and one static gateway actor for each lane, which carry batches
+//! All use of ractor_cluster: one node server and one static pipe actor for each lane, which carry batches
 //! over streams that this crate provides.
 //!
 //! Properties of ractor_cluster, and how they are handled:
-//! - It announces every serialisable local actor to every peer: the gateways are the only ones.
+//! - It announces every serialisable local actor to every peer: the pipes are the only ones.
 //! - For that it wakes every session at the start and the end of any actor, such as a room's owner: a session that is ready
-//!   has its gateway, and is told no more.
+//!   has its pipe, and is told no more.
 //! - Registry and process groups are global to the process, and remote actors of two node servers can have
-//!   the same id: a peer's gateway is looked up among the children of its own session, by the number given in
+//!   the same id: a peer's pipe is looked up among the children of its own session, by the number given in
 //!   the handshake, never by name or group.
 //! - A node server must listen: it does so on loopback, with a TLS configuration that completes no handshake
 //!   (`locked`).
@@ -15,9 +15,9 @@
 //! - It may prefer an older session of a peer to a newer one: `slot` ends the older one first.
 //! - Stopping a session leaks its writer: the stream is cut instead.
 
-mod gateway;
 mod locked;
+mod pipe;
 mod server;
 
-pub(super) use gateway::{Inbox, RemoteGateway};
+pub(super) use pipe::{Inbox, RemotePipe};
 pub(super) use server::{Carrier, CarrierOptions, CarrierSide};

@@ -149,7 +149,7 @@ async fn dial(
     let carrier = shared.ends.get(call.lane).carrier().ok_or(HandshakeError::NotReady)?;
     let slot = shared.table.slot(call.node, call.lane);
     let taken = slot.take(kill).await.ok_or(HandshakeError::NotReady)?;
-    let terms = shared.terms(carrier.gateway());
+    let terms = shared.terms(carrier.pipe());
     let token = terms.token;
     let request = LinkRequest {
         lane: call.lane,

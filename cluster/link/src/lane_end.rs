@@ -61,7 +61,7 @@ impl LaneEnd {
     }
 
     /// Keeps the carrier running until `stop`. If one of its actors ends, all links of the lane are cut,
-    /// since their peers send to a gateway that no longer exists.
+    /// since their peers send to a pipe that no longer exists.
     pub(super) async fn keep(
         self: Arc<Self>,
         options: CarrierOptions,

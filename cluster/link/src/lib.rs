@@ -3,7 +3,7 @@
 //! A peer has two connections, one for each [`Lane`], so that raft never waits in a queue behind bulk traffic. On each
 //! connection the two nodes first complete a handshake (`handshake`: proof of the secret, cluster, identity).
 //! Without a secret, `local_user` keeps other users of the machine out.
-//! Then the stream is passed to ractor_cluster (`carrier`), whose static gateway actor carries batches of
+//! Then the stream is passed to ractor_cluster (`carrier`), whose static pipe actor carries batches of
 //! envelopes. What ractor_cluster leaves open is handled here: authentication, detection of silent peers,
 //! reconnecting, and limits on everything that waits. Two nodes that do not reach each other are linked through a
 //! third (`relay`); the layers above see no difference.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::carrier::{Carrier, CarrierSide, RemoteGateway};
+use super::carrier::{Carrier, CarrierSide, RemotePipe};
 use super::handshake::{LinkTerms, LinkToken};
 use super::identity::Lane;
 use super::liveness::{Liveness, Pulse};
@@ -67,7 +67,7 @@ pub(super) async fn run(shared: &Arc<LinksShared>, made: AgreedLink) -> LinkOutc
         queue_bytes_max: shared.options.queue_bytes_max,
         credit_bytes: shared.options.credit_bytes,
     };
-    let gateway = agreement.terms.gateway;
+    let pipe = agreement.terms.pipe;
     let counters = Arc::clone(end.counters());
     let session =
         LinkSession::new(agreement, made.kill.clone(), Arc::clone(made.slot.budget()), Arc::clone(&counters));
@@ -77,7 +77,7 @@ pub(super) async fn run(shared: &Arc<LinksShared>, made: AgreedLink) -> LinkOutc
     // Must come before the carrier gets the stream: the peer's first batch may arrive before the session is
     // reported as ready.
     end.route(made.token, &session);
-    let carried = made.carrier.carry(stream, made.side, number, gateway);
+    let carried = made.carrier.carry(stream, made.side, number, pipe);
     let lived = live(shared, &session, &carried.gone, carried.ready, &heard).await;
 
     end.unroute(&made.token);
@@ -95,7 +95,7 @@ async fn live(
     shared: &Arc<LinksShared>,
     session: &Arc<LinkSession>,
     gone: &CancellationToken,
-    ready: tokio::sync::oneshot::Receiver<RemoteGateway>,
+    ready: tokio::sync::oneshot::Receiver<RemotePipe>,
     heard: &BytesHeard,
 ) -> LinkOutcome {
     let (node, lane) = (session.node(), session.lane().name());
@@ -104,7 +104,7 @@ async fn live(
         () = gone.cancelled() => return LinkOutcome::Never,
         ready = timeout(shared.options.handshake_timeout(), ready) => ready,
     };
-    let Ok(Ok(gateway)) = ready else {
+    let Ok(Ok(pipe)) = ready else {
         tracing::warn!(node, lane, "a link did not become ready");
         return LinkOutcome::Never;
     };
@@ -115,7 +115,7 @@ async fn live(
         }
         None => tracing::info!(node, lane, "linked"),
     }
-    let why = carry_on(shared, session, gone, &gateway, heard).await;
+    let why = carry_on(shared, session, gone, &pipe, heard).await;
     // A node that stops closes its links like this. If it stays away, its dialler logs that.
     if why == SILENT {
         tracing::warn!(node, lane, "link lost: {why}");
@@ -138,7 +138,7 @@ async fn carry_on(
     shared: &LinksShared,
     session: &LinkSession,
     gone: &CancellationToken,
-    gateway: &RemoteGateway,
+    pipe: &RemotePipe,
     heard: &BytesHeard,
 ) -> &'static str {
     let mut liveness = Liveness::new(shared.options.heartbeats_missed_max);
@@ -156,7 +156,7 @@ async fn carry_on(
                     return "a batch cannot be encoded";
                 }
             };
-            if gateway.send(encoded).is_err() {
+            if pipe.send(encoded).is_err() {
                 return "the session ended";
             }
         }

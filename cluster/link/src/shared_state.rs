@@ -151,9 +151,9 @@ impl LinksShared {
     }
 
     /// The terms that this node grants to a peer for one link.
-    pub(super) fn terms(&self, gateway: u64) -> LinkTerms {
+    pub(super) fn terms(&self, pipe: u64) -> LinkTerms {
         LinkTerms {
-            gateway,
+            pipe,
             token: rand::random(),
             credit_bytes: self.options.credit_bytes as u64,
             payload_bytes_max: self.options.request_bytes_max as u64,

@@ -16,8 +16,8 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-use super::gateway::{Gateway, GatewayMessage, Inbox, RemoteGateway};
 use super::locked::locked;
+use super::pipe::{Inbox, Pipe, PipeMessage, RemotePipe};
 use crate::stream::LinkStream;
 
 /// Which side of a connection this node is.
@@ -38,23 +38,23 @@ pub(crate) struct CarrierOptions {
     pub(crate) frame_bytes_max: u64,
 }
 
-/// The node server and the gateway of a lane.
+/// The node server and the pipe of a lane.
 pub(crate) struct Carrier {
     server: ActorRef<NodeServerMessage>,
-    gateway: ActorRef<GatewayMessage>,
+    pipe: ActorRef<PipeMessage>,
     sessions: SessionWaiters,
     tasks: Mutex<Option<Tasks>>,
 }
 
 struct Tasks {
     server: JoinHandle<()>,
-    gateway: JoinHandle<()>,
+    pipe: JoinHandle<()>,
 }
 
 /// A stream that was passed to the node server.
 pub(crate) struct Carried {
     /// Resolves when batches can be sent; closed if that never happens.
-    pub(crate) ready: oneshot::Receiver<RemoteGateway>,
+    pub(crate) ready: oneshot::Receiver<RemotePipe>,
     /// Cancelled when the session has ended.
     pub(crate) gone: CancellationToken,
 }
@@ -81,27 +81,27 @@ impl Carrier {
             subscription: Box::new(sessions.clone()),
         };
         let subscribed = server.cast(subscription).map_err(|error| error.to_string());
-        let gateway = match subscribed {
-            Ok(()) => Actor::spawn(None, Gateway, inbox).await.map_err(|error| error.to_string()),
+        let pipe = match subscribed {
+            Ok(()) => Actor::spawn(None, Pipe, inbox).await.map_err(|error| error.to_string()),
             Err(why) => Err(why),
         };
-        let (gateway, gateway_task) = gateway.inspect_err(|_| server.stop(None))?;
-        let tasks = Mutex::new(Some(Tasks { server: server_task, gateway: gateway_task }));
-        Ok(Self { server, gateway, sessions, tasks })
+        let (pipe, pipe_task) = pipe.inspect_err(|_| server.stop(None))?;
+        let tasks = Mutex::new(Some(Tasks { server: server_task, pipe: pipe_task }));
+        Ok(Self { server, pipe, sessions, tasks })
     }
 
-    /// The number by which a peer finds this lane's gateway.
-    pub(crate) fn gateway(&self) -> u64 {
-        self.gateway.get_id().pid()
+    /// The number by which a peer finds this lane's pipe.
+    pub(crate) fn pipe(&self) -> u64 {
+        self.pipe.get_id().pid()
     }
 
-    /// Turns a stream into a session. The peer got `self.gateway()` in the handshake, and sent `gateway`.
+    /// Turns a stream into a session. The peer got `self.pipe()` in the handshake, and sent `pipe`.
     /// `number` must be unique among all streams.
-    pub(crate) fn carry(&self, stream: LinkStream, side: CarrierSide, number: u64, gateway: u64) -> Carried {
+    pub(crate) fn carry(&self, stream: LinkStream, side: CarrierSide, number: u64, pipe: u64) -> Carried {
         let label = number.to_string();
         let (ready_sender, ready) = oneshot::channel();
         let gone = CancellationToken::new();
-        let signals = CarrierSignals { gateway, ready: Some(ready_sender), _gone: gone.clone().drop_guard() };
+        let signals = CarrierSignals { pipe, ready: Some(ready_sender), _gone: gone.clone().drop_guard() };
         self.sessions.0.lock().insert(label.clone(), signals);
         let stream = Box::new(LabelledStream { stream, label: label.clone() });
         let is_server = side == CarrierSide::Listener;
@@ -122,7 +122,7 @@ impl Carrier {
         let Some(mut tasks) = self.tasks.lock().take() else { return };
         tokio::select! {
             _ = &mut tasks.server => {}
-            _ = &mut tasks.gateway => {}
+            _ = &mut tasks.pipe => {}
         }
     }
 
@@ -131,7 +131,7 @@ impl Carrier {
         let limit = Some(std::time::Duration::from_secs(2));
         // The actors hold nothing that could be lost, so one that does not stop in time is abandoned.
         let _ = self.server.stop_and_wait(None, limit).await;
-        let _ = self.gateway.stop_and_wait(None, limit).await;
+        let _ = self.pipe.stop_and_wait(None, limit).await;
         self.sessions.0.lock().clear();
     }
 }
@@ -158,8 +158,8 @@ impl ClusterBidiStream for LabelledStream {
 struct SessionWaiters(Arc<Mutex<HashMap<String, CarrierSignals>>>);
 
 struct CarrierSignals {
-    gateway: u64,
-    ready: Option<oneshot::Sender<RemoteGateway>>,
+    pipe: u64,
+    ready: Option<oneshot::Sender<RemotePipe>>,
     /// Dropped with the rest when the session ends.
     _gone: DropGuard,
 }
@@ -174,9 +174,9 @@ impl NodeEventSubscription for SessionWaiters {
         let mut sessions = self.0.lock();
         let Some(signals) = sessions.get_mut(&session.peer_addr) else { return };
         let ready = signals.ready.take();
-        let gateway = RemoteGateway::of(&session.actor.get_cell(), signals.gateway);
-        if let (Some(ready), Some(gateway)) = (ready, gateway) {
-            let _ = ready.send(gateway);
+        let pipe = RemotePipe::of(&session.actor.get_cell(), signals.pipe);
+        if let (Some(ready), Some(pipe)) = (ready, pipe) {
+            let _ = ready.send(pipe);
         }
     }
 

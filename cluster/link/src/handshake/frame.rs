@@ -115,8 +115,8 @@ pub(crate) type LinkToken = [u8; 16];
 /// What one side grants to the other for the lifetime of a link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LinkTerms {
-    /// The process-local number of the lane's gateway actor, which receives the batches.
-    pub(crate) gateway: u64,
+    /// The process-local number of the lane's pipe actor, which receives the batches.
+    pub(crate) pipe: u64,
     /// The token that the other side's batches must begin with.
     pub(crate) token: LinkToken,
     /// How many unacknowledged bytes the other side may send.

@@ -17,7 +17,7 @@ use crate::identity::{Lane, LinkIdentity, PeerAddress};
 use crate::secret::ClusterSecret;
 
 fn terms() -> LinkTerms {
-    LinkTerms { gateway: 5, token: [1; 16], credit_bytes: 2, payload_bytes_max: 3, stamp: None }
+    LinkTerms { pipe: 5, token: [1; 16], credit_bytes: 2, payload_bytes_max: 3, stamp: None }
 }
 
 fn request() -> LinkRequest {

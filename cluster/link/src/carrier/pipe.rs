@@ -1,4 +1,4 @@
-//! The gateway actor of a lane, the only actor that peers can reach, and the handle to a peer's gateway.
+//! The pipe actor of a lane, the only actor that peers can reach, and the handle to a peer's pipe.
 
 use std::sync::Arc;
 
@@ -11,9 +11,9 @@ pub(crate) trait Inbox: Send + Sync + 'static {
     fn deliver(&self, batch: &[u8]);
 }
 
-/// The messages of a gateway; only the gateways of peers send them.
+/// The messages of a pipe; only the pipes of peers send them.
 #[derive(Debug, RactorClusterMessage)]
-pub(super) enum GatewayMessage {
+pub(super) enum PipeMessage {
     /// A batch of envelopes of one link, encoded. It has no reply: answers are envelopes too.
     Batch(Cargo),
 }
@@ -33,17 +33,17 @@ impl BytesConvertable for Cargo {
     }
 }
 
-/// The gateway of one lane.
-pub(super) struct Gateway;
+/// The pipe of one lane.
+pub(super) struct Pipe;
 
-impl Actor for Gateway {
-    type Msg = GatewayMessage;
+impl Actor for Pipe {
+    type Msg = PipeMessage;
     type State = Arc<dyn Inbox>;
     type Arguments = Arc<dyn Inbox>;
 
     async fn pre_start(
         &self,
-        _: ActorRef<GatewayMessage>,
+        _: ActorRef<PipeMessage>,
         inbox: Arc<dyn Inbox>,
     ) -> Result<Arc<dyn Inbox>, ActorProcessingErr> {
         Ok(inbox)
@@ -51,33 +51,33 @@ impl Actor for Gateway {
 
     async fn handle(
         &self,
-        _: ActorRef<GatewayMessage>,
-        message: GatewayMessage,
+        _: ActorRef<PipeMessage>,
+        message: PipeMessage,
         inbox: &mut Arc<dyn Inbox>,
     ) -> Result<(), ActorProcessingErr> {
         match message {
-            GatewayMessage::Batch(Cargo(bytes)) => inbox.deliver(&bytes),
+            PipeMessage::Batch(Cargo(bytes)) => inbox.deliver(&bytes),
         }
         Ok(())
     }
 }
 
-/// The gateway of a peer, reached through one session.
+/// The pipe of a peer, reached through one session.
 #[derive(Debug, Clone)]
-pub(crate) struct RemoteGateway(ActorRef<GatewayMessage>);
+pub(crate) struct RemotePipe(ActorRef<PipeMessage>);
 
-impl RemoteGateway {
-    /// Finds the gateway with the peer's `number` among the actors announced on `session`.
+impl RemotePipe {
+    /// Finds the pipe with the peer's `number` among the actors announced on `session`.
     pub(super) fn of(session: &ActorCell, number: u64) -> Option<Self> {
         let announced = session.get_children().into_iter();
-        let mut gateways =
+        let mut pipes =
             announced.filter(|actor| matches!(actor.get_id(), ActorId::Remote { pid, .. } if pid == number));
-        gateways.next().map(|actor| Self(actor.into()))
+        pipes.next().map(|actor| Self(actor.into()))
     }
 
     /// Passes a batch to the library. Errors: the session has ended.
     pub(crate) fn send(&self, batch: Vec<u8>) -> Result<(), SessionEnded> {
-        self.0.cast(GatewayMessage::Batch(Cargo(batch))).map_err(|_| SessionEnded)
+        self.0.cast(PipeMessage::Batch(Cargo(batch))).map_err(|_| SessionEnded)
     }
 }
 
