@@ -20,6 +20,7 @@ use super::dial::{meet, meet_as_node};
 use super::handshake::{
     HandshakeError, HandshakeFrame, HandshakeRefusal, RelayRequest, VERSION_OLDEST, read, refuse, write,
 };
+use super::identity::is_gateway;
 use super::session::LinkSession;
 use super::shared_state::LinksShared;
 use super::stream::AnyConnection;
@@ -81,9 +82,15 @@ fn relays(shared: &LinksShared, wanted: RelayRequest) -> Vec<u64> {
         let link = shared.table.session(*node, wanted.lane);
         *node != wanted.to && link.is_ok_and(|link| link.version() >= RELAYS_SINCE && link.relay().is_none())
     };
-    let mut nodes: Vec<u64> = shared.table.linked().into_iter().filter(can_relay).collect();
+    let count = if shared.goes_by_user() { 0 } else { RELAYS_ASKED_MAX };
+    draw_relays(shared.table.linked().into_iter().filter(can_relay), count)
+}
+
+/// At most `count` of these peers. Gateways cannot relay, since nobody dials them.
+fn draw_relays(peers: impl Iterator<Item = u64>, count: usize) -> Vec<u64> {
+    let mut nodes: Vec<u64> = peers.filter(|peer| !is_gateway(*peer)).collect();
     nodes.shuffle(&mut rand::rng());
-    nodes.truncate(if shared.goes_by_user() { 0 } else { RELAYS_ASKED_MAX });
+    nodes.truncate(count);
     nodes
 }
 
@@ -151,4 +158,15 @@ async fn open(shared: &LinksShared, wanted: RelayRequest) -> Option<(Socket, [Ar
     let link = |node| shared.table.session(node, wanted.lane).ok().filter(|_| !shared.goes_by_user());
     let links = [link(wanted.from)?, link(wanted.to)?];
     Some((Socket::connect(&shared.address_of(wanted.to)?).await.ok()?, links))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::identity::GATEWAY_IDS;
+
+    #[test]
+    fn gateways_do_not_take_the_place_of_a_node_that_can_relay() {
+        assert_eq!(draw_relays(GATEWAY_IDS.take(100).chain([3]), RELAYS_ASKED_MAX), [3]);
+    }
 }
