@@ -80,6 +80,21 @@ pub enum NodeError {
          node without --gateway"
     )]
     GatewayOnData,
+    /// The folder that a gateway would empty belongs to something else.
+    #[error(
+        "{} has files that no gateway has made, and a gateway would delete them: give the gateway another node.data_dir",
+        folder.display()
+    )]
+    ForeignGatewayFolder {
+        /// The folder.
+        folder: PathBuf,
+    },
+    /// Data that must last would be written into the folder of a gateway.
+    #[error(
+        "a gateway empties its folder when it starts, so no data may be kept there: use the settings of a node, without \
+         gateway.enabled and with a node.data_dir of its own"
+    )]
+    DataInGatewayFolder,
     /// Other nodes could not reach this one.
     #[error(transparent)]
     Address(#[from] NoAdvertiseAddress),

@@ -111,9 +111,9 @@ impl RunningNode {
         let supervisor = options.supervisor().clone();
         let edge =
             EdgeConfig { tls: tls.clone(), supervisor: supervisor.clone(), ..options::edge(&config, room) };
-        renewal::find_others(&config.node.data_dir, &mut options.peers);
+        renewal::find_others(&gateway_folder::of(&config), &mut options.peers);
         let cluster = start_cluster(&config, tls.clone(), options, (log.clone(), state)).await?;
-        renewal::finish(&config.node.data_dir);
+        renewal::finish(&gateway_folder::of(&config));
         let (readiness, mut beside) = (Readiness::starting(), BackgroundTasks::new(supervisor));
         if let Some(tls) = &tls {
             // Before the first client comes.

@@ -15,6 +15,9 @@ use crate::config::Config;
 
 /// Opens both stores of a node that does not run. On a full disk they fail instead of waiting.
 pub(crate) async fn open_stores(config: &Config) -> Result<(LogStore, StateStore), NodeError> {
+    if config.gateway.enabled {
+        return Err(NodeError::DataInGatewayFolder);
+    }
     open(config, &options::memory(config), DataDisk::default(), &NoOverrides).await
 }
 
@@ -55,11 +58,14 @@ async fn open(
     disk: DataDisk,
     overrides: &dyn Overrides,
 ) -> Result<(LogStore, StateStore), NodeError> {
-    let folder = gateway_folder::of(config);
+    let (folder, is_gateway) = (gateway_folder::of(config), config.gateway.enabled);
     let mut log = LogOptions { disk: disk.clone(), ..options::log(config, memory) };
     let mut state = StateOptions { disk, ..options::state(memory) };
     overrides.stores(&mut log, &mut state);
     blocking("opening the data folder", move || {
+        if !is_gateway && gateway_folder::is_marked(&folder) {
+            return Err(NodeError::DataInGatewayFolder);
+        }
         let failed = |error| NodeError::System { what: "emptying the data folder".to_owned(), error };
         renewal::carry_out(&folder).map_err(failed)?;
         // The stores create missing folders themselves and sync them, so that they survive a power failure.

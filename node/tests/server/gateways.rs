@@ -199,6 +199,19 @@ async fn a_gateway_that_does_not_fit_is_refused_with_the_cause() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_keeps_no_data_in_the_folder_that_a_gateway_empties() {
+    let node = TestNode::start().await;
+    let gateway = node.gateway(|_| {}).await;
+    let emptied = gateway.folder().path().join("data/gateway");
+    let said = refusal(&[&node], |config| {
+        config.gateway.enabled = false;
+        config.node.data_dir = emptied;
+    })
+    .await;
+    assert!(said.contains("a gateway empties its folder"), "{said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_gateway_ends_when_another_cluster_has_taken_the_place_of_its_own() {
     let held = hold_port();
     let address = held.local_addr().unwrap();
