@@ -123,8 +123,7 @@ impl Operations {
             return ready(Err(error)).boxed();
         }
         let name = request.operation().name();
-        let (span, noted) =
-            (traces::of_operation(name), self.note_command(&caller.user, self.changed_room(&request)));
+        let (span, noted) = (traces::of_operation(name), self.note_command(&caller.user, &request));
         let response = if span.is_disabled() {
             self.times.measure(name, begin(caller, request)).boxed()
         } else {

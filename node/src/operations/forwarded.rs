@@ -2,7 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::UserId;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{OperationPlace, WrittenRequest};
 use madang_protocol::{ApiError, Operation, Request, Response};
@@ -84,19 +84,19 @@ impl Operations {
         }
     }
 
-    /// While this is held, and until the feed has caught up, the cache shows the user no page of the room.
-    pub(super) fn note_command(&self, user: &UserId, room: Option<RoomId>) -> Option<CommandGuard> {
-        room.map(|room| self.service.note_command(user, room))
-    }
-
-    /// The room whose cached page a request may change.
-    pub(super) fn changed_room(&self, request: &Request) -> Option<RoomId> {
-        let operation = request.operation();
-        let changes_no_page = || {
-            operation.only_reads()
-                || matches!(operation, Operation::Typing | Operation::MarkRead | Operation::MarkReceived)
+    /// While this is held, and until the feed has caught up, the cache shows the user no page that the request may change.
+    pub(super) fn note_command(&self, user: &UserId, request: &Request) -> Option<CommandGuard> {
+        if !self.service.has_cache() {
+            return None;
+        }
+        let room = match request.operation() {
+            Operation::Typing | Operation::MarkRead | Operation::MarkReceived => return None,
+            operation if operation.only_reads() => return None,
+            // Only the report says which room it is.
+            Operation::DeleteReported => None,
+            _ => Some(request.room()?),
         };
-        if !self.service.has_cache() || changes_no_page() { None } else { request.room() }
+        Some(self.service.note_command(user, room))
     }
 
     fn begin_written(
@@ -128,7 +128,7 @@ impl Operations {
             };
             let (response, user) = ran?;
             // Over HTTP the user is known only now.
-            drop(operations.note_command(&user, operations.changed_room(&request)));
+            drop(operations.note_command(&user, &request));
             Ok(response)
         };
         async move {

@@ -124,14 +124,15 @@ impl Service {
         self.0.cache.is_some()
     }
 
-    /// Notes a user's command to a room, so that no cached page lacks its result. Drop the guard at the response.
-    pub fn note_command(&self, user: &UserId, room: RoomId) -> CommandGuard {
-        self.guard(user, Some(room))
+    /// Notes a user's command to a room, so that no cached page lacks its result; `None`: it may be to any room. Drop the
+    /// guard at the response.
+    pub fn note_command(&self, user: &UserId, room: Option<RoomId>) -> CommandGuard {
+        self.0.cache.as_ref().map(|cache| cache.followed.note_command(user, room)).unwrap_or_default()
     }
 
     /// The same for a connection that opens, since it is sent events from the rooms' logs. The hubs must know of the user.
     pub fn note_opening(&self, user: &UserId) -> CommandGuard {
-        self.guard(user, None)
+        self.note_command(user, None)
     }
 
     /// Counters of a gateway's cache.
@@ -142,10 +143,6 @@ impl Service {
     /// Where the bytes of files are cached.
     pub(super) fn part_cache(&self) -> Option<PartCache> {
         self.0.cache.as_ref().map(|cache| cache.parts.clone())
-    }
-
-    fn guard(&self, user: &UserId, room: Option<RoomId>) -> CommandGuard {
-        self.0.cache.as_ref().map(|cache| cache.followed.note_command(user, room)).unwrap_or_default()
     }
 }
 

@@ -17,6 +17,7 @@ const PICTURE: &[u8] = include_bytes!("../../../../node/web/icon-192.png");
 
 scripts![
     a_cached_page_has_the_readers_own_reactions_and_commands_and_no_live_message,
+    a_deletion_by_the_staff_keeps_their_pages_from_the_cache_until_the_feed_has_it,
     files_and_pictures_come_from_the_cache_and_only_to_those_who_may_read_them,
 ];
 
@@ -44,6 +45,23 @@ fn a_cached_page_has_the_readers_own_reactions_and_commands_and_no_live_message(
         of_minji.call::<Value>("send", &opening, LIMIT).await.expect("a live message");
         sleep(secs(1)).await;
         assert_ne!(page(&of_jun, &room).await["cached"], true, "only the leader has the text");
+    })
+}
+
+fn a_deletion_by_the_staff_keeps_their_pages_from_the_cache_until_the_feed_has_it() -> Script {
+    Script::nodes(3).gateways(1).set("safety.admins", "root").run(async |cluster| {
+        let ([gateway], [root, jun]) = (cluster.gateways::<1>(), cluster.people(["root", "jun"]).await);
+        let (node, room) = (cluster.any().url(), cluster.room_of(&[&root, &jun]).await);
+        let seq = say(&jun, &node, &room, "buy now").await;
+        let (of_root, _roots_pushes) = root.listen(&gateway.url()).await;
+        let about = json!({ "room": room, "seq": seq, "reason": "spam" });
+        let report: Value = of_root.call("report", &about, LIMIT).await.expect("a report");
+        cluster.move_away(gateway, ROUND_TRIP);
+        cached_page(&of_root, &room).await;
+
+        of_root.call::<Value>("delete_reported", &report, LIMIT).await.expect("a deletion");
+        assert_ne!(page(&of_root, &room).await["cached"], true, "the feed is not confirmed yet");
+        assert!(!cached_page(&of_root, &room).await.to_string().contains("buy now"));
     })
 }
 
