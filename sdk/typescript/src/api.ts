@@ -506,7 +506,7 @@ export interface ClientLimits {
   text_bytes_max: number;
 }
 
-/** The state of the cluster. Its other fields list the nodes and the raft groups. */
+/** The state of the cluster. Its other fields list the nodes, the gateways and the raft groups. */
 export type ClusterReport = Record<string, unknown>;
 
 /** The `error` in the response to a command over WebSocket. */
@@ -561,6 +561,8 @@ export interface Connect {
 
 /** The session is open. */
 export interface Connected {
+  /** Present and true if this node has a cache, which `history` may use with `cached`. */
+  cache?: boolean;
   /** The cursor to resume from if this connection breaks. */
   cursor: string;
   /** Limits for clients. */
@@ -571,6 +573,8 @@ export interface Connected {
   nodes: Array<string>;
   /** How often an idle connection is pinged, in milliseconds. */
   ping_ms: number;
+  /** Present and true if the nodes are in several regions, so that one of `nodes` may be nearer than this one. */
+  regions?: boolean;
   resume?: Resume;
   /** The session of the token. */
   session: string;
@@ -1896,6 +1900,8 @@ export interface OwnCommands {
 
 /** A page of a room's log, oldest first. */
 export interface Page {
+  /** Present and true if the page is from a gateway's cache, as the request has permitted. */
+  cached?: boolean;
   /** The events. */
   events: Array<Event>;
   /** Whether there are more events in the requested direction (for `around`: older ones). */
@@ -3735,6 +3741,8 @@ export interface Operations {
       around?: number;
       /** Return events before this seq, excluding it. Use only one of `before`, `after` and `around`. */
       before?: number;
+      /** Permits the newest page as this connection has received it, from a gateway's cache; later events are pushed. Set it only if the response to `connect` has `cache`. It has no effect over HTTP. */
+      cached?: boolean;
       /** Events on the page, 1 to 200; 50 if absent. */
       limit?: number;
       /** The room. */

@@ -40,7 +40,7 @@ Button = TypedDict("Button", {"id": str, "label": str, "once": NotRequired[bool]
 CheckedResetLink = TypedDict("CheckedResetLink", {"second_factor": bool, "user": str})
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
 ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
-Connected = TypedDict("Connected", {"cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "resume": NotRequired["Resume"], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
+Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
 Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
 ContentFile = TypedDict("ContentFile", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['file'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
@@ -118,7 +118,7 @@ NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired[
 OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "name": str, "usage": NotRequired[str]})
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
-Page = TypedDict("Page", {"events": "list[Event]", "more": bool, "stale": NotRequired[bool]})
+Page = TypedDict("Page", {"cached": NotRequired[bool], "events": "list[Event]", "more": bool, "stale": NotRequired[bool]})
 People = TypedDict("People", {"next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Person]"})
 Person = TypedDict("Person", {"bot": NotRequired[bool], "display_name": str, "picture": NotRequired[str], "user": str})
 PinnedMessage = TypedDict("PinnedMessage", {"at_ms": int, "event": "Event", "user": str})
@@ -441,7 +441,7 @@ class Calls(ABC):
         """Forwards a text or media message from a room that the caller has joined."""
         return await self._call("forward", "POST", "/v1/rooms/{room}/forwards", locals())
 
-    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, limit: int | None = None) -> Page:
+    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, limit: int | None = None) -> Page:
         """Returns a page of a room's events, oldest first."""
         return await self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
