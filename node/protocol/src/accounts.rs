@@ -4,7 +4,7 @@ pub mod invitations;
 pub mod reset_links;
 pub mod second_factor;
 
-use madang_model::id::{SessionId, UserId};
+use madang_model::id::{DeviceKey, SessionId, UserId};
 use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -97,6 +97,10 @@ pub struct Connected {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub regions: bool,
+    /// Present and true if secret rooms can be used.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub secret_rooms: bool,
 }
 
 /// The nodes to connect to.
@@ -255,6 +259,10 @@ pub struct SessionInfo {
     pub online: bool,
     /// Whether it is the session of this request.
     pub current: bool,
+    /// Only in the user's own list: the key of its device in secret rooms, if it is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub secret_key: Option<DeviceKey>,
 }
 
 /// Ends one of the caller's own sessions.

@@ -106,6 +106,14 @@ errors! {
     WrongOffset = 1070, "wrong_offset", 409, false;
     /// The live message has ended.
     LiveEnded = 1071, "live_ended", 409, false;
+    /// The secret room has a newer commit. Read its log, then commit or encrypt again.
+    StaleEpoch = 1080, "stale_epoch", 409, false;
+    /// The group of the secret room must change first. Read `secret_room`, and commit.
+    CommitNeeded = 1081, "commit_needed", 409, false;
+    /// A secret room does not take this, because it is not encrypted.
+    SecretRoom = 1082, "secret_room", 409, false;
+    /// The session is no device that the secret room knows. Publish key packages, and allow a moment for them to arrive.
+    NoDevice = 1083, "no_device", 409, false;
 }
 
 /// An error as a client receives it.

@@ -191,6 +191,10 @@ text_field!(
     Note, 0, 1000
 );
 text_field!(
+    /// The decrypted text of a reported message.
+    ReportedWords, 0, 4000
+);
+text_field!(
     /// A user's status text.
     StatusText, 0, 128
 );

@@ -18,6 +18,7 @@ pub mod messages;
 pub mod people;
 pub mod rooms;
 pub mod search;
+pub mod secret;
 pub mod server;
 pub mod staff;
 pub mod web_previews;
@@ -32,6 +33,7 @@ pub mod request;
 pub mod response;
 
 pub mod json;
+pub mod mls;
 
 pub use error::{ApiError, ErrorKind};
 pub use operation::{Operation, Request, Response};

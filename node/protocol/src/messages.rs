@@ -296,6 +296,30 @@ pub enum EventKind {
         #[schema(required = false)]
         once: bool,
     },
+    /// The user changed the group of a secret room. `secret_commit` returns the commit.
+    Commit {
+        /// The committer's own id for the commit.
+        #[schema(value_type = String)]
+        cid: Cid,
+        /// The seq of the commit before it; 0: there is none.
+        previous: u64,
+        /// Present and true if it starts a new group.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        restart: bool,
+    },
+    /// The user's devices have reached a secret room, or have changed. `secret_room` returns them.
+    Devices {},
+    /// The user edited a message of a secret room, or reacted to it.
+    SecretChange {
+        /// The sender's own id for the change.
+        #[schema(value_type = String)]
+        cid: Cid,
+        /// The seq of the message.
+        target: u64,
+        /// The encrypted change, base64.
+        data: String,
+    },
     /// The room was created.
     Created {
         /// Its kind.

@@ -229,8 +229,13 @@ macro_rules! for_each_operation {
                 /// room `with` the caller's own id is a chat with oneself: it has one member, nobody else can join it,
                 /// and its messages never count as unread or cause notifications.
                 ///
+                /// With `secret`, a direct room or a group is encrypted end to end, and stays so. Two users can have both
+                /// a plain and a secret direct room.
+                ///
                 /// Errors: `not_found` if one of the users does not exist; `forbidden` if one of the users has blocked
-                /// the caller; `too_large` if a user has too many rooms or pending invitations.
+                /// the caller; `too_large` if a user has too many rooms or pending invitations; `secret_room` if it is
+                /// secret and a bot or a server key takes part; `switched_off` if it is secret and `safety.secret_rooms`
+                /// is off.
                 CreateRoom "create_room" [POST "/v1/rooms" 201] (CreateRoom => Room)
                     (Session, Rooms, Requests, Small, Shown, Service::create_room);
                 /// Lists the caller's rooms: pinned rooms first, then the others by their newest message.
@@ -787,8 +792,10 @@ macro_rules! for_each_operation {
                 /// after the last report about it is closed (`safety.reported_files_ms`). Until then the file counts
                 /// towards its sender's quota.
                 ///
+                /// Of a secret room the staff gets only the `words` that the caller hands over, and no file.
+                ///
                 /// Errors: `not_found`; `forbidden` if the caller has not joined the room; `bad_request` if there is no
-                /// message at `seq`.
+                /// message at `seq`, or if the request has `words` and the room is not secret.
                 Report "report" [POST "/v1/reports" 201] (MakeReport => Reported)
                     (Session, Never, Reports, Small, Hidden, Service::report);
                 /// Lists the reports in one state, oldest first.
@@ -1271,6 +1278,77 @@ macro_rules! for_each_operation {
                 /// not a live message.
                 AskToStop "ask_to_stop" [POST "/v1/rooms/{room}/messages/{seq}/stop" 200] (AtMessage => Empty)
                     (Session, Send, Commands, Small, Hidden, Service::ask_to_stop);
+            }
+            "Secret rooms" {
+                /// Returns the device of the caller's session, and how many of its key packages are left.
+                SecretDevice "secret_device" [GET "/v1/me/secret-device" 200] (Empty => OwnSecretDevice)
+                    (Session, Never, Commands, Small, Hidden, Service::secret_device);
+                /// Publishes key packages, with which others add the caller's device to secret rooms.
+                ///
+                /// All packages have the same signature key. A new key makes the session a new device, and ends the device that it
+                /// was. A user has up to 10 devices: one more ends the device whose session was seen longest ago. A device has up to
+                /// 32 packages, and further ones are dropped. For a known key, a `batch` that is not above the stored one changes
+                /// nothing, so the request is safe to retry.
+                ///
+                /// Errors: `bad_request` if a package is malformed or has another user's identity, if the keys differ, if another
+                /// session has the key, or if a new key comes without `last_resort`; `too_large` if a package has more than 1,024
+                /// bytes; `switched_off` if `safety.secret_rooms` is off.
+                PublishKeyPackages "publish_key_packages" [POST "/v1/me/key-packages" 200] (PublishKeyPackages => OwnSecretDevice)
+                    (Session, Never, Commands, Small, Hidden, Service::publish_key_packages);
+                /// Returns the devices that may be in a secret room's group, and those that are.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `conflict` if the room is not secret.
+                SecretRoom "secret_room" [GET "/v1/rooms/{room}/secret" 200] (InRoom => SecretRoomState)
+                    (Session, Never, Commands, Large, Hidden, Service::secret_room);
+                /// Hands out a key package of each of these devices, for the caller's next commit.
+                ///
+                /// The request takes the room's turn for 10 seconds, or until the next commit, so that members do not use up packages
+                /// for the same change. Each package is handed out once, and a retry gets new ones. A device gives one user up to 8
+                /// packages an hour. After that, or if it has none left, it gives its last resort.
+                ///
+                /// Who: Members of the room, on a device.
+                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if the room is not secret; `no_device`; `stale_epoch`;
+                /// `rate_limited` while another device has the turn; `too_large` if it names more than 200 devices; `unavailable` if
+                /// the shard of one of the users is down; `switched_off` if `safety.secret_rooms` is off.
+                ClaimKeyPackages "claim_key_packages" [POST "/v1/rooms/{room}/key-packages" 200] (ClaimKeyPackages => ClaimedKeyPackages)
+                    (Session, Never, Commands, Large, Hidden, Service::claim_key_packages);
+                /// Logs a commit of a secret room's group, or starts a new group.
+                ///
+                /// Of the commits with the same `previous`, the log takes exactly one. With `group` it is a restart, as the first
+                /// commit of a room always is: the caller has created a new group and committed once. A retry with the same `cid` is
+                /// logged once, and its response has `dup: true`. Over HTTP the body may have 1 MiB, even if
+                /// `limits.frame_bytes_max` is lower.
+                ///
+                /// Who: Members of the room, on a device, even if they are muted.
+                /// Errors: `not_found`; `forbidden`; `archived`; `cid_conflict`; `conflict` if the room is not secret; `no_device`;
+                /// `stale_epoch` if `previous`, or the group or epoch of `commit`, is not the room's; `commit_needed` if `roster` has a
+                /// device that may not be in the group, or if it is no restart and the caller's device is not in the group;
+                /// `bad_request` if a value is malformed, `roster` lacks the caller's device, `welcome` is missing or needless, or
+                /// `group` is not a new id for this room; `too_large` if `commit` and `welcome` together have more than 512 KiB;
+                /// `switched_off` if `safety.secret_rooms` is off.
+                Commit "commit" [POST "/v1/rooms/{room}/commits" 201] (SubmitCommit => Sent)
+                    (Session, Never, Commands, Small, Hidden, Service::commit);
+                /// Returns a commit, or its welcome if it has added the caller's device.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found` if there is no such room or commit, or retention has removed the commit; `forbidden`;
+                /// `conflict` if the room is not secret.
+                SecretCommit "secret_commit" [GET "/v1/rooms/{room}/commits/{seq}" 200] (AtCommit => LoggedCommit)
+                    (Session, Never, Commands, Large, Hidden, Service::secret_commit);
+                /// Sends an encrypted message, edit or reaction to a secret room.
+                ///
+                /// Without `target` it is logged as a message whose content is `opaque`, with the scheme `mls`. With `target` it is
+                /// logged as `secret_change`, which never counts as unread and notifies nobody. If you receive no response, retry with
+                /// the same `cid` and the same `data`. Encrypt again only after `stale_epoch` or `commit_needed`.
+                ///
+                /// Who: Members with the right `send`, on a device that is in the group.
+                /// Errors: `not_found`; `forbidden`; `gone` if `target` was deleted; `muted`; `slow_mode`; `archived`; `cid_conflict`;
+                /// `conflict` if the room is not secret; `no_device`; `stale_epoch` if `data` is not of the room's group and epoch;
+                /// `commit_needed` if the room has no commit, a device of the group has lost its right, or the caller's device is not
+                /// in the group; `switched_off` if `safety.secret_rooms` is off.
+                SecretSend "secret_send" [POST "/v1/rooms/{room}/secret-messages" 201] (SendSecret => Sent)
+                    (Session, Never, Commands, Small, Hidden, Service::secret_send);
             }
         }
     };

@@ -43,6 +43,9 @@ pub struct CreateRoom {
     /// The other user of a direct room, or the caller for a chat with oneself.
     #[schema(value_type = Option<String>)]
     pub with: Option<UserId>,
+    /// Whether it is a secret room, which is encrypted end to end: a direct room with another person, or a group of up to
+    /// 100 people. That cannot be changed later.
+    pub secret: Option<bool>,
 }
 
 impl Check for CreateRoom {
@@ -55,6 +58,9 @@ impl Check for CreateRoom {
             }
             (RoomKind::Group | RoomKind::Open, Some(_)) => {
                 Err("field `with`: only a direct room is created with it".into())
+            }
+            (RoomKind::Open, None) if self.secret == Some(true) => {
+                Err("field `secret`: only a direct room or a group can be secret".into())
             }
             _ if self.members.len() > INVITED_AT_CREATION_MAX => {
                 Err(format!("field `members`: up to {INVITED_AT_CREATION_MAX} users can be invited at once"))
@@ -202,6 +208,10 @@ pub struct Room {
     pub room: RoomId,
     /// Its kind.
     pub kind: RoomKind,
+    /// Present and true if it is a secret room, which is encrypted end to end.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub secret: bool,
     /// Its title, empty if it has none.
     pub title: String,
     /// For members and invited users of a group without a title: the names of up to three other members, ordered by

@@ -11,7 +11,7 @@ use madang_model::id::{LinkId, ReportId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::fields::{Check, Note, PageLimit};
+use super::fields::{ReportedWords, Check, Note, PageLimit};
 use super::rooms::role::Role;
 pub use audit::{KeyDeed, RoomDeed};
 
@@ -51,10 +51,16 @@ pub struct MakeReport {
     /// An explanation in the caller's own words.
     #[schema(value_type = Option<String>, max_length = 1000)]
     pub note: Option<Note>,
+    /// Only for a message of a secret room: its decrypted text, which the caller hands over to the staff.
+    #[schema(value_type = Option<String>, max_length = 4000)]
+    pub words: Option<ReportedWords>,
 }
 
 impl Check for MakeReport {
     fn check(&self) -> Result<(), String> {
+        if self.words.is_some() && self.user.is_some() {
+            return Err("field `words`: only with a message of a secret room".into());
+        }
         match (&self.room, self.seq, &self.user) {
             (Some(_), Some(_), None) | (None, None, Some(_)) => Ok(()),
             _ => Err("fields `room` and `seq`, or `user`: either a message or a user is reported".into()),
@@ -131,7 +137,7 @@ pub struct QuotedMessage {
     /// The sender.
     #[schema(value_type = String)]
     pub user: UserId,
-    /// The text, cut off after 2,000 bytes.
+    /// The text, cut off after 2,000 bytes. In a secret room it is empty, or the `words` of the report.
     pub text: String,
 }
 
@@ -180,6 +186,10 @@ pub struct Report {
     pub state: ReportState,
     /// The newest changes of its state, oldest first.
     pub steps: Vec<ReportStep>,
+    /// Present and true if the text of the reported message comes from the reporter, who may have invented it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub unverified: bool,
 }
 
 /// A page of the report queue, oldest first.

@@ -40,6 +40,10 @@ pub enum Content {
         scheme: String,
         /// The encrypted data, base64.
         data: String,
+        /// Only in messages of secret rooms: the id of the encrypted file.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        file: Option<FileId>,
     },
     /// A poll. The message's text is its question.
     Poll(PollContent),
@@ -56,7 +60,10 @@ impl Content {
             Self::Image(media) | Self::Voice(media) | Self::File(media) => media.check(),
             Self::System {} => Ok(()),
             Self::Poll(poll) => poll.check(),
-            Self::Opaque { scheme, data } => {
+            Self::Opaque { file: Some(_), .. } => {
+                Err("field `content.file`: only `secret_send` attaches a file to opaque content".into())
+            }
+            Self::Opaque { scheme, data, file: None } => {
                 let fits = (1..=SCHEME_BYTES_MAX).contains(&scheme.len());
                 if !fits || !scheme.bytes().all(|byte| byte.is_ascii_graphic()) {
                     return Err("field `content.scheme`: 1 to 64 printable ASCII characters".into());
@@ -366,6 +373,7 @@ mod tests {
             (r#"{"type":"image","media":"a","size":1}"#, "unknown field"),
             (r#"{"type":"opaque","scheme":"mls","data":"?"}"#, "content.data"),
             (r#"{"type":"opaque","scheme":"","data":"AA"}"#, "content.scheme"),
+            (r#"{"type":"opaque","scheme":"mls","data":"AA","file":"01K9ZZZZZZZZZZZZZZZZZZZZZZ"}"#, "secret_send"),
             (r#"{"type":"film","media":"a"}"#, "unknown variant"),
         ] {
             let error = content(bad).unwrap_err();

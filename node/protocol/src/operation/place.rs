@@ -7,8 +7,8 @@ use super::types::{Operation, Request};
 /// Where an operation runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OperationPlace {
-    /// At the entry: it needs no token, hashes a password, counts by the client's address, or concerns the entry itself,
-    /// such as the settings in force there.
+    /// At the entry: it needs no token, hashes a password, counts by the client's address, is too large to be passed on as
+    /// text, or concerns the entry itself, such as the settings in force there.
     Entry,
     /// A session hands it straight to the room's owner, which takes one round trip already. Over HTTP it is like `Data`.
     RoomOwner,
@@ -50,7 +50,7 @@ places! {
         Connect RenewToken SignUp SignUpPolicy Login Nodes ChangePassword CreateResetLink CheckResetLink
         ResetPassword RequestReset SetMail ConfirmMail DeleteAccount BeginSecondFactor ConfirmSecondFactor
         RenewRecoveryCodes EndSecondFactor LinkCard Focus RenewPassword CreateWebhook SetPresence
-        Tunables Tune SetCommunity RemoveLogo
+        Tunables Tune SetCommunity RemoveLogo Commit
     }
     room_owner {
         Send Typing Append
@@ -61,7 +61,8 @@ places! {
         Pins Vote PollVotes EndPoll Thread MarkRead MarkUnread SaveMessage UnsaveMessage WebPreview
         FileAddresses MarkReceived Receipts Decline InspectRoom ArchiveAnyRoom UnarchiveAnyRoom DeleteAnyRoom
         SetDefaultRoom Webhooks DeleteWebhook ResumeWebhook Listeners ServerSetRoom ServerAddMember
-        ServerRemoveMember ServerSend Press Commands Finish LiveText AskToStop
+        ServerRemoveMember ServerSend Press Commands Finish LiveText AskToStop SecretRoom ClaimKeyPackages
+        SecretCommit SecretSend
     }
     account {
         StreamTicket Logout Me SetProfile RemovePicture Mail RemoveMail Sessions Revoke SecondFactor Profile
@@ -73,6 +74,7 @@ places! {
         Accounts Account EndSession RemoveSecondFactor Readmit AllRooms DefaultRooms FirstAdmin CreateBot Bots
         DeleteBot CreateBotToken BotTokens RevokeBotToken Presence ServerKeys RevokeServerKey ServerUser
         ServerDeleteUser ServerRooms ServerRoom SetCommands SetMyWebhook MyWebhook DeleteMyWebhook
+        SecretDevice PublishKeyPackages
     }
 }
 

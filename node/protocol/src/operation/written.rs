@@ -88,7 +88,7 @@ impl Response {
     pub fn summary(&self) -> ResponseSummary {
         let none = ResponseSummary::default();
         match self {
-            Self::Send(sent) | Self::Forward(sent) | Self::ServerSend(sent) => {
+            Self::Send(sent) | Self::Forward(sent) | Self::ServerSend(sent) | Self::Commit(sent) | Self::SecretSend(sent) => {
                 ResponseSummary { seq: Some(sent.seq), is_repeat: sent.dup, ..none }
             }
             Self::Edit(sent) => ResponseSummary { seq: Some(sent.seq), ..none },

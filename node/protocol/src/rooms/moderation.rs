@@ -242,6 +242,10 @@ pub struct Preview {
     pub members: u64,
     /// Whether the caller has already joined.
     pub joined: bool,
+    /// Present and true if it is a secret room, which is encrypted end to end.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub secret: bool,
 }
 
 /// What an invitation link shows to somebody without an account.

@@ -85,7 +85,7 @@ impl From<Content> for row::Content {
             Content::Voice(media) => Self::Voice(media.into()),
             Content::File(media) => Self::File(media.into()),
             Content::System {} => Self::System,
-            Content::Opaque { scheme, data } => Self::Opaque { scheme, data },
+            Content::Opaque { scheme, data, file } => Self::Opaque { scheme, data, file },
             Content::Poll(poll) => Self::Poll(poll.into()),
         }
     }
@@ -100,7 +100,7 @@ impl Content {
             row::Content::Voice(media) => Self::Voice(media.into()),
             row::Content::File(media) => Self::File(media.into()),
             row::Content::System => Self::System {},
-            row::Content::Opaque { scheme, data } => Self::Opaque { scheme, data },
+            row::Content::Opaque { scheme, data, file } => Self::Opaque { scheme, data, file },
             row::Content::Poll(poll) => Self::Poll(poll.into()),
         })
     }

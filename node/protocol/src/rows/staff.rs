@@ -48,7 +48,7 @@ impl From<RoomLink> for SignUpInvitation {
 
 impl From<(ReportId, ReportRow)> for Report {
     fn from((report, row): (ReportId, ReportRow)) -> Self {
-        let ReportRow { by, at_ms, target, reason, note, context, state, steps } = row;
+        let ReportRow { by, at_ms, target, reason, note, context, state, steps, is_unverified } = row;
         let (user, room, seq) = match target {
             ReportTarget::Message { room, seq, user } => (user, Some(room), Some(seq)),
             ReportTarget::User(user) => (user, None, None),
@@ -77,6 +77,7 @@ impl From<(ReportId, ReportRow)> for Report {
             context: context.collect(),
             state: state.into(),
             steps: steps.collect(),
+            unverified: is_unverified,
         }
     }
 }

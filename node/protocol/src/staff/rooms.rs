@@ -51,6 +51,10 @@ pub struct SharedRoom {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub archived: bool,
+    /// Present and true if it is a secret room, which is encrypted end to end.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub secret: bool,
 }
 
 /// A page of rooms, newest first. It may have fewer than `limit` although more follow.
