@@ -40,10 +40,10 @@ pub struct SecretRoomState {
     /// Whether the room takes no message until the next commit.
     pub commit_needed: bool,
     /// The devices that may be in the group. It has every joined member, perhaps with an empty list.
-    #[schema(value_type = BTreeMap<String, Vec<String>>)]
+    #[schema(value_type = std::collections::BTreeMap<String, Vec<String>>)]
     pub devices: Roster,
     /// The devices that are in the group, as the newest commit has declared them.
-    #[schema(value_type = BTreeMap<String, Vec<String>>)]
+    #[schema(value_type = std::collections::BTreeMap<String, Vec<String>>)]
     pub roster: Roster,
     /// The members whose devices have not reached the room yet. The event `devices` follows.
     #[schema(value_type = Vec<String>)]
@@ -64,7 +64,7 @@ pub struct ClaimKeyPackages {
     /// The seq of the newest commit; 0: there is none.
     pub previous: u64,
     /// Up to 200 devices: lists of keys by user id.
-    #[schema(value_type = BTreeMap<String, Vec<String>>)]
+    #[schema(value_type = std::collections::BTreeMap<String, Vec<String>>)]
     pub devices: Roster,
 }
 
@@ -101,7 +101,7 @@ pub struct SubmitCommit {
     /// The seq of the newest commit; 0: there is none.
     pub previous: u64,
     /// The devices that are in the group afterwards: lists of keys by user id.
-    #[schema(value_type = BTreeMap<String, Vec<String>>)]
+    #[schema(value_type = std::collections::BTreeMap<String, Vec<String>>)]
     pub roster: Roster,
     /// The commit, a `PublicMessage` in base64. A restart has none.
     pub commit: Option<String>,
@@ -126,7 +126,7 @@ pub struct AtCommit {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct LoggedCommit {
     /// The devices that are in the group afterwards, as the committer has declared them: lists of keys by user id.
-    #[schema(value_type = BTreeMap<String, Vec<String>>)]
+    #[schema(value_type = std::collections::BTreeMap<String, Vec<String>>)]
     pub roster: Roster,
     /// The commit in base64. Absent if it is a restart, or has added the caller's device.
     #[serde(skip_serializing_if = "Option::is_none")]
