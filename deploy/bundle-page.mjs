@@ -1,5 +1,6 @@
 // Writes node/web/dist, the page as users get it: few files, named by their content, which browsers keep for good.
-// Before that it writes node/web/js/sdk.js, the part of the SDK that the page uses, for the sources of both.
+// Before that it writes node/web/js/sdk.js, the part of the SDK that the page uses, for the sources of both, and
+// node/web/js/sdk-secret.js, the SDK's secret rooms, which the page loads on demand.
 //
 //   node deploy/bundle-page.mjs            write it (`make page`)
 //   node deploy/bundle-page.mjs --check    fail if it is not what the sources give (`make lint`)
@@ -9,12 +10,13 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { correctedMls, mlsLicences } from '../sdk/typescript/scripts/mls-plugin.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SOURCES = path.join(ROOT, 'node/web');
 const DIST = path.join(SOURCES, 'dist');
-/** The SDK is written in TypeScript, which browsers do not run. */
-const SDK = path.join(SOURCES, 'js/sdk.js');
+/** Where sdk.js leaves its errors for sdk-secret.js. An import would split the page's first file in two. */
+const SHARED_ERRORS = "globalThis[Symbol.for('madang.errors')]";
 const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
 export { READS } from './api.js';
 export { post, request } from './connection/http.js';
@@ -22,7 +24,10 @@ export { reconnectDelayMs } from './connection/reconnect.js';
 export { Reread } from './connection/reread.js';
 export { mergeRoom, statusOf, withStaleOf } from './rooms/room-list.js';
 export { roomReadSeq, UnreadCounter, withCounts } from './rooms/unread.js';
-export { newId } from './new-id.js';`;
+export { newId } from './new-id.js';
+import * as errors from './errors.js';
+${SHARED_ERRORS} = errors;`;
+const SECRET_EXPORTS = "export * from './secret.js';";
 /** Files in this folder have their content's hash in the name. The node and the worker rely on that. */
 const KEPT = 'page';
 /** These keep their name, because others know it. */
@@ -44,17 +49,30 @@ const OPTIONS = {
 const hashOf = (bytes) => createHash('sha256').update(bytes).digest('hex').slice(0, 10);
 const read = (name) => readFile(path.join(SOURCES, name));
 
-/** The SDK as one module. */
-async function sdk() {
+/** Both modules of the SDK must have the same `MadangError`. */
+const sharedErrors = {
+  name: 'shared-errors',
+  setup(plugin) {
+    const contents = `module.exports = ${SHARED_ERRORS};`;
+    plugin.onResolve({ filter: /^\.[./]*\/errors\.js$/ }, ({ importer }) =>
+      importer.includes('node_modules') ? undefined : { path: 'errors', namespace: 'shared' },
+    );
+    plugin.onLoad({ filter: /./, namespace: 'shared' }, () => ({ contents }));
+  },
+};
+
+/** A part of the SDK as one module. It is written in TypeScript, which browsers do not run. */
+async function sdk(contents, options = {}) {
   const { outputFiles } = await build({
     ...OPTIONS,
-    stdin: { contents: SDK_EXPORTS, resolveDir: path.join(ROOT, 'sdk/typescript/src'), loader: 'ts' },
+    stdin: { contents, resolveDir: path.join(ROOT, 'sdk/typescript/src'), loader: 'ts' },
     // Names stay, so that the page can be debugged.
     minifyIdentifiers: false,
     minify: false,
     minifyWhitespace: true,
     format: 'esm',
     outdir: DIST,
+    ...options,
   });
   return Buffer.from(`// \`make page\` writes this file from sdk/typescript.\n${outputFiles[0].text}`);
 }
@@ -149,11 +167,16 @@ async function written() {
 }
 
 const isCheck = process.argv.includes('--check');
-const client = await sdk();
-if (!isCheck) await writeFile(SDK, client);
-else if (!(await readFile(SDK).catch(() => null))?.equals(client)) {
-  console.error('node/web/js/sdk.js is older than its sources in sdk/typescript: run `make page` and commit it');
-  process.exit(1);
+const secret = { plugins: [sharedErrors, correctedMls], banner: { js: await mlsLicences() } };
+for (const [name, bytes] of [
+  ['js/sdk.js', await sdk(SDK_EXPORTS)],
+  ['js/sdk-secret.js', await sdk(SECRET_EXPORTS, secret)],
+]) {
+  if (!isCheck) await writeFile(path.join(SOURCES, name), bytes);
+  else if (!(await read(name).catch(() => null))?.equals(bytes)) {
+    console.error(`node/web/${name} is older than its sources in sdk/typescript: run \`make page\` and commit it`);
+    process.exit(1);
+  }
 }
 const wanted = await bundle();
 if (isCheck) {

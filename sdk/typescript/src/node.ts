@@ -1,9 +1,11 @@
-// For Node.js only: `import { fileStorage } from 'madang/node'`.
+// For Node.js only: `import { fileStorage, folderSecrets } from 'madang/node'`.
 
 import { appendFile, readFile, rename, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Delivered, OutboxStorage } from './index.js';
 import { keyOf, type UnsentMessage } from './outbox/outbox.js';
+
+export { folderSecrets } from './secret/folder.js';
 
 type Added = { user: string; add: UnsentMessage };
 type UnsentLine = Added | { user: string; remove: { room: string; cid: string } };
