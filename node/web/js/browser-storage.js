@@ -17,6 +17,7 @@ const ROOM_LIST = 'madang.roomList';
 const PEOPLE = 'madang.people';
 const UNREAD_MARKS = 'madang.unreadMarks';
 const WEB_PREVIEWS = 'madang.webPreviews';
+const SECRET_ROOMS = 'madang.secretRooms';
 /** Without the prefix: it must outlast what is forgotten without a session. */
 const LOGIN_RETRY = 'madang-login-retry';
 const ACCEPTED_LINK = 'madang-accepted-link';
@@ -153,6 +154,20 @@ function seqsOf(key) {
 export const foldedNotices = seqsOf(FOLDED_NOTICES);
 /** The marker of a room or a thread that the user has marked as unread. */
 export const unreadMarks = seqsOf(UNREAD_MARKS);
+
+/** This browser remembers so many secret rooms. Of older ones it believes the server. */
+const SECRET_ROOMS_MAX = 1_000;
+
+/** The rooms that the server has once called secret. They are forgotten with the session. */
+export const secretRoomIds = {
+  has: (room) => ` ${browser.read(SECRET_ROOMS) ?? ''} `.includes(` ${room} `),
+  add(room) {
+    if (secretRoomIds.has(room)) return;
+    const known = browser.read(SECRET_ROOMS)?.split(' ') ?? [];
+    browser.write(SECRET_ROOMS, [...known, room].slice(-SECRET_ROOMS_MAX).join(' '));
+  },
+  forget: () => browser.forget(SECRET_ROOMS),
+};
 
 /** Whether the members stand beside a room on a wide screen. At first they do not. */
 export const peopleShown = {

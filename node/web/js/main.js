@@ -23,6 +23,9 @@ import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
 import { keepSecretVotes } from './sync/polls.js';
 import { createSearcher } from './sync/searcher.js';
+import { createSecret } from './sync/secret.js';
+import { createSecretDevice, eraseSecretDevice } from './sync/secret-device.js';
+import { withSecretFiles } from './sync/secret-files.js';
 import { keepSections } from './sync/sections.js';
 import { createSender } from './sync/sender.js';
 import { createSync } from './sync/sync.js';
@@ -51,19 +54,20 @@ import { shellView } from './views/shell.js';
 const store = createStore();
 keepPressedButtons(store);
 const attention = createAttention(store);
-const client = createClient({
-  onLink: connectionChanged,
-  onPush: (name, body) => {
-    if (name === 'part') receivePart(body);
-    app.sync.receivePush(name, body);
-    app.notifications.receivePush(name, body);
-  },
+const client = createClient({ onLink: connectionChanged, onPush: (name, body) => receivePush(name, body) });
+const secret = createSecret(store, client, createSecretDevice(store, client));
+const receivePush = secret.pushesTo((name, body) => {
+  if (name === 'part') receivePart(body);
+  app.sync.receivePush(name, body);
+  app.notifications.receivePush(name, body);
 });
-const call = createCall(client);
-const userCall = withWaiting(store, createUserCall(client), {
-  onWait: () => toast(t('action.waits')),
-  onError: (error) => toast(errorText(error)),
-});
+const call = secret.around(createCall(client));
+const userCall = secret.around(
+  withWaiting(store, createUserCall(client), {
+    onWait: () => toast(t('action.waits')),
+    onError: (error) => toast(errorText(error)),
+  }),
+);
 /** The address of the connected node. */
 const nodeUrl = () => `${client.url}/`;
 const files = createUnsentFiles((kept) => store.dispatch({ type: 'files_kept', kept }));
@@ -96,6 +100,7 @@ const app = {
   store,
   router,
   files,
+  secret,
   ownProfile: createOwnProfile(store, call, client),
   pictureOf,
   urlOf,
@@ -144,12 +149,12 @@ function reportSight(isInput) {
 function sessionServices() {
   const activity = createActivity(store, call);
   const sync = createSync(store, call, activity, sees, userCall);
-  const addresses = createFileAddresses(call, nodeUrl, files);
+  const addresses = withSecretFiles(store, createFileAddresses(call, nodeUrl, files), secret.download);
   return {
     activity,
     sync,
-    sender: createSender(store, client, sync.fillGap),
-    uploader: createUploader(store, client, files),
+    sender: createSender(store, secret.outgoing, sync.fillGap),
+    uploader: createUploader(store, secret.outgoing, files),
     searcher: createSearcher(store, userCall, sync),
     addresses,
     webPreviews: createWebPreviews(store, call),
@@ -220,6 +225,7 @@ function endSession(message) {
     foldedNotices.forget();
   }
   store.dispatch({ type: 'session_ended' });
+  if (token.read() === null) eraseSecretDevice();
   closeDialogs();
   clearToasts();
   mount();
@@ -367,6 +373,7 @@ if (storedToken === null) {
   unsent.clear();
   void files.open(displacedUser.read());
   void lastState.forget();
+  eraseSecretDevice();
   void loadTeam();
   mount();
 } else startSession(storedToken);

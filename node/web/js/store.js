@@ -21,6 +21,7 @@ import { restored } from './state/restored.js';
 import { rooms } from './state/rooms.js';
 import { saved } from './state/saved.js';
 import { search } from './state/search.js';
+import { secrets } from './state/secret.js';
 import { sections } from './state/sections.js';
 import { thread } from './state/thread.js';
 import { timelines } from './state/timeline.js';
@@ -108,6 +109,9 @@ export const EMPTY = Object.freeze({
   /** Whether the server fetches web pages. */
   offersWebPreviews: false,
   pushOffered: false,
+  /** Whether the server has secret rooms; room id → the status of one (state/secret.js). */
+  offersSecretRooms: false,
+  secrets: new Map(),
 });
 
 const PARTS = [
@@ -120,6 +124,7 @@ const PARTS = [
   live,
   notices,
   rooms,
+  secrets,
   place,
   sections,
   outbox,
@@ -163,6 +168,7 @@ function connectionChanged(state, connection) {
     connection: { state: 'online' },
     session: connection.session,
     limits: connection.limits,
+    offersSecretRooms: connection.secret_rooms === true,
     offersWebPreviews: connection.web_previews === true,
     webPreviews: connection.web_previews && connection.showsWebPreviews ? (state.webPreviews ?? new Map()) : null,
     presence: new Map([[connection.user, { state: 'online' }]]),

@@ -19,12 +19,14 @@ import type {
   Receipt,
   Room,
 } from './sdk.js';
+import type { SecretStatus } from './sdk-secret.js';
 import type { OwnSections } from './state/sections.js';
 import type { createActivity } from './sync/activity.js';
 import type { createFileAddresses } from './sync/file-addresses.js';
 import type { createNotifications } from './sync/notifications.js';
 import type { createOwnProfile } from './sync/own-profile.js';
 import type { createSearcher } from './sync/searcher.js';
+import type { createSecret } from './sync/secret.js';
 import type { createSender } from './sync/sender.js';
 import type { createSync } from './sync/sync.js';
 import type { createThreadLoader } from './sync/thread-loader.js';
@@ -91,6 +93,8 @@ export interface OutboxEntry {
   status: 'waiting' | 'sending' | 'sent' | 'failed';
   error: string | null;
   detail?: string;
+  /** Its room is secret. */
+  secret?: true;
   extra?: Pick<RequestOf<'send'>, 'thread' | 'reply' | 'mentions'>;
   file?: { mime: string; duration_ms: number | undefined; upload?: string; slow?: boolean; stored?: unknown };
 }
@@ -172,6 +176,8 @@ export interface State {
   webPreviews: ReadonlyMap<string, unknown> | null;
   offersWebPreviews: boolean;
   pushOffered: boolean;
+  offersSecretRooms: boolean;
+  secrets: ReadonlyMap<string, SecretStatus>;
 }
 
 /** A fact in the past tense, with the fields that its reducers read. */
@@ -211,6 +217,7 @@ export interface App {
   ownProfile: ReturnType<typeof createOwnProfile>;
   player: ReturnType<typeof createVoicePlayer>;
   searcher: ReturnType<typeof createSearcher>;
+  secret: ReturnType<typeof createSecret>;
   sender: ReturnType<typeof createSender>;
   sync: ReturnType<typeof createSync>;
   threads: ReturnType<typeof createThreadLoader>;

@@ -8,6 +8,16 @@ import { forget, readAll, UNSENT, write } from './shared-storage.js';
 
 const SAVE_AFTER_MS = 300;
 
+const isSecret = ([, entries]) => entries.some(({ secret }) => secret);
+
+/** The worker, and pages of earlier releases, send what is in `outbox` as plain text. */
+function withSecretApart({ outbox, ...rest }) {
+  const secretOutbox = outbox.filter(isSecret);
+  return { ...rest, outbox: outbox.filter((room) => !isSecret(room)), ...(secretOutbox.length > 0 && { secretOutbox }) };
+}
+
+const withSecret = ({ outbox, secretOutbox = [], ...rest }) => ({ ...rest, outbox: [...outbox, ...secretOutbox] });
+
 export function createUnsentBackup() {
   const id = newId();
   /** Whether this browser can tell which tabs are open. */
@@ -18,7 +28,7 @@ export function createUnsentBackup() {
   function save() {
     clearTimeout(timer);
     const { outbox, drafts } = latest;
-    return outbox.length + drafts.length > 0 ? write(UNSENT + id, latest) : forget(UNSENT + id);
+    return outbox.length + drafts.length > 0 ? write(UNSENT + id, withSecretApart(latest)) : forget(UNSENT + id);
   }
 
   return {
@@ -44,7 +54,7 @@ export function createUnsentBackup() {
       await withOpenTabs(async (isOpen) => {
         const left = [...(await readAll(UNSENT))].filter(([tab]) => !isOpen(tab));
         const later = new Map();
-        for (const [tab, unsent] of left) if (tab !== before && unsent.user === user) later.set(tab, use(unsent));
+        for (const [tab, unsent] of left) if (tab !== before && unsent.user === user) later.set(tab, use(withSecret(unsent)));
         // What this tab kept may be another user's.
         await (latest === null ? forget(UNSENT + id) : save());
         for (const [tab] of left) {

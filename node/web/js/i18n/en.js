@@ -12,6 +12,7 @@ import programs from './en/programs.js';
 import rooms from './en/rooms.js';
 import saved from './en/saved.js';
 import search from './en/search.js';
+import secret from './en/secret.js';
 import security from './en/security.js';
 import shared from './en/shared.js';
 import staff from './en/staff.js';
@@ -32,6 +33,7 @@ export default {
   ...rooms,
   ...saved,
   ...search,
+  ...secret,
   ...security,
   ...shared,
   ...staff,

@@ -12,6 +12,7 @@ import programs from './ko/programs.js';
 import rooms from './ko/rooms.js';
 import saved from './ko/saved.js';
 import search from './ko/search.js';
+import secret from './ko/secret.js';
 import security from './ko/security.js';
 import shared from './ko/shared.js';
 import staff from './ko/staff.js';
@@ -32,6 +33,7 @@ export default {
   ...rooms,
   ...saved,
   ...search,
+  ...secret,
   ...security,
   ...shared,
   ...staff,

@@ -21,7 +21,8 @@ export function typeOf({ mime, duration_ms }) {
 /** Whether the page has the bytes of a content: on the server as `file`, or still here as `local`. */
 export const isStoredHere = (content) => content?.file !== undefined || content?.local !== undefined;
 export const isPicture = (message) => message.content?.type === 'image' && isStoredHere(message.content);
-export const isVideo = ({ mime = '' }) => mime.startsWith('video/');
+/** A video of a secret room is a file to download (state/secret.js). */
+export const isVideo = ({ mime = '', encrypted }) => mime.startsWith('video/') && encrypted === undefined;
 
 /** The size at which a picture or video stands in its message, before it is loaded. */
 export function boxOf({ width, height }) {

@@ -3,6 +3,7 @@
 // retries or discards it. A message with a `file` waits for its upload (sync/uploader.js), and the ones behind it wait too.
 
 import { wasSentBy } from './messages.js';
+import { isSecretRoom } from './secret.js';
 
 /** The error of a file that may still say where it was taken. It is sent once the user retries this very message. */
 export const HAS_LOCATION = 'may_have_location';
@@ -39,10 +40,10 @@ export const outbox = {
 
   /**
    * `extra` holds the fields beside the text, such as `reply`. `file` describes a file whose bytes wait under the same
-   * cid (unsent-files.js).
+   * cid (unsent-files.js). A message says that it is `secret`, since it may be restored before its room.
    */
   send_queued(state, { room, cid, text, at_ms, extra, file }) {
-    const more = { ...(extra && { extra }), ...(file && { file }) };
+    const more = { ...(extra && { extra }), ...(file && { file }), ...(isSecretRoom(state, room) && { secret: true }) };
     return put(state, room, [...get(state, room), { cid, text, at_ms, status: 'waiting', error: null, ...more }]);
   },
 

@@ -78,10 +78,10 @@ export function messageRights(room, message, me) {
   return {
     reply: talk,
     react: talk && room.features?.reactions !== false,
-    thread: message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false),
+    thread: !room.secret && (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
     edit: talk && own && kind === 'text' && !message.forward && !message.server && !isWriting(message),
-    forward: !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
-    edits: message.edited !== undefined && !message.deleted && may(room, 'moderate'),
+    forward: !room.secret && !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
+    edits: !room.secret && message.edited !== undefined && !message.deleted && may(room, 'moderate'),
     pin: !message.deleted && may(room, 'pin'),
     delete: !message.deleted && ((own && !message.server && !room.archived) || may(room, 'delete_others')),
     report: !message.deleted && !own,
@@ -95,8 +95,9 @@ export function messageRights(room, message, me) {
  */
 export const allows = ({ me }, what) => me?.may?.includes(what) ?? true;
 
+/** The plain one. A pair may also have a secret room. */
 export const directRoomWith = ({ rooms }, user) =>
-  [...rooms.values()].find((room) => room.kind === 'direct' && room.my && room.peer?.user === user);
+  [...rooms.values()].find((room) => room.kind === 'direct' && !room.secret && room.my && room.peer?.user === user);
 
 /** Who may make no rooms still has the direct rooms that are there. */
 export const mayWriteTo = (state, user) => allows(state, 'create_rooms') || directRoomWith(state, user) !== undefined;

@@ -1,6 +1,7 @@
 // What the browser kept from earlier: the page as it was last shown, and what closed tabs have not sent.
 
 import { unanswered } from './outbox.js';
+import { isSecretRoom, sealedRoom } from './secret.js';
 import { dividerAt, START } from './timeline.js';
 
 /** The lists are cut to what a user looks at first. */
@@ -8,11 +9,15 @@ const ROOMS_SAVED = 200;
 const EVENTS_SAVED = 60;
 const NAMES_SAVED = 1_000;
 
-/** The part of the state that is shown again before there is a connection. Null before the server has sent it. */
+/**
+ * The part of the state that is shown again before there is a connection. Null before the server has sent it. Nothing
+ * decrypted is in it: this copy would not follow deletions.
+ */
 export function toSave(state) {
   if (state.me === null || state.savedAt_ms !== null) return null;
   const { me, session, limits, open, rooms, names, pictures, timelines, contacts, blocks } = state;
   const savedNames = new Map([...names].slice(-NAMES_SAVED));
+  const isSaved = ([room, { newest, through }]) => newest && through > 0 && rooms.has(room) && !isSecretRoom(state, room);
   return {
     me,
     session,
@@ -21,10 +26,10 @@ export function toSave(state) {
     contacts,
     blocks,
     sections: state.sections,
-    rooms: new Map([...rooms].slice(0, ROOMS_SAVED)),
+    rooms: new Map([...rooms].slice(0, ROOMS_SAVED).map(([id, room]) => [id, sealedRoom(room)])),
     names: savedNames,
     pictures: new Map([...pictures].filter(([user]) => savedNames.has(user))),
-    timelines: new Map([...timelines].filter(([, { newest, through }]) => newest && through > 0).map(withEnd)),
+    timelines: new Map([...timelines].filter(isSaved).map(withEnd)),
   };
 }
 

@@ -6,6 +6,7 @@ import { roomReadSeq } from '../sdk.js';
 import { applyToEvents, newsAt, withNotes } from './messages.js';
 import { AT_END } from './reading.js';
 import { unreadInRoom } from './rooms.js';
+import { changesDevices } from './secret.js';
 import { isOnlyInThread } from './thread.js';
 
 export const WINDOW = 400;
@@ -43,7 +44,8 @@ const changesOnlyCustom = (event) =>
 
 /** Unknown kinds make no row, and neither do events that only change a message. */
 export const makesRow = (event) =>
-  event.kind === 'message' || (SHOWN_EVENTS.has(event.kind) && !changesOnlyCustom(event));
+  event.kind === 'message' ||
+  (event.kind === 'commit' ? changesDevices(event) : SHOWN_EVENTS.has(event.kind) && !changesOnlyCustom(event));
 /** Replies that stand only in their thread are not part of the window, because a busy thread would fill it. */
 const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
 

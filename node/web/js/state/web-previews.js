@@ -4,6 +4,7 @@ import { parseMarkdown } from '../text/markdown.js';
 import { leavesOf } from '../text/plain-text.js';
 import { shownText } from '../text/unfinished.js';
 import { isWriting } from './messages.js';
+import { isSecretRoom } from './secret.js';
 
 /** Far more links than the page shows at a time. The oldest are forgotten. */
 const KEPT = 1_000;
@@ -25,8 +26,8 @@ export function linkIn(message) {
 }
 
 /** What is known about the page to which a message links: `undefined` before it is loaded, null if there is nothing. */
-export function previewOf({ webPreviews }, message) {
-  const link = webPreviews === null ? null : linkIn(message);
+export function previewOf({ webPreviews, rooms }, message) {
+  const link = webPreviews === null || isSecretRoom({ rooms }, message.room) ? null : linkIn(message);
   return link === null ? null : webPreviews.get(link.text);
 }
 

@@ -1,5 +1,5 @@
 // Sends what closed pages left unsent, when the browser has a connection again. Only Chromium wakes the worker for it; in
-// other browsers the next page sends it.
+// other browsers the next page sends it. Messages for secret rooms always wait for a page, which can encrypt them.
 
 import { withOpenTabs } from '../open-tabs.js';
 import { forget, read, readAll, SESSION, UNSENT, write } from '../shared-storage.js';
@@ -28,7 +28,7 @@ export async function sendOrphans() {
 }
 
 const store = (tab, unsent) =>
-  unsent.outbox.length + unsent.drafts.length > 0 ? write(UNSENT + tab, unsent) : forget(UNSENT + tab);
+  unsent.outbox.length + unsent.drafts.length > 0 || unsent.secretOutbox ? write(UNSENT + tab, unsent) : forget(UNSENT + tab);
 
 /** Returns the outbox without what was sent. */
 async function sendAll({ outbox }, token, signal) {

@@ -47,7 +47,12 @@ export function pictureView(app, message, { open = null, box = boxOf(message.con
     el.style.aspectRatio = `${box.width} / ${box.height}`;
   }
   const failed = () => image.replaceWith(h('span', { class: 'picture-missing' }, icon('picture'), t('files.notShown')));
-  setSource(app, image, { room, content, size: moves ? undefined : 'small', failed });
+  const load = () => setSource(app, image, { room, content, size: moves ? undefined : 'small', failed });
+  // The browser's lazy loading does not cover what the page downloads to decrypt it.
+  if (content.encrypted && app.addresses.peek(content) === null) {
+    image.classList.add('unloaded');
+    whenNear(el, load);
+  } else load();
   return el;
 }
 

@@ -1,6 +1,8 @@
 // Gives pictures, videos and links the address of their file.
 
+import { t } from '../../i18n/index.js';
 import { sized } from '../../sync/file-addresses.js';
+import { toast } from '../shared/toast.js';
 
 /**
  * Sets `src` of an element. Its address may have expired, so it is renewed once after an error. `failed()` runs if the
@@ -40,7 +42,13 @@ export function setDownload(app, link, room, content) {
     const { href } = link;
     if (show(app.addresses.peek(content)) && href !== '') return;
     press.preventDefault();
-    void app.addresses.find(room, content).then((address) => show(address) && link.click());
+    void app.addresses.find(room, content).then((address) => {
+      if (show(address)) link.click();
+      else if (content.encrypted) toast(t('secret.notDownloaded'));
+    });
   });
-  if (!show(app.addresses.peek(content))) void app.addresses.find(room, content).then(show);
+  if (show(app.addresses.peek(content))) return;
+  // An encrypted file has an address only once it is downloaded, which waits for the click.
+  if (content.encrypted) link.href = location.hash;
+  else void app.addresses.find(room, content).then(show);
 }

@@ -9,6 +9,7 @@ import { draftChosen, draftFiles, draftKey, draftTarget, draftText } from '../..
 import { knownMembers } from '../../state/mention-choices.js';
 import { findMentions, withIds } from '../../state/mentions.js';
 import { may, readOnlyReason } from '../../state/permissions.js';
+import { isSecretRoom } from '../../state/secret.js';
 import { lastEditable } from '../../state/thread.js';
 import { bytesOf, charactersLeft } from '../../text/length.js';
 import { attachmentsView } from '../files/attachments.js';
@@ -148,7 +149,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     // An empty composer offers to speak instead.
     recorder.button.hidden = !empty || target?.mode === 'edit' || !(app.store.state.limits?.file_bytes_max > 0);
     button.hidden = !recorder.button.hidden;
-    poll.hidden = !empty || Boolean(target);
+    poll.hidden = !empty || Boolean(target) || isSecretRoom(app.store.state, id);
     el.classList.toggle('too-long', left < 0);
   }
 

@@ -2,8 +2,10 @@
 
 import { t } from '../../i18n/index.js';
 import { authorName } from '../../state/profiles.js';
+import { deviceChanges } from '../../state/secret.js';
 
 export function eventText(event, state) {
+  if (event.kind === 'commit') return devicesText(event, state);
   const name = (user) => authorName(state, { user });
   const values = {
     user: name(event.user),
@@ -28,6 +30,15 @@ export function joinsText(events, state) {
     .join(', ');
   const n = users.length - JOINS_NAMED;
   return n > 0 ? t('event.joinedMore', { names, n }) : t('event.joined', { user: names });
+}
+
+/** Names everybody, since nobody's new device may go unseen. */
+function devicesText(event, state) {
+  const names = (users) => ({ names: users.map((user) => authorName(state, { user })).join(', ') });
+  const { added, removed } = deviceChanges(event);
+  return [added.length > 0 && t('secret.added', names(added)), removed.length > 0 && t('secret.removed', names(removed))]
+    .filter(Boolean)
+    .join(' · ');
 }
 
 function changedKey(event) {

@@ -33,7 +33,7 @@ export function forwardDialog(app, message) {
 
     function draw() {
       const { state } = app.store;
-      const targets = findRooms(state, input.value).filter((room) => may(room, 'send'));
+      const targets = findRooms(state, input.value).filter((room) => may(room, 'send') && !room.secret);
       const buttons = targets.map((room) => button(room.room, roomName(state, room) ?? t('room.untitled')));
       if (offersSelfChat(state, input.value.trim()) && !targets.some((room) => isSelfChat(state, room)))
         buttons.push(button(null, t('self.title')));

@@ -32,6 +32,10 @@ function plainOf(message) {
   return known;
 }
 
+/** In a secret room the device knows why it cannot read a message. */
+const opaqueText = ({ unreadable }) =>
+  t({ earlier: 'secret.earlier', failed: 'secret.failed' }[unreadable] ?? 'content.opaque');
+
 /** A message as plain text, for lists and screen readers. `state` has the names of those whom it mentions. */
 export function previewText(message, state) {
   if (message.deleted) return t('message.deleted');
@@ -39,7 +43,7 @@ export function previewText(message, state) {
   if (isWriting(message)) return t('live.writing');
   if (endedEmpty(message)) return endText(message);
   const type = message.content?.type ?? 'text';
-  if (type === 'opaque') return t('content.opaque');
+  if (type === 'opaque') return opaqueText(message);
   const text = withNames({ ...message, text: plainOf(message) }, state.names);
   if (type === 'poll') return `[${t('content.poll')}] ${text}`;
   if (!MEDIA.has(type)) return text;
@@ -54,7 +58,7 @@ export function previewText(message, state) {
 export function bubble(app, message, state, unfolded) {
   if (message.deleted) return h('div', { class: 'bubble deleted' }, t('message.deleted'));
   const type = message.content?.type ?? 'text';
-  if (type === 'opaque') return h('div', { class: 'bubble deleted' }, t('content.opaque'));
+  if (type === 'opaque') return h('div', { class: 'bubble deleted' }, opaqueText(message));
   if (isWriting(message)) return liveBubble(app, message, state, unfolded);
   if (endedEmpty(message)) return h('div', { class: 'bubble deleted' }, endText(message));
   if (message.poll)
@@ -207,6 +211,7 @@ export function contentSignature(message, room, state) {
     // A text that grows is changed in place (live.js).
     isWriting(message) || withNames(message, state.names),
     message.live,
+    message.unreadable,
     state.names.get(message.stopped_by),
     message.buttons,
     message.pressed,

@@ -5,6 +5,7 @@ import { h, iconButton } from '../../dom.js';
 import { dateText, t } from '../../i18n/index.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { SYSTEM, systemName } from '../../state/profiles.js';
+import { offersSecretRooms, secretButton, secretChatDialog } from '../rooms/new-room.js';
 import { openDialog } from '../shared/dialog.js';
 import { personActions } from './person-actions.js';
 import { personAvatar } from './person-avatar.js';
@@ -62,6 +63,8 @@ function content(app, user, { state, profile, leave }) {
   // All webhooks together are a user who never signed up.
   const isNobody = profile?.created_ms === 0;
   const { first, more } = isNobody ? { first: [], more: [] } : personActions(app, user, leave);
+  if (offersSecretRooms(state) && !own && !isNobody && !state.bots.has(user) && !state.blocks.has(user))
+    first.push(secretButton(() => secretChatDialog(app, user, leave)));
   return [
     h(
       'div',

@@ -1,11 +1,13 @@
-// The dialog that creates a direct room, a group or an open room.
+// The dialogs that create a direct room, a group or an open room, and a secret room.
 
-import { h } from '../../dom.js';
+import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, directRoomWith } from '../../state/permissions.js';
+import { supportsSecretRooms } from '../../sync/secret-device.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
+import { secretDifferences } from './secret-room.js';
 import { selfChatButton } from './self-chat.js';
 
 /** A group comes first: it needs nobody to choose. */
@@ -13,9 +15,20 @@ const KINDS = ['group', 'open', 'direct'];
 /** The protocol takes this many when a room is created. */
 const MEMBERS_MAX = 99;
 
-export function newRoomDialog(app) {
-  openDialog(t('rooms.new'), (close) => {
-    const kinds = KINDS.filter((each) => each !== 'open' || allows(app.store.state, 'find_people'));
+export const newRoomDialog = (app) => roomDialog(app, {});
+
+export const offersSecretRooms = (state) => state.offersSecretRooms && allows(state, 'create_rooms');
+
+/** `always` are fields of the request. */
+function roomDialog(app, always) {
+  const { secret } = always;
+  openDialog(t(secret ? 'secret.new' : 'rooms.new'), (close) => {
+    if (secret && !supportsSecretRooms()) return h('p', {}, t('error.secret_unsupported'));
+    const kinds = KINDS.filter((each) => each !== 'open' || (!secret && allows(app.store.state, 'find_people')));
+    const toSecret = () => {
+      close();
+      roomDialog(app, { secret: true });
+    };
     let kind = kinds[0];
     const peer = peoplePicker(app, { name: 'with', label: t('people.who'), offers: true });
     const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: true });
@@ -43,14 +56,40 @@ export function newRoomDialog(app) {
           show,
         ),
         h('div', { class: 'fields' }, peer.el, title.el, topic.el, members.el),
+        secret ? secretDifferences() : offersSecretRooms(app.store.state) && secretButton(toSecret),
       ],
       submit: t('action.create'),
-      beside: selfChatButton(app, close),
+      beside: !secret && selfChatButton(app, close),
       action: async () => {
         const people = kind === 'open' ? [] : await (kind === 'direct' ? peer : members).users();
         if (people === null) return;
-        await create(app, fieldsOf(kind, people, { title, topic }));
+        await create(app, { ...fieldsOf(kind, people, { title, topic }), ...always });
         close();
+      },
+    });
+  });
+}
+
+export const secretButton = (onclick) =>
+  h(
+    'button',
+    { type: 'button', class: 'new-secret', data: { do: 'new-secret', focus: 'new-secret' }, onclick },
+    icon('lock'),
+    t('secret.new'),
+  );
+
+/** Says what is different, and opens the secret room with a user. `leave` closes the dialogs below. */
+export function secretChatDialog(app, user, leave) {
+  openDialog(t('secret.new'), (close) => {
+    if (!supportsSecretRooms()) return h('p', {}, t('error.secret_unsupported'));
+    const name = app.store.state.names.get(user) ?? user;
+    return form({
+      fields: [h('strong', { dir: 'auto' }, t('secret.with', { name })), secretDifferences()],
+      submit: t('action.create'),
+      action: async () => {
+        await create(app, { kind: 'direct', with: user, secret: true });
+        close();
+        leave();
       },
     });
   });
@@ -70,7 +109,7 @@ async function create(app, fields) {
   app.go(room.room);
 }
 
-/** Opens the direct room with another user. There is only one, whoever created it. */
+/** Opens the plain direct room with another user. There is only one, whoever created it. */
 export async function openDirectRoom(app, user) {
   const { state } = app.store;
   const known = !allows(state, 'create_rooms') && directRoomWith(state, user);

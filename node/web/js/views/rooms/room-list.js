@@ -18,6 +18,7 @@ import { frameView } from './frame.js';
 import { offerDrags } from './list-drag.js';
 import { oneTabStop } from './list-focus.js';
 import { roomAvatar } from './room-avatar.js';
+import { secretMark } from './secret-room.js';
 import { roomFilter } from './room-filter.js';
 import { offerRoomMenus, roomMenuButton } from './room-menu.js';
 import { groupView } from './sections.js';
@@ -128,6 +129,7 @@ export function roomListView(app) {
     const signature = [
       isCompact,
       room.my.pinned,
+      room.secret,
       mutedUntil(room, Date.now()),
       state.open === room.room,
       here,
@@ -178,11 +180,12 @@ function rowElement(app, state, room, here, isCompact) {
         'aria-current': state.open === room.room ? 'page' : null,
         onclick: open,
       },
-      isPlain ? icon(room.kind === 'open' ? 'hash' : 'lock') : roomAvatar(app, room, name, here),
+      isPlain ? icon(room.kind === 'open' ? 'hash' : 'people') : roomAvatar(app, room, name, here),
       h(
         'span',
         { class: 'room-item-name' },
         h('span', {}, name),
+        room.secret && secretMark(),
         room.my.pinned && sign('pin', t('rooms.pinned')),
         isQuiet && sign('quiet', t('rooms.dnd')),
         isCompact && draftOf(state, room) !== '' && sign('pen', t('rooms.draft')),

@@ -24,9 +24,9 @@ export function settingsDialog(app, id) {
     [
       may(room, 'configure') && rulesSection(app, room),
       may(room, 'invite') && linksSection(app, id),
-      room.kind !== 'direct' && defaultRoomSection(app, id),
+      room.kind !== 'direct' && !room.secret && defaultRoomSection(app, id),
       may(room, 'moderate') && bansSection(app, id),
-      may(room, 'configure') && webhooksSection(app, id),
+      may(room, 'configure') && !room.secret && webhooksSection(app, id),
       archiveSection(app, room, close),
     ].filter(Boolean),
   );
@@ -51,7 +51,7 @@ function rulesSection(app, room) {
       t('settings.keepHint'),
     ),
   );
-  const features = FEATURES.map((name) => tick(`feature.${name}`, name, room.features?.[name] !== false));
+  const features = FEATURES.filter((name) => name !== 'threads' || !room.secret).map((name) => tick(`feature.${name}`, name, room.features?.[name] !== false));
   const rights = RIGHTS.map((name) => roleChoice(room, name));
   return h(
     'section',

@@ -23,6 +23,7 @@ import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
 import { titleMenu } from './room-menu.js';
+import { secretDifferences, secretView } from './secret-room.js';
 import { backButton } from './unread-rooms.js';
 import { whyEmptyView } from './why-empty.js';
 
@@ -47,12 +48,14 @@ export function roomView(app, id) {
     data: { do: 'search-room' },
   });
   const back = backButton(app, id);
+  const secret = secretView(app, id);
   const head = h(
     'header',
     { class: 'room-head' },
     back.el,
     face,
     h('div', { class: 'room-head-text' }, heading, subtitle),
+    secret.button,
     searchButton,
     pinsButton,
     peopleButton,
@@ -66,7 +69,7 @@ export function roomView(app, id) {
   const whyEmpty = whyEmptyView(id);
   const body = h('div', { class: 'room-body' });
   const stale = partialNote({ text: t('room.stale') });
-  const column = h('div', { class: 'room-column' }, head, stale.el, body);
+  const column = h('div', { class: 'room-column' }, head, stale.el, secret.el, body);
   const el = h(
     'section',
     { class: `room${app.store.state.peopleShown ? ' with-people' : ''}`, 'aria-label': t('room.label') },
@@ -169,6 +172,9 @@ export function roomView(app, id) {
     if (next !== mode || (next === 'invited' && by !== inviter)) show(next);
     inviter = by;
     whyEmpty.update(state);
+    secret.update(state);
+    const isSearchable = mode === 'joined' && !room.secret;
+    if (searchButton.hidden === isSearchable) searchButton.hidden = !isSearchable;
     if (mode !== 'joined') return;
     notice.update(state);
     timeline.update(state);
@@ -211,7 +217,7 @@ export function roomView(app, id) {
 
   function show(next) {
     mode = next;
-    searchButton.hidden = pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
+    pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
     if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
@@ -261,6 +267,7 @@ function joinView(app, room, mode) {
     h('h2', {}, name),
     room.topic && h('p', { class: 'topic' }, room.topic),
     h('p', {}, mode === 'invited' ? t('room.invitedText') : t('room.outsideText')),
+    room.secret && secretDifferences(),
     mode === 'invited' && inviter && h('p', {}, t('invitation.by', { name: inviter })),
     h(
       'div',

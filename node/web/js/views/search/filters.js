@@ -47,7 +47,7 @@ export function searchFilters(app) {
     offer(fields.room, [
       ['', t('search.anyRoom')],
       ...sortedRooms(state)
-        .filter((room) => room.my.state === 'joined')
+        .filter((room) => room.my.state === 'joined' && !room.secret)
         .map((room) => [room.room, roomName(state, room) ?? t('room.untitled')]),
     ]);
     offer(fields.from, [['', t('search.anyone')], ...people(state, search)]);

@@ -11,6 +11,7 @@ import { personAvatar } from '../people/person-avatar.js';
 import { findRooms, loadAllRooms } from '../rooms/find-rooms.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { roomAvatar } from '../rooms/room-avatar.js';
+import { secretMark } from '../rooms/secret-room.js';
 import { offersSelfChat } from '../rooms/self-chat.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
 import { openDialog } from '../shared/dialog.js';
@@ -63,7 +64,7 @@ export function switcherDialog(app) {
       function draw() {
         const { state } = app.store;
         const rooms = findRooms(state, typed()).filter((room) => room.room !== state.open);
-        const peers = new Set([...state.rooms.values()].map((room) => room.peer?.user));
+        const peers = new Set([...state.rooms.values()].filter(({ secret }) => !secret).map((room) => room.peer?.user));
         const people =
           typed() === '' || !allows(state, 'create_rooms')
             ? []
@@ -101,6 +102,7 @@ function roomRow(app, room) {
   return [
     roomAvatar(app, room, name, room.peer && presenceOf(state, room.peer.user)),
     h('strong', {}, name),
+    room.secret && secretMark(),
     room.peer && h('small', {}, `@${room.peer.user}`),
     unread > 0 && h('span', { class: 'badge', 'aria-label': t('rooms.unread', { n: unread }) }, String(unread)),
   ].filter(Boolean);

@@ -65,6 +65,7 @@ function reportRow(app, report, reload) {
       h('strong', {}, `${t(`report.${reason}`)} · ${handleOf(user)}`),
       h('small', {}, t('reports.by', { by, time: fullTime(at_ms) })),
       note && h('p', {}, note),
+      report.unverified && h('p', { class: 'hint unverified' }, t('secret.unverified')),
       last && h('small', {}, `${t(`reports.${state}`)} · @${last.by}`),
     ),
     context.length > 0 &&

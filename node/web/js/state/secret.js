@@ -1,0 +1,92 @@
+// @ts-check
+// Secret rooms in the state: their status, and their messages as the page shows and stores them.
+
+import { typeOf } from './files.js';
+
+/** @import { Event, Room } from '../sdk.js' */
+/** @import { SecretEvent, SecretFile, SecretStatus } from '../sdk-secret.js' */
+/** @import { State } from '../types.js' */
+
+const SOUND = /^audio\/(?:webm|ogg|mp4|mpeg|aac|wav|x-wav|flac)(?=;|$)/;
+/** What only the ciphertext of a message has. */
+const HIDDEN = new Set(['reply', 'mentions', 'reactions', 'edited', 'secret_file']);
+
+/** @type {(state: Pick<State, 'rooms'>, room: string | null) => boolean} */
+export const isSecretRoom = ({ rooms }, room) => room !== null && rooms.get(room)?.secret === true;
+
+/**
+ * An event without what was decrypted. A message becomes opaque, whatever the server has put into it.
+ * @param {Event} event
+ * @returns {Event}
+ */
+export function sealed(event) {
+  if (event.kind !== 'message' || event.deleted) return event;
+  const open = /** @type {typeof event} */ (
+    Object.fromEntries(Object.entries(event).filter(([name]) => !HIDDEN.has(name)))
+  );
+  return { ...open, text: '', content: { type: 'opaque', scheme: 'mls', data: '' } };
+}
+
+/** @type {(room: Room) => Room} A room as the browser may store it. */
+export function sealedRoom(room) {
+  if (!room.secret) return room;
+  const { last_in_room: _, ...rest } = room;
+  return { ...rest, last: room.last && sealed(room.last) };
+}
+
+/**
+ * How a file is shown, and the type of its blob. The sender chooses both and no server has checked them, so only raster
+ * pictures and sounds keep theirs: an SVG or HTML blob would run under the page's origin.
+ * @param {SecretFile} file
+ */
+export function shownAs({ type, mime = '' }) {
+  if (type === 'image' && typeOf({ mime, duration_ms: undefined }) === 'image') return { type, mime };
+  const [sound] = SOUND.exec(mime) ?? [];
+  return type === 'voice' && sound ? { type, mime: sound } : { type: 'file', mime: 'application/octet-stream' };
+}
+
+/**
+ * Gives the content of a file what sync/secret-files.js needs to decrypt it.
+ * @param {SecretEvent} event
+ * @returns {Event}
+ */
+export function withFile(event) {
+  const file = 'secret_file' in event && event.secret_file;
+  if (!file) return /** @type {Event} */ (event);
+  const content = { ...event.content, type: shownAs(file).type, encrypted: { room: event.room, seq: event.seq, file } };
+  return /** @type {Event} */ (/** @type {unknown} */ ({ ...event, content }));
+}
+
+/**
+ * The users to whom a commit has added devices, and those from whom it has removed some.
+ * @param {Event | SecretEvent} event
+ */
+export function deviceChanges(event) {
+  const usersIn = (/** @type {unknown} */ devices) => (event.kind === 'commit' ? Object.keys(devices ?? {}) : []);
+  return { added: usersIn('added' in event && event.added), removed: usersIn('removed' in event && event.removed) };
+}
+
+/** @type {(event: Event) => boolean} */
+export function changesDevices(event) {
+  const { added, removed } = deviceChanges(event);
+  return added.length + removed.length > 0;
+}
+
+export const secrets = {
+  /** @type {(state: State, input: { room: string, last: Event | null }) => State} `last` is its decrypted last message. */
+  secret_room_known(state, { room: id, last }) {
+    const room = state.rooms.get(id);
+    if (room === undefined) return state;
+    const isCurrent = last !== null && room.last?.seq === last.seq && !('deleted' in room.last);
+    return { ...state, rooms: new Map(state.rooms).set(id, { ...room, secret: true, ...(isCurrent && { last }) }) };
+  },
+
+  /** @type {(state: State, input: { room: string, status: SecretStatus }) => State} */
+  secret_status_heard: (state, { room, status }) => ({ ...state, secrets: new Map(state.secrets).set(room, status) }),
+
+  /** @type {(state: State, input: { room: string }) => State} */
+  room_removed(state, { room }) {
+    const left = new Map(state.secrets);
+    return left.delete(room) ? { ...state, secrets: left } : state;
+  },
+};

@@ -1,0 +1,86 @@
+// @ts-check
+// This browser as a device for secret rooms. The cryptography is loaded on demand, so the page starts without it.
+
+import { secretRoomIds } from '../browser-storage.js';
+import { MadangError } from '../sdk.js';
+
+/** @import { BaseClient } from '../sdk.js' */
+/** @import { SecretRooms } from '../sdk-secret.js' */
+/** @import { Store } from '../types.js' */
+
+const DATABASE = 'madang.secret';
+/** A busy page sets the device up after this time at the latest. */
+const IDLE_WITHIN_MS = 1_000;
+
+/** Browsers have WebCrypto and Web Locks only with https or on localhost. */
+export const supportsSecretRooms = () =>
+  Boolean(globalThis.crypto?.subtle && globalThis.navigator?.locks && globalThis.indexedDB);
+
+/** @type {(name: string, message: string) => MadangError} */
+const failure = (name, message) => new MadangError({ name, message });
+
+/**
+ * @param {Store} store
+ * @param {BaseClient} client
+ */
+export function createSecretDevice(store, client) {
+  /** @type {Promise<SecretRooms> | null} */
+  let opened = null;
+  let session = new AbortController();
+  let isPlanned = false;
+
+  /** @param {AbortSignal} ended */
+  async function load(ended) {
+    if (!supportsSecretRooms()) throw failure('secret_unsupported', 'this browser lacks WebCrypto or Web Locks');
+    const sdk = await import('../sdk-secret.js').catch(() => null);
+    if (ended.aborted || client.state.state === 'closed') throw failure('closed', 'the session has ended');
+    if (sdk === null) throw failure('secret_not_loaded', 'the code for secret rooms could not be loaded');
+    const rooms = new sdk.SecretRooms(client, { storage: sdk.indexedDbSecrets(DATABASE) });
+    rooms.on('status', (news) => ended.aborted || store.dispatch({ type: 'secret_status_heard', ...news }));
+    ended.addEventListener('abort', () => rooms.close());
+    return rooms;
+  }
+
+  /** Resolves with the secret rooms of this session. The first call makes the session a device. */
+  function open() {
+    if (opened !== null) return opened;
+    const loading = load(session.signal);
+    opened = loading;
+    loading.catch(() => {
+      if (opened === loading) opened = null;
+    });
+    return loading;
+  }
+
+  /** Every login becomes a device once the first screen is there, so that others can write to it while it is away. */
+  function openWhenIdle() {
+    isPlanned = true;
+    const { signal } = session;
+    const start = () => {
+      isPlanned = false;
+      if (!signal.aborted && client.state.state === 'online') open().catch(() => {});
+    };
+    if (typeof requestIdleCallback === 'function') requestIdleCallback(start, { timeout: IDLE_WITHIN_MS });
+    else setTimeout(start, IDLE_WITHIN_MS);
+  }
+
+  store.subscribe(({ offersSecretRooms, nextRooms }, { type }) => {
+    if (type === 'session_started' || type === 'session_ended') {
+      session.abort();
+      [session, opened, isPlanned] = [new AbortController(), null, false];
+    } else if (type === 'rooms_loaded' || type === 'connection_changed')
+      if (offersSecretRooms && nextRooms !== undefined && opened === null && !isPlanned) openWhenIdle();
+  });
+
+  return { open };
+}
+
+/** Deletes the keys and all that was decrypted, whether or not this page has loaded the code for them. */
+export function eraseSecretDevice() {
+  secretRoomIds.forget();
+  try {
+    indexedDB.deleteDatabase(DATABASE);
+  } catch {
+    // The browser blocks its database, so nothing is stored.
+  }
+}

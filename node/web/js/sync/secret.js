@@ -1,0 +1,213 @@
+// @ts-check
+// The one place where the page meets encryption. What comes from a secret room is decrypted here, and what goes there is
+// encrypted or refused here, so the rest of the page sees the events of plain rooms.
+
+import { secretRoomIds } from '../browser-storage.js';
+import { MadangError } from '../sdk.js';
+import { typeOf } from '../state/files.js';
+import { isSecretRoom, sealed, withFile } from '../state/secret.js';
+import { createOrderedPushes } from './secret-pushes.js';
+
+/** @import { BaseClient, Event, OperationName, Room } from '../sdk.js' */
+/** @import { SecretFile, SecretRooms } from '../sdk-secret.js' */
+/** @import { Call, OutboxEntry, RequestOf, Store } from '../types.js' */
+/** @typedef {{ room?: string, from_room?: string, secret?: boolean }} Request */
+/** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */
+
+/** The server would refuse these, but only after it has seen their words. */
+const REFUSED = new Set(['send', 'forward', 'search', 'web_preview', 'commands']);
+
+/** Operation → the list in its response that has events, and their field if they are not its items. */
+const EVENTS_IN = /** @type {Partial<Record<OperationName, [string, string?]>>} */ ({
+  history: ['events'],
+  pins: ['pins', 'event'],
+  saved_messages: ['saved', 'message'],
+  inbox: ['entries', 'message'],
+});
+
+/** @type {(error: unknown) => boolean} The SDK for secret rooms may have a class of its own for errors. */
+const isTemporary = (error) => error instanceof Error && 'temporary' in error && error.temporary === true;
+
+/**
+ * @param {Store} store
+ * @param {BaseClient} client
+ * @param {{ open(): Promise<SecretRooms> }} device
+ */
+export function createSecret(store, client, device) {
+  /**
+   * A room that was secret once stays so, whatever the server says later. Unsent messages may be there before their room.
+   * @type {(room: string | undefined) => boolean}
+   */
+  const isSecret = (room) =>
+    room !== undefined &&
+    (isSecretRoom(store.state, room) ||
+      secretRoomIds.has(room) ||
+      (store.state.outbox.get(room) ?? []).some(({ secret }) => secret));
+
+  /** @type {(event: Event) => boolean} Of a room that the page has not loaded, only the event can tell. */
+  const isEncrypted = (event) =>
+    isSecret(event.room) ||
+    (!store.state.rooms.has(event.room) &&
+      event.kind === 'message' &&
+      event.content?.type === 'opaque' &&
+      event.content.scheme === 'mls');
+
+  /**
+   * Rejects only if a later try may succeed. Otherwise messages that cannot be decrypted stay opaque.
+   * @type {(room: string, events: Event[]) => Promise<Event[]>}
+   */
+  async function reveal(room, events) {
+    try {
+      return (await (await device.open()).reveal(room, events)).map(withFile);
+    } catch (error) {
+      if (isTemporary(error)) throw error;
+      return events.map(sealed);
+    }
+  }
+
+  /**
+   * Decrypts the events of a response in place.
+   * @type {(response: unknown, where: [string, string?], room: string | undefined) => Promise<void>}
+   */
+  async function revealIn(response, [list, field], room) {
+    const items = /** @type {Record<string, Record<string, Event>[]>} */ (response)[list] ?? [];
+    /** @type {Map<string, Event[]>} */
+    const byRoom = new Map();
+    for (const item of items) {
+      const event = /** @type {Event | undefined} */ (field === undefined ? item : item[field]);
+      if (event === undefined || !(isSecret(room) || isEncrypted(event))) continue;
+      const id = room ?? event.room;
+      byRoom.set(id, [...(byRoom.get(id) ?? []), event]);
+    }
+    const replace = async (/** @type {[string, Event[]]} */ [id, events]) => {
+      // One room that is unavailable must not hide a list of many.
+      const shown = await reveal(id, events).catch((error) => (room ? Promise.reject(error) : events.map(sealed)));
+      events.forEach((event, at) => {
+        const revealed = { ...shown[at] };
+        for (const name of Object.keys(event)) Reflect.deleteProperty(event, name);
+        Object.assign(event, revealed);
+      });
+    };
+    await Promise.all([...byRoom].map(replace));
+  }
+
+  /** What the device does in the server's place. */
+  const OWN = {
+    /** @type {(rooms: SecretRooms, request: RequestOf<'edit'>) => Promise<unknown>} */
+    edit: (rooms, { room, seq, text }) => rooms.edit(room, seq, text ?? ''),
+    /** @type {(rooms: SecretRooms, request: RequestOf<'react'>) => Promise<unknown>} */
+    react: (rooms, { room, seq, emoji, on }) => rooms.react(room, seq, emoji, on),
+    /** @type {(rooms: SecretRooms, request: RequestOf<'create_room'>) => Promise<unknown>} */
+    create_room: (rooms, request) => rooms.create(request),
+  };
+
+  /**
+   * Returns `call` for all rooms. For a plain room it adds no wait.
+   * @param {Call} call
+   * @returns {Call}
+   */
+  function around(call) {
+    const send = /** @type {LooseCall} */ (call);
+    /** @type {LooseCall} */
+    const secretCall = async (operation, request) => {
+      const { room, from_room, secret } = request ?? {};
+      if (operation === 'create_room' ? secret : isSecret(room) || isSecret(from_room)) {
+        if (REFUSED.has(operation))
+          throw new MadangError({ name: 'secret_room', message: `a secret room has no ${operation}` });
+        if (Object.hasOwn(OWN, operation))
+          return OWN[/** @type {keyof OWN} */ (operation)](await device.open(), /** @type {never} */ (request));
+      }
+      const response = await send(operation, request);
+      const where = EVENTS_IN[operation];
+      if (where !== undefined) await revealIn(response, where, room);
+      return response;
+    };
+    return /** @type {Call} */ (secretCall);
+  }
+
+  /** What the sender and the uploader use of a client. */
+  const outgoing = {
+    get state() {
+      return client.state;
+    },
+    /** @type {BaseClient['request']} */
+    request: (path, options) => client.request(path, options),
+    /** @type {(room: string, message: Omit<RequestOf<'send'>, 'room'>) => ReturnType<BaseClient['send']>} */
+    async send(room, message) {
+      if (!isSecret(room)) return client.send(room, message);
+      const { cid, text = '', reply, mentions } = message;
+      const file = store.state.outbox.get(room)?.find((entry) => entry.cid === cid)?.file;
+      const more = { ...(reply && { reply }), ...(mentions && { mentions }), ...(file && { file: described(file) }) };
+      client.typing(room, false);
+      return (await device.open()).send(room, { cid, text, ...more });
+    },
+    /** @type {(...asked: Parameters<BaseClient['upload']>) => Promise<unknown>} */
+    async upload(room, blob, options = {}) {
+      if (!isSecret(room)) return client.upload(room, blob, options);
+      // Each try has a new key, so it cannot go on with the bytes of an earlier one.
+      const { upload: _, ...fresh } = options;
+      return (await device.open()).upload(room, blob, fresh);
+    },
+  };
+
+  /**
+   * The list does not wait for the last messages of secret rooms. Until one is decrypted, the line from before stays.
+   * @type {(room: Room, before: Room | undefined) => void}
+   */
+  function roomLoaded({ room, last, my }, before) {
+    secretRoomIds.add(room);
+    const { session } = store.state;
+    const show = (/** @type {Event | null | undefined} */ message) =>
+      store.state.session === session && store.dispatch({ type: 'secret_room_known', room, last: message ?? null });
+    show(last && (before?.last?.seq === last.seq ? before.last : sealed(last)));
+    if (my?.state !== 'joined') return;
+    if (room === store.state.open) loadStatus(room);
+    if (last)
+      reveal(room, [last]).then(
+        ([message]) => show(message),
+        () => {},
+      );
+  }
+
+  /** @param {string} room */
+  function loadStatus(room) {
+    const load = async () => {
+      const status = await (await device.open()).status(room);
+      if (isSecretRoom(store.state, room)) store.dispatch({ type: 'secret_status_heard', room, status });
+    };
+    if (store.state.connection.state === 'online') load().catch(() => {});
+  }
+
+  let { rooms: known } = store.state;
+  store.subscribe((state, { type, room, rooms }) => {
+    const before = known;
+    known = state.rooms;
+    const loaded = /** @type {Room[]} */ (type === 'room_loaded' ? [room] : type === 'rooms_loaded' ? rooms : []);
+    for (const each of loaded) if (each.secret || isSecret(each.room)) roomLoaded(each, before.get(each.room));
+    const isOpened = type === 'room_opened' || type === 'connection_changed';
+    if (isOpened && state.open !== null && isSecretRoom(state, state.open)) loadStatus(state.open);
+  });
+
+  return {
+    around,
+    outgoing,
+    /** @param {(name: string, body: unknown) => void} deliver */
+    pushesTo: (deliver) => createOrderedPushes(store, { isEncrypted, reveal, deliver }),
+    /** @type {(room: string, file: SecretFile) => Promise<Blob>} */
+    download: async (room, file) => (await device.open()).download(room, file),
+    /** The user has seen whose devices have changed. @param {string} room */
+    async acknowledge(room) {
+      await (await device.open()).acknowledge(room);
+      loadStatus(room);
+    },
+  };
+}
+
+/**
+ * The file of a message with what the page has measured, since the server cannot.
+ * @param {NonNullable<OutboxEntry['file']>} file
+ * @returns {SecretFile}
+ */
+function described({ upload: _, slow: __, stored, ...measured }) {
+  return /** @type {SecretFile} */ ({ .../** @type {SecretFile} */ (stored), ...measured, type: typeOf(measured) });
+}
