@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from './harness.mjs';
 import { lineTo } from './line.mjs';
-import { personAt, until } from './person.mjs';
+import { personAt, until, untilDevice } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 
 // What users get, not the sources that a debug build serves.
@@ -25,7 +25,7 @@ let end;
 
 before(async () => {
   let node;
-  ({ node, browser, host, rooms, haru, end } = await startTwoPeople({ id, titles: [ROOM, OTHER], flags: FLAGS }));
+  ({ node, browser, host, rooms, haru, end } = await startTwoPeople({ id, titles: [ROOM, OTHER], flags: FLAGS, secretRooms: true }));
   line = await lineTo(node.url);
   await host.post(`rooms/${rooms[0]}/messages`, { cid: 'a', text: 'soup is ready' });
   await host.post(`rooms/${rooms[1]}/messages`, { cid: 'b', text: 'who has the salt' });
@@ -84,8 +84,9 @@ test('a first visit takes at most 8 requests, a reload 2', async () => {
   await minji.openRoom(ROOM);
   await minji.hears('soup is ready');
   // After the log-in the worker also stores what the page loads on demand.
-  for (const file of ['/page/emoji-data', '/page/highlighter'])
+  for (const file of ['/page/emoji-data', '/page/highlighter', '/page/sdk-secret'])
     await until(`it has ${file}`, async () => (await cached(minji)).some((path) => path.startsWith(file)));
+  await untilDevice(minji);
   line.requests.length = 0;
   await minji.page.reload();
   await minji.hears('soup is ready');
@@ -202,6 +203,10 @@ test('without https the page works and says what is missing', async () => {
   await plain.logIn(id('minji'));
   await plain.openRoom(ROOM);
   await plain.hears('soup is ready');
+  await plain.page.locator('[data-do=new-room]').click();
+  await plain.page.locator('[data-do=new-secret]').click();
+  await plain.page.locator('dialog').getByText('비밀 대화에는 보안 주소(https)').waitFor();
+  await plain.closeDialogs();
   await plain.page.locator('[data-do=account]').click();
   await plain.page.locator('[data-do=notifications]').click();
   await plain.page.getByText('보안 주소(https)가 아니에요.').waitFor();

@@ -2,6 +2,7 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { createClient } from './api.mjs';
 
 export const LIMIT_MS = 15_000;
 
@@ -225,6 +226,13 @@ function actions(page) {
       await page.screenshot({ path: path.join(dir, `${name}.png`), animations: 'disabled' });
     },
   };
+}
+
+/** Waits until the session of a page has become a device for secret rooms. */
+export async function untilDevice({ page }) {
+  const token = await page.evaluate(() => localStorage.getItem('madang.token'));
+  const client = createClient(new URL(page.url()).origin, token);
+  await until('the browser is a device', async () => (await client.get('me/secret-device')).key);
 }
 
 /** Waits until `check` returns something truthy. */

@@ -9,7 +9,7 @@ import { personAt } from './person.mjs';
 /**
  * Minji creates the rooms. Haru joins them, or is only invited if `joins` is false. `host` and `guest` are their API
  * clients, in the same sessions. `rooms` has the ids in the order of `titles`. `flags` and `whole` are for `launch`. The
- * caller must call `end`.
+ * server has secret rooms only with `secretRooms`. The caller must call `end`.
  */
 export async function startTwoPeople({
   id,
@@ -20,8 +20,10 @@ export async function startTwoPeople({
   settings = [],
   flags = [],
   whole = false,
+  secretRooms = false,
 }) {
-  const node = await startNode({ settings });
+  // Each new browser would load the cryptography and make its keys, which takes longer than most tests.
+  const node = await startNode({ settings: [`safety.secret_rooms=${secretRooms}`, ...settings] });
   const { url } = node;
   let browser;
   const end = async () => {

@@ -11,7 +11,7 @@ import { createOrderedPushes } from './secret-pushes.js';
 /** @import { BaseClient, Event, OperationName, Room } from '../sdk.js' */
 /** @import { SecretFile, SecretRooms } from '../sdk-secret.js' */
 /** @import { Call, OutboxEntry, RequestOf, Store } from '../types.js' */
-/** @typedef {{ room?: string, from_room?: string, secret?: boolean }} Request */
+/** @typedef {{ room?: string, from_room?: string, secret?: boolean, search?: string }} Request */
 /** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */
 
 /** The server would refuse these, but only after it has seen their words. */
@@ -24,9 +24,6 @@ const EVENTS_IN = /** @type {Partial<Record<OperationName, [string, string?]>>} 
   saved_messages: ['saved', 'message'],
   inbox: ['entries', 'message'],
 });
-
-/** @type {(error: unknown) => boolean} The SDK for secret rooms may have a class of its own for errors. */
-const isTemporary = (error) => error instanceof Error && 'temporary' in error && error.temporary === true;
 
 /**
  * @param {Store} store
@@ -60,7 +57,7 @@ export function createSecret(store, client, device) {
     try {
       return (await (await device.open()).reveal(room, events)).map(withFile);
     } catch (error) {
-      if (isTemporary(error)) throw error;
+      if (error instanceof MadangError && error.temporary) throw error;
       return events.map(sealed);
     }
   }
@@ -97,6 +94,11 @@ export function createSecret(store, client, device) {
     edit: (rooms, { room, seq, text }) => rooms.edit(room, seq, text ?? ''),
     /** @type {(rooms: SecretRooms, request: RequestOf<'react'>) => Promise<unknown>} */
     react: (rooms, { room, seq, emoji, on }) => rooms.react(room, seq, emoji, on),
+    /** @type {(rooms: SecretRooms, request: RequestOf<'reactions'>) => Promise<unknown>} */
+    reactions: async (rooms, { room, seq, emoji, limit }) => ({
+      reactions: (await rooms.reactions(room, seq)).filter((each) => !emoji || each.emoji === emoji).slice(0, limit ?? Infinity),
+      next: null,
+    }),
     /** @type {(rooms: SecretRooms, request: RequestOf<'create_room'>) => Promise<unknown>} */
     create_room: (rooms, request) => rooms.create(request),
   };
@@ -110,9 +112,10 @@ export function createSecret(store, client, device) {
     const send = /** @type {LooseCall} */ (call);
     /** @type {LooseCall} */
     const secretCall = async (operation, request) => {
-      const { room, from_room, secret } = request ?? {};
+      const { room, from_room, secret, search } = request ?? {};
       if (operation === 'create_room' ? secret : isSecret(room) || isSecret(from_room)) {
-        if (REFUSED.has(operation))
+        // The composer searches the members for what is typed after an @.
+        if (REFUSED.has(operation) || (operation === 'members' && search !== undefined))
           throw new MadangError({ name: 'secret_room', message: `a secret room has no ${operation}` });
         if (Object.hasOwn(OWN, operation))
           return OWN[/** @type {keyof OWN} */ (operation)](await device.open(), /** @type {never} */ (request));

@@ -2,6 +2,7 @@
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { isSecretRoom } from '../state/secret.js';
 import { buildPanel } from '../routing/panels.js';
 import { drawProgress } from './files/message-file.js';
 import { listenForKeys } from './keys.js';
@@ -59,12 +60,13 @@ export function shellView(app) {
 
   /**
    * Ctrl+K leads to another room. In a room, Ctrl+F searches all of its messages. Pressed again it is the browser's own
-   * search.
+   * search, as it always is in a secret room.
    */
   function pressed(key) {
     if (hasOpenDialog()) return;
+    const isSearchable = shown !== null && !isSecretRoom(app.store.state, shown);
     if (isShortcut(key, 'k')) switcherDialog(app);
-    else if (isShortcut(key, 'f') && shown !== null && !key.target.closest('.search-panel')) searchPanel(app, shown);
+    else if (isShortcut(key, 'f') && isSearchable && !key.target.closest('.search-panel')) searchPanel(app, shown);
     else return;
     key.preventDefault();
   }

@@ -1,0 +1,295 @@
+// Secret chats on the page. Everything that a browser sends is recorded, and none of it may have a word of them.
+
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { createClient } from './api.mjs';
+import { after, before, test } from './harness.mjs';
+import { checkView } from './layout-checks.mjs';
+import { personAt, until, untilDevice } from './person.mjs';
+import { picture } from './samples.mjs';
+import { startTwoPeople } from './setup.mjs';
+
+const run = Date.now().toString(36);
+const id = (name) => `${name}-${run}`;
+const PLAIN = `Yard ${run}`;
+const TITLE = `Cellar ${run}`;
+/** In every secret text, file and file name. */
+const WORD = 'persimmon';
+const EMOJI = '👍';
+/** The frames, addresses and bodies that the browsers have sent. */
+const sent = [];
+let people;
+let minji;
+let haru;
+let room;
+
+function recordSocket(page) {
+  page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => sent.push(String(payload))));
+}
+
+/** The page is loaded again, so that its connection is recorded too. */
+async function recorded(person) {
+  person.context.on('request', (request) => sent.push(`${request.url()} ${request.postDataBuffer() ?? ''}`));
+  person.context.on('page', recordSocket);
+  recordSocket(person.page);
+  await person.page.reload();
+  await untilDevice(person);
+  return person;
+}
+
+before(async () => {
+  people = await startTwoPeople({ id, titles: [PLAIN], secretRooms: true, settings: [`safety.admins=${id('minji')}`] });
+  [minji, haru] = await Promise.all([recorded(people.minji), recorded(people.haru)]);
+});
+
+after(() => people?.end());
+
+const leaks = (word) => sent.filter((each) => each.includes(word));
+const line = ({ page }, text) => page.locator('.room-event').filter({ hasText: text }).last();
+
+async function safetyNumber(person) {
+  await person.page.locator('[data-do=safety]').click();
+  const number = await person.page.locator('.safety-number').textContent();
+  await person.closeDialogs();
+  return number.trim();
+}
+
+async function sendFile(person, file) {
+  await person.page.locator('.composer input[type=file]').setInputFiles(file);
+  await person.page.locator('.attachment').waitFor();
+  await person.page.locator('[data-do=send]').click();
+}
+
+/** All records of a database of the browser, as one text. Null if there is no such database. */
+const stored = ({ page }, wanted) =>
+  page.evaluate(async (name) => {
+    if (!(await indexedDB.databases()).some((each) => each.name === name)) return null;
+    const result = (request) => new Promise((done) => request.addEventListener('success', () => done(request.result)));
+    const database = await result(indexedDB.open(name));
+    const tables = [...database.objectStoreNames];
+    const all = await Promise.all(tables.map((table) => result(database.transaction(table).objectStore(table).getAll())));
+    database.close();
+    return JSON.stringify(all, (_, value) => (value instanceof Map ? [...value] : value));
+  }, wanted);
+
+test('"New secret chat" says what is different, and the room has a lock', async () => {
+  const { page } = minji;
+  await page.locator('[data-do=new-room]').click();
+  await page.locator('[data-do=new-secret]').click();
+  const dialog = page.getByRole('dialog', { name: 'New secret chat' });
+  await dialog.getByText('A new device doesn’t get earlier messages.').waitFor();
+  assert.equal(await dialog.locator('input[name=kind][value=open]').count(), 0);
+  await dialog.locator('input[name=title]').fill(TITLE);
+  await dialog.locator('input[name=members]').fill(id('haru'));
+  await dialog.locator('[type=submit]').click();
+  await page.locator('[data-do=safety]').waitFor();
+  room = new URL(page.url()).hash.slice(1);
+  assert.equal((await people.host.get(`rooms/${room}`)).secret, true);
+
+  await haru.openRoom(TITLE);
+  await haru.page.locator('.join-view .secret-differences').waitFor();
+  await haru.page.locator('[data-do=accept]').click();
+  await haru.page.locator('[data-do=safety]').waitFor();
+  assert.deepEqual(
+    await haru.page.locator('.room-item:has(.secret-mark)').evaluateAll((all) => all.map((el) => el.dataset.room)),
+    [room],
+  );
+  await line(minji, /New device: .*Haru/).waitFor();
+});
+
+test('texts, replies, edits and reactions arrive, and both see the same safety number', async () => {
+  await minji.say(`${WORD} is ripe https://example.invalid/${WORD}`);
+  await haru.rowOf('is ripe').waitFor();
+  await haru.act('is ripe', 'reply');
+  await haru.say(`/${WORD} pie`);
+  await minji.rowOf('pie').locator('.quote').getByText('is ripe').waitFor();
+  await haru.act('pie', 'edit');
+  await haru.say(`${WORD} jam`);
+  await minji.hears(`${WORD} jam`);
+  await minji.openActions('jam');
+  await minji.page.locator(`dialog [data-emoji="${EMOJI}"]`).click();
+  await haru.rowOf('jam').locator(`.reaction[data-emoji="${EMOJI}"]`).waitFor();
+  await haru.act('jam', 'whoReacted');
+  await haru.page.locator('dialog').getByText('민지').waitFor();
+  await haru.closeDialogs();
+
+  const number = await safetyNumber(minji);
+  assert.match(number, /^(\d{5} ){11}\d{5}$/);
+  assert.equal(await safetyNumber(haru), number);
+});
+
+test('it offers no search, poll, thread or forward, and is no target of one', async () => {
+  const { page } = minji;
+  for (const what of ['search-room', 'new-poll']) assert.ok(await page.locator(`[data-do=${what}]`).isHidden(), what);
+  await minji.openActions('jam');
+  await page.locator('dialog [data-do=reply]').waitFor();
+  assert.equal(await page.locator('dialog :is([data-do=forward], [data-do=thread], [data-do=edits])').count(), 0);
+  await minji.closeDialogs();
+
+  await minji.openRoom(PLAIN);
+  await minji.say('said in the open');
+  await minji.act('said in the open', 'forward');
+  await page.locator(`dialog [data-room="${people.rooms[0]}"]`).waitFor();
+  assert.equal(await page.locator(`dialog [data-room="${room}"]`).count(), 0);
+  await minji.closeDialogs();
+  await minji.openRoom(TITLE);
+});
+
+test('a picture is shown, and an SVG is only a download', async () => {
+  await sendFile(minji, picture(`${WORD}.png`));
+  const image = haru.page.locator('.picture img.chequered');
+  await image.waitFor();
+  assert.equal(await image.evaluate((el) => el.naturalWidth), 800);
+
+  const buffer = Buffer.from(`<svg xmlns="http://www.w3.org/2000/svg"><text>${WORD}</text></svg>`);
+  await sendFile(minji, { name: `${WORD}.svg`, mimeType: 'image/svg+xml', buffer });
+  const link = haru.rowOf(`${WORD}.svg`).locator('[data-do=download]');
+  const [download] = await Promise.all([haru.page.waitForEvent('download'), link.click()]);
+  assert.equal(download.suggestedFilename(), `${WORD}.svg`);
+  assert.deepEqual(await readFile(await download.path()), buffer);
+  assert.equal(await haru.page.locator('.picture').count(), 1);
+});
+
+test('a reload and a second tab have the history, and both tabs write', async () => {
+  await haru.page.reload();
+  await haru.hears(`${WORD} jam`);
+  await haru.rowOf('jam').locator('.reaction').waitFor();
+  const tab = await haru.context.newPage();
+  await tab.goto(`${people.url}/#${room}`);
+  await tab.locator('.bubble').getByText(`${WORD} jam`).waitFor();
+  await tab.locator('.composer-input').fill(`${WORD} from the tab`);
+  await Promise.all([tab.keyboard.press('Enter'), haru.say(`${WORD} from the page`)]);
+  for (const page of [minji.page, haru.page, tab])
+    for (const where of ['tab', 'page']) {
+      const bubble = page.locator('.message[data-status=logged] .bubble').getByText(`${WORD} from the ${where}`);
+      await bubble.waitFor();
+      assert.equal(await bubble.count(), 1);
+    }
+  await tab.close();
+});
+
+test('what a closed tab has not sent waits apart from plain messages, and leaves encrypted', async () => {
+  const tab = await haru.context.newPage();
+  await tab.goto(`${people.url}/#${room}`);
+  await tab.locator('.bubble').getByText(`${WORD} jam`).waitFor();
+  const start = await people.node.kill();
+  await tab.locator('.connection-status').waitFor();
+  await tab.locator('.composer-input').fill(`${WORD} at night`);
+  await tab.keyboard.press('Enter');
+  await until('it is stored', async () => (await stored(haru, 'madang')).includes('"secretOutbox"'));
+  await tab.close();
+  const tabs = async () => (await navigator.locks.query()).held.filter(({ name }) => name.startsWith('madang.tab.'));
+  await until('the tab has given back its lock', async () => (await haru.page.evaluate(tabs)).length === 1);
+  await start();
+  await Promise.all([haru.page.reload(), minji.page.reload()]);
+  await minji.hears(`${WORD} at night`);
+  await haru.hears(`${WORD} at night`);
+});
+
+test('a deleted message leaves the device, and the stored page never has one', async () => {
+  assert.ok((await stored(minji, 'madang.secret')).includes('at night'));
+  await haru.act('at night', 'delete');
+  await haru.page.locator('dialog button.danger').click();
+  await until('it is gone', async () => !(await stored(minji, 'madang.secret')).includes('at night'));
+  await haru.say(`${WORD} last`);
+  await minji.hears(`${WORD} last`);
+  await minji.page.reload();
+  await minji.hears(`${WORD} last`);
+  await until('the page is stored', async () => (await stored(minji, 'madang')).includes(TITLE));
+  assert.ok(!(await stored(minji, 'madang')).includes(WORD));
+});
+
+let phone;
+
+test('a new device reads from then on, and the others are warned', async () => {
+  const warning = minji.page.locator('.secret-note.changed');
+  const before = await safetyNumber(minji);
+  if (await warning.isVisible()) await warning.locator('[data-do=acknowledge]').click();
+  await warning.waitFor({ state: 'hidden' });
+
+  const { token } = await createClient(people.url).post('login', {
+    user: id('haru'),
+    password: `password-${id('haru')}`,
+  });
+  phone = await recorded(await personAt(people.browser, people.url, { token, phone: true, locale: 'ko-KR' }));
+  await warning.getByText('The devices of Haru have changed').waitFor();
+  await checkView(minji, 'secret-room');
+  assert.notEqual(await safetyNumber(minji), before);
+  await phone.openRoom(TITLE);
+  await phone.page.locator('.bubble').getByText('이 기기가 추가되기 전에 보낸 메시지').first().waitFor();
+  await minji.say(`${WORD} for the phone`);
+  await phone.hears(`${WORD} for the phone`);
+  assert.equal((await phone.bubbles()).filter((text) => text.includes(WORD)).length, 1);
+
+  await warning.locator('[data-do=compare]').click();
+  await minji.page.locator(`.safety-devices [data-user="${id('haru')}"]`).getByText('2 devices').waitFor();
+  await minji.closeDialogs();
+  await warning.locator('[data-do=acknowledge]').click();
+  await warning.waitFor({ state: 'hidden' });
+});
+
+test('the views fit on a phone', async () => {
+  const { page } = phone;
+  await checkView(phone, 'secret-room-phone', { phone: true });
+  await page.locator('[data-do=safety]').click();
+  await page.locator('.safety-number').waitFor();
+  await checkView(phone, 'secret-safety-phone', { phone: true });
+  await phone.closeDialogs();
+  await page.goto(`${people.url}/#`);
+  await page.locator('[data-do=new-room]').click();
+  await page.locator('[data-do=new-secret]').click();
+  await page.locator('dialog .secret-differences').waitFor();
+  await checkView(phone, 'secret-new-phone', { phone: true });
+  await phone.closeDialogs();
+});
+
+test('a logout erases the device, and the next message removes it from the room', async () => {
+  assert.ok((await stored(phone, 'madang.secret')).includes('for the phone'));
+  await phone.page.locator('[data-do=account]').click();
+  await phone.page.locator('[data-do=log-out]').click();
+  await until('nothing is stored', async () => [null, '[[]]'].includes(await stored(phone, 'madang.secret')));
+  const devices = async () => (await people.host.get(`rooms/${room}/secret`)).devices[id('haru')];
+  await until('the room knows it', async () => (await devices()).length === 1);
+  await minji.say(`${WORD} after the phone`);
+  await haru.hears(`${WORD} after the phone`);
+  await line(haru, 'Device removed: Haru').waitFor();
+});
+
+test("a person's card opens a secret chat beside the plain one", async () => {
+  const { room: plain } = await people.host.post('rooms', { kind: 'direct', with: id('haru') });
+  await minji.act('from the page', 'sender');
+  await minji.page.locator('.person-card [data-do=new-secret]').click();
+  await minji.page.getByRole('dialog', { name: 'New secret chat' }).locator('[type=submit]').click();
+  await minji.page.locator('.room-head h1').getByText('Haru').waitFor();
+  const direct = new URL(minji.page.url()).hash.slice(1);
+  assert.notEqual(direct, plain);
+  await minji.say(`${WORD} for you alone`);
+  await haru.page.locator(`.room-item[data-room="${direct}"]`).click();
+  await haru.hears(`${WORD} for you alone`);
+});
+
+test('no request has had a word of a secret chat', async () => {
+  assert.notDeepEqual(leaks('said in the open'), [], 'the recording has what a plain room sends');
+  assert.deepEqual([...leaks(WORD), ...leaks(EMOJI)], []);
+  assert.deepEqual([...minji.problems, ...phone.problems], []);
+});
+
+test('a report has the words only if they are handed over, and the staff sees them as unverified', async () => {
+  const { page } = haru;
+  const report = async (text, handOver) => {
+    await haru.act(text, 'report');
+    assert.equal(await page.locator('dialog [name=words]').inputValue(), `${WORD} ${text}`);
+    if (handOver) await page.locator('dialog [name=hand-over]').check();
+    await page.locator('dialog [type=submit]').click();
+    await page.locator('dialog').waitFor({ state: 'detached' });
+  };
+  await report('for you alone', false);
+  assert.deepEqual(leaks(WORD), []);
+  await haru.openRoom(TITLE);
+  await report('after the phone', true);
+
+  await minji.page.goto(`${people.url}/staff#reports`);
+  const unverified = minji.page.locator('.report:has(.unverified)');
+  await unverified.locator('.reported').getByText(`${WORD} after the phone`).waitFor();
+  assert.equal(await minji.page.locator('.report').filter({ hasText: WORD }).count(), 1);
+});
