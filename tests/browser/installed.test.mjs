@@ -25,7 +25,12 @@ let end;
 
 before(async () => {
   let node;
-  ({ node, browser, host, rooms, haru, end } = await startTwoPeople({ id, titles: [ROOM, OTHER], flags: FLAGS, secretRooms: true }));
+  ({ node, browser, host, rooms, haru, end } = await startTwoPeople({
+    id,
+    titles: [ROOM, OTHER],
+    flags: FLAGS,
+    secretRooms: true,
+  }));
   line = await lineTo(node.url);
   await host.post(`rooms/${rooms[0]}/messages`, { cid: 'a', text: 'soup is ready' });
   await host.post(`rooms/${rooms[1]}/messages`, { cid: 'b', text: 'who has the salt' });

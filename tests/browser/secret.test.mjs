@@ -67,7 +67,9 @@ const stored = ({ page }, wanted) =>
     const result = (request) => new Promise((done) => request.addEventListener('success', () => done(request.result)));
     const database = await result(indexedDB.open(name));
     const tables = [...database.objectStoreNames];
-    const all = await Promise.all(tables.map((table) => result(database.transaction(table).objectStore(table).getAll())));
+    const all = await Promise.all(
+      tables.map((table) => result(database.transaction(table).objectStore(table).getAll())),
+    );
     database.close();
     return JSON.stringify(all, (_, value) => (value instanceof Map ? [...value] : value));
   }, wanted);
@@ -222,7 +224,10 @@ test('a new device reads from then on, and the others are warned', async () => {
   assert.equal((await phone.bubbles()).filter((text) => text.includes(WORD)).length, 1);
 
   await warning.locator('[data-do=compare]').click();
-  await minji.page.locator(`.safety-devices [data-user="${id('haru')}"]`).getByText('2 devices').waitFor();
+  await minji.page
+    .locator(`.safety-devices [data-user="${id('haru')}"]`)
+    .getByText('2 devices')
+    .waitFor();
   await minji.closeDialogs();
   await warning.locator('[data-do=acknowledge]').click();
   await warning.waitFor({ state: 'hidden' });
@@ -271,7 +276,9 @@ test("a person's card opens a secret chat beside the plain one", async () => {
 test('no request has had a word of a secret chat', async () => {
   assert.notDeepEqual(leaks('said in the open'), [], 'the recording has what a plain room sends');
   assert.deepEqual([...leaks(WORD), ...leaks(EMOJI)], []);
-  assert.deepEqual([...minji.problems, ...phone.problems], []);
+  // The browser logs each commit that has lost its race.
+  const problems = [...minji.problems, ...haru.problems, ...phone.problems];
+  assert.deepEqual(problems.filter((problem) => !problem.includes('status of 409')), []);
 });
 
 test('a report has the words only if they are handed over, and the staff sees them as unverified', async () => {

@@ -13,7 +13,11 @@ const isSecret = ([, entries]) => entries.some(({ secret }) => secret);
 /** The worker, and pages of earlier releases, send what is in `outbox` as plain text. */
 function withSecretApart({ outbox, ...rest }) {
   const secretOutbox = outbox.filter(isSecret);
-  return { ...rest, outbox: outbox.filter((room) => !isSecret(room)), ...(secretOutbox.length > 0 && { secretOutbox }) };
+  return {
+    ...rest,
+    outbox: outbox.filter((room) => !isSecret(room)),
+    ...(secretOutbox.length > 0 && { secretOutbox }),
+  };
 }
 
 const withSecret = ({ outbox, secretOutbox = [], ...rest }) => ({ ...rest, outbox: [...outbox, ...secretOutbox] });
@@ -54,7 +58,8 @@ export function createUnsentBackup() {
       await withOpenTabs(async (isOpen) => {
         const left = [...(await readAll(UNSENT))].filter(([tab]) => !isOpen(tab));
         const later = new Map();
-        for (const [tab, unsent] of left) if (tab !== before && unsent.user === user) later.set(tab, use(withSecret(unsent)));
+        for (const [tab, unsent] of left)
+          if (tab !== before && unsent.user === user) later.set(tab, use(withSecret(unsent)));
         // What this tab kept may be another user's.
         await (latest === null ? forget(UNSENT + id) : save());
         for (const [tab] of left) {

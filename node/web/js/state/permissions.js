@@ -78,7 +78,9 @@ export function messageRights(room, message, me) {
   return {
     reply: talk,
     react: talk && room.features?.reactions !== false,
-    thread: !room.secret && (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
+    thread:
+      !room.secret &&
+      (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
     edit: talk && own && kind === 'text' && !message.forward && !message.server && !isWriting(message),
     forward: !room.secret && !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
     edits: !room.secret && message.edited !== undefined && !message.deleted && may(room, 'moderate'),

@@ -17,7 +17,8 @@ export function toSave(state) {
   if (state.me === null || state.savedAt_ms !== null) return null;
   const { me, session, limits, open, rooms, names, pictures, timelines, contacts, blocks } = state;
   const savedNames = new Map([...names].slice(-NAMES_SAVED));
-  const isSaved = ([room, { newest, through }]) => newest && through > 0 && rooms.has(room) && !isSecretRoom(state, room);
+  const isSaved = ([room, { newest, through }]) =>
+    newest && through > 0 && rooms.has(room) && !isSecretRoom(state, room);
   return {
     me,
     session,

@@ -96,7 +96,9 @@ export function createSecret(store, client, device) {
     react: (rooms, { room, seq, emoji, on }) => rooms.react(room, seq, emoji, on),
     /** @type {(rooms: SecretRooms, request: RequestOf<'reactions'>) => Promise<unknown>} */
     reactions: async (rooms, { room, seq, emoji, limit }) => ({
-      reactions: (await rooms.reactions(room, seq)).filter((each) => !emoji || each.emoji === emoji).slice(0, limit ?? Infinity),
+      reactions: (await rooms.reactions(room, seq))
+        .filter((each) => !emoji || each.emoji === emoji)
+        .slice(0, limit ?? Infinity),
       next: null,
     }),
     /** @type {(rooms: SecretRooms, request: RequestOf<'create_room'>) => Promise<unknown>} */

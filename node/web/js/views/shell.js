@@ -2,8 +2,8 @@
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
-import { isSecretRoom } from '../state/secret.js';
 import { buildPanel } from '../routing/panels.js';
+import { isSecretRoom } from '../state/secret.js';
 import { drawProgress } from './files/message-file.js';
 import { listenForKeys } from './keys.js';
 import { noRoomView } from './rooms/first-steps.js';

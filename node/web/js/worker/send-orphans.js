@@ -28,7 +28,9 @@ export async function sendOrphans() {
 }
 
 const store = (tab, unsent) =>
-  unsent.outbox.length + unsent.drafts.length > 0 || unsent.secretOutbox ? write(UNSENT + tab, unsent) : forget(UNSENT + tab);
+  unsent.outbox.length + unsent.drafts.length > 0 || unsent.secretOutbox
+    ? write(UNSENT + tab, unsent)
+    : forget(UNSENT + tab);
 
 /** Returns the outbox without what was sent. */
 async function sendAll({ outbox }, token, signal) {

@@ -1,3 +1,4 @@
+// @ts-check
 // English: secret rooms.
 
 export default {

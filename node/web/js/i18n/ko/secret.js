@@ -1,3 +1,4 @@
+// @ts-check
 // Korean: secret rooms.
 
 export default {

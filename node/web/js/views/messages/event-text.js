@@ -36,7 +36,10 @@ export function joinsText(events, state) {
 function devicesText(event, state) {
   const names = (users) => ({ names: users.map((user) => authorName(state, { user })).join(', ') });
   const { added, removed } = deviceChanges(event);
-  return [added.length > 0 && t('secret.added', names(added)), removed.length > 0 && t('secret.removed', names(removed))]
+  return [
+    added.length > 0 && t('secret.added', names(added)),
+    removed.length > 0 && t('secret.removed', names(removed)),
+  ]
     .filter(Boolean)
     .join(' · ');
 }

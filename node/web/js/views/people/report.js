@@ -50,7 +50,12 @@ function handedOver(app, { room, seq }) {
   const words = field(t('secret.words'), { tag: 'textarea', name: 'words', rows: 3, maxlength: WORDS_MAX, value });
   const box = h('input', { type: 'checkbox', name: 'hand-over' });
   return {
-    el: h('div', { class: 'fields' }, words.el, h('div', { class: 'option-list' }, h('label', {}, box, t('secret.handOver')))),
+    el: h(
+      'div',
+      { class: 'fields' },
+      words.el,
+      h('div', { class: 'option-list' }, h('label', {}, box, t('secret.handOver'))),
+    ),
     fields: () => (box.checked && words.input.value.trim() !== '' ? { words: words.input.value.trim() } : {}),
   };
 }

@@ -18,9 +18,9 @@ import { frameView } from './frame.js';
 import { offerDrags } from './list-drag.js';
 import { oneTabStop } from './list-focus.js';
 import { roomAvatar } from './room-avatar.js';
-import { secretMark } from './secret-room.js';
 import { roomFilter } from './room-filter.js';
 import { offerRoomMenus, roomMenuButton } from './room-menu.js';
+import { secretMark } from './secret-room.js';
 import { groupView } from './sections.js';
 import { shortcutsView } from './shortcuts.js';
 

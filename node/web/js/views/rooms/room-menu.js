@@ -79,7 +79,9 @@ export function titleMenu(app, id, anchor) {
   const settings = [
     may(room, 'describe') && one('edit-room', 'pen', 'room.edit', () => editRoomDialog(app, room)),
     hasSettings(room) && one('settings', 'settings', 'settings.title', () => settingsDialog(app, id)),
-    room.kind !== 'direct' && !room.secret && one('listeners', 'send', 'listeners.title', () => listenersDialog(app, id)),
+    room.kind !== 'direct' &&
+      !room.secret &&
+      one('listeners', 'send', 'listeners.title', () => listenersDialog(app, id)),
   ];
   const files = !room.secret && one('room-files', 'picture', 'files.ofRoom', () => roomFilesPanel(app, id));
   const label = t('rooms.actions', { name: anchor.textContent });

@@ -51,7 +51,9 @@ function rulesSection(app, room) {
       t('settings.keepHint'),
     ),
   );
-  const features = FEATURES.filter((name) => name !== 'threads' || !room.secret).map((name) => tick(`feature.${name}`, name, room.features?.[name] !== false));
+  const features = FEATURES.filter((name) => name !== 'threads' || !room.secret).map((name) =>
+    tick(`feature.${name}`, name, room.features?.[name] !== false),
+  );
   const rights = RIGHTS.map((name) => roleChoice(room, name));
   return h(
     'section',
