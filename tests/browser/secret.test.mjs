@@ -278,7 +278,10 @@ test('no request has had a word of a secret chat', async () => {
   assert.deepEqual([...leaks(WORD), ...leaks(EMOJI)], []);
   // The browser logs each commit that has lost its race.
   const problems = [...minji.problems, ...haru.problems, ...phone.problems];
-  assert.deepEqual(problems.filter((problem) => !problem.includes('status of 409')), []);
+  assert.deepEqual(
+    problems.filter((problem) => !problem.includes('status of 409')),
+    [],
+  );
 });
 
 test('a report has the words only if they are handed over, and the staff sees them as unverified', async () => {

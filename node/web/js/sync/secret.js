@@ -120,7 +120,7 @@ export function createSecret(store, client, device) {
         if (REFUSED.has(operation) || (operation === 'members' && search !== undefined))
           throw new MadangError({ name: 'secret_room', message: `a secret room has no ${operation}` });
         if (Object.hasOwn(OWN, operation))
-          return OWN[/** @type {keyof OWN} */ (operation)](await device.open(), /** @type {never} */ (request));
+          return OWN[/** @type {keyof typeof OWN} */ (operation)](await device.open(), /** @type {never} */ (request));
       }
       const response = await send(operation, request);
       const where = EVENTS_IN[operation];
