@@ -6,7 +6,7 @@
 //!
 //! Absent on purpose: sockets, and the rules of rooms and accounts, which the cluster's state machines decide. Reading
 //! order: `views` and `responses` (how rooms, users and events are shown), then the operations in `accounts`, `rooms`,
-//! `messages`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
+//! `messages`, `secret`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
 pub mod backlogs;
@@ -25,6 +25,7 @@ pub(crate) mod people;
 mod products;
 pub mod responses;
 pub(crate) mod rooms;
+mod secret;
 mod signing_keys;
 pub(crate) mod staff;
 mod views;
@@ -130,6 +131,8 @@ pub struct ServiceOptions {
     pub community: CommunityOptions,
     /// Whether users get the list of all people.
     pub people_list: bool,
+    /// Whether secret rooms can be created and written in.
+    pub secret_rooms: bool,
     /// What all users may do, if the server is closed for a product.
     pub closed: Option<Vec<Permission>>,
     /// The display name of the system user.
@@ -325,15 +328,20 @@ impl Service {
         self.change_room(room, &caller.user, self.command_of(caller, op)).await
     }
 
-    /// Submits a command to a user's account. One that ends sessions is answered when the other nodes have closed them.
+    /// Submits a command to a user's account, and waits for its effects, so that secret rooms know which devices have ended.
+    /// One that ends sessions is answered when the other nodes have closed them.
     async fn change_user(&self, user: &UserId, op: AccountOp) -> Result<(), ServiceError> {
         let shard = self.0.cluster.slots().of_user(user);
         let ends_sessions = accounts::session_check::ends_sessions(&op);
-        if self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await?? == Reply::WrongCode {
+        let reply = self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await??;
+        if reply == Reply::WrongCode {
             return Err(ServiceError::WrongCode);
         }
         if ends_sessions {
             self.0.session_ends.tell_all_nodes(user).await;
+        }
+        if let Reply::Done { outbox } = reply {
+            splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_user(user), &outbox).await;
         }
         Ok(())
     }

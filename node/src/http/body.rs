@@ -7,10 +7,31 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use flate2::read::MultiGzDecoder;
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 
 use super::problem::HttpRefusal;
 use super::state::HttpState;
+
+/// The body of `commit` may be so long, however small frames are: it has a welcome for all devices of a room.
+const COMMIT_BODY_BYTES: usize = 1024 * 1024;
+
+/// The longest body of a request.
+#[derive(Clone, Copy)]
+struct BodyLimit {
+    bytes: usize,
+    /// Where the number comes from.
+    source: &'static str,
+}
+
+impl BodyLimit {
+    fn of(operation: Option<Operation>, state: &HttpState) -> Self {
+        let bytes = state.config.get().limits.frame_bytes_max;
+        if operation == Some(Operation::Commit) && bytes < COMMIT_BODY_BYTES {
+            return Self { bytes: COMMIT_BODY_BYTES, source: "the limit for a commit" };
+        }
+        Self { bytes, source: "limits.frame_bytes_max" }
+    }
+}
 
 /// Reads the whole body and checks its arrival time, length and media type.
 pub(super) async fn read_body(
@@ -18,7 +39,17 @@ pub(super) async fn read_body(
     body: web::Payload,
     state: &HttpState,
 ) -> Result<Bytes, HttpRefusal> {
-    let bytes = read_any_body(http, body, state).await?;
+    read_body_for(None, http, body, state).await
+}
+
+/// The same with the limit of an operation.
+pub(super) async fn read_body_for(
+    operation: Option<Operation>,
+    http: &HttpRequest,
+    body: web::Payload,
+    state: &HttpState,
+) -> Result<Bytes, HttpRefusal> {
+    let bytes = read_up_to(BodyLimit::of(operation, state), http, body, state).await?;
     if !bytes.is_empty() && !is_json(http) {
         let error = ApiError::bad_request("a body is JSON: set `Content-Type: application/json`");
         return Err(HttpRefusal::with_status(error, 415));
@@ -26,20 +57,28 @@ pub(super) async fn read_body(
     Ok(bytes)
 }
 
-/// The same for a body of any media type.
+/// Reads a body of any media type.
 pub(super) async fn read_any_body(
     http: &HttpRequest,
     body: web::Payload,
     state: &HttpState,
 ) -> Result<Bytes, HttpRefusal> {
+    read_up_to(BodyLimit::of(None, state), http, body, state).await
+}
+
+async fn read_up_to(
+    limit: BodyLimit,
+    http: &HttpRequest,
+    body: web::Payload,
+    state: &HttpState,
+) -> Result<Bytes, HttpRefusal> {
     let config = state.config.get();
-    let limit = config.limits.frame_bytes_max;
     let declared = text(http, header::CONTENT_LENGTH).and_then(|text| text.parse::<usize>().ok());
-    if declared.is_some_and(|length| length > limit) {
+    if declared.is_some_and(|length| length > limit.bytes) {
         return Err(too_large(limit));
     }
     let deadline = Duration::from_millis(config.http.request_ms);
-    let bytes = match tokio::time::timeout(deadline, body.to_bytes_limited(limit)).await {
+    let bytes = match tokio::time::timeout(deadline, body.to_bytes_limited(limit.bytes)).await {
         Err(_) => {
             return Err(HttpRefusal::with_status(
                 ApiError::bad_request("the body did not come in time"),
@@ -66,18 +105,18 @@ pub(super) async fn read_any_body(
 
 /// Unpacks a gzip body. A small body can unpack to an enormous one, so reading stops once the limit is
 /// exceeded.
-fn unpack(packed: &[u8], limit: usize) -> Result<Bytes, HttpRefusal> {
+fn unpack(packed: &[u8], limit: BodyLimit) -> Result<Bytes, HttpRefusal> {
     let mut unpacked = Vec::new();
-    let most = u64::try_from(limit).unwrap_or(u64::MAX).saturating_add(1);
+    let most = u64::try_from(limit.bytes).unwrap_or(u64::MAX).saturating_add(1);
     match MultiGzDecoder::new(packed).take(most).read_to_end(&mut unpacked) {
-        Ok(_) if unpacked.len() > limit => Err(too_large(limit)),
+        Ok(_) if unpacked.len() > limit.bytes => Err(too_large(limit)),
         Ok(_) => Ok(unpacked.into()),
         Err(error) => Err(ApiError::bad_request(format!("the body is not gzip: {error}")).into()),
     }
 }
 
-fn too_large(limit: usize) -> HttpRefusal {
-    let message = format!("the body is longer than {limit} bytes (limits.frame_bytes_max)");
+fn too_large(BodyLimit { bytes, source }: BodyLimit) -> HttpRefusal {
+    let message = format!("the body is longer than {bytes} bytes ({source})");
     ApiError::new(ErrorKind::TooLarge, message).into()
 }
 

@@ -171,7 +171,7 @@ fn the_tags_of_the_openapi_document_stay_the_same() {
         names.join(", "),
         "Connecting, Accounts, Rooms, Keeping rooms, Messages, Files and search, People, Notifications, Safety, \
          Bots and webhooks, Presence and typing, Server keys, Buttons and commands, One webhook for all rooms, \
-         Live messages, Operators"
+         Live messages, Secret rooms, Operators"
     );
     for route in ROUTES {
         let is_chapter =

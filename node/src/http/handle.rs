@@ -13,7 +13,7 @@ use madang_protocol::{ApiError, ErrorKind, Request, Response, json};
 use serde_json::{Map, Value};
 use tracing::Instrument;
 
-use super::body::read_body;
+use super::body::read_body_for;
 use super::problem;
 use super::problem::HttpRefusal;
 use super::route::{ROUTES, Route};
@@ -86,7 +86,7 @@ async fn carry_out(
         let request = Request::read_query(route.operation, &query)?;
         state.dispatch.dispatch_written(caller, request, &|| Some(WrittenRequest::Query(query.clone())))
     } else {
-        let body = read_body(http, body, state).await?;
+        let body = read_body_for(Some(route.operation), http, body, state).await?;
         let request = Request::read_parsed(route.operation, tree(route, http, &body)?, &body)?;
         let written = || {
             let tree = tree(route, http, &body).ok()?.to_string();

@@ -6,6 +6,7 @@ mod people;
 mod products;
 mod routes;
 mod second_factor;
+mod secret;
 
 use std::sync::{Arc, Mutex};
 
@@ -307,6 +308,7 @@ async fn every_route_makes_the_request_that_the_command_makes() {
     rows.extend(messages::rows());
     rows.extend(messages::of_polls());
     rows.extend(products::rows());
+    rows.extend(secret::rows());
     assert_eq!(rows.len(), ROUTES.len());
     for (method, path, body, name, fields) in rows {
         let fixture = fixture();

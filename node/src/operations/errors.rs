@@ -54,6 +54,7 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
             | Refusal::Banned { retry_after_ms: Some(wait_ms) }
             | Refusal::Suspended { retry_after_ms: Some(wait_ms), .. }
             | Refusal::TooManyCodes { retry_after_ms: wait_ms }
+            | Refusal::TurnTaken { retry_after_ms: wait_ms }
             | Refusal::SlowMode { retry_after_ms: wait_ms },
         ) => api_error.retry_after_ms(*wait_ms),
         ServiceError::Overloaded | ServiceError::Unavailable(_) | ServiceError::Timeout => {
@@ -141,6 +142,13 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         | Refusal::ReportTaken
         | Refusal::ReportNotTaken
         | Refusal::ReportClosed => ErrorKind::Conflict,
+        Refusal::StaleEpoch => ErrorKind::StaleEpoch,
+        Refusal::CommitNeeded => ErrorKind::CommitNeeded,
+        Refusal::SecretRoom => ErrorKind::SecretRoom,
+        Refusal::NoDevice => ErrorKind::NoDevice,
+        Refusal::NotSecret => ErrorKind::Conflict,
+        Refusal::TurnTaken { .. } => ErrorKind::RateLimited,
+        Refusal::BadSecret { .. } => ErrorKind::BadRequest,
         Refusal::OtherShard => ErrorKind::Unavailable,
         Refusal::AlreadyFormed | Refusal::WrongGroup | Refusal::OtherIdentity | Refusal::Meta(_) => {
             ErrorKind::Internal

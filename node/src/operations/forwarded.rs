@@ -94,7 +94,7 @@ impl Operations {
             operation if operation.only_reads() => return None,
             // Only the report says which room it is.
             Operation::DeleteReported => None,
-            _ => Some(request.room()?),
+            _ => Some(if let Request::Commit(commit) = request { commit.room } else { request.room()? }),
         };
         Some(self.service.note_command(user, room))
     }

@@ -300,6 +300,7 @@ pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOp
         history_page_max: usize::try_from(limits.history_page_max).unwrap_or(usize::MAX),
         history_bytes_max: HISTORY_BYTES_MAX,
         people_list: config.safety.people_list,
+        secret_rooms: config.safety.secret_rooms,
         closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),
         community,

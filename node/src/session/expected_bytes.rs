@@ -54,6 +54,7 @@ impl ExpectedOutput {
             Request::Send(send) => Some(send.room),
             Request::Forward(forward) => Some(forward.room),
             Request::Edit(edit) => Some(edit.room),
+            Request::SecretSend(send) => Some(send.room),
             _ => None,
         };
         let waits = then == AfterAnswer::Continue && request.operation().answer_size() == AnswerSize::Small;

@@ -11,6 +11,7 @@ pub use target::FuzzTarget;
 
 use madang_link::fuzz as link;
 use madang_node::{client, config, edge, identity, import, stomp, web_previews};
+use madang_protocol::mls;
 use madang_service::service::fuzz as service;
 
 use target::{binary, bytes, text};
@@ -30,6 +31,17 @@ const FILES: &[&str] = &[
     "49492a0008000000 0300 110104000100000044000000 bc0201000600000032000000 258804000100000038000000 00000000
      3c786d702f3e 0100 01000200020000004e00 ffd8ffe10008457869660000ffd9",
     "0000000c4a584c200d0a870a 0000000c4578696600000000 0000000a6a786c63ff0a",
+];
+
+/// A key package, a commit with a path, a message and a welcome.
+const MLS_MESSAGES: &[&str] = &[
+    "00010005 00010001 0101 0102 200707070707070707070707070707070707070707070707070707070707070707 0001 036a756e
+     020001 020001 02000a 00 020001 01 0000000000000000 7fffffffffffffff 00 0103 00 0104",
+    "00010001 0167 0000000000000001 0100000000 00 03 07010003 00000001 01 0102
+     200707070707070707070707070707070707070707070707070707070707070707 0001 036a756e 020001 020001 02000a 00 020001
+     03 00 00 0103 00 0104 0105 0106",
+    "00010002 0167 0000000000000001 01 00 0101 0102",
+    "00010003 0001 0101 0102",
 ];
 
 /// All targets.
@@ -116,6 +128,7 @@ pub const TARGETS: &[FuzzTarget] = &[
         public::search_words,
         &["hello \"docker-compose up\" 안녕", "3시 “good day” x", "👍 🇰🇷"],
     ),
+    binary("mls_messages", mls::fuzz::mls_messages, MLS_MESSAGES),
     // Programs and pages.
     bytes(
         "webhook_message",

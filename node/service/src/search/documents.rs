@@ -103,7 +103,7 @@ mod tests {
         };
         let IndexStep::Take(IndexChange::Added(message)) = of(Content::Image(media)) else { panic!() };
         assert_eq!((message.text.as_str(), message.has), ("my\ncat.png", vec![ContentKind::Image]));
-        let secret = of(Content::Opaque { scheme: "s".into(), data: "d".into() });
+        let secret = of(Content::Opaque { scheme: "s".into(), data: "d".into(), file: None });
         assert_eq!(secret, IndexStep::Take(IndexChange::Removed { room: ROOM.0, seq: 3 }));
     }
 

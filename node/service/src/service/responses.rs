@@ -64,6 +64,7 @@ pub fn room(view: RoomView) -> Room {
     Room {
         room,
         kind: head.kind.into(),
+        secret: head.is_secret,
         title: head.title,
         default_title,
         topic: head.topic,

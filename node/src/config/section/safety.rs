@@ -12,6 +12,9 @@ section! {
         /// Whether users can list all people who allow themselves to be found. If not, they can only search for people
         /// by name. Use the same value on all nodes.
         people_list: bool = true, ValueShape::Flag, Restart;
+        /// Whether people can use secret rooms, which are encrypted end to end, so that neither the content filter nor the
+        /// staff can read them. If not, existing ones can still be read and deleted. Use the same value on all nodes.
+        secret_rooms: bool = true, ValueShape::Flag, Restart;
         /// Words that are forbidden in messages, names, titles, topics, statuses and reactions. Matching ignores case,
         /// character width and Unicode composition. A word in Latin letters matches only as a whole word; other words
         /// also match inside longer ones.

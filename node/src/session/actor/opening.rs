@@ -293,6 +293,7 @@ impl SessionShared {
             web_previews: self.parts.operations.web_previews().is_some(),
             cache: service.has_cache(),
             regions: self.parts.operations.directory().has_regions(),
+            secret_rooms: service.has_secret_rooms(),
         })
     }
 }

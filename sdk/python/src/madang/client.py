@@ -26,8 +26,8 @@ Answerer = Callable[[EventMessage], AsyncIterable[str] | Awaitable[AsyncIterable
 # fmt: off
 REPEATABLE = frozenset({
     "append", "archive", "ask_to_stop", "delete", "delete_my_webhook", "end_poll", "file_addresses", "finish",
-    "mark_read", "mark_received", "pin", "presence", "react", "server_add_member", "server_delete_user",
-    "server_remove_member", "server_set_room", "server_user", "set_commands", "unarchive", "vote",
+    "mark_read", "mark_received", "pin", "presence", "publish_key_packages", "react", "server_add_member",
+    "server_delete_user", "server_remove_member", "server_set_room", "server_user", "set_commands", "unarchive", "vote",
 })
 """Changes that do the same when they are repeated, besides those with a `cid` or a `key`."""
 # fmt: on

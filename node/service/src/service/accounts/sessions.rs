@@ -256,7 +256,16 @@ impl Service {
 
     /// The caller's sessions, oldest first.
     pub async fn sessions(&self, caller: &Caller, _: Empty) -> Result<Sessions, ServiceError> {
-        Ok(Sessions { sessions: self.sessions_of(&caller.user, Some(caller.session)).await? })
+        let mut sessions = self.sessions_of(&caller.user, Some(caller.session)).await?;
+        if self.0.cluster.supports(Since::SecretRooms) {
+            let readers = self.readers();
+            let reader = readers.of_user(&caller.user).await?;
+            for listed in &mut sessions {
+                let device = reader.secret_device(&caller.user, &listed.session).await?;
+                listed.secret_key = device.map(|(key, ..)| key);
+            }
+        }
+        Ok(Sessions { sessions })
     }
 
     /// A user's sessions, oldest first.
@@ -278,7 +287,7 @@ impl Service {
                 let SessionRow { device, created_ms, seen_ms, .. } = row;
                 let seen_ms = seen_ms.max(created_ms);
                 let used_ms = if online { self.now_ms() } else { seen_ms };
-                sessions.push(SessionInfo { session, device, created_ms, seen_ms, used_ms, online, current });
+                sessions.push(SessionInfo { session, device, created_ms, seen_ms, used_ms, online, current, secret_key: None });
             }
         }
         Ok(sessions)

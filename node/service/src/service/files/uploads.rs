@@ -41,7 +41,15 @@ impl Service {
         let NewUpload { room, bytes, mut name, mut declared_type, mut metadata } = new;
         self.check_files_are_on()?;
         let readers = self.readers();
-        readers.joined(&caller.user, &room).await?;
+        let (room_row, me) = readers.visible_room(&caller.user, &room).await?;
+        if me.is_none_or(|me| me.state != MemberState::Joined) {
+            return Err(Refusal::NotMember.into());
+        }
+        // The room refuses it too, but only when its bytes are on the disks.
+        if room_row.is_secret && name != "secret" {
+            let why = "a secret room takes only encrypted files, with the name `secret`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::SecretRoom, why });
+        }
         self.0.cluster.check_space(self.0.cluster.slots().of_room(&room))?;
         let bytes_left = self.check_file_limits(caller, bytes).await?;
         for text in [&mut name, &mut declared_type] {

@@ -5,8 +5,8 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, RoomKind};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
-use madang_rules::command::{BotEntry, Refusal, RoomOp};
-use madang_rules::direct_room::direct_room;
+use madang_rules::command::{BotEntry, Refusal, RoomOp, SecretOp};
+use madang_rules::direct_room::{direct_room, secret_direct_room};
 use madang_rules::room::rights::RoomAction;
 
 use super::list_counts::ListCount;
@@ -17,8 +17,13 @@ use crate::service::{Service, ServiceError, fresh_id, responses};
 impl Service {
     /// Creates a room, or returns the existing direct room of the pair, with both back in it.
     pub async fn create_room(&self, caller: &Caller, request: CreateRoom) -> Result<Room, ServiceError> {
-        let kind = RoomKind::from(request.kind);
+        let (kind, is_secret) = (RoomKind::from(request.kind), request.secret == Some(true));
         let (room, members) = match (kind, request.with) {
+            (RoomKind::Direct, Some(with)) if is_secret && with == caller.user => {
+                let what = "field `secret`: a chat with oneself cannot be secret".to_owned();
+                return Err(ServiceError::BadRequest { what });
+            }
+            (RoomKind::Direct, Some(with)) if is_secret => (secret_direct_room(&caller.user, &with), vec![with]),
             (RoomKind::Direct, Some(with)) if with == caller.user => return self.self_chat(caller).await,
             (RoomKind::Direct, Some(with)) => (direct_room(&caller.user, &with), vec![with]),
             (RoomKind::Direct, None) => {
@@ -30,6 +35,9 @@ impl Service {
         };
         let people = [std::slice::from_ref(&caller.user), &members].concat();
         let readers = self.readers();
+        if is_secret {
+            self.check_new_secret_room(&readers, caller, &members).await?;
+        }
         for user in &people {
             let becomes = match kind {
                 RoomKind::Direct => MemberState::Joined,
@@ -46,7 +54,11 @@ impl Service {
         let topic = request.topic.map_or_else(String::new, Topic::into_string);
         let sort_title = self.folding().sort_title(&title);
         let invited = if kind == RoomKind::Direct { Vec::new() } else { members.clone() };
-        let create = RoomOp::Create { kind, title, topic, members, sort_title };
+        let create = if is_secret {
+            RoomOp::Secret(SecretOp::Create { kind, title, topic, members })
+        } else {
+            RoomOp::Create { kind, title, topic, members, sort_title }
+        };
         self.change_room_for(caller, room, create).await?;
         if kind == RoomKind::Direct
             && self.0.cluster.supports(Since::ClosedDirectRooms)

@@ -124,6 +124,7 @@ impl ShardReaders {
             members: row.joined,
             invited: row.invited,
             archived: row.life == RoomLife::Archived,
+            secret: row.is_secret,
         })
     }
 
