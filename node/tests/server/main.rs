@@ -67,6 +67,7 @@ mod safety;
 mod saved;
 mod search;
 mod second_factor;
+mod secret;
 mod sections;
 mod sending;
 mod server_as_member;

@@ -54,6 +54,8 @@ const UNSEEN: &str = "set_my_room mark_unread save_message unsave_message report
 const BY_OTHERS: &str =
     "decline delete_room archive_any_room unarchive_any_room delete_any_room set_default_room
     server_set_room server_add_member server_remove_member server_send";
+/// They need a secret room, in which `secret.rs` tries the restrictions.
+const IN_SECRET_ROOMS: &str = "claim_key_packages commit secret_send";
 
 fn lines() -> impl Iterator<Item = Vec<&'static str>> {
     TABLE.lines().skip(2).map(|line| line.split_whitespace().collect())
@@ -61,7 +63,7 @@ fn lines() -> impl Iterator<Item = Vec<&'static str>> {
 
 #[test]
 fn each_operation_that_changes_a_room_has_its_line() {
-    let listed = UNSEEN.split_whitespace().chain(BY_OTHERS.split_whitespace());
+    let listed = [UNSEEN, BY_OTHERS, IN_SECRET_ROOMS].into_iter().flat_map(str::split_whitespace);
     let listed: BTreeSet<&str> = lines().map(|line| line[0]).chain(listed).collect();
     assert!(listed.iter().all(|name| Operation::from_name(name).is_some()), "{listed:?}");
     for operation in Operation::ALL.iter().filter(|operation| !operation.only_reads()) {

@@ -29,7 +29,8 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \
     sections set_sections set_community remove_logo \
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
-    server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail";
+    server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
+    secret_device secret_room claim_key_packages commit secret_commit secret_send";
 
 /// The table of `docs/security.md` whose header begins so, with its header.
 fn table(first: &str) -> Vec<Vec<String>> {

@@ -3,6 +3,7 @@
 // each run, so where the node works in the background, a last argument says which response to wait for.
 
 import { execFileSync } from 'node:child_process';
+import * as mls from './fake-mls.mjs';
 
 const PASSWORD = 'correct horse';
 const HOUR_MS = 3_600_000;
@@ -23,6 +24,7 @@ export async function runScenario(recorder, node, site) {
     products,
     staff,
     secondFactor,
+    secretRooms,
     endings,
   ];
   for (const part of parts) await part(story);
@@ -288,6 +290,22 @@ async function secondFactor({ call, show, minji }) {
   const renewed = await show(sora, 'renew_recovery_codes', { password, code: first.recovery_codes[0] });
   await show(sora, 'end_second_factor', { password, code: renewed.recovery_codes[0] });
   await show(minji, 'remove_second_factor', { user: 'sora' });
+}
+
+async function secretRooms({ call, show }) {
+  const yuna = await call(null, 'sign_up', { user: 'yuna', password: PASSWORD });
+  const taeho = await call(null, 'sign_up', { user: 'taeho', password: PASSWORD });
+  const batchOf = (user) => ({ batch: 1, packages: [mls.keyPackage(user, 1)], last_resort: mls.keyPackage(user, 2) });
+  await show(yuna, 'publish_key_packages', batchOf('yuna'));
+  await call(taeho, 'publish_key_packages', batchOf('taeho'));
+  await show(yuna, 'secret_device');
+  const { room } = await call(yuna, 'create_room', { kind: 'direct', with: 'taeho', secret: true });
+  const { devices } = await show(yuna, 'secret_room', { room }, ({ pending }) => pending.length === 0);
+  await show(yuna, 'claim_key_packages', { room, previous: 0, devices: { taeho: devices.taeho } });
+  const restart = { roster: devices, group: mls.groupId(room), welcome: mls.WELCOME };
+  const { seq } = await show(yuna, 'commit', { room, cid: 'k1', previous: 0, ...restart });
+  await show(taeho, 'secret_commit', { room, seq });
+  await show(taeho, 'secret_send', { room, cid: 'c1', data: mls.message(room) });
 }
 
 async function endings({ show, minji, jun }) {

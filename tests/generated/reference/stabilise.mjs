@@ -16,6 +16,8 @@ const REPLACEMENTS = [
   [/("secret":"|secret=)[A-Z2-7]{32}/g, '$1…'],
   [/"(qr|recovery_codes)":\[[^\]]+\]/g, '"$1":["…"]'],
   [/"code":"(\d{6}|(\w{4}-){3}\w{4})"/g, '"code":"123456"'],
+  [/"(AAEA[\w+/]{4})[\w+/=]+"/g, '"$1…"'],
+  [/"group":"[\w+/]{56}"/g, '"group":"MDFLQ…"'],
   [/&(until|sign)=[\w-]+/g, '&$1=…'],
   [/"command":"[^"]*?(user admin \w+)[^"]*"/g, '"command":"madang $1"'],
   [/"site":"127\.0\.0\.1"/g, '"site":"example.org"'],

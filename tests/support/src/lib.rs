@@ -5,6 +5,7 @@
 
 pub mod certificate;
 pub mod issuer;
+pub mod mls;
 pub mod push_service;
 mod skip;
 mod wait;

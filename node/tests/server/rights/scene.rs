@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 use madang_node::mail::MailSink;
 use madang_node::serve::Overrides;
 use madang_service::service::MailedLink;
+use madang_test_support::mls::FakeDevice;
 use madang_test_support::push_service::{Browser, PushService};
 use madang_test_support::{ask_until, wait_until};
 use serde_json::{Value, json};
@@ -18,6 +19,7 @@ use super::{attempt, text};
 use crate::checked_http::{self, Http};
 use crate::files::json_of;
 use crate::node::{LIMIT, PASSWORD, TestNode};
+use crate::secret::publication;
 
 /// What is said once the right is lost.
 const AFTERWARDS: &str = "afterwards";
@@ -99,6 +101,15 @@ impl<'a> Scene<'a> {
         self.ask("jun", "join", json!({ "room": hall })).await;
         self.ask("minji", "set_room", json!({ "room": hall, "places_max": 2 })).await;
         self.kept["hall"] = hall;
+
+        // A third one is secret, and the phone is a device in it.
+        self.ask("phone", "publish_key_packages", publication(&FakeDevice::new(&jun, 1), 1)).await;
+        let vault = json!({ "kind": "group", "members": [jun, ara], "secret": true });
+        self.kept["vault"] = self.ask("minji", "create_room", vault).await["room"].take();
+        for who in ["jun", "ara"] {
+            self.ask(who, "join", json!({ "room": self.kept["vault"] })).await;
+        }
+        ask_until("the phone's device to arrive", LIMIT, async || self.phone_gets_keys().await).await;
     }
 
     async fn set_things_up(&mut self) {
@@ -178,9 +189,11 @@ impl<'a> Scene<'a> {
             _ => panic!("say here how `{loss}` is done"),
         };
         if fields.get("room").is_some() {
-            let mut in_hall = fields.clone();
-            in_hall["room"] = self.kept["hall"].clone();
-            self.ask(who, operation, in_hall).await;
+            for other in ["hall", "vault"] {
+                let mut in_other = fields.clone();
+                in_other["room"] = self.kept[other].clone();
+                self.ask(who, operation, in_other).await;
+            }
         }
         self.ask(who, operation, fields).await;
         self.kept["loss"] = json!(loss);
@@ -223,6 +236,11 @@ impl<'a> Scene<'a> {
             }
             "webhook: receives events" => self.webhook_hears().await,
             "push address" => self.phone_rings(expected).await,
+            "device: gets a secret room's keys" => {
+                // The end of a session reaches the room by the outbox.
+                ask_until("the room to hear of it", LIMIT, async || expected || !self.phone_gets_keys().await).await;
+                self.phone_gets_keys().await
+            }
             "bot's token" => self.bot_may("token", "me", json!({})).await,
             "bot: reads the room" => self.bot_may("bot", "history", room).await,
             "bot: writes in the room" => self.bot_may("bot", "send", self.in_room(message)).await,
@@ -269,6 +287,12 @@ impl<'a> Scene<'a> {
             }
             _ => self.works_for_products(thing, expected).await,
         }
+    }
+
+    async fn phone_gets_keys(&self) -> bool {
+        let (jun, vault) = (self.name("jun"), json!({ "room": self.kept["vault"] }));
+        let state = self.answer("ara", "secret_room", vault).await;
+        state.is_some_and(|state| state["devices"][&jun] == json!([FakeDevice::new(&jun, 1).key()]))
     }
 
     async fn webhook_hears(&self) -> bool {

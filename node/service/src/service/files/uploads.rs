@@ -2,7 +2,8 @@
 
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
-use madang_rules::command::{FileOp, RoomOp};
+use madang_model::row::MemberState;
+use madang_rules::command::{FileOp, Refusal, RoomOp};
 
 use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
@@ -126,7 +127,7 @@ impl Service {
     /// Refuses while some nodes run a release that knows no files, or if the settings switch files off.
     pub(crate) fn check_files_are_on(&self) -> Result<(), ServiceError> {
         if self.file_bytes_max() == 0 {
-            return Err(madang_rules::command::Refusal::SwitchedOff.into());
+            return Err(Refusal::SwitchedOff.into());
         }
         if !self.0.cluster.supports(Since::Files) {
             let why = "files can be uploaded once the upgrade of this cluster is finished";
@@ -182,7 +183,7 @@ impl Service {
 impl From<FilesError> for ServiceError {
     fn from(error: FilesError) -> Self {
         match error {
-            FilesError::NoUpload => madang_rules::command::Refusal::NoFile.into(),
+            FilesError::NoUpload => Refusal::NoFile.into(),
             FilesError::NoPicture(why) => Self::BadRequest { what: why.to_owned() },
             FilesError::Superseded => Self::Unavailable(error.to_string()),
             // The reason may name a path on the disk: it is for the operator.

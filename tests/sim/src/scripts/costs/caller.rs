@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{ClientConnection, ClientError, HttpClient, Pushes};
+use madang_test_support::mls::{FakeDevice, FakeGroup, welcome};
 use madang_tests::people::LIMIT;
 use reqwest::Method;
 use serde_json::{Map, Value};
@@ -70,6 +71,7 @@ impl Caller {
             let app = Totp::from_url(plain(&response["uri"])).map_err(|error| error.to_string())?;
             response["code"] = app.generate_current().to_string().into();
         }
+        add_mls_values(request.operation, &mut response);
         Ok(response)
     }
 
@@ -116,6 +118,22 @@ impl Caller {
         let response = connection.call::<Value>(operation, &fields, LIMIT).await;
         connection.close().await;
         response
+    }
+}
+
+/// Adds what a client of secret rooms would compute: a device to a new user, and a group in epoch 1 to a secret room.
+fn add_mls_values(operation: &str, response: &mut Value) {
+    if operation == "sign_up" {
+        let device = FakeDevice::new(&plain(&response["user"]), 1);
+        response["key"] = device.key().into();
+        response["package"] = device.package(0).into();
+        response["last_resort"] = device.package(1).into();
+    } else if operation == "create_room" && response["secret"] == true {
+        let group = FakeGroup::new(&plain(&response["room"]), 1);
+        response["group"] = group.id().into();
+        response["welcome"] = welcome(100).into();
+        response["message"] = group.message(1, b"ciphertext").into();
+        response["commit"] = group.commit(1).into();
     }
 }
 
