@@ -128,8 +128,8 @@ fn no_authenticated_data(from: &mut TlsReader<'_>) -> Result<(), String> {
 fn leaf_owner<'a>(from: &mut TlsReader<'a>) -> Result<(&'a [u8], DeviceKey), String> {
     from.skip(&["encryption_key"])?;
     let key = from.vector("signature_key")?;
-    let key = <[u8; 32]>::try_from(key)
-        .map_err(|_| format!("a signature key has 32 bytes, not {}", key.len()))?;
+    let key =
+        <[u8; 32]>::try_from(key).map_err(|_| format!("a signature key has 32 bytes, not {}", key.len()))?;
     from.require(2, "the type of a basic credential", BASIC_CREDENTIAL)?;
     let identity = from.vector("identity")?;
     // Versions, cipher suites, extensions, proposals and credentials.

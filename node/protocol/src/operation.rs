@@ -263,7 +263,8 @@ macro_rules! for_each_operation {
                 /// Who: Members with the right `describe` change the title, topic and picture. Admins change the other
                 /// fields, but cannot change a right from or to a role above their own.
                 /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
-                /// `places_max` is above `limits.room_places_max`.
+                /// `places_max` is above `limits.room_places_max`; `secret_room` if the room is secret and `places_max`
+                /// is above 100.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
                     (Session, Rooms, Commands, Small, Shown, Service::set_room);
                 /// Joins an open room, or accepts an invitation.
@@ -292,7 +293,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden` if the caller lacks the right or is blocked by the user; `banned`
                 /// if the user is banned from the room; `archived`; `conflict` if the room is full or is a direct room;
                 /// `too_large` if the user has too many pending invitations; `muted` if the caller is muted in the room,
-                /// or the user is a bot whose owner is.
+                /// or the user is a bot whose owner is; `secret_room` if the room is secret and the user is a bot.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
                     (Session, Rooms + AsUser, Requests, Small, Hidden, Service::invite);
                 /// Removes a member from a room, together with that member's bots.
@@ -393,7 +394,8 @@ macro_rules! for_each_operation {
                 /// Joins a room with an invitation link.
                 ///
                 /// Errors: `link_expired`; `banned`; `archived`; `conflict` if the room is full; `too_large` if the
-                /// caller has too many rooms; `muted` if the caller is a bot whose owner is muted in the room.
+                /// caller has too many rooms; `muted` if the caller is a bot whose owner is muted in the room;
+                /// `secret_room` if the room is secret and the caller is a bot.
                 JoinLink "join_link" [POST "/v1/links/{code}/join" 200] (ByCode => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::join_link);
                 /// Archives a room, which makes it read-only.
@@ -455,7 +457,8 @@ macro_rules! for_each_operation {
                 /// Who: Members with the right `send`. Mentioning everybody needs the right `mention_room`.
                 /// Errors: `not_found`; `forbidden`; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`;
                 /// `too_large` if the text or `custom` is too long; `feature_off` if it is a reply in a thread and the
-                /// room has threads turned off; `gone` if the root of a new thread was deleted.
+                /// room has threads turned off; `gone` if the root of a new thread was deleted; `secret_room` if the
+                /// room is secret.
                 Send "send" [POST "/v1/rooms/{room}/messages" 201] (Send => Sent)
                     (Ordered, Send, Commands, Small, Shown, sending::send);
                 /// Returns a page of a room's events, oldest first.
@@ -473,7 +476,8 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members with the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `slow_mode`; `archived`; `cid_conflict`;
-                /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`.
+                /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`;
+                /// `secret_room` if the room is secret.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
                     (Ordered, Send + Read, Commands, Small, Hidden, sending::forward);
                 /// Edits one of the caller's messages.
@@ -485,7 +489,7 @@ macro_rules! for_each_operation {
                 /// edits no others.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `too_large` if the
                 /// text is too long, or the message was edited 100 times; `conflict` if it is a poll or a live message
-                /// that has not ended.
+                /// that has not ended; `secret_room` if the room is secret.
                 Edit "edit" [PATCH "/v1/rooms/{room}/messages/{seq}" 200] (Edit => Sent)
                     (Session, Send, Commands, Small, Shown, Service::edit);
                 /// Deletes a message for everybody.
@@ -518,7 +522,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members of the room. Adding a reaction needs the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `feature_off`; `too_large` if the
-                /// message has 20 other emojis.
+                /// message has 20 other emojis; `secret_room` if the room is secret.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
                     (Session, Send + AsUser, Commands, Small, Shown, Service::react);
                 /// Lists the reactions to a message, with the users who reacted.
@@ -971,7 +975,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Staff admins who have joined the room. In a group they also need the right `invite`.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if there are 20
-                /// default rooms.
+                /// default rooms; `secret_room` if the room is secret.
                 SetDefaultRoom "set_default_room" [POST "/v1/default-rooms/{room}" 200] (SetDefaultRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::set_default_room);
                 /// While the cluster has no admin, returns the command that an operator runs to make the caller one.
@@ -1048,7 +1052,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Admins and the owner of the room. With an `address`, a bot also needs the scope `read`.
                 /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
-                /// room has 20 webhooks.
+                /// room has 20 webhooks; `secret_room` if the room is secret.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)
                     (Session, Rooms + Send + OwnToken, Requests, Small, Shown, webhooks::create);
                 /// Lists the webhooks of a room, without their secrets.
@@ -1186,7 +1190,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden` if `user` is not a member or lacks the right `send`; `suspended` if
                 /// `user` is suspended; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`; `feature_off`
                 /// if it is a reply in a thread and the room has threads turned off; `gone` if the root of a new thread
-                /// was deleted.
+                /// was deleted; `secret_room` if the room is secret.
                 ServerSend "server_send" [POST "/v1/server/rooms/{room}/messages" 201] (ServerSend => Sent)
                     (Ordered, OnlyKeys + KeySend, Commands, Small, Shown, sending::server_send);
             }

@@ -11,7 +11,7 @@ use madang_model::id::{LinkId, ReportId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::fields::{ReportedWords, Check, Note, PageLimit};
+use super::fields::{Check, Note, PageLimit, ReportedWords};
 use super::rooms::role::Role;
 pub use audit::{KeyDeed, RoomDeed};
 

@@ -83,7 +83,8 @@ impl SecretChat {
 
     /// Waits until the room knows the devices of just these users.
     async fn wait_for(&mut self, users: &[&str]) {
-        ask_until("the devices to arrive", LIMIT, async || self.state().await["devices"] == devices(users)).await;
+        ask_until("the devices to arrive", LIMIT, async || self.state().await["devices"] == devices(users))
+            .await;
     }
 
     fn restart(&self, cid: &str, previous: u64, group: &FakeGroup) -> Value {
@@ -127,9 +128,15 @@ async fn a_secret_room_logs_commits_messages_changes_and_files_once() {
     let mut chat = SecretChat::in_group(&node).await;
     let (room, first) = (chat.room.clone(), json!(chat.first));
     let event = chat.event(&first).await;
-    assert_eq!((&event["kind"], &event["restart"], &event["cid"]), (&json!("commit"), &json!(true), &json!("first")));
+    assert_eq!(
+        (&event["kind"], &event["restart"], &event["cid"]),
+        (&json!("commit"), &json!(true), &json!("first"))
+    );
     let (at, roster) = (json!({ "room": room, "seq": first }), devices(&["minji", "jun"]));
-    assert_eq!(chat.jun.ask("secret_commit", at.clone()).await, json!({ "roster": roster, "welcome": welcome(100) }));
+    assert_eq!(
+        chat.jun.ask("secret_commit", at.clone()).await,
+        json!({ "roster": roster, "welcome": welcome(100) })
+    );
     assert_eq!(chat.minji.ask("secret_commit", at).await, json!({ "roster": roster }));
     assert_eq!(chat.jun.ask("secret_room", json!({ "room": room })).await["first_seq"], first);
 
@@ -178,7 +185,7 @@ async fn of_two_commits_for_one_epoch_the_log_takes_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bad_commits_and_plain_text_are_refused_with_their_cause_and_change_nothing() {
-    let node = TestNode::start().await;
+    let node = TestNode::start_with(|config| config.safety.admins = vec!["minji".to_owned()]).await;
     let mut chat = SecretChat::in_group(&node).await;
     let (room, group, other) = (chat.room.clone(), &chat.group, FakeGroup::new(&chat.room, 2));
     let seq = chat.minji.ask("secret_send", chat.message("m", 1)).await["seq"].take();
@@ -227,6 +234,7 @@ async fn bad_commits_and_plain_text_are_refused_with_their_cause_and_change_noth
         (in_room("invite", json!({ "user": "helper" })), "secret_room", ""),
         (in_room("create_webhook", json!({ "name": "CI" })), "secret_room", ""),
         (in_room("set_room", json!({ "places_max": 101 })), "secret_room", ""),
+        (in_room("set_default_room", json!({ "on": true })), "secret_room", ""),
         (create(json!({ "kind": "open" })), "bad_request", "field `secret`"),
         (create(json!({ "kind": "direct", "with": "minji" })), "bad_request", "field `secret`"),
         (create(json!({ "kind": "direct", "with": "helper" })), "secret_room", "only for people"),
@@ -269,7 +277,10 @@ async fn a_foreign_or_malformed_key_package_is_refused_and_changes_nothing() {
         refuses(&mut phone, request, name, cause).await;
     }
     refuses(&mut laptop, ("publish_key_packages", publication(&own, 1)), "bad_request", "session").await;
-    assert_eq!(phone.ask("secret_device", json!({})).await, json!({ "key": own.key(), "packages": 2, "batch": 1 }));
+    assert_eq!(
+        phone.ask("secret_device", json!({})).await,
+        json!({ "key": own.key(), "packages": 2, "batch": 1 })
+    );
     assert_eq!(laptop.ask("secret_device", json!({})).await, json!({ "packages": 0, "batch": 0 }));
 }
 
@@ -286,7 +297,10 @@ async fn each_key_package_is_handed_out_once_and_nobody_drains_a_device() {
         got.push(claimed[0]["package"].as_str().unwrap().to_owned());
     }
     assert_eq!(got.split_off(8), [device.package(LAST), device.package(LAST)]);
-    assert_eq!(got.iter().filter(|package| **package != device.package(LAST)).collect::<BTreeSet<_>>().len(), 8);
+    assert_eq!(
+        got.iter().filter(|package| **package != device.package(LAST)).collect::<BTreeSet<_>>().len(),
+        8
+    );
     // A retry of the batch brings none back.
     assert_eq!(chat.jun.ask("publish_key_packages", publication(&device, 10)).await["packages"], 2);
 
@@ -357,7 +371,10 @@ async fn a_commit_may_be_larger_than_a_frame_also_at_a_gateway() {
     let restart = chat.restart("k", chat.first, &FakeGroup::new(&chat.room, 2));
     let of = |bytes: usize| with(restart.clone(), json!({ "welcome": welcome(bytes) }));
     let refusal = json_of(chat.post_commit(&gateway, of(512 * 1024)).await).await;
-    assert!(refusal["title"] == "too_large" && refusal["detail"].as_str().unwrap().contains("524288"), "{refusal}");
+    assert!(
+        refusal["title"] == "too_large" && refusal["detail"].as_str().unwrap().contains("524288"),
+        "{refusal}"
+    );
     assert_eq!(chat.state().await["last_seq"], chat.first);
 
     let seq = json_of(chat.post_commit(&gateway, of(500 * 1024)).await).await["seq"].take();

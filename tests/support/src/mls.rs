@@ -77,7 +77,16 @@ impl FakeGroup {
 
     /// A message of `epoch`.
     pub fn message(&self, epoch: u64, ciphertext: &[u8]) -> String {
-        framed(2, &[vector(&self.0), epoch.to_be_bytes().to_vec(), vec![1, 0], vector(&[0; 28]), vector(ciphertext)])
+        framed(
+            2,
+            &[
+                vector(&self.0),
+                epoch.to_be_bytes().to_vec(),
+                vec![1, 0],
+                vector(&[0; 28]),
+                vector(ciphertext),
+            ],
+        )
     }
 }
 

@@ -373,7 +373,10 @@ mod tests {
             (r#"{"type":"image","media":"a","size":1}"#, "unknown field"),
             (r#"{"type":"opaque","scheme":"mls","data":"?"}"#, "content.data"),
             (r#"{"type":"opaque","scheme":"","data":"AA"}"#, "content.scheme"),
-            (r#"{"type":"opaque","scheme":"mls","data":"AA","file":"01K9ZZZZZZZZZZZZZZZZZZZZZZ"}"#, "secret_send"),
+            (
+                r#"{"type":"opaque","scheme":"mls","data":"AA","file":"01K9ZZZZZZZZZZZZZZZZZZZZZZ"}"#,
+                "secret_send",
+            ),
             (r#"{"type":"film","media":"a"}"#, "unknown variant"),
         ] {
             let error = content(bad).unwrap_err();

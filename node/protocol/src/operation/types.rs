@@ -55,7 +55,10 @@ use super::super::rooms::{
     CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, SetRole, UserInRoom,
 };
 use super::super::search::{FoundMessages, SearchMessages};
-use super::super::secret::{AtCommit, ClaimKeyPackages, ClaimedKeyPackages, LoggedCommit, OwnSecretDevice, PublishKeyPackages, SecretRoomState, SendSecret, SubmitCommit};
+use super::super::secret::{
+    AtCommit, ClaimKeyPackages, ClaimedKeyPackages, LoggedCommit, OwnSecretDevice, PublishKeyPackages,
+    SecretRoomState, SendSecret, SubmitCommit,
+};
 use super::super::server::{
     AddServerMember, MakeServerRoom, OfServerKey, PutServerUser, ServerKeys, ServerRoomsPage, ServerSend,
     SetServerRoom,

@@ -88,9 +88,11 @@ impl Response {
     pub fn summary(&self) -> ResponseSummary {
         let none = ResponseSummary::default();
         match self {
-            Self::Send(sent) | Self::Forward(sent) | Self::ServerSend(sent) | Self::Commit(sent) | Self::SecretSend(sent) => {
-                ResponseSummary { seq: Some(sent.seq), is_repeat: sent.dup, ..none }
-            }
+            Self::Send(sent)
+            | Self::Forward(sent)
+            | Self::ServerSend(sent)
+            | Self::Commit(sent)
+            | Self::SecretSend(sent) => ResponseSummary { seq: Some(sent.seq), is_repeat: sent.dup, ..none },
             Self::Edit(sent) => ResponseSummary { seq: Some(sent.seq), ..none },
             Self::Join(room) | Self::JoinLink(room) | Self::CreateRoom(room) => {
                 ResponseSummary { entered: Some(room.room), ..none }

@@ -76,9 +76,9 @@ impl ShardReaders {
 fn up_to_date(reader: &ShardReader) -> Result<&ShardReader, ServiceError> {
     match reader.freshness() {
         Freshness::Current => Ok(reader),
-        Freshness::Stale => {
-            Err(ServiceError::Unavailable("this node may be behind: try again, or use another node".to_owned()))
-        }
+        Freshness::Stale => Err(ServiceError::Unavailable(
+            "this node may be behind: try again, or use another node".to_owned(),
+        )),
     }
 }
 
@@ -87,7 +87,8 @@ fn bad_field(field: &str, why: &str) -> ServiceError {
 }
 
 fn from_base64(field: &str, text: &str) -> Result<Bytes, ServiceError> {
-    let bytes = STANDARD.decode(text).map_err(|_| bad_field(field, "standard base64 with padding is wanted"))?;
+    let bytes =
+        STANDARD.decode(text).map_err(|_| bad_field(field, "standard base64 with padding is wanted"))?;
     Ok(Bytes::from(bytes))
 }
 
@@ -95,6 +96,6 @@ fn to_base64(bytes: Bytes) -> String {
     STANDARD.encode(bytes)
 }
 
-fn check_at_most(what: &'static str, count: usize, limit: usize) -> Result<(), ServiceError> {
-    if count > limit { Err(ServiceError::TooLarge { what, limit: limit as u64 }) } else { Ok(()) }
+fn check_at_most(what: &'static str, count: usize, limit: u64) -> Result<(), ServiceError> {
+    if count as u64 > limit { Err(ServiceError::TooLarge { what, limit }) } else { Ok(()) }
 }

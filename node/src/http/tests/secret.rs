@@ -18,7 +18,13 @@ pub(super) fn rows() -> Vec<Row> {
         ("GET", format!("/v1/rooms/{ROOM}/secret"), None, "secret_room", json!({"room": ROOM})),
         post("key-packages", "claim_key_packages", json!({"previous": 4, "devices": devices})),
         post("commits", "commit", json!({"cid": "k", "previous": 4, "roster": devices, "commit": "AAE="})),
-        ("GET", format!("/v1/rooms/{ROOM}/commits/4"), None, "secret_commit", json!({"room": ROOM, "seq": 4})),
+        (
+            "GET",
+            format!("/v1/rooms/{ROOM}/commits/4"),
+            None,
+            "secret_commit",
+            json!({"room": ROOM, "seq": 4}),
+        ),
         post("secret-messages", "secret_send", json!({"cid": "c", "data": "AAE=", "target": 5})),
     ]
 }

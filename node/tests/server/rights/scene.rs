@@ -238,7 +238,10 @@ impl<'a> Scene<'a> {
             "push address" => self.phone_rings(expected).await,
             "device: gets a secret room's keys" => {
                 // The end of a session reaches the room by the outbox.
-                ask_until("the room to hear of it", LIMIT, async || expected || !self.phone_gets_keys().await).await;
+                ask_until("the room to hear of it", LIMIT, async || {
+                    expected || !self.phone_gets_keys().await
+                })
+                .await;
                 self.phone_gets_keys().await
             }
             "bot's token" => self.bot_may("token", "me", json!({})).await,

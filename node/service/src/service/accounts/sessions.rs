@@ -259,10 +259,10 @@ impl Service {
         let mut sessions = self.sessions_of(&caller.user, Some(caller.session)).await?;
         if self.0.cluster.supports(Since::SecretRooms) {
             let readers = self.readers();
-            let reader = readers.of_user(&caller.user).await?;
+            let devices = readers.of_user(&caller.user).await?.secret_devices(&caller.user).await?;
             for listed in &mut sessions {
-                let device = reader.secret_device(&caller.user, &listed.session).await?;
-                listed.secret_key = device.map(|(key, ..)| key);
+                let device = devices.iter().find(|device| device.session == listed.session);
+                listed.secret_key = device.map(|device| device.key);
             }
         }
         Ok(Sessions { sessions })
@@ -287,7 +287,16 @@ impl Service {
                 let SessionRow { device, created_ms, seen_ms, .. } = row;
                 let seen_ms = seen_ms.max(created_ms);
                 let used_ms = if online { self.now_ms() } else { seen_ms };
-                sessions.push(SessionInfo { session, device, created_ms, seen_ms, used_ms, online, current, secret_key: None });
+                sessions.push(SessionInfo {
+                    session,
+                    device,
+                    created_ms,
+                    seen_ms,
+                    used_ms,
+                    online,
+                    current,
+                    secret_key: None,
+                });
             }
         }
         Ok(sessions)

@@ -4,6 +4,7 @@ use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::MemberState;
 use madang_rules::command::{FileOp, Refusal, RoomOp};
+use madang_rules::room::secret::SECRET_FILE_NAME;
 
 use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
@@ -47,7 +48,7 @@ impl Service {
             return Err(Refusal::NotMember.into());
         }
         // The room refuses it too, but only when its bytes are on the disks.
-        if room_row.is_secret && name != "secret" {
+        if room_row.is_secret && name != SECRET_FILE_NAME {
             let why = "a secret room takes only encrypted files, with the name `secret`";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::SecretRoom, why });
         }

@@ -76,7 +76,8 @@ impl Service {
         };
         let last = last.map(|(cid, _)| cid.clone());
         let is_own = |event: &Arc<RoomEvent>| {
-            event.row.user == *user && matches!(event.row.body, EventBody::Message { .. })
+            event.row.user == *user
+                && matches!(event.row.body, EventBody::Message { .. } | EventBody::SecretChange { .. })
         };
         Ok((events.into_iter().filter(is_own).collect(), last))
     }

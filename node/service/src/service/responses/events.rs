@@ -41,7 +41,9 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
         }
         EventBody::PollEnded { target } => EventKind::PollEnded { target },
         EventBody::Pressed { target, cid: _, button, once } => EventKind::Pressed { target, button, once },
-        EventBody::Commit { cid, previous, is_restart } => EventKind::Commit { cid, previous, restart: is_restart },
+        EventBody::Commit { cid, previous, is_restart } => {
+            EventKind::Commit { cid, previous, restart: is_restart }
+        }
         EventBody::Devices => EventKind::Devices {},
         EventBody::SecretChange { cid, target, data } => EventKind::SecretChange { cid, target, data },
         EventBody::Created { kind, title } => EventKind::Created { room_kind: kind.into(), title },

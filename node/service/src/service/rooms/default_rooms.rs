@@ -60,6 +60,9 @@ impl Service {
             if room_row.kind == RoomKind::Direct {
                 return Err(Refusal::DirectRoom.into());
             }
+            if room_row.is_secret {
+                return Err(Refusal::SecretRoom.into());
+            }
             if !may_bring_in(&room_row, me.as_ref()) {
                 let why = "join the room first; in a group you also need the right to invite";
                 return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });

@@ -104,7 +104,17 @@ impl Service {
         let (kind, members, picture_path) =
             (room_row.kind.into(), room_row.joined, room_picture_path(room, &room_row.picture));
         let (title, topic, picture) = (room_row.title, room_row.topic, room_row.picture);
-        Ok(Preview { room, kind, title, topic, picture, picture_path, members, joined, secret: room_row.is_secret })
+        Ok(Preview {
+            room,
+            kind,
+            title,
+            topic,
+            picture,
+            picture_path,
+            members,
+            joined,
+            secret: room_row.is_secret,
+        })
     }
 
     /// The same for somebody without an account.

@@ -23,7 +23,9 @@ impl Service {
                 let what = "field `secret`: a chat with oneself cannot be secret".to_owned();
                 return Err(ServiceError::BadRequest { what });
             }
-            (RoomKind::Direct, Some(with)) if is_secret => (secret_direct_room(&caller.user, &with), vec![with]),
+            (RoomKind::Direct, Some(with)) if is_secret => {
+                (secret_direct_room(&caller.user, &with), vec![with])
+            }
             (RoomKind::Direct, Some(with)) if with == caller.user => return self.self_chat(caller).await,
             (RoomKind::Direct, Some(with)) => (direct_room(&caller.user, &with), vec![with]),
             (RoomKind::Direct, None) => {

@@ -3,19 +3,23 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use madang_model::row::{GroupEpoch, Roster, SecretDevice, SecretRoomRow};
+use madang_model::row::{GroupEpoch, Roster};
 use madang_protocol::messages::Sent;
 use madang_protocol::mls;
 use madang_protocol::rooms::InRoom;
 use madang_protocol::secret::{AtCommit, LoggedCommit, SecretRoomState, SendSecret, SubmitCommit};
+use madang_rules::account::key_packages::SECRET_DEVICES_MAX;
 use madang_rules::command::{Refusal, RoomOp, SecretOp};
+use madang_rules::room::secret::SECRET_PLACES_MAX;
 
 use super::{bad_field, check_at_most, from_base64, to_base64};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
 /// A commit and its welcome together at most. Links between nodes carry 1 MiB, of which a batch may take a quarter.
-const COMMIT_BYTES_MAX: usize = 512 * 1024;
+const COMMIT_BYTES_MAX: u64 = 512 * 1024;
+/// All devices of a full room.
+const ROSTER_KEYS_MAX: u64 = SECRET_PLACES_MAX * SECRET_DEVICES_MAX as u64;
 /// The id of the room, and 16 random bytes.
 const GROUP_ID_BYTES: usize = 26 + 16;
 
@@ -27,7 +31,7 @@ impl Service {
         InRoom { room }: InRoom,
     ) -> Result<SecretRoomState, ServiceError> {
         let (row, last_seq) = self.readers().joined_secret_room(&caller.user, &room).await?;
-        let first_seq = own_device(&row, caller).map_or(0, |(_, first_seq)| *first_seq);
+        let first_seq = row.device(&caller.user, &caller.session).map_or(0, |(_, first_seq)| first_seq);
         let (mut devices, mut pending) = (Roster::new(), Vec::new());
         for (user, member) in row.members {
             if member.version == 0 {
@@ -37,7 +41,7 @@ impl Service {
         }
         Ok(SecretRoomState {
             commit_seq: row.commit_seq,
-            commit_needed: row.commit_needed || row.at.is_none(),
+            commit_needed: row.commit_needed,
             devices,
             roster: row.roster,
             pending,
@@ -66,11 +70,15 @@ impl Service {
             let why = "there is no commit at this seq, or retention has removed it";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::NoMessage, why });
         };
-        let is_added = own_device(&row, caller).is_some_and(|(device, _)| {
-            logged.added.get(&caller.user).is_some_and(|keys| keys.contains(&device.key))
-        });
+        let is_added = row
+            .device(&caller.user, &caller.session)
+            .is_some_and(|(key, _)| logged.added.get(&caller.user).is_some_and(|keys| keys.contains(&key)));
         let (commit, welcome) = if is_added { (None, logged.welcome) } else { (logged.commit, None) };
-        Ok(LoggedCommit { roster: logged.roster, commit: commit.map(to_base64), welcome: welcome.map(to_base64) })
+        Ok(LoggedCommit {
+            roster: logged.roster,
+            commit: commit.map(to_base64),
+            welcome: welcome.map(to_base64),
+        })
     }
 
     /// Logs an encrypted message, or a change of one, if it is of the room's epoch.
@@ -82,11 +90,6 @@ impl Service {
         let op = SecretOp::Send { session: caller.session, cid, at, data, file, target };
         self.submit_command(caller, room, RoomOp::Secret(op)).sent().await
     }
-}
-
-/// The caller's device as the room knows it, with its `first_seq`.
-fn own_device<'r>(row: &'r SecretRoomRow, caller: &Caller) -> Option<&'r (SecretDevice, u64)> {
-    row.members.get(&caller.user)?.devices.iter().find(|(device, _)| device.session == caller.session)
 }
 
 fn commit_op(caller: &Caller, request: SubmitCommit) -> Result<SecretOp, ServiceError> {

@@ -12,7 +12,8 @@ use madang_protocol::mls;
 use madang_protocol::secret::{
     ClaimKeyPackages, ClaimedKeyPackage, ClaimedKeyPackages, OwnSecretDevice, PublishKeyPackages,
 };
-use madang_rules::command::{AccountOp, KeyPackageOp, Op, Refusal, Reply, RoomOp, SecretOp};
+use madang_rules::account::key_packages::KEY_PACKAGES_MAX;
+use madang_rules::command::{AccountOp, KeyPackageOp, Op, Reply, RoomOp, SecretOp};
 
 use super::{bad_field, check_at_most, from_base64, to_base64, up_to_date};
 use crate::service::caller::Caller;
@@ -20,9 +21,9 @@ use crate::service::messages::send::unexpected;
 use crate::service::{Service, ServiceError};
 
 /// The size of a key package at most. One of the profile has about 300 bytes.
-const PACKAGE_BYTES_MAX: usize = 1_024;
+const PACKAGE_BYTES_MAX: u64 = 1_024;
 /// Devices in one claim at most.
-const CLAIMED_MAX: usize = 200;
+const CLAIMED_MAX: u64 = 200;
 /// Users whose shards are asked for packages at the same time.
 const CLAIMS_AT_ONCE: usize = 32;
 
@@ -65,9 +66,7 @@ impl Service {
         let (row, _) = self.readers().joined_secret_room(&caller.user, &room).await?;
         let mut claims = Vec::new();
         for (user, wanted) in devices {
-            let Some(member) = row.members.get(&user) else { continue };
-            let known = member.devices.iter().map(|(device, _)| device.key);
-            let keys: Vec<DeviceKey> = known.filter(|key| wanted.contains(key)).collect();
+            let keys: Vec<DeviceKey> = wanted.into_iter().filter(|key| row.has_device(&user, key)).collect();
             if !keys.is_empty() {
                 claims.push(self.claim_of(user, caller.user.clone(), keys));
             }
@@ -85,18 +84,19 @@ impl Service {
         keys: Vec<DeviceKey>,
     ) -> Result<Vec<ClaimedKeyPackage>, ServiceError> {
         let shard = self.0.cluster.slots().of_user(&user);
-        let op = Op::User { user: user.clone(), op: AccountOp::KeyPackages(KeyPackageOp::Claim { by, keys }) };
-        let packages = match self.0.cluster.propose(shard, op).await.map_err(ServiceError::from) {
-            Ok(Ok(Reply::KeyPackages(packages))) => packages,
-            Ok(Ok(other)) => return Err(unexpected("claim_key_packages", &other)),
-            // The account has ended, and the room does not know yet.
-            Ok(Err(Refusal::NoUser | Refusal::Suspended { .. })) => Vec::new(),
-            Ok(Err(refusal)) => return Err(refusal.into()),
-            // A package that was handed out to nobody is only used up.
-            Err(ServiceError::Timeout) => {
-                return Err(ServiceError::Unavailable(format!("the shard of {user} does not respond")));
-            }
-            Err(error) => return Err(error),
+        let op =
+            Op::User { user: user.clone(), op: AccountOp::KeyPackages(KeyPackageOp::Claim { by, keys }) };
+        // The caller can simply retry: a package that nobody has received is only used up.
+        let outcome =
+            self.0.cluster.propose(shard, op).await.map_err(|error| match ServiceError::from(error) {
+                ServiceError::Timeout => {
+                    ServiceError::Unavailable(format!("the shard of {user} does not respond"))
+                }
+                other => other,
+            })?;
+        let packages = match outcome? {
+            Reply::KeyPackages(packages) => packages,
+            other => return Err(unexpected("claim_key_packages", &other)),
         };
         let claimed = packages.into_iter();
         Ok(claimed
@@ -125,7 +125,7 @@ fn publication(caller: &Caller, request: PublishKeyPackages) -> Result<KeyPackag
     for (index, text) in request.packages.iter().enumerate() {
         let package = read(&format!("packages[{index}]"), text)?;
         // Each is handed out once.
-        if packages.len() < PACKAGES_MAX && !packages.contains(&package) {
+        if packages.len() < KEY_PACKAGES_MAX && !packages.contains(&package) {
             packages.push(package);
         }
     }

@@ -10,7 +10,7 @@ use madang_model::row::{
     ReportRow, ReportState, ReportTarget, StaffRole,
 };
 use madang_protocol::accounts::Empty;
-use madang_protocol::fields::Note;
+use madang_protocol::fields::{Note, ReportedWords};
 use madang_protocol::staff::{
     Appoint, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage, Staff, StaffMember,
 };
@@ -37,11 +37,13 @@ impl Service {
     /// Reports a message or a user to the staff. A repeated report changes nothing while the first one is
     /// open. After that it is a new report.
     pub async fn report(&self, caller: &Caller, request: MakeReport) -> Result<Reported, ServiceError> {
-        let MakeReport { room, seq, user, reason, note } = request;
+        let MakeReport { room, seq, user, reason, note, words } = request;
         let (reason, note) = (reason.into(), note.map_or_else(String::new, Note::into_string));
+        let words = words.map(ReportedWords::into_string).filter(|words| !words.is_empty());
+        let is_unverified = words.is_some();
         let (target, context) = match (room, seq, user) {
             (Some(room), Some(seq), _) => {
-                let found = self.message_and_context(caller, room, seq).await?;
+                let found = self.message_and_context(caller, (room, seq), words).await?;
                 self.keep_reported_file(caller, room, seq).await?;
                 found
             }
@@ -55,7 +57,7 @@ impl Service {
             }
         };
         let report = self.open_report(report_id(&caller.user, &target)).await?;
-        let op = StaffOp::Report { report, target, reason, note, context };
+        let op = StaffOp::Report { report, target, reason, note, context, is_unverified };
         let is_new = self.staff_reader().await?.report(&report).await?.is_none();
         self.change_staff(caller, op).await?;
         if is_new && self.0.cluster.supports(Since::EndingRights) {
@@ -281,16 +283,21 @@ impl Service {
         Ok(row.ok_or(Refusal::NotStaff)?.role)
     }
 
-    /// A message that the caller can read, with the messages around it.
+    /// A message that the caller can read, with the messages around it. In a secret room, `words` stand for its text.
     async fn message_and_context(
         &self,
         caller: &Caller,
-        room: RoomId,
-        seq: u64,
+        (room, seq): (RoomId, u64),
+        words: Option<String>,
     ) -> Result<(ReportTarget, Vec<ReportQuote>), ServiceError> {
         let readers = self.readers();
-        if readers.member_row(&caller.user, &room).await?.state != MemberState::Joined {
+        let (room_row, me) = readers.visible_room(&caller.user, &room).await?;
+        if me.is_none_or(|me| me.state != MemberState::Joined) {
             return Err(Refusal::NotMember.into());
+        }
+        if words.is_some() && !room_row.is_secret {
+            let what = "field `words`: only with a message of a secret room".to_owned();
+            return Err(ServiceError::BadRequest { what });
         }
         let reader = readers.of_room(&room).await?;
         let mut page = reader.events(&room, LogPage::Around(seq), CONTEXT_EVENTS, CONTEXT_BYTES_MAX).await?;
@@ -307,7 +314,10 @@ impl Service {
                 seq: event.seq,
                 at_ms: event.row.at_ms,
                 user: event.row.user.clone(),
-                text: cut(&evidence(text, extra.as_deref())).to_owned(),
+                text: match &words {
+                    Some(words) if event.seq == seq => words.clone(),
+                    _ => cut(&evidence(text, extra.as_deref())).to_owned(),
+                },
             }),
             _ => None,
         });
