@@ -7,7 +7,7 @@
 //! seconds are averaged, so a rate is exact over its window, lags by one second, and is 0 once the window has
 //! passed.
 
-use madang_rules::command::{RoomOp, WebhookOp};
+use madang_rules::command::{RoomOp, SecretOp, WebhookOp};
 use madang_rules::meta::HeatLimits;
 
 /// Seconds over which a rate is averaged.
@@ -34,9 +34,10 @@ impl RequestKind {
     /// The kind of a command; `None`: it is not counted.
     pub(crate) fn by(op: &RoomOp) -> Option<Self> {
         match op.without_key() {
-            RoomOp::Send { .. } | RoomOp::Message(_) | RoomOp::Webhook(WebhookOp::Post { .. }) => {
-                Some(Self::Send)
-            }
+            RoomOp::Send { .. }
+            | RoomOp::Message(_)
+            | RoomOp::Secret(SecretOp::Send { .. } | SecretOp::Commit { .. })
+            | RoomOp::Webhook(WebhookOp::Post { .. }) => Some(Self::Send),
             RoomOp::Join | RoomOp::JoinByLink(_) => Some(Self::Join),
             RoomOp::BotEnters { entry, .. } => Self::by(&entry.of_person()),
             _ => None,

@@ -9,7 +9,9 @@ use std::time::Duration;
 use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::CommunityValues;
-use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, Refusal, RoomOp};
+use madang_rules::command::{
+    AccountOp, Command, KeyPackageOp, MetaOp, Op, Outcome, Refusal, RoomOp, SecretOp,
+};
 use madang_rules::meta::{MetaRow, Tunables};
 use madang_rules::ownership::slot_of_op;
 use tokio::sync::{oneshot, watch};
@@ -321,6 +323,7 @@ fn is_repeatable(op: &Op) -> bool {
                 | RoomOp::Import(_)
                 | RoomOp::ByServer { .. }
                 | RoomOp::Live(_)
+                | RoomOp::Secret(SecretOp::Send { .. } | SecretOp::Commit { .. } | SecretOp::Turn { .. })
         ),
         Op::User { op: AccountOp::LogIn { open, .. }, .. } => {
             matches!(**open, AccountOp::OpenIdentitySession { .. })
@@ -332,6 +335,7 @@ fn is_repeatable(op: &Op) -> bool {
                     | AccountOp::SessionSeen(_)
                     | AccountOp::Notification(_)
                     | AccountOp::Bot(_)
+                    | AccountOp::KeyPackages(KeyPackageOp::Publish { .. })
                     | AccountOp::Server(_)
                     | AccountOp::SignUpIdentity { .. }
                     | AccountOp::OpenIdentitySession { .. }

@@ -7,6 +7,7 @@ use madang_model::row::{
     Blocked, DirectBlocksRow, Feature, MemberRow, MemberState, Right, RoomKind, RoomLife, RoomRow,
 };
 use madang_rules::command::Refusal;
+use madang_rules::direct_room::blocks_room;
 
 /// Whether a user may send typing notices to a room.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +31,7 @@ pub(super) async fn typing_permission(
     let Some(head) = reader.room(room).await? else { return Ok(TypingPermission::Refused(Refusal::NoRoom)) };
     let member = reader.member(room, user).await?;
     let pair = match head.kind {
-        RoomKind::Direct => reader.direct_blocks(room).await?.unwrap_or_default(),
+        RoomKind::Direct => reader.direct_blocks(&blocks_room(room, &head)).await?.unwrap_or_default(),
         RoomKind::Group | RoomKind::Open => DirectBlocksRow::default(),
     };
     Ok(match check(&head, member.as_ref(), &pair, now_ms) {

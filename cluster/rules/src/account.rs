@@ -16,6 +16,9 @@ pub(super) mod files;
 pub(super) mod identity;
 #[cfg(test)]
 mod identity_tests;
+pub mod key_packages;
+#[cfg(test)]
+mod key_packages_tests;
 mod left_rooms;
 pub mod links;
 #[cfg(test)]
@@ -67,6 +70,9 @@ pub(super) fn decide(
     if let AccountOp::Server(op) = op {
         return server::decide(scope, (user, known), op).map(|()| None);
     }
+    if let AccountOp::KeyPackages(op) = op {
+        return key_packages::decide(scope, (user, known), op);
+    }
     let is_for_server =
         matches!(op, AccountOp::SessionSeen(_) | AccountOp::Bot(BotOp::List { .. } | BotOp::Unlist(_)));
     if user.is_server() && !is_for_server {
@@ -104,7 +110,7 @@ fn change(
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
         AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
-        AccountOp::Readmit { .. } | AccountOp::Server(_) => return Ok(None),
+        AccountOp::Readmit { .. } | AccountOp::Server(_) | AccountOp::KeyPackages(_) => return Ok(None),
         AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } | AccountOp::LogIn { .. } => {
             if log_in(scope, (user, &mut row), op)? == SessionOpening::Repeated {
                 return Ok(None);

@@ -18,6 +18,8 @@ mod golden_newcomer_tests;
 #[cfg(test)]
 mod golden_notification_tests;
 #[cfg(test)]
+mod golden_secret_tests;
+#[cfg(test)]
 mod golden_server_tests;
 #[cfg(test)]
 mod golden_split_tests;
@@ -27,6 +29,7 @@ mod import;
 mod live;
 mod message;
 mod meta;
+mod meta_refusal;
 mod moderation;
 #[cfg(test)]
 mod moderation_tests;
@@ -37,6 +40,7 @@ mod refusal;
 mod reindex;
 mod room;
 mod second_factor;
+mod secret;
 mod server;
 mod staff;
 mod sweep;
@@ -47,7 +51,7 @@ mod webhook;
 use std::fmt;
 use std::sync::Arc;
 
-use madang_model::id::{IdentityId, RoomId, UserId};
+use madang_model::id::{DeviceKey, IdentityId, RoomId, UserId};
 use madang_model::row::{Effect, UnreadCounts};
 use serde::{Deserialize, Serialize};
 
@@ -61,6 +65,7 @@ pub use live::LiveOp;
 pub use message::MessageOp;
 pub use meta::serde_id;
 pub use meta::{MetaOp, NewNode};
+pub use meta_refusal::MetaRefusal;
 pub use moderation::ModerationOp;
 pub use notification::{
     InboxCorrection, NotificationCall, NotificationDelivery, NotificationOp, QuietHoursChange,
@@ -68,10 +73,11 @@ pub use notification::{
 };
 pub use own_webhook::OwnWebhookOp;
 pub use presence::{PresenceOp, StatusChange};
-pub use refusal::{MetaRefusal, Refusal};
+pub use refusal::Refusal;
 pub use reindex::ReindexOp;
 pub use room::{BotEntry, MarkerMove, NewcomerOp, RoomOp, StaffRoomOp, StandsIn};
 pub use second_factor::{CodeProof, SecondFactorOp};
+pub use secret::{KeyPackageOp, SecretOp};
 pub use server::{RoomSetup, ServerAccountOp, ServerRoomOp};
 pub use staff::{Authority, StaffOp};
 pub use sweep::{AccountSweep, SweepOp};
@@ -255,6 +261,9 @@ pub enum Reply {
     /// guess is stored. From format 12 on.
     #[serde(rename = "180")]
     WrongCode,
+    /// One key package for each of the claimed devices that exists. From format 12 on.
+    #[serde(rename = "250")]
+    KeyPackages(Vec<(DeviceKey, bytes::Bytes)>),
     /// META has admitted the node.
     #[serde(rename = "4")]
     Joined {
@@ -300,6 +309,7 @@ impl Op {
             Self::OutboxDone(ids) => ids.len() * 9,
             Self::User { op: AccountOp::Server(op), .. } => 256 + op.approx_bytes(),
             Self::User { op: AccountOp::Bot(op), .. } => 256 + op.approx_bytes(),
+            Self::User { op: AccountOp::KeyPackages(op), .. } => 256 + op.approx_bytes(),
             Self::User { op: AccountOp::SetSections { sections, .. }, .. } => {
                 256 + madang_model::row::sections_bytes(sections)
             }

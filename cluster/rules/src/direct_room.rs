@@ -2,11 +2,12 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{Blocked, table};
+use madang_model::row::{Blocked, RoomRow, table};
 use sha2::{Digest, Sha256};
 
 use super::command_scope::CommandScope;
 use crate::command::Refusal;
+use crate::slots::Slot;
 
 /// The id of the direct room of two users, independent of their order: the first half of a hash over both
 /// user ids. User ids contain no byte 0, so two pairs never have the same input.
@@ -17,6 +18,26 @@ pub fn direct_room(a: &UserId, b: &UserId) -> RoomId {
     hash.update(less.as_str());
     hash.update([0]);
     hash.update(greater.as_str());
+    id_of(hash)
+}
+
+/// The id of their secret room. It is in the slot of their direct room, so that its commands can read the blocks there.
+pub fn secret_direct_room(a: &UserId, b: &UserId) -> RoomId {
+    let plain = direct_room(a, b);
+    let (slot, hash) = (Slot::of_room(&plain), Sha256::new().chain_update("secret").chain_update(plain.0));
+    let mut numbered = (0..=u32::MAX).map(|number| id_of(hash.clone().chain_update(number.to_be_bytes())));
+    numbered.find(|id| Slot::of_room(id) == slot).unwrap_or(plain)
+}
+
+/// The id under which the blocks between the two users of a direct room are stored.
+pub fn blocks_room(room: &RoomId, room_row: &RoomRow) -> RoomId {
+    match &room_row.pair {
+        Some((a, b)) if room_row.is_secret => direct_room(a, b),
+        _ => *room,
+    }
+}
+
+fn id_of(hash: Sha256) -> RoomId {
     let digest: [u8; 32] = hash.finalize().into();
     let mut id = [0; 16];
     for (to, from) in id.iter_mut().zip(digest) {
@@ -45,8 +66,9 @@ pub(super) fn apply_block(
 pub(super) fn check(
     scope: &CommandScope<'_, '_>,
     room: &RoomId,
+    room_row: &RoomRow,
 ) -> Result<Result<(), Refusal>, StorageError> {
-    let row = scope.rows.load(table::DIRECT_BLOCKS, room)?;
+    let row = scope.rows.load(table::DIRECT_BLOCKS, &blocks_room(room, room_row))?;
     let blocked = row.is_some_and(|row| [row.lesser.0, row.greater.0].contains(&Blocked::Yes));
     Ok(if blocked { Err(Refusal::Private) } else { Ok(()) })
 }

@@ -3,7 +3,7 @@
 
 use madang_model::row::Effect;
 
-use super::account::{bots, contacts, files, mentions, room_list, suspension};
+use super::account::{bots, contacts, files, key_packages, mentions, room_list, suspension};
 use super::command_scope::{CommandScope, CommandStop};
 use super::{direct_room, room};
 
@@ -29,5 +29,11 @@ pub(super) fn apply_effect(scope: &mut CommandScope<'_, '_>, effect: &Effect) ->
         Effect::OwnerSuspended { bot, now } => Ok(bots::owner_suspended(scope, bot, now)?),
         Effect::Accepted { room, bot, room_seq } => room::accepted(scope, room, bot, *room_seq),
         Effect::Declined { room, user, room_seq } => room::declined(scope, room, user, *room_seq),
+        Effect::SecretJoined { user, room, joined_seq } => {
+            Ok(key_packages::add_room(scope, user, (room, *joined_seq))?)
+        }
+        Effect::SecretDevices { room, user, joined_seq, version, devices } => {
+            Ok(room::secret_members::apply_devices(scope, (room, user), (*joined_seq, *version), devices)?)
+        }
     }
 }

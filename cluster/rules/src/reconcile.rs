@@ -10,6 +10,7 @@ mod accounts;
 mod contacts;
 mod references;
 mod rooms;
+mod secret;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,11 +74,14 @@ pub fn reconcile<S: OfflineShard>(
     let shards = shards.iter_mut().map(|shard| shard as &mut dyn OfflineShard).collect();
     let mut all = Reconciler { shards, slots, now_ms, repairs: Repairs::new(), checked: BTreeSet::new() };
     // Until all that names a lost event is gone, no room may log an event: it would take the lost one's seq.
-    all.deliver(|effect| !matches!(effect, Effect::Accepted { .. } | Effect::Declined { .. }))?;
+    all.deliver(|effect| {
+        !matches!(effect, Effect::Accepted { .. } | Effect::Declined { .. } | Effect::SecretDevices { .. })
+    })?;
     accounts::reconcile(&mut all)?;
     contacts::reconcile(&mut all)?;
     references::reconcile(&mut all)?;
     rooms::reconcile(&mut all)?;
+    secret::reconcile(&mut all)?;
     all.deliver(|_| true)?;
     Ok(all.repairs)
 }

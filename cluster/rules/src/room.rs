@@ -53,6 +53,10 @@ pub mod rights;
 #[cfg(test)]
 mod rights_tests;
 mod roles;
+pub mod secret;
+pub(crate) mod secret_members;
+#[cfg(test)]
+mod secret_tests;
 mod self_chat;
 mod send;
 mod server;
@@ -75,7 +79,7 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{FileState, MemberState, ReadPrivacy, RoomKind, RoomLife};
 
 use super::command_scope::{CommandScope, CommandStop};
-use crate::command::{FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
+use crate::command::{BotEntry, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
 
 pub(super) use archive::bury;
 pub use edits::EDITS_MAX;
@@ -113,6 +117,7 @@ pub(super) fn decide(
         RoomOp::Live(op) => return live::decide(scope, room, user, op),
         RoomOp::CreateSelfChat => return self_chat::create(scope, room, user).map(|()| None),
         RoomOp::Webhook(op) => return webhooks::decide(scope, room, user, op),
+        RoomOp::Secret(op) => return secret::decide(scope, room, user, op),
         RoomOp::Import(op) => return import::decide(scope, room, user, op),
         _ => {}
     }
@@ -126,10 +131,15 @@ pub(super) fn decide(
         RoomOp::ByStaff(op) => by_staff(scope, context, *op),
         RoomOp::Newcomer(op) => newcomers::decide(scope, context, op).map(|()| None),
         RoomOp::BotEnters { owner, entry } => {
+            // Outsiders without a link learn nothing about the room.
+            if context.me.is_some() || matches!(entry, BotEntry::Link(_)) {
+                context.not_secret()?;
+            }
             restrictions::check_owner(scope, &context, owner, entry)?;
             decide(scope, room, user, &entry.of_person())
         }
         RoomOp::Send { cid, text, after, extra, stands_in } if user.is_server() => {
+            context.not_secret()?;
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
             send::send_as_system(scope, context, &send::SendCommand { cid, text, after, extra, stands_in })
                 .map(Some)
@@ -165,8 +175,10 @@ fn by_member(
         | RoomOp::ByKey { .. }
         | RoomOp::UnlessMuted(_)
         | RoomOp::Live(_)
+        | RoomOp::Secret(_)
         | RoomOp::BotEnters { .. } => Ok(()),
         RoomOp::Send { cid, text, after, extra, stands_in } => {
+            context.not_secret()?;
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
             let said = send::SendCommand { cid, text, after, extra, stands_in };
             return send::send(scope, context, &said).map(Some);
@@ -257,6 +269,9 @@ fn apply_message_op(
     context: MemberContext<'_>,
     op: &MessageOp,
 ) -> Result<Reply, CommandStop> {
+    if matches!(op, MessageOp::Edit { .. } | MessageOp::React { .. }) {
+        context.not_secret()?;
+    }
     match op {
         MessageOp::Edit { target, cid, to } => edits::edit(scope, context, *target, cid.as_ref(), to),
         MessageOp::Delete { target } => edits::delete(scope, context, *target),

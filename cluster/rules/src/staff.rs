@@ -24,8 +24,9 @@ pub(super) fn decide(
     op: &StaffOp,
 ) -> Result<(), CommandStop> {
     match op {
-        StaffOp::Report { report, target, reason, note, context } => {
-            let words = reports::ReportText { target, reason: *reason, note, context };
+        StaffOp::Report { report, target, reason, note, context, is_unverified } => {
+            let (reason, is_unverified) = (*reason, *is_unverified);
+            let words = reports::ReportText { target, reason, note, context, is_unverified };
             Ok(reports::take_in(scope, *report, by, &words)?)
         }
         StaffOp::Move { report, to, note } => {

@@ -1,19 +1,36 @@
 //! What a backup and a restored cluster keep of a row: nobody is logged in, and what waited to be sent to devices is not
 //! sent, since it may have been. META's live key is left out too, and so are reset links and links that confirm a mail
-//! address, which may have been used since. Effects between shards stay, and so do the server keys.
+//! address, which may have been used since. The devices of secret rooms end with their sessions. Effects between shards
+//! stay, and so do the server keys.
 
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::row::table::TableKey;
-use madang_model::row::{MailRow, NotificationSettingsRow, PushDueRow, Row, UserRow, table};
+use madang_model::row::{
+    Effect, MailRow, NotificationSettingsRow, OutboxRow, PushDueRow, Row, SecretRoomRow, SecretUserRow,
+    UserRow, table,
+};
 use madang_rules::meta::{META_KEY, MetaRow};
 
 /// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
 pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
     let row = match key.first().copied() {
         Some(table::id::SESSION | table::id::USER) if is_of_server(key) => return Ok(Some(value)),
-        Some(table::id::SESSION | table::id::PUSH_QUEUE | table::id::RESET_LINK) => return Ok(None),
+        Some(
+            table::id::SESSION | table::id::PUSH_QUEUE | table::id::RESET_LINK | table::id::KEY_PACKAGES,
+        ) => return Ok(None),
+        Some(table::id::SECRET_ROOM) => SecretRoomRow::decode(&value)?.without_devices().encode()?,
+        Some(table::id::SECRET_USER) => {
+            SecretUserRow { devices: Vec::new(), ..SecretUserRow::decode(&value)? }.encode()?
+        }
+        Some(table::id::OUTBOX) => match OutboxRow::decode(&value) {
+            Ok(OutboxRow { effect: Effect::SecretDevices { room, user, joined_seq, version, .. } }) => {
+                let effect = Effect::SecretDevices { room, user, joined_seq, version, devices: Vec::new() };
+                OutboxRow { effect }.encode()?
+            }
+            _ => return Ok(Some(value)),
+        },
         Some(table::id::MAIL) => MailRow { link: None, ..MailRow::decode(&value)? }.encode()?,
         Some(table::id::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
         Some(table::id::NOTIFICATION_SETTINGS) => {
@@ -37,8 +54,10 @@ fn is_of_server(key: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::SessionId;
-    use madang_model::row::{AccountState, OneTimeLink, PushAddress, PushDevice, PushLanguage};
+    use madang_model::id::{DeviceKey, RoomId, SessionId};
+    use madang_model::row::{
+        AccountState, OneTimeLink, PushAddress, PushDevice, PushLanguage, SecretDevice, SecretMember,
+    };
 
     use super::*;
 
@@ -81,6 +100,27 @@ mod tests {
         let mail = MailRow { address: "a@b".into(), is_confirmed: false, link };
         assert_eq!(after(table::id::MAIL, &mail), MailRow { link: None, ..mail.clone() });
         assert_eq!(kept(&[table::id::RESET_LINK], Bytes::new()).unwrap(), None);
+    }
+
+    #[test]
+    fn secret_rooms_stay_and_no_device_does() {
+        let (room, user) = (RoomId([1; 16]), UserId::parse("minji").unwrap());
+        let device = SecretDevice { session: SessionId([1; 16]), key: DeviceKey([2; 32]) };
+        let of_user = |devices| SecretUserRow { version: 3, devices, rooms: [(room, 1)].into() };
+        assert_eq!(after(table::id::SECRET_USER, &of_user(vec![device])), of_user(Vec::new()));
+        let of_room = |devices, commit_needed| {
+            let members = [(user.clone(), SecretMember { joined_seq: 1, version: 2, devices })].into();
+            SecretRoomRow { commit_seq: 4, commit_needed, members, ..SecretRoomRow::default() }
+        };
+        assert_eq!(
+            after(table::id::SECRET_ROOM, &of_room(vec![(device, 4)], false)),
+            of_room(Vec::new(), true)
+        );
+        let waiting = |devices| OutboxRow {
+            effect: Effect::SecretDevices { room, user: user.clone(), joined_seq: 1, version: 3, devices },
+        };
+        assert_eq!(after(table::id::OUTBOX, &waiting(vec![device])), waiting(Vec::new()));
+        assert_eq!(kept(&[table::id::KEY_PACKAGES], Bytes::new()).unwrap(), None);
     }
 
     #[test]

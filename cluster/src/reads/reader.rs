@@ -20,6 +20,7 @@ mod query;
 mod read_table;
 mod rooms;
 mod scope;
+mod secret;
 mod servers;
 mod siblings;
 mod staff;

@@ -3,8 +3,8 @@
 
 use madang_model::row::{RoomKind, Switch};
 use madang_rules::command::{
-    AccountOp, BotOp, FileOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, ServerAccountOp,
-    ServerRoomOp, StaffOp, WebhookOp,
+    AccountOp, BotOp, FileOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp,
+    SecretOp, ServerAccountOp, ServerRoomOp, StaffOp, WebhookOp,
 };
 
 /// Whether a command makes the data grow.
@@ -12,9 +12,12 @@ pub(crate) fn grows_data(op: &Op) -> bool {
     match op {
         Op::Room { op, .. } => match op.without_key() {
             // The same command opens a direct room that exists.
-            RoomOp::Create { kind, .. } => *kind != RoomKind::Direct,
+            RoomOp::Create { kind, .. } | RoomOp::Secret(SecretOp::Create { kind, .. }) => {
+                *kind != RoomKind::Direct
+            }
             RoomOp::Message(MessageOp::Vote { answers, .. }) => !answers.is_empty(),
             RoomOp::Send { .. }
+            | RoomOp::Secret(SecretOp::Send { .. } | SecretOp::Commit { .. })
             | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::React { to: Switch::On, .. })
             | RoomOp::Message(MessageOp::Press { .. })
             | RoomOp::Live(LiveOp::Finish { .. })
@@ -41,6 +44,7 @@ pub(crate) fn grows_data(op: &Op) -> bool {
                 )
                 | AccountOp::SetSaved { to: Switch::On, .. }
                 | AccountOp::SetSections { .. }
+                | AccountOp::KeyPackages(KeyPackageOp::Publish { .. })
                 | AccountOp::Bot(BotOp::List { .. } | BotOp::Create { .. })
         ),
         Op::Staff { op: StaffOp::ChangeCommunity { logo, .. }, .. } => logo.is_some(),

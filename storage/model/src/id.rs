@@ -36,6 +36,9 @@ pub enum IdError {
     /// Not a valid emoji.
     #[error("an emoji has 1 to 64 bytes without spaces or control characters")]
     Emoji,
+    /// Not a valid key of a device.
+    #[error("the key of a device has 32 bytes, in standard base64 with padding")]
+    DeviceKey,
 }
 
 /// The shortest user id, in bytes.
@@ -245,6 +248,8 @@ mod link;
 pub use link::{LinkCode, LinkId, LinkSecret};
 mod identity;
 pub use identity::IdentityId;
+mod device_key;
+pub use device_key::DeviceKey;
 id128!(ReportId, IdError::Report);
 id128!(FileId, IdError::File);
 

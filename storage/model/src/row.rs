@@ -27,6 +27,8 @@ mod golden_notification_tests;
 #[cfg(test)]
 mod golden_people_tests;
 #[cfg(test)]
+mod golden_secret_tests;
+#[cfg(test)]
 mod golden_server_tests;
 #[cfg(test)]
 mod golden_tests;
@@ -44,6 +46,7 @@ mod room_activity;
 mod room_settings;
 mod saved;
 mod second_factor;
+mod secret;
 mod sections;
 mod serialize;
 mod server;
@@ -100,6 +103,10 @@ pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};
 pub use second_factor::{AuthenticatorKey, RecoveryHash, SecondFactorRow};
+pub use secret::{
+    GroupEpoch, KeyPackagesRow, Roster, SecretCommitRow, SecretDevice, SecretMember, SecretRoomRow,
+    SecretUserRow,
+};
 pub use sections::{SectionEntry, SectionsRow, sections_bytes};
 pub use server::{CustomData, ServerAct, ServerRoomRow, UserPermit};
 pub use staff::{

@@ -123,7 +123,9 @@ features! {
         /// The audit log keeps the entries of server keys apart, and removes the oldest.
         BoundedAudit,
         /// Gateways, regions, and operations that are forwarded to their data.
-        Gateways;
+        Gateways,
+        /// Secret rooms, the devices of users and their key packages, and reports with unverified words.
+        SecretRooms;
 }
 
 impl Since {

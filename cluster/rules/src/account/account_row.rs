@@ -4,7 +4,7 @@ use madang_model::StorageError;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{UserRow, table};
 
-use super::{identity, notifications, search_names};
+use super::{identity, key_packages, notifications, search_names};
 use crate::command_scope::CommandScope;
 use crate::event::{SessionEnd, ShardEvent};
 
@@ -17,7 +17,8 @@ pub(crate) fn set_search_names(
     search_names::rename(scope, user, names)
 }
 
-/// Deletes sessions and publishes their end, which closes their sockets. Their devices are called no more.
+/// Deletes sessions and publishes their end, which closes their sockets. Their devices are called no more, and lose
+/// their places in secret rooms.
 pub(crate) fn end(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
@@ -29,6 +30,7 @@ pub(crate) fn end(
         scope.rows.remove(table::SESSION, (user, session));
         scope.tell(ShardEvent::SessionEnded { user: user.clone(), session: *session, why });
     }
+    key_packages::end_devices(scope, user, sessions)?;
     notifications::remove_devices(scope, user, sessions)
 }
 

@@ -16,7 +16,7 @@ use super::account_row::{end, save};
 use super::{bots, contacts, notifications, search_names};
 use crate::command::{AccountSweep, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::direct_room::direct_room;
+use crate::direct_room::{direct_room, secret_direct_room};
 use crate::event::{SessionEnd, ShardEvent};
 
 /// Rows that exist once per user and go with the first command. [`table::CONTACT_SETTINGS`] is needed until the last
@@ -38,6 +38,7 @@ pub(super) fn delete(
     search_names::forget(scope, user)?;
     super::saved::forget(scope, user)?;
     super::second_factor::forget(scope, user)?;
+    super::key_packages::forget(scope, user)?;
     super::sections::forget(scope, user)?;
     super::displaced::forget(scope, user)?;
     super::links::remove_mail(scope, user)?;
@@ -93,6 +94,11 @@ pub(crate) fn sweep(
             let room = direct_room(user, other);
             scope.rows.remove(table::USER_ROOM, (user, &room));
             notifications::forget(scope, user, &NotificationSubject::Room(room))?;
+            let secret = secret_direct_room(user, other);
+            if scope.rows.has(table::USER_ROOM, (user, &secret))? {
+                scope.rows.remove(table::USER_ROOM, (user, &secret));
+                notifications::forget(scope, user, &NotificationSubject::Room(secret))?;
+            }
             // No later change of the block can have a newer version.
             let (by, other, version) = (user.clone(), other.clone(), u64::MAX);
             scope.effect(Effect::PairBlock { room, by, other, blocked: Blocked::Yes, version })?;

@@ -4,7 +4,7 @@ use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Effect, MemberState, NotificationSubject, Switch, Until, UserRoomRow, table};
 
-use super::{bots, contacts, deletion, left_rooms, notifications};
+use super::{bots, contacts, deletion, key_packages, left_rooms, notifications};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
@@ -37,6 +37,10 @@ pub(crate) fn apply_state(
         return Ok(());
     }
     let mut state = new_entry.state;
+    // An invitation may overtake the departure before it.
+    if state != Some(MemberState::Joined) {
+        key_packages::remove_room(scope, user, (room, room_seq))?;
+    }
     if deletion::is_deleted(scope, user)? {
         match state {
             Some(_) => deletion::resume(scope, user)?,

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
 use super::second_factor::{CodeProof, SecondFactorOp};
-use super::{AccountLinkOp, BotOp, NotificationOp, PresenceOp, ServerAccountOp};
+use super::{AccountLinkOp, BotOp, KeyPackageOp, NotificationOp, PresenceOp, ServerAccountOp};
 
 /// An operation on an account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -221,6 +221,9 @@ pub enum AccountOp {
     /// An operation on the server keys, or by one. From format 11 on.
     #[serde(rename = "160")]
     Server(ServerAccountOp),
+    /// An operation on the key packages of the user's devices. From format 12 on.
+    #[serde(rename = "250")]
+    KeyPackages(KeyPackageOp),
 }
 
 /// Serializes 32 bytes as one binary value.

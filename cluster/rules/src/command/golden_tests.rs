@@ -177,7 +177,14 @@ fn commands_to_the_desk_and_effects_on_people_keep_their_bytes() {
     let quoted = ReportQuote { seq: 1, at_ms: 2, user: user(), text: "x".into() };
     let (target, note) = (ReportTarget::User(user()), "n".to_owned());
     safety(
-        StaffOp::Report { report, target, reason: Reason::Hate, note: note.clone(), context: vec![quoted] },
+        StaffOp::Report {
+            report,
+            target,
+            reason: Reason::Hate,
+            note: note.clone(),
+            context: vec![quoted],
+            is_unverified: false,
+        },
         &format!("81a13195{id}81a132a56d696e6a69a133a16e91940102a56d696e6a69a178"),
     );
     let to = ReportState::Taken;

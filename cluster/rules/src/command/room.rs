@@ -4,7 +4,7 @@ use madang_model::id::{Cid, LinkId, LinkSecret, UserId};
 use madang_model::row::{Extra, ReadPrivacy, Role, RoomKind};
 use serde::{Deserialize, Serialize};
 
-use super::{FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, ServerRoomOp, WebhookOp};
+use super::{FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, SecretOp, ServerRoomOp, WebhookOp};
 
 /// An operation on a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,6 +147,9 @@ pub enum RoomOp {
     /// it first. From format 12 on.
     #[serde(rename = "165")]
     UnlessMuted(Box<RoomOp>),
+    /// An operation on a secret room. From format 12 on.
+    #[serde(rename = "250")]
+    Secret(SecretOp),
 }
 
 /// A move of a member's read markers.
@@ -297,6 +300,7 @@ impl RoomOp {
             Self::Create { members, topic, .. } => members.len() * 32 + topic.len(),
             Self::Moderation(op) => op.approx_bytes(),
             Self::Import(op) => op.approx_bytes(),
+            Self::Secret(op) => op.approx_bytes(),
             Self::Live(op) => op.approx_bytes(),
             Self::ByServer { op, .. } => op.approx_bytes(),
             Self::ByKey { key, op } => key.len() + op.approx_bytes(),

@@ -22,6 +22,9 @@ pub enum StaffOp {
         note: String,
         /// The reported message and those around it.
         context: Vec<ReportQuote>,
+        /// Whether the reporter has supplied the quoted words. From format 12 on.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_unverified: bool,
     },
     /// Change the state of a report.
     #[serde(rename = "2")]

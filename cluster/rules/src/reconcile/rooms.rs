@@ -11,6 +11,7 @@ use super::{Reconciler, Repair, split_room, split_user};
 use crate::account::bots;
 use crate::account::mentions::MENTIONS_MAX;
 use crate::command::RoomOp;
+use crate::direct_room::blocks_room;
 use crate::room;
 
 /// In place of its seq, marks a member's entry that names a lost event, until the member is visited. The log may have grown
@@ -126,7 +127,7 @@ fn has_closed(
     user: &UserId,
 ) -> Result<bool, StorageError> {
     let Some((lesser, _)) = &room_row.pair else { return Ok(false) };
-    let row = all.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
+    let row = all.load(table::DIRECT_BLOCKS, &blocks_room(room, room_row))?.unwrap_or_default();
     let (_, version) = if user == lesser { row.lesser } else { row.greater };
     Ok(version == u64::MAX)
 }

@@ -115,8 +115,8 @@ fn edited(context: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -
     mentions::check(context, &to.mentions)?;
     let content = match (&message.extra.content, &to.data) {
         (Content::Poll(_), _) => return Err(Refusal::PollFixed.into()),
-        (Content::Opaque { scheme, .. }, Some(data)) => {
-            Content::Opaque { scheme: scheme.clone(), data: data.clone() }
+        (Content::Opaque { scheme, file, .. }, Some(data)) => {
+            Content::Opaque { scheme: scheme.clone(), data: data.clone(), file: *file }
         }
         (_, Some(_)) => return Err(Refusal::OtherContent.into()),
         (Content::Text | Content::System, None) if to.text.is_empty() => {

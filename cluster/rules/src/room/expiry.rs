@@ -101,6 +101,7 @@ fn remove(
         EventBody::Reacted { target, emoji, .. } => {
             reactions::forget(scope, room, &event.user, *target, emoji)?;
         }
+        EventBody::Commit { .. } => scope.rows.remove(table::SECRET_COMMIT, (room, seq)),
         _ => {}
     }
     if let Some(cid) = sent_as(event, before) {
@@ -121,7 +122,9 @@ fn sent_as(event: &EventRow, before: ExpiredLog) -> Option<&Cid> {
     match &event.body {
         EventBody::Message { cid, .. } | EventBody::Tombstone { cid, .. } if !is_imported => Some(cid),
         EventBody::Edited { cid, .. } => cid.as_ref(),
-        EventBody::Pressed { cid, .. } => Some(cid),
+        EventBody::Pressed { cid, .. }
+        | EventBody::Commit { cid, .. }
+        | EventBody::SecretChange { cid, .. } => Some(cid),
         _ => None,
     }
 }

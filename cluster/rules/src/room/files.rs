@@ -8,6 +8,7 @@ use madang_model::row::{
     Switch, table,
 };
 
+use super::secret::SECRET_FILE_NAME;
 use super::{MemberContext, message};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
@@ -31,6 +32,9 @@ pub(super) fn add(
     details: &FileDetails,
 ) -> Result<(), CommandStop> {
     context.may_take_part()?;
+    if details.kind != FileKind::File || details.name != SECRET_FILE_NAME {
+        context.not_secret()?;
+    }
     let key = (context.room, file);
     if let Some(known) = scope.rows.load(table::FILE, key)? {
         return if known.user == *context.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
@@ -90,7 +94,8 @@ impl WaitingFile {
     }
 }
 
-/// Keeps the file of a message for the staff. A message without a file is no error.
+/// Keeps the file of a message for the staff. A message without a file is no error. An encrypted file is not kept,
+/// since the staff could not read it.
 pub(super) fn report(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,
@@ -99,7 +104,9 @@ pub(super) fn report(
 ) -> Result<(), CommandStop> {
     context.joined()?;
     let message = message::find_alive(scope, context.room, seq)?;
-    let Some(file) = file_of(&message.extra.content) else { return Ok(()) };
+    let Some(file) = file_of(&message.extra.content).filter(|_| !context.room_row.is_secret) else {
+        return Ok(());
+    };
     let key = (context.room, &file);
     if let Some(row) = scope.rows.load(table::FILE, key)? {
         scope.rows.save(table::FILE, key, &FileRow { state, ..row })?;
@@ -252,6 +259,7 @@ fn file_of(content: &Content) -> Option<FileId> {
             MediaPlace::File(file) => Some(file),
             MediaPlace::Url(_) | MediaPlace::Id(_) => None,
         },
-        Content::Text | Content::System | Content::Opaque { .. } | Content::Poll(_) => None,
+        Content::Opaque { file, .. } => *file,
+        Content::Text | Content::System | Content::Poll(_) => None,
     }
 }

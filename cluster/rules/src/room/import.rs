@@ -29,6 +29,7 @@ pub(super) fn decide(
         }
         ImportOp::Add(messages) => {
             let mut context = MemberContext::load(scope, room, user)?;
+            context.not_secret()?;
             let mut added = 0;
             for message in messages {
                 added += u64::from(add(scope, &mut context, message)?);
@@ -37,6 +38,7 @@ pub(super) fn decide(
         }
         ImportOp::Admit { members, kind, life, sort_title } => {
             let mut context = MemberContext::load(scope, room, user)?;
+            context.not_secret()?;
             if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
                 return Err(Refusal::DirectRoom.into());
             }
@@ -50,6 +52,7 @@ pub(super) fn decide(
         }
         ImportOp::Enter(members) => {
             let mut context = MemberContext::load(scope, room, user)?;
+            context.not_secret()?;
             context.not_direct()?;
             enter(scope, &mut context, members)?;
             let row = &mut context.room_row;

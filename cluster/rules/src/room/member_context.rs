@@ -52,7 +52,7 @@ impl<'a> MemberContext<'a> {
     /// Refuses in a direct room if one of the users blocks the other.
     pub(super) fn not_blocked(&self, scope: &CommandScope<'_, '_>) -> Result<(), CommandStop> {
         if self.room_row.kind == RoomKind::Direct {
-            direct_room::check(scope, self.room)??;
+            direct_room::check(scope, self.room, &self.room_row)??;
         }
         Ok(())
     }

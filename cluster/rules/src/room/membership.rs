@@ -5,7 +5,7 @@ use madang_model::row::{EventBody, MemberRow, MemberState, Right, Role, RoomKind
 
 use super::member_rows::{check_places, notify_invited, notify_user_shard, save_member};
 use super::rights::RoomAction;
-use super::{MemberContext, moderation, roles, server};
+use super::{MemberContext, moderation, roles, secret_members, server};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
@@ -93,6 +93,7 @@ pub(super) fn arrive(
     }
     save_member(scope, context.room, context.user, &row)?;
     notify_user_shard(scope, context.room, context.user, Some(MemberState::Joined), seq)?;
+    secret_members::add(scope, (context.room, &context.room_row), context.user, seq)?;
     Ok(())
 }
 
@@ -210,5 +211,6 @@ pub(super) fn remove(
     scope.rows.remove(table::MEMBER, (context.room, target));
     moderation::save_former_member(scope, context, target, row)?;
     notify_user_shard(scope, context.room, target, None, seq)?;
+    secret_members::remove(scope, (context.room, &context.room_row), target)?;
     Ok(())
 }

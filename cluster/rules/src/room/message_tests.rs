@@ -393,7 +393,7 @@ fn words_of_the_room_are_said_by_those_who_keep_order() {
 #[test]
 fn an_opaque_message_is_edited_by_other_data_only() {
     let mut yard = talk();
-    let content = Content::Opaque { scheme: "mls".into(), data: "AAAA".into() };
+    let content = Content::Opaque { scheme: "mls".into(), data: "AAAA".into(), file: None };
     yard.ok("jun", with("b", "", Extra { content, ..Extra::default() }));
     let edit = |target, text: &str, data: Option<&str>| {
         let to = EditedTo {
@@ -407,7 +407,7 @@ fn an_opaque_message_is_edited_by_other_data_only() {
     };
     yard.ok("jun", edit(5, "", Some("BBBB")));
     let EventBody::Message { extra: Some(extra), .. } = yard.entry(5).body else { panic!() };
-    assert_eq!(extra.content, Content::Opaque { scheme: "mls".into(), data: "BBBB".into() });
+    assert_eq!(extra.content, Content::Opaque { scheme: "mls".into(), data: "BBBB".into(), file: None });
     assert_eq!(yard.run("owner", edit(ONE, "x", Some("BBBB"))), Err(Refusal::OtherContent));
     yard.ok("jun", delete(5));
     assert!(!is_kept(&yard, "AAAA") && !is_kept(&yard, "BBBB"));

@@ -125,6 +125,7 @@ fn bring_in(
     if !may_bring_in(&context.room_row, context.other(scope, by)?.as_ref()) {
         return Err(Refusal::Forbidden.into());
     }
+    context.not_secret()?;
     let key = (context.room, context.user);
     if scope.rows.has(table::BROUGHT_IN, key)? {
         return Ok(());

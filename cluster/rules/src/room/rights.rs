@@ -119,6 +119,11 @@ impl MemberContext<'_> {
         if self.room_row.features.has(feature) { Ok(()) } else { Err(Refusal::FeatureOff) }
     }
 
+    /// Refuses in a secret room.
+    pub(super) fn not_secret(&self) -> Result<(), Refusal> {
+        if self.room_row.is_secret { Err(Refusal::SecretRoom) } else { Ok(()) }
+    }
+
     /// Refuses in a direct room, whose members never change.
     pub(super) fn not_direct(&self) -> Result<(), Refusal> {
         if self.room_row.kind == RoomKind::Direct { Err(Refusal::DirectRoom) } else { Ok(()) }

@@ -9,7 +9,8 @@ use madang_model::row::{
 
 use super::member_rows::{PLACES_CEILING, check_places, notify_invited, notify_user_shard, save_member};
 use super::rights::RoomAction;
-use super::{MemberContext, archive};
+use super::secret::SECRET_PLACES_MAX;
+use super::{MemberContext, archive, secret_members};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::direct_room;
@@ -23,21 +24,28 @@ pub(super) fn create(
     (title, topic, sort_title): (&String, &String, &String),
     members: &[UserId],
 ) -> Result<(), CommandStop> {
-    let pair = direct_pair(kind, user, members)?;
-    if let Some(existing) = scope.rows.load(table::ROOM, room)? {
-        return if pair.is_some() && existing.pair == pair {
-            Ok(())
-        } else {
-            Err(Refusal::RoomExists.into())
-        };
-    }
-    if pair.is_some() {
-        direct_room::check(scope, room)??;
-    }
     let mut room_row = RoomRow::new(kind, title.clone(), topic.clone(), scope.at_ms);
-    room_row.pair = pair;
     if kind == RoomKind::Open {
         room_row.sort_title.clone_from(sort_title);
+    }
+    create_as(scope, (room, user), room_row, members)
+}
+
+/// The same for the room that a new row describes.
+pub(super) fn create_as(
+    scope: &mut CommandScope<'_, '_>,
+    (room, user): (&RoomId, &UserId),
+    mut room_row: RoomRow,
+    members: &[UserId],
+) -> Result<(), CommandStop> {
+    let (kind, title) = (room_row.kind, room_row.title.clone());
+    room_row.pair = direct_pair(kind, user, members)?;
+    if let Some(existing) = scope.rows.load(table::ROOM, room)? {
+        let is_same = existing.pair == room_row.pair && existing.is_secret == room_row.is_secret;
+        return if room_row.pair.is_some() && is_same { Ok(()) } else { Err(Refusal::RoomExists.into()) };
+    }
+    if room_row.pair.is_some() {
+        direct_room::check(scope, room, &room_row)??;
     }
     room_row.joined = 1;
     let guests: BTreeSet<&UserId> = members.iter().filter(|member| *member != user).collect();
@@ -45,15 +53,17 @@ pub(super) fn create(
     if kind == RoomKind::Direct {
         room_row.joined = 2;
     }
-    let seq = scope.log(room, &mut room_row, user, EventBody::Created { kind, title: title.clone() })?;
+    let seq = scope.log(room, &mut room_row, user, EventBody::Created { kind, title })?;
     let role = if kind == RoomKind::Direct { Role::Member } else { Role::Owner };
     let inside = |role| MemberRow::new(MemberState::Joined, role, seq, 0);
     save_member(scope, room, user, &inside(role))?;
     notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?;
+    secret_members::add(scope, (room, &room_row), user, seq)?;
     for guest in guests {
         if kind == RoomKind::Direct {
             save_member(scope, room, guest, &inside(Role::Member))?;
             notify_user_shard(scope, room, guest, Some(MemberState::Joined), seq)?;
+            secret_members::add(scope, (room, &room_row), guest, seq)?;
             continue;
         }
         room_row.invited += 1;
@@ -63,7 +73,7 @@ pub(super) fn create(
         notify_invited(scope, room, guest, user, seq)?;
     }
     if kind == RoomKind::Open {
-        scope.rows.mark(table::DIRECTORY, (sort_title, room));
+        scope.rows.mark(table::DIRECTORY, (room_row.sort_title.as_str(), room));
     }
     Ok(())
 }
@@ -77,6 +87,9 @@ pub(super) fn change(
 ) -> Result<(), CommandStop> {
     context.not_direct()?;
     may_change(context, asked)?;
+    if asked.places_max.is_some_and(|places| places > SECRET_PLACES_MAX) {
+        context.not_secret()?;
+    }
     apply_change(scope, context, asked, sort_title)
 }
 

@@ -56,6 +56,7 @@ fn add(
     (name, target): (&str, Option<&WebhookTarget>),
 ) -> Result<(), CommandStop> {
     keeps(context)?;
+    context.not_secret()?;
     context.live()?;
     let mut row = load(scope, context.room)?;
     if row.webhooks.iter().any(|webhook| webhook.id == id) {

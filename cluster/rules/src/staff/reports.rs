@@ -18,6 +18,7 @@ pub(super) struct ReportText<'a> {
     pub(super) reason: Reason,
     pub(super) note: &'a str,
     pub(super) context: &'a [ReportQuote],
+    pub(super) is_unverified: bool,
 }
 
 /// Adds a report to the queue. A repeat by the same reporter changes nothing.
@@ -39,6 +40,7 @@ pub(super) fn take_in(
         context: words.context.to_vec(),
         state: ReportState::Open,
         steps: Vec::new(),
+        is_unverified: words.is_unverified,
     };
     scope.rows.mark(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
     scope.rows.save(table::REPORT, &report, &row)

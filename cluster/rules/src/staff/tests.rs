@@ -80,6 +80,7 @@ fn report() -> StaffOp {
         reason: Reason::Spam,
         note: String::new(),
         context: vec![quoted],
+        is_unverified: false,
     }
 }
 

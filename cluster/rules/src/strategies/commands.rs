@@ -55,7 +55,7 @@ fn poll() -> impl Strategy<Value = Content> {
 }
 
 fn extra() -> impl Strategy<Value = Extra> {
-    let opaque = text().prop_map(|data| Content::Opaque { scheme: "x".into(), data });
+    let opaque = text().prop_map(|data| Content::Opaque { scheme: "x".into(), data, file: None });
     let content = prop_oneof![5 => Just(Content::Text), 1 => Just(Content::System), 1 => opaque, 2 => poll().boxed(), 3 => super::files::content()];
     let from = (user(), SEQS).prop_map(|(user, seq)| Forward { room: RoomId([2; 16]), seq, user, at_ms: 1 });
     let thread = SEQS.prop_map(|root| InThread { root, number: 0 });

@@ -87,6 +87,7 @@ fn safety() -> impl Strategy<Value = StaffOp> {
             reason: Reason::Other,
             note: String::new(),
             context: Vec::new(),
+            is_unverified: false,
         }),
         4 => (report(), to).prop_map(|(report, to)| StaffOp::Move { report, to, note: String::new() }),
         2 => (user(), role).prop_map(|(user, role)| StaffOp::Appoint { user, role }),

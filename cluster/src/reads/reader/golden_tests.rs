@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use madang_model::id::{Cid, FileId, IdentityId, LinkId, RoomId, UserId};
+use madang_model::id::{Cid, DeviceKey, FileId, IdentityId, LinkId, RoomId, SessionId, UserId};
 use madang_model::row::{
     BotsRow, FileHash, IdentityRow, PictureRow, SentRow, StoredFile, SuspendedRow, WebhooksRow,
 };
@@ -15,6 +15,7 @@ use super::files::{FilesQuery, FilesResponse};
 use super::notifications::NotificationsQuery;
 use super::query::{Query, QueryResponse};
 use super::rooms::{RoomsQuery, RoomsResponse, SharedRooms};
+use super::secret::{SecretQuery, SecretResponse};
 use super::servers::{ServersQuery, ServersResponse};
 use super::staff::{StaffQuery, StaffResponse};
 use super::unread::UnreadQuery;
@@ -219,4 +220,26 @@ fn the_brackets_of_a_query_decide_its_bytes() {
     check(&Query::Notifications(behind), "81a2383081a13592910105");
     check(&Query::Notifications(NotificationsQuery::Inbox(user)), "81a2383081a132a56d696e6a69");
     check(&Query::Notifications(NotificationsQuery::Queue { limit: 5 }), "81a2383081a1339105");
+}
+
+#[test]
+fn reads_of_secret_rooms_between_nodes() {
+    let (room, user) = (RoomId([1; 16]), || UserId::parse("minji").unwrap());
+    let (id, key) = (format!("c410{}", "01".repeat(16)), format!("c420{}", "02".repeat(32)));
+    for (query, golden) in [
+        (SecretQuery::Room(room), format!("81a131{id}")),
+        (SecretQuery::Commit(room, 5), format!("81a13292{id}05")),
+        (SecretQuery::Device(user(), SessionId([1; 16])), format!("81a13392a56d696e6a69{id}")),
+        (SecretQuery::Devices(user()), "81a134a56d696e6a69".to_owned()),
+    ] {
+        check(&Query::Secret(query), &format!("81a3323530{golden}"));
+    }
+    for (response, golden) in [
+        (SecretResponse::Room(None), "81a131c0".to_owned()),
+        (SecretResponse::Commit(None), "81a132c0".to_owned()),
+        (SecretResponse::Device(Some((DeviceKey([2; 32]), 3, 4))), format!("81a13393{key}0304")),
+        (SecretResponse::Devices(Vec::new()), "81a13490".to_owned()),
+    ] {
+        check(&QueryResponse::Secret(response), &format!("81a3323530{golden}"));
+    }
 }

@@ -21,6 +21,7 @@ use super::notifications::{NotificationsQuery, NotificationsResponse};
 use super::own_webhooks::{OwnWebhooksQuery, OwnWebhooksResponse};
 use super::read_table::reads;
 use super::rooms::{RoomsQuery, RoomsResponse};
+use super::secret::{SecretQuery, SecretResponse};
 use super::servers::{ServersQuery, ServersResponse};
 use super::staff::{StaffQuery, StaffResponse};
 use super::unread::{UnreadQuery, UnreadResponse};
@@ -48,6 +49,7 @@ reads! {
     "140" AccountLinks(AccountLinksQuery => AccountLinksResponse);
     "160" Servers(ServersQuery => ServersResponse);
     "200" OwnWebhooks(OwnWebhooksQuery => OwnWebhooksResponse);
+    "250" Secret(SecretQuery => SecretResponse);
 
     /// A room's row.
     pub fn room(room: &RoomId) -> Option<RoomRow>,
@@ -252,6 +254,9 @@ impl QueryResponse {
                 | Self::Session(None)
                 | Self::Event(None)
                 | Self::Identity(None)
+                | Self::Secret(
+                    SecretResponse::Room(None) | SecretResponse::Commit(None) | SecretResponse::Device(None)
+                )
         )
     }
 }

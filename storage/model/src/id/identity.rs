@@ -28,7 +28,7 @@ impl<'de> Deserialize<'de> for IdentityId {
 }
 
 /// A visitor that reads exactly 32 bytes.
-struct Bytes32;
+pub(super) struct Bytes32;
 
 impl de::Visitor<'_> for Bytes32 {
     type Value = [u8; 32];

@@ -159,6 +159,9 @@ pub enum Content {
         scheme: String,
         /// The encrypted data, base64.
         data: String,
+        /// The encrypted file of a message in a secret room. From format 12 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        file: Option<FileId>,
     },
     /// A poll. The text is its question. From format 9 on.
     #[serde(rename = "17")]
@@ -171,7 +174,7 @@ impl Content {
         match self {
             Self::Text | Self::System => 0,
             Self::Image(media) | Self::Voice(media) | Self::File(media) => media.approx_bytes(),
-            Self::Opaque { scheme, data } => scheme.len() + data.len(),
+            Self::Opaque { scheme, data, .. } => scheme.len() + data.len(),
             Self::Poll(poll) => poll.answers.iter().map(String::len).sum(),
         }
     }

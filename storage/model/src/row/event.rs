@@ -218,6 +218,30 @@ pub enum EventBody {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         once: bool,
     },
+    /// The user began a new epoch of a secret room. The rest is in a [`super::SecretCommitRow`]. From format 12 on, like
+    /// all that follow.
+    #[serde(rename = "250")]
+    Commit {
+        /// The cid of the commit.
+        cid: Cid,
+        /// Seq of the commit before it; 0: none.
+        previous: u64,
+        /// Whether it begins a new MLS group.
+        is_restart: bool,
+    },
+    /// The user's devices have arrived in a secret room, or have changed.
+    #[serde(rename = "251")]
+    Devices,
+    /// The user edited a message of a secret room, or reacted to it. Only members can tell which.
+    #[serde(rename = "252")]
+    SecretChange {
+        /// The cid of the send.
+        cid: Cid,
+        /// Seq of the message.
+        target: u64,
+        /// An `MLSMessage`, base64.
+        data: String,
+    },
 }
 
 /// The content of a message after an edit.
@@ -312,6 +336,7 @@ impl EventBody {
             Self::Banned { reason, .. } => reason.len(),
             Self::Listening { name } => name.len(),
             Self::Pressed { button, .. } => button.len(),
+            Self::SecretChange { data, .. } => data.len(),
             Self::Voted { counts, .. } => size_of_val(counts.as_slice()),
             Self::Edited { now: Some(now), .. } => now.approx_bytes() + now.mentions.users.len() * 16,
             _ => 0,

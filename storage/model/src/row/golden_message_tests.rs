@@ -57,8 +57,10 @@ fn messages_with_parts_keep_their_bytes() {
         )
         .replace(' ', ""),
     );
-    let opaque =
-        Extra { content: Content::Opaque { scheme: "s".into(), data: "d".into() }, ..Extra::default() };
+    let opaque = Extra {
+        content: Content::Opaque { scheme: "s".into(), data: "d".into(), file: None },
+        ..Extra::default()
+    };
     event(
         EventBody::Message { cid: cid(), text: String::new(), extra: opaque.boxed() },
         "81a13193a163a09581a13692a173a164c0c09290a131c0",

@@ -28,8 +28,11 @@ fn rows_of_the_desk_keep_their_bytes() {
         context: vec![ReportQuote { seq: 2, at_ms: 3, user: user(), text: "x".into() }],
         state: ReportState::Taken,
         steps: vec![ReportStep { at_ms: 4, by: user(), state: ReportState::Taken, note: "s".into() }],
+        is_unverified: false,
     };
-    check(report, &format!("98{by}0181a13193{id}02{by}a136a16e91940203{by}a178a132919404{by}a132a173"));
+    let fields = format!("{by}0181a13193{id}02{by}a136a16e91940203{by}a178a132919404{by}a132a173");
+    check(report.clone(), &format!("98{fields}"));
+    check(ReportRow { is_unverified: true, ..report }, &format!("99{fields}c3"));
     check(StaffRow { role: StaffRole::Admin, at_ms: 1, by: user() }, &format!("93a13201{by}"));
     let audit = |act| AuditRow { by: user(), act };
     let role = Some(StaffRole::Moderator);

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::contacts::{Blocked, ContactSide};
-use super::{FileTotalRow, MemberState, Row, SuspendedRow, Switch};
+use super::{FileTotalRow, MemberState, Row, SecretDevice, SuspendedRow, Switch};
 use crate::id::{RoomId, UserId};
 
 /// An effect that is not yet acknowledged by its target shard.
@@ -137,6 +137,30 @@ pub enum Effect {
         /// Seq of the invitation; a later invitation is not affected.
         room_seq: u64,
     },
+    /// Room's shard → user's shard: the user has joined a secret room, which needs the user's devices. From format 12 on.
+    #[serde(rename = "250")]
+    SecretJoined {
+        /// Who has joined.
+        user: UserId,
+        /// The room.
+        room: RoomId,
+        /// Seq of the event with which the membership began.
+        joined_seq: u64,
+    },
+    /// User's shard → secret room's shard: the user's devices. From format 12 on.
+    #[serde(rename = "251")]
+    SecretDevices {
+        /// The room.
+        room: RoomId,
+        /// The member.
+        user: UserId,
+        /// The membership for which they are; another one is not affected.
+        joined_seq: u64,
+        /// They are applied only if it is newer.
+        version: u64,
+        /// All of them.
+        devices: Vec<SecretDevice>,
+    },
 }
 
 /// The shard that an effect is sent to.
@@ -155,13 +179,15 @@ impl Effect {
             Self::UserRoom { user, .. }
             | Self::Mention { user, .. }
             | Self::Suspended { user, .. }
+            | Self::SecretJoined { user, .. }
             | Self::Files { user, .. } => EffectTarget::User(user),
             Self::Contact { to, .. } => EffectTarget::User(to),
             Self::BotDeleted { owner, .. } => EffectTarget::User(owner),
             Self::OwnerDeleted { bot, .. } | Self::OwnerSuspended { bot, .. } => EffectTarget::User(bot),
-            Self::PairBlock { room, .. } | Self::Declined { room, .. } | Self::Accepted { room, .. } => {
-                EffectTarget::Room(room)
-            }
+            Self::PairBlock { room, .. }
+            | Self::Declined { room, .. }
+            | Self::Accepted { room, .. }
+            | Self::SecretDevices { room, .. } => EffectTarget::Room(room),
         }
     }
 }

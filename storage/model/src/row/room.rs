@@ -72,6 +72,10 @@ pub struct RoomRow {
     /// are not exact for a marker before it. From format 12 on.
     #[serde(default)]
     pub last_live_seq: u64,
+    /// Whether it takes only messages that are encrypted by MLS, and has a [`super::SecretRoomRow`]. It never changes.
+    /// From format 12 on.
+    #[serde(default)]
+    pub is_secret: bool,
 }
 
 impl RoomRow {
@@ -107,6 +111,7 @@ impl RoomRow {
             retention: RoomRetention::default(),
             has_server_row: false,
             last_live_seq: 0,
+            is_secret: false,
         }
     }
 }
@@ -118,6 +123,7 @@ serialize_row! { RoomRow {
     retention if !retention.is_empty(),
     has_server_row if *has_server_row,
     last_live_seq if *last_live_seq != 0,
+    is_secret if *is_secret,
 } }
 
 impl Row for RoomRow {}
@@ -236,7 +242,7 @@ impl Row for SentRow {}
 /// The kinds of rooms. The serde name is the number on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum RoomKind {
-    /// Exactly two users, or one alone; one room per pair.
+    /// Exactly two users, or one alone; one plain and one secret room per pair.
     #[serde(rename = "1")]
     Direct,
     /// Joined by invitation only.

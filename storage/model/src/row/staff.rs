@@ -120,6 +120,9 @@ pub struct ReportRow {
     pub state: ReportState,
     /// The newest state changes, oldest first; the audit log has all of them.
     pub steps: Vec<ReportStep>,
+    /// Whether the reporter has supplied the quoted words, which the server cannot read. From format 12 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unverified: bool,
 }
 
 impl Row for ReportRow {}

@@ -60,7 +60,9 @@ tables! {
     OPEN_LIVE = 161: (&RoomId, &UserId) => OpenLiveRow, slot: Room, deleted_with: Room;
     /// By room and the owner of the webhook.
     OWN_DELIVERY = 202: (&RoomId, &UserId) => OwnDeliveryRow, slot: Room, deleted_with: Room;
-    /// Which of the two users of a direct room blocks the other.
+    SECRET_ROOM = 250: &RoomId => SecretRoomRow, slot: Room, deleted_with: Room;
+    SECRET_COMMIT = 251: (&RoomId, u64) => SecretCommitRow, slot: Room, deleted_with: Room;
+    /// Which of the two users of a direct room blocks the other. It holds for their secret room too.
     DIRECT_BLOCKS = 42: &RoomId => DirectBlocksRow, slot: Room;
     FILE = 70: (&RoomId, &FileId) => FileRow, slot: Room;
     /// Files that no message refers to yet, oldest first.
@@ -122,6 +124,9 @@ tables! {
     /// Users by their confirmed mail address, in lower case. Several may have the same.
     MAIL_ADDRESS = 143: (&str, &UserId) => (), slot: UserAtEnd;
     BOT_COMMANDS = 162: &UserId => BotCommandsRow, slot: User;
+    SECRET_USER = 252: &UserId => SecretUserRow, slot: User;
+    /// There is one for each device in [`SECRET_USER`].
+    KEY_PACKAGES = 253: (&UserId, &SessionId) => KeyPackagesRow, slot: User;
 
     // The staff's shard.
 

@@ -116,7 +116,14 @@ fn references(me: &UserId, other: UserId, number: u8) -> Vec<Op> {
         of_user(me, AccountOp::Notification(NotificationOp::Call(call))),
         of_user(me, AccountOp::Notification(NotificationOp::Read(read))),
         of_user(me, AccountOp::SetSaved { room: HALL, seq, to: Switch::On }),
-        of_staff(StaffOp::Report { report, target, reason: Reason::Spam, note, context }),
+        of_staff(StaffOp::Report {
+            report,
+            target,
+            reason: Reason::Spam,
+            note,
+            context,
+            is_unverified: false,
+        }),
     ]
 }
 

@@ -5,7 +5,7 @@ fn each_table_has_rows_of_its_own() {
     let room = RoomRow::new(RoomKind::Open, "yard".into(), String::new(), 1);
     let row = room.encode().unwrap();
     check_row(id::ROOM, &row).unwrap();
-    for table in [id::MEMBER, id::USER, id::WEBHOOK_TARGET, 250] {
+    for table in [id::MEMBER, id::USER, id::WEBHOOK_TARGET, 255] {
         assert!(check_row(table, &row).is_err(), "{table}");
     }
 }
