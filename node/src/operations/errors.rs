@@ -170,6 +170,12 @@ mod tests {
     }
 
     #[test]
+    fn the_turn_of_another_device_is_waited_for_like_a_rate_limit() {
+        let error = api_error(Operation::ClaimKeyPackages, &Refusal::TurnTaken { retry_after_ms: 7 }.into());
+        assert_eq!((error.kind, error.retry_after_ms), (ErrorKind::RateLimited, Some(7)));
+    }
+
+    #[test]
     fn the_cause_of_a_bug_stays_in_the_log() {
         let error = api_error(Operation::Send, &ServiceError::Internal("row 7 is corrupt".into()));
         assert_eq!(error.kind, ErrorKind::Internal);
