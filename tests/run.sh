@@ -102,6 +102,7 @@ for part; do
       step "older releases" build_releases '\w+'
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       step "browser, for a release" node_tests tests/browser test:release
+      step "SDK, for a release" node_tests sdk/typescript test:release
       step "fault schedules" new_fault_schedules
       ;;
     *) echo "there is no part $part" >&2; exit 2 ;;

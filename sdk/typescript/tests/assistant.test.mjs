@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { test } from '../../../tests/browser/harness.mjs';
 import { binary, startNodes } from '../../../tests/browser/node.mjs';
-import { clientFor, newUser, nodeFor, numbered, together, until } from './people.mjs';
+import { clientFor, leaderOf, newUser, nodeFor, numbered, together, until } from './people.mjs';
 
 const ASSISTANT = fileURLToPath(new URL('../examples/assistant.mjs', import.meta.url));
 /** The example takes 15 seconds to repeat it, which outlasts an election. */
@@ -45,19 +45,6 @@ async function watch(client, room) {
     (event) => ['message', 'edited'].includes(event.kind) && event.user === 'helper' && events.push(event),
   );
   return { answers, growing, events, length: () => answers()[0]?.text.length ?? 0 };
-}
-
-/** The index of the node that leads a room's shard. Only rooms with traffic are reported. */
-async function leaderOf({ urls }, client, room) {
-  const get = async (url, path) => (await fetch(`${url}/v1/cluster${path}`)).json();
-  let leader;
-  await until(async () => {
-    await client.send(room, 'hello');
-    leader = (await get(urls[0], '/rooms')).rooms.find((each) => each.room === room)?.leader;
-    return leader;
-  });
-  const reports = await Promise.all(urls.map((url) => get(url, '')));
-  return reports.findIndex(({ node }) => node === leader);
 }
 
 test('an answer is whole, once, for every listener, though the node that holds it is killed', async (t) => {

@@ -80,3 +80,16 @@ export async function botOf(t, url, owner, { name = 'helper', ...options } = {})
   const { token } = await owner.call('create_bot_token', { bot: name, scopes: ['read', 'send', 'rooms'] });
   return { bot: clientFor(t, url, options), session: { user: name, token } };
 }
+
+/** The index of the node that leads a room's shard. Only rooms with traffic are reported. */
+export async function leaderOf({ urls }, client, room) {
+  const get = async (url, path) => (await fetch(`${url}/v1/cluster${path}`)).json();
+  let leader;
+  await until(async () => {
+    await client.send(room, 'hello');
+    leader = (await get(urls[0], '/rooms')).rooms.find((each) => each.room === room)?.leader;
+    return leader;
+  });
+  const reports = await Promise.all(urls.map((url) => get(url, '')));
+  return reports.findIndex(({ node }) => node === leader);
+}

@@ -1,7 +1,9 @@
 import madang = require('madang');
 import node = require('madang/node');
+import secret = require('madang/secret');
 
 const storage: madang.OutboxStorage = node.fileStorage('unsent');
+void secret.memorySecrets().get('key');
 const none: madang.ClientOptions = { storage };
 try {
   new madang.Client('ftp://127.0.0.1', none);

@@ -1,7 +1,8 @@
 // Compiled and run outside this package, against what `npm pack` makes.
 
 import { type Act, Client, type Event, type EventKind, indexedDbStorage, MadangError, type Room } from 'madang';
-import { fileStorage } from 'madang/node';
+import { fileStorage, folderSecrets } from 'madang/node';
+import { SecretRooms } from 'madang/secret';
 
 class Unused {
   onopen = null;
@@ -13,6 +14,8 @@ class Unused {
 }
 
 const client = new Client(['http://127.0.0.1:1'], { WebSocket: Unused, storage: fileStorage('unsent') });
+
+new SecretRooms(client, { storage: folderSecrets('secrets') }).close();
 
 export const kinds: [EventKind, Act] = [
   { kind: 'deleted', target: 2 },

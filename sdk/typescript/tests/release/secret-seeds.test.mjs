@@ -1,0 +1,10 @@
+// Longer schedules of faults in a secret room, with new seeds. MADANG_SECRET_SEED repeats one.
+
+import { randomInt } from 'node:crypto';
+import { test } from '../../../../tests/browser/harness.mjs';
+import { runSchedule } from '../secret-schedule.mjs';
+
+const { MADANG_SECRET_SEED } = process.env;
+const seeds = MADANG_SECRET_SEED ? [Number(MADANG_SECRET_SEED)] : Array.from({ length: 4 }, () => randomInt(2 ** 31));
+
+for (const seed of seeds) test(`a secret room keeps its promises under seed ${seed}`, (t) => runSchedule(t, seed, 2));
