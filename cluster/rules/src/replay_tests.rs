@@ -11,6 +11,7 @@ mod people;
 mod permissions;
 mod recovery;
 mod scope;
+mod secret;
 mod splits;
 
 use madang_model::row::{Row, table};

@@ -10,6 +10,7 @@ mod imports;
 mod moderation;
 mod notifications;
 mod people;
+pub(crate) mod secret;
 mod servers;
 
 pub use commands::commands;

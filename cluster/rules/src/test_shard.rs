@@ -66,7 +66,16 @@ impl TestShard {
         outbox.map(|(_, row)| OutboxRow::decode(row).unwrap().effect).collect()
     }
 
-    /// The same; they do not wait any more.
+    /// Delivers the effects that wait, and those that they cause, to this shard itself.
+    pub(super) fn deliver_all(&mut self) {
+        while !self.effects().is_empty() {
+            for effect in self.take_effects() {
+                self.apply(Op::Effect(effect)).unwrap();
+            }
+        }
+    }
+
+    /// Returns the effects that wait, which then do not wait any more.
     pub(super) fn take_effects(&mut self) -> Vec<Effect> {
         let effects = self.effects();
         self.base.0.retain(|(table, _), _| *table != table::id::OUTBOX);

@@ -4,12 +4,15 @@
 use madang_model::StorageError;
 use madang_model::row::{RoomLife, Row, SecretRoomRow, SecretUserRow, table};
 
-use super::{Reconciler, split_room};
+use super::{Reconciler, split_room, split_user};
 use crate::account::key_packages::LAST_VERSION;
 
 pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
     all.each(table::id::KEY_PACKAGES, |all, key, _| all.remove(table::KEY_PACKAGES.by_bytes(), key))?;
     all.each(table::id::SECRET_USER, |all, key, row| {
+        if all.is_deleted(&split_user(key)?.0)? {
+            return all.remove(table::SECRET_USER.by_bytes(), key);
+        }
         // Newer than the devices that wait in the user's outbox, which the rooms then drop.
         let version = SecretUserRow::decode(row)?.version + 1;
         all.save(table::SECRET_USER.by_bytes(), key, &SecretUserRow { version, ..SecretUserRow::default() })

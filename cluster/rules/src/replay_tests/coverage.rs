@@ -8,9 +8,9 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use crate::command::{
-    AccountOp, BotOp, ContactOp, FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, NotificationOp, Op,
-    OwnWebhookOp, PresenceOp, ReindexOp, RoomOp, ServerAccountOp, ServerRoomOp, StaffOp, StandsIn, SweepOp,
-    WebhookOp,
+    AccountOp, BotOp, ContactOp, FileOp, ImportOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp,
+    NotificationOp, Op, OwnWebhookOp, PresenceOp, ReindexOp, RoomOp, SecretOp, ServerAccountOp, ServerRoomOp,
+    StaffOp, StandsIn, SweepOp, WebhookOp,
 };
 use crate::strategies::commands;
 
@@ -201,6 +201,14 @@ kinds! {
     "pause an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Pause { .. }, .. },
     "refuse a reply of an own webhook": Op::OwnWebhook { op: OwnWebhookOp::RefuseReply { .. }, .. },
     "advance an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Advance { .. }, .. },
+    "create a secret room": Op::Room { op: RoomOp::Secret(SecretOp::Create { .. }), .. },
+    "take the turn": Op::Room { op: RoomOp::Secret(SecretOp::Turn { .. }), .. },
+    "commit": Op::Room { op: RoomOp::Secret(SecretOp::Commit { .. }), .. },
+    "send a ciphertext": Op::Room { op: RoomOp::Secret(SecretOp::Send { .. }), .. },
+    "publish key packages": Op::User { op: AccountOp::KeyPackages(KeyPackageOp::Publish { .. }), .. },
+    "claim key packages": Op::User { op: AccountOp::KeyPackages(KeyPackageOp::Claim { .. }), .. },
+    "hear of a secret room": Op::Effect(Effect::SecretJoined { .. }),
+    "hear of devices": Op::Effect(Effect::SecretDevices { .. }),
     "split": Op::Split(_),
     "what is META's": Op::Meta(_),
 }

@@ -38,6 +38,9 @@ pub(super) fn check(base: &MemoryBase) {
             FileState::Sent { seq } | FileState::Reported { seq } | FileState::Held { seq } => {
                 let event = &log[&[room.0.as_slice(), &seq.to_be_bytes()].concat()];
                 let EventBody::Message { extra: Some(extra), .. } = &event.body else { panic!("{event:?}") };
+                if matches!(extra.content, Content::Opaque { file: Some(named), .. } if named == file) {
+                    continue;
+                }
                 let (Content::Image(media) | Content::File(media)) = &extra.content else {
                     panic!("{extra:?}")
                 };

@@ -48,6 +48,7 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     check_votes(base);
     check_open_live(base, &log);
     check_doors(base);
+    super::secret::check(base);
 }
 
 /// The rows without those of deleted rooms, except the room rows themselves.
@@ -115,7 +116,8 @@ fn check_people(room_row: &RoomRow, of_server: &ServerRoomRow, people: &[&Member
     }
 }
 
-/// One row for each message, each press and each edit with a cid. Those of imported messages stay for good.
+/// One row for each message, press, commit and secret change, and each edit with a cid.
+/// Those of imported messages stay for good.
 fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
     let room_rows = rows(base, table::ROOM);
     let is_left = |(key, row): &(Vec<u8>, SentRow)| row.seq > room_rows[&key[..16]].retention.expired.through;
@@ -123,7 +125,7 @@ fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
     assert!(expired.iter().all(|(_, row)| row.hash.is_none()), "{expired:?}");
     let named = log.values().filter(|row| match &row.body {
         EventBody::Edited { cid, .. } => cid.is_some(),
-        EventBody::Pressed { .. } => true,
+        EventBody::Pressed { .. } | EventBody::Commit { .. } | EventBody::SecretChange { .. } => true,
         body => body.is_message(),
     });
     assert_eq!(left.len(), named.count());
@@ -215,7 +217,7 @@ fn check_that_deleted_texts_are_gone(base: &MemoryBase, events: &[ShardEvent]) {
         }
     }
     let alive: BTreeSet<String> = texts.into_values().flatten().collect();
-    for text in dead.iter().flatten().filter(|text| !alive.contains(*text)) {
+    for text in dead.iter().flatten().filter(|text| !text.is_empty() && !alive.contains(*text)) {
         let holds = |row: &[u8]| row.windows(text.len()).any(|part| part == text.as_bytes());
         let kept = base.0.iter().find(|(_, row)| holds(row));
         assert!(kept.is_none(), "{text} was deleted and is in {kept:?}");

@@ -127,6 +127,9 @@ impl<'a> Before<'a> {
                 role.is_some() && (self.sender(*target) == *user || has(Right::DeleteOthers))
             }
             EventBody::Pressed { .. } => inside.is_some_and(|row| !row.muted.holds(event.row.at_ms)),
+            EventBody::Commit { .. } => role.is_some() && room_row.is_secret,
+            EventBody::Devices => role.is_some() && matches!(op, Op::Effect(_)),
+            EventBody::SecretChange { .. } => speaks && room_row.is_secret,
             EventBody::Pinned { .. } => has(Right::Pin),
             EventBody::Voted { .. } => self.may_vote(event, op),
             EventBody::PollEnded { target } => keeps_order || role.is_some() && self.sender(*target) == *user,
@@ -229,6 +232,7 @@ impl<'a> Before<'a> {
                     | EventBody::RoomDeleted
                     | EventBody::Expired { .. }
                     | EventBody::Listening { .. }
+                    | EventBody::Devices
             )
     }
 

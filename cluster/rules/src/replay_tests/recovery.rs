@@ -6,6 +6,7 @@ mod history;
 use std::collections::BTreeMap;
 
 use madang_model::StorageError;
+use madang_model::id::RoomId;
 use madang_model::row::{Effect, PushDueRow, RoomKind, Row, table};
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -14,13 +15,14 @@ use proptest::test_runner::TestRunner;
 
 use self::history::{Step, everyday_history, wild_history};
 use super::{Replica, accounts, files, invariants, people};
-use crate::command::{Command, Op, RoomOp};
+use crate::command::{Command, Op, RoomOp, SecretOp};
 use crate::command_scope::COUNTERS_KEY;
 use crate::direct_room::direct_room;
 use crate::ownership::slot_of_op;
 use crate::reconcile::{OfflineShard, Repair, Repairs, TablePage, reconcile};
 use crate::rows::{MemoryBase, RowKey};
 use crate::slots::SlotMap;
+use crate::strategies::secret::{device, open_session, publish};
 use crate::test_shard::{sign_up, user};
 
 const SHARDS: u16 = 8;
@@ -145,6 +147,42 @@ fn a_direct_room_stays_closed_though_its_shard_has_lost_that() {
     let mut ages = [steps.len(); SHARDS as usize];
     ages[usize::from(slots.of_room(&room).0)] = 4;
     assert_eq!(recover(&mut folders(&steps, &ages)).get(&Repair::Departure), Some(&1));
+}
+
+#[test]
+fn a_secret_room_and_its_member_agree_whichever_shard_is_older() {
+    let (slots, me) = (SlotMap::new(SHARDS), user("aa"));
+    let room = (1..100)
+        .map(|byte| RoomId([byte; 16]))
+        .find(|room| slots.of_room(room) != slots.of_user(&me))
+        .unwrap();
+    let run = |op| Step::Run(Box::new(Command::by_node(1, op)));
+    let of_me = |op| run(Op::User { user: me.clone(), op });
+    let (title, topic) = (String::new(), String::new());
+    let create = SecretOp::Create { kind: RoomKind::Group, title, topic, members: Vec::new() };
+    let steps = [
+        of_me(sign_up("aa")),
+        run(Op::Room { room, user: me.clone(), op: RoomOp::Secret(create) }),
+        Step::Deliver,
+        of_me(open_session(1)),
+        of_me(publish(device(1), 1, 2)),
+        Step::Deliver,
+        of_me(open_session(2)),
+        of_me(publish(device(2), 1, 2)),
+        Step::Deliver,
+    ];
+    for of_room in 0..=steps.len() {
+        for of_user in 0..=steps.len() {
+            let mut ages = [of_user; SHARDS as usize];
+            ages[usize::from(slots.of_room(&room).0)] = of_room;
+            let mut shards = folders(&steps, &ages);
+            recover(&mut shards);
+            agreement::check(&shards);
+            for shard in &shards {
+                invariants::check(shard, &[]);
+            }
+        }
+    }
 }
 
 #[test]

@@ -127,6 +127,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::SAVED
         | table::id::SECOND_FACTOR
         | table::id::SECTIONS
+        | table::id::SECRET_USER
         | table::id::DISPLACED_SESSIONS
         | table::id::RESET_LINK
         | table::id::MAIL
@@ -139,6 +140,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::ACCOUNT_IDENTITY
         | table::id::DELETED_ACCOUNT => key == user.key_bytes(),
         table::id::SESSION
+        | table::id::KEY_PACKAGES
         | table::id::USER_ROOM
         | table::id::LEFT_ROOM
         | table::id::CONTACT

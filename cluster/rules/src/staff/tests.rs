@@ -84,6 +84,16 @@ fn report() -> StaffOp {
     }
 }
 
+#[test]
+fn a_report_keeps_that_its_words_are_unverified() {
+    let (mut shard, mut op) = (crate::test_shard::TestShard::default(), report());
+    if let StaffOp::Report { is_unverified, .. } = &mut op {
+        *is_unverified = true;
+    }
+    shard.apply(Op::Staff { by: user("jun"), standing: Authority::Listed, op }).unwrap();
+    assert!(shard.load(table::REPORT, &REPORT).unwrap().is_unverified);
+}
+
 fn go(to: ReportState) -> StaffOp {
     StaffOp::Move { report: REPORT, to, note: "n".into() }
 }

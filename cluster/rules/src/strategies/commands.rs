@@ -18,7 +18,7 @@ pub(super) const SEQS: std::ops::Range<u64> = 0..40;
 const FIRST_POLL: u64 = 6;
 
 /// How long after everything else retention looks at the rooms: some limits are reached then.
-const DAY_AND_HOUR_MS: u64 = 25 * 3_600_000;
+pub(super) const DAY_AND_HOUR_MS: u64 = 25 * 3_600_000;
 
 pub(super) fn user() -> impl Strategy<Value = UserId> {
     prop_oneof!["aa", "bb", "cc", "dd"].prop_map(|name| UserId::parse(&name).unwrap())
@@ -196,7 +196,8 @@ fn clock() -> impl Strategy<Value = Option<u64>> {
     prop_oneof![6 => Just(None), 3 => Just(Some(0)), 1 => Just(Some(3_000)), 3 => Just(Some(70_000)), 1 => Just(Some(200_000))]
 }
 
-/// A sequence of commands. It starts by creating a room with members, a poll and a live message.
+/// A sequence of commands. It starts by creating a room with members, a poll and a live message. Some end with the
+/// life of a secret room.
 pub fn commands() -> impl Strategy<Value = Vec<Command>> {
     let op = prop_oneof![
         // Boxed: as one type these strategies would be larger than a test's stack.
@@ -225,7 +226,9 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         None => Command::by_node(at_ms, op),
     });
     let kind = prop_oneof![Just(RoomKind::Group), Just(RoomKind::Open)];
-    (kind, poll().boxed(), prop::collection::vec(command, 1..120)).prop_map(|(kind, content, commands)| {
+    let secret = prop::option::weighted(0.3, super::secret::commands());
+    let parts = (kind, poll().boxed(), prop::collection::vec(command, 1..120), secret);
+    parts.prop_map(|(kind, content, commands, secret)| {
         let room = RoomId([1; 16]);
         let people = ["aa", "bb", "cc"].map(|name| UserId::parse(name).unwrap());
         let begin = RoomOp::Create {
@@ -245,6 +248,6 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         let said = [(people[1].clone(), ask), (people[2].clone(), open)];
         let first = std::iter::once((people[0].clone(), begin)).chain(joins).chain(said);
         let first = first.map(|(user, op)| Command::by_node(1, Op::Room { room, user, op }));
-        first.chain(commands).collect()
+        first.chain(commands).chain(secret.into_iter().flatten()).collect()
     })
 }

@@ -62,6 +62,7 @@ pub(super) fn check(shards: &[MemoryBase]) {
     let all = AllRows::of(shards);
     assert_eq!(count(&all.0, table::id::OUTBOX, &[]), 0);
     check_rooms(&all);
+    check_secret_rooms(&all);
     check_references(&all);
     check_contacts(&all);
     check_accounts(&all, staff_version(shards));
@@ -99,6 +100,28 @@ fn check_rooms(all: &AllRows) {
             all.account(&event.user);
         }
     }
+}
+
+/// No device is left and no member is pending. The next devices of each member reach the room.
+fn check_secret_rooms(all: &AllRows) {
+    let mut memberships = 0;
+    for (key, row) in rows(&all.0, table::SECRET_ROOM) {
+        assert!(row.commit_needed, "{row:?}");
+        for (user, member) in &row.members {
+            assert!(member.devices.is_empty() && member.version > 0, "{row:?}");
+            if !all.account(user).is_deleted() {
+                let of_user = all.get(table::SECRET_USER, user).unwrap();
+                assert_eq!(
+                    (of_user.version, of_user.rooms[&room(&key)]),
+                    (member.version, member.joined_seq)
+                );
+                memberships += 1;
+            }
+        }
+    }
+    let users = rows(&all.0, table::SECRET_USER);
+    assert_eq!(users.values().map(|row| row.rooms.len()).sum::<usize>(), memberships);
+    assert!(users.values().all(|row| row.devices.is_empty()));
 }
 
 fn check_references(all: &AllRows) {
