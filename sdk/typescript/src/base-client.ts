@@ -53,6 +53,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   #server: Connected | undefined;
   #stopWatching = () => {};
   #ready = new Deferred<void>();
+  readonly #atLogOut = new Set<() => Promise<void>>();
 
   /** `urls` are addresses of one or more nodes: `https://chat.example.org`. The client learns of the others. */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
@@ -145,8 +146,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     const cleared = clear(this.settings.storage, this.#user).catch((error: unknown) => {
       throw notCleared(error);
     });
+    const erased = [...this.#atLogOut].map((erase) => erase());
     // Neither waits for the other: the session ends whatever the storage does.
-    for (const outcome of await Promise.allSettled([...ended, cleared]))
+    for (const outcome of await Promise.allSettled([...ended, cleared, ...erased]))
       if (outcome.status === 'rejected') throw outcome.reason;
   }
 
@@ -245,6 +247,12 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       return { url: this.url, token: this.connection.token };
     };
     return unlessAborted(session, () => upload(access, room, file, { ...options, signal })).finally(() => done.abort());
+  }
+
+  /** @internal `logOut` calls this, and waits for it. Returns a function that ends that. */
+  atLogOut(erase: () => Promise<void>): () => void {
+    this.#atLogOut.add(erase);
+    return () => void this.#atLogOut.delete(erase);
   }
 
   /** @internal A session begins, before it connects. */

@@ -2,6 +2,7 @@
 
 import type { Mentions } from '../api.js';
 import type { MadangError } from '../errors.js';
+import type { UploadOptions } from '../upload.js';
 import type { Devices } from './devices.js';
 import type { LogEvent, OfKind } from './wire.js';
 
@@ -20,6 +21,9 @@ export interface SecretFile {
   duration_ms?: number;
   waveform?: number[];
 }
+
+/** An upload cannot go on after a restart, since its key is not stored. */
+export type SecretUploadOptions = Omit<UploadOptions, 'upload' | 'onStart'>;
 
 /** Without a `cid` it gets one; name one to repeat a message that may have arrived. */
 export interface SecretSendable {
@@ -41,6 +45,12 @@ export type SecretCommit = OfKind<'commit'> & { added?: Devices; removed?: Devic
 
 /** An event in the shape that it has in a plain room. A `secret_change` is one that could not be read. */
 export type SecretEvent = Exclude<LogEvent, { kind: 'message' | 'commit' }> | SecretMessage | SecretCommit;
+
+export interface SecretReaction {
+  emoji: string;
+  user: string;
+  at_ms: number;
+}
 
 export interface SecretStatus {
   /** `waiting`: this device is not in the room's MLS group. It can send all the same. */

@@ -1,0 +1,117 @@
+// Makes a session a device, keeps its stock of key packages, and erases it. The server is called under the device's
+// lock, so that two tabs make one device. These calls do not wait for a connection.
+
+import type { Connected } from '../api.js';
+import type { BaseClient } from '../base-client.js';
+import type { MadangError } from '../errors.js';
+import { type Identity, newIdentity, newPackage, type OwnPackage } from './mls.js';
+import type { Changes, DeviceContext, Records } from './records.js';
+import { call, current, type Publication, type Stock } from './wire.js';
+
+export type StoredPackage = OwnPackage & { kind: 'once' | 'last_resort'; batch: number; atMs: number };
+
+interface StoredSession {
+  id: string;
+  /** Its token is of another issuer, and may expire while the session goes on. */
+  expires: boolean;
+}
+
+const STOCK = 32;
+const STOCK_MIN = 16;
+const LAST_RESORT_MS = 7 * 24 * 3_600_000;
+/** Private keys that wait for a welcome. */
+const KEPT = { once: 256, last_resort: 2 };
+const CLOSE_UNAUTHENTICATED = 3500;
+const ONCE = { once: true };
+
+/** The stored device, if it is the one of this session. */
+export const knownDevice = (client: BaseClient, records: Records) =>
+  records.lock('device', async () => known(records, await stockOf(client)));
+
+/** The stored device. If it is not the one of this session, it is erased for a new one. */
+export function openDevice(client: BaseClient, records: Records, server: Connected): Promise<Identity> {
+  return records.lock('device', async () => {
+    const stock = await stockOf(client);
+    const stored = await known(records, stock);
+    if (stored !== undefined) return stored;
+    const me = await newIdentity(server.user);
+    const { changes, publication } = await newBatch(me, stock.batch + 1, STOCK, true);
+    const session: StoredSession = { id: server.session, expires: server.token_ms !== undefined };
+    // From here on the old device writes nothing.
+    await records.write([['device', 'replaced']]);
+    const old = (await records.deletions('')).filter(([key]) => !key.startsWith('secret/'));
+    await records.write([...new Map([...old, ...changes, ['identity', me], ['session', session], ['device', me.key]])]);
+    await publish(client, records, publication);
+    return me;
+  });
+}
+
+/** Fills the stock if it is low, and replaces an old last resort. */
+export function refill({ client, records, me }: DeviceContext): Promise<void> {
+  return records.lock('device', async () => {
+    let stock = await stockOf(client);
+    if (stock.key !== me.key) return;
+    const unfinished = await records.get<Publication>('publication');
+    if (unfinished !== undefined) stock = await publish(client, records, unfinished);
+    const stored = (await records.list<StoredPackage>('package/')).map(([, each]) => each);
+    const isOld = !stored.some(({ kind, atMs }) => kind === 'last_resort' && Date.now() - atMs < LAST_RESORT_MS);
+    if (stock.packages >= STOCK_MIN && !isOld) return;
+    const count = Math.max(1, STOCK - stock.packages);
+    const { changes, publication } = await newBatch(me, stock.batch + 1, count, isOld);
+    const unused = [...oldest(stored, 'once', count), ...oldest(stored, 'last_resort', isOld ? 1 : 0)];
+    for (const { ref } of unused) changes.push([`package/${ref}`, null], ...(await records.deletions(`joined/${ref}/`)));
+    await records.write(changes);
+    await publish(client, records, publication);
+  });
+}
+
+export const erase = (records: Records) => records.lock('device', () => eraseAll(records));
+
+/** Erases the device if the error that closed the client has ended its session. `session` is the client's, if it had one. */
+export async function eraseIfEnded(records: Records, error: MadangError, session: string | undefined): Promise<void> {
+  if (!['logged_out', 'unauthenticated', 'suspended'].includes(error.name)) return;
+  await records.lock('device', async () => {
+    const stored = await records.get<StoredSession>('session');
+    const isOfLaterLogin = session !== undefined && stored?.id !== session;
+    const mayHaveExpired = stored?.expires && (error.name === 'unauthenticated' || error.code === CLOSE_UNAUTHENTICATED);
+    if (!isOfLaterLogin && !mayHaveExpired) await eraseAll(records);
+  });
+}
+
+async function eraseAll(records: Records): Promise<void> {
+  // First the guard, so that no tab adds a record between the listing and the deletion.
+  await records.write([['device', null]]);
+  await records.write(await records.deletions(''));
+}
+
+const stockOf = async (client: BaseClient) => current(await call(client, 'secret_device', {}, ONCE));
+
+async function known(records: Records, { key }: Stock): Promise<Identity | undefined> {
+  return key !== undefined && key === (await records.get('device')) ? records.get<Identity>('identity') : undefined;
+}
+
+async function newBatch(me: Identity, batch: number, count: number, withLastResort: boolean) {
+  const changes: Changes = [];
+  const make = async (kind: StoredPackage['kind']) => {
+    const made: StoredPackage = { ...(await newPackage(me, kind)), kind, batch, atMs: Date.now() };
+    changes.push([`package/${made.ref}`, made]);
+    return made.package;
+  };
+  const packages = await Promise.all(Array.from({ length: count }, () => make('once')));
+  const publication = { batch, packages, ...(withLastResort && { last_resort: await make('last_resort') }) };
+  changes.push(['publication', publication]);
+  return { changes, publication };
+}
+
+async function publish(client: BaseClient, records: Records, publication: Publication): Promise<Stock> {
+  const stock = await call(client, 'publish_key_packages', publication, ONCE);
+  await records.write([['publication', null]]);
+  return stock;
+}
+
+/** The packages that make room for `added` new ones. */
+const oldest = (stored: StoredPackage[], kind: StoredPackage['kind'], added: number) =>
+  stored
+    .filter((each) => each.kind === kind)
+    .sort((one, other) => other.batch - one.batch)
+    .slice(KEPT[kind] - added);

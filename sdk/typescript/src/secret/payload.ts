@@ -1,0 +1,72 @@
+// The plaintext of an MLS message. Any member may send any bytes, so only fields of the right type are taken.
+
+import type { Mentions } from '../api.js';
+import type { SecretFile } from './types.js';
+
+export interface Words {
+  text: string;
+  reply?: number;
+  mentions?: Mentions;
+  file?: SecretFile;
+}
+
+export type Payload = { cid: string } & (
+  | ({ type: 'message' } & Words)
+  | { type: 'edit'; target: number; text: string }
+  | { type: 'reaction'; target: number; emoji: string; on: boolean }
+);
+
+type Fields<Name extends string> = { [Each in Name]?: unknown };
+
+const EMOJI_CHARS_MAX = 64;
+const MENTIONS_MAX = 50;
+const WAVEFORM_MAX = 64;
+
+const isText = (value: unknown) => typeof value === 'string';
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
+
+/** Null if it is no payload that this release knows. */
+export function parsePayload(plain: string): Payload | null {
+  let fields: Fields<'type' | 'cid' | 'text' | 'reply' | 'mentions' | 'file' | 'target' | 'emoji' | 'on'>;
+  try {
+    fields = JSON.parse(plain) ?? {};
+  } catch {
+    return null;
+  }
+  const { type, cid, text, reply, target, emoji, on } = fields;
+  if (!isText(cid)) return null;
+  if (type === 'edit') return isCount(target) && isText(text) ? { type, cid, target, text } : null;
+  if (type === 'reaction') {
+    const isEmoji = isText(emoji) && emoji !== '' && emoji.length <= EMOJI_CHARS_MAX;
+    return isCount(target) && isEmoji && typeof on === 'boolean' ? { type, cid, target, emoji, on } : null;
+  }
+  if (type !== 'message' || !isText(text)) return null;
+  const file = fields.file ? fileOf(fields.file) : undefined;
+  if (file === null) return null;
+  const mentions = fields.mentions ? mentionsOf(fields.mentions) : undefined;
+  return { type, cid, text, ...(isCount(reply) && { reply }), ...(mentions && { mentions }), ...(file && { file }) };
+}
+
+function mentionsOf({ room, users }: Fields<keyof Mentions>): Mentions {
+  return {
+    ...(room === true && { room }),
+    ...(Array.isArray(users) && { users: users.filter(isText).slice(0, MENTIONS_MAX) }),
+  };
+}
+
+function fileOf(fields: Fields<keyof SecretFile>): SecretFile | null {
+  const { file, key, type, name, mime, bytes, width, height, duration_ms, waveform } = fields;
+  if (!isText(file) || !isText(key)) return null;
+  return {
+    file,
+    key,
+    type: type === 'image' || type === 'voice' ? type : 'file',
+    name: isText(name) ? name : 'file',
+    mime: isText(mime) ? mime : 'application/octet-stream',
+    bytes: isCount(bytes) ? bytes : 0,
+    ...(isCount(width) && { width }),
+    ...(isCount(height) && { height }),
+    ...(isCount(duration_ms) && { duration_ms }),
+    ...(Array.isArray(waveform) && { waveform: waveform.filter(isCount).slice(0, WAVEFORM_MAX) }),
+  };
+}

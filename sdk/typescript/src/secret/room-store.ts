@@ -1,0 +1,189 @@
+// What a device keeps of one room. Each change takes the room's lock, reads what is stored, and is one atomic write: so
+// tabs take turns, and a crash never separates the MLS state from what was decrypted or encrypted with it.
+
+import type { Sent } from '../api.js';
+import type { ErrorFields } from '../errors.js';
+import { newId } from '../new-id.js';
+import type { Devices } from './devices.js';
+import { type Group, loadGroup, saveGroup } from './mls.js';
+import type { Records } from './records.js';
+import type { CommitRequest } from './wire.js';
+
+export interface PendingCommit {
+  request: CommitRequest;
+  /** It replaces this device's keys. */
+  hasPath: boolean;
+}
+
+export interface RoomState {
+  /** The walk has begun behind this seq. Null: the server has not yet said where to begin. */
+  start: number | null;
+  /** The log is walked through this seq. */
+  through: number;
+  /** The last commit seen. */
+  commitSeq: number;
+  /** `first_seq` of the membership that these records belong to, or 0. */
+  firstSeq: number;
+  /** Changes with the stored MLS state. Null: the device is out. */
+  revision: string | null;
+  /** It is out because of a bad commit, so nobody may be going to add it. */
+  isFailed: boolean;
+  /** An own commit that is not yet in the log. */
+  pending: PendingCommit | null;
+  /** The leaves of the last tree seen. */
+  roster: Devices;
+  /** Users who have left since the last commit. Their devices have deleted the group, even if they are back. */
+  gone: string[];
+  changed: string[];
+  withoutDevice: string[];
+  /** Own messages in this epoch. */
+  encrypted: number;
+  /** When this device last got new keys in the tree, and when it last tried a restart. */
+  pathMs: number;
+  restartMs: number;
+  /** The newest refused sends, for the tab that waits for one. */
+  failures: [cid: string, error: ErrorFields][];
+}
+
+const newState = (): RoomState => ({
+  start: null,
+  through: 0,
+  commitSeq: 0,
+  firstSeq: 0,
+  revision: null,
+  isFailed: false,
+  pending: null,
+  roster: {},
+  gone: [],
+  changed: [],
+  withoutDevice: [],
+  encrypted: 0,
+  pathMs: 0,
+  restartMs: 0,
+  failures: [],
+});
+
+/** Decoding a large group takes tens of milliseconds. */
+type Cache = { revision: string; group: Group } | null;
+
+export const eventKey = (room: string, seq: number) => `log/${room}/event/${String(seq).padStart(16, '0')}`;
+export const sentKey = (room: string, cid: string) => `log/${room}/sent/${cid}`;
+export const outboxKey = (room: string, cid: string) => `outbox/${room}/${cid}`;
+
+export class RoomStore {
+  readonly room: string;
+  readonly records: Records;
+  #cache: Cache = null;
+
+  constructor(records: Records, room: string) {
+    this.records = records;
+    this.room = room;
+  }
+
+  async state(): Promise<RoomState> {
+    return (await this.records.get<RoomState>(`state/${this.room}`)) ?? newState();
+  }
+
+  /** Nothing is written if `work` throws. */
+  change<Result>(work: (change: RoomChange) => Promise<Result> | Result): Promise<Result> {
+    return this.records.lock(`room/${this.room}`, async () => {
+      const before = JSON.stringify(await this.state());
+      const change = new RoomChange(this, JSON.parse(before), this.#cache);
+      const result = await work(change);
+      this.#cache = await change.write(before);
+      return result;
+    });
+  }
+
+  forget(): Promise<void> {
+    const { room, records } = this;
+    return records.lock(`room/${room}`, async () => {
+      const prefixes = ['state', 'group', 'next', 'outbox', 'log'].map((kind) => `${kind}/${room}`);
+      const changes = (await Promise.all(prefixes.map((prefix) => records.deletions(prefix)))).flat();
+      if (changes.length > 0) await records.write(changes);
+      this.#cache = null;
+    });
+  }
+}
+
+/** A change in the making. It reads its own writes. */
+export class RoomChange {
+  readonly room: string;
+  readonly state: RoomState;
+  readonly #records: Records;
+  readonly #writes = new Map<string, unknown>();
+  #cache: Cache;
+  #hasNewGroup = false;
+
+  constructor({ room, records }: RoomStore, state: RoomState, cache: Cache) {
+    this.room = room;
+    this.state = state;
+    this.#records = records;
+    this.#cache = cache;
+  }
+
+  async get<Value>(key: string): Promise<Value | undefined> {
+    return this.#writes.has(key) ? ((this.#writes.get(key) ?? undefined) as Value | undefined) : this.#records.get(key);
+  }
+
+  async list<Value>(prefix: string): Promise<[string, Value][]> {
+    const own = [...this.#writes].filter(([key]) => key.startsWith(prefix)) as [string, Value | null][];
+    const all = new Map([...(await this.#records.list<Value>(prefix)), ...own]);
+    return [...all].filter((record): record is [string, Value] => record[1] !== null);
+  }
+
+  /** Null deletes. */
+  put(key: string, value: unknown): void {
+    this.#writes.set(key, value);
+  }
+
+  /** Null while the device is out. */
+  async group(): Promise<Group | null> {
+    const { revision } = this.state;
+    if (revision === null) return null;
+    if (this.#cache?.revision !== revision)
+      this.#cache = { revision, group: loadGroup((await this.get<string>(`group/${this.room}`)) ?? '') };
+    return this.#cache.group;
+  }
+
+  /** Null deletes the keys. */
+  setGroup(group: Group | null): void {
+    this.#cache = group && { revision: newId(), group };
+    this.state.revision = this.#cache?.revision ?? null;
+    this.#hasNewGroup = true;
+  }
+
+  setPending(pending: PendingCommit, next: Group): void {
+    this.state.pending = pending;
+    this.put(`next/${this.room}`, saveGroup(next));
+  }
+
+  async nextGroup(): Promise<Group> {
+    return loadGroup((await this.get<string>(`next/${this.room}`)) ?? '');
+  }
+
+  dropPending(): void {
+    if (this.state.pending !== null) this.put(`next/${this.room}`, null);
+    this.state.pending = null;
+  }
+
+  /** An own send is in the log. */
+  markSent(cid: string, sent: Sent): void {
+    this.put(outboxKey(this.room, cid), null);
+    this.put(sentKey(this.room, cid), sent);
+  }
+
+  /** Deletes what is kept of the events before this seq. */
+  async dropBefore(seq: number): Promise<void> {
+    for (const [key, record] of await this.list<{ seq: number }>(`log/${this.room}/`))
+      if (record.seq < seq) this.put(key, null);
+  }
+
+  /** `before` is the JSON of the state as it was read. */
+  async write(before: string): Promise<Cache> {
+    if (this.#hasNewGroup) this.put(`group/${this.room}`, this.#cache && saveGroup(this.#cache.group));
+    if (JSON.stringify(this.state) !== before) this.put(`state/${this.room}`, this.state);
+    if (this.#writes.size > 0) await this.#records.write([...this.#writes]);
+    return this.#cache;
+  }
+}

@@ -1,0 +1,309 @@
+// One secret room of a device: a loop that mends the group and sends the outbox, beside the walk.
+
+import type { Sent } from '../api.js';
+import { reconnectDelayMs } from '../connection/reconnect.js';
+import { unlessAborted } from '../deferred.js';
+import type { MadangError } from '../errors.js';
+import { errorOf, isNoMember } from './errors.js';
+import { isPathDue, Mender } from './mend.js';
+import { deleteMessage, type MessageRecord } from './messages.js';
+import { Outbox } from './outbox.js';
+import { pause } from './pause.js';
+import type { Payload } from './payload.js';
+import type { DeviceContext } from './records.js';
+import { reveal } from './reveal.js';
+import { eventKey, type PendingCommit, type RoomState, RoomStore } from './room-store.js';
+import { safetyNumber } from './safety-number.js';
+import type { SecretEvent, SecretRoomsEvents, SecretStatus } from './types.js';
+import { leaverOf, Walk } from './walk.js';
+import { call, type LogEvent, postCommit, type RoomView } from './wire.js';
+
+export interface RoomObserver {
+  emit<Name extends keyof SecretRoomsEvents>(name: Name, value: SecretRoomsEvents[Name]): void;
+  /** A commit has added this device, which may have used a key package. */
+  onAdded(): void;
+  /** The room still does not know this device. */
+  onNoDevice(): void;
+}
+
+/** The first message of the outbox. */
+interface Attempt {
+  payload: Payload;
+  sinceMs: number;
+  noDeviceMs?: number;
+  /** The next mend looks whether a direct room has to be opened again. */
+  mayBeClosed: boolean;
+}
+
+/** Failures in a row, after which sends reject. Waiting for a connection or a rate limit does not count. */
+const FAILURES_MAX = 10;
+const WAITS = new Set(['offline', 'rate_limited', 'slow_mode']);
+const NO_DEVICE_MS = 10_000;
+const AGAIN_MS = 200;
+
+export class SecretRoom {
+  readonly #device: DeviceContext;
+  readonly #observer: RoomObserver;
+  readonly #store: RoomStore;
+  readonly #walk: Walk;
+  readonly #mender: Mender;
+  readonly #outbox: Outbox;
+  /** The group has to be compared with the room: because somebody said so, or because of an event after `#mendedSeq`. */
+  #isDue = false;
+  #changedSeq = 0;
+  #mendedSeq = 0;
+  #isSettled = false;
+  #attempt: Attempt | undefined;
+  #failures = 0;
+  #isRunning = false;
+  #woken = new AbortController();
+  #connected = new AbortController();
+  #status = '';
+
+  constructor(device: DeviceContext, room: string, observer: RoomObserver) {
+    this.#device = device;
+    this.#observer = observer;
+    this.#store = new RoomStore(device.records, room);
+    this.#walk = new Walk(device, this.#store, (events) => this.#walked(events));
+    this.#mender = new Mender(device, this.#store);
+    this.#outbox = new Outbox(this.#store, (cid, error) => observer.emit('send_failed', { room, cid, error }));
+  }
+
+  /** Catches up with the server, and mends the group. */
+  check(): void {
+    this.#isDue = true;
+    this.#wake();
+  }
+
+  /** After a connect. Resolves when the log is walked, or left to the loop. */
+  async resume(): Promise<void> {
+    this.#attempt = undefined;
+    this.#failures = 0;
+    this.#connected.abort();
+    await this.#walk.catchUp().catch(() => {});
+    this.check();
+  }
+
+  hear(event: LogEvent): void {
+    this.#walk.hear(event);
+    this.reach(event.seq);
+  }
+
+  reach(seq: number): void {
+    this.#walk.to(seq).catch(() => this.check());
+  }
+
+  async send(payload: Payload): Promise<Sent> {
+    const { result } = await this.#outbox.add(payload);
+    this.#wake();
+    return unlessAborted(this.#device.signal, () => result);
+  }
+
+  async reveal(events: LogEvent[]): Promise<SecretEvent[]> {
+    const { records, me } = this.#device;
+    await this.#walkTo(events.reduce((end, { seq }) => Math.max(end, seq), 0));
+    for (const event of events) {
+      const deleted = event.kind === 'message' && event.deleted;
+      if (deleted && (await this.message(event.seq))?.words)
+        await this.#store.change((change) => deleteMessage(change, event.seq, deleted));
+    }
+    return Promise.all(events.map((event) => reveal(records, this.#store.room, event, me.user)));
+  }
+
+  message(seq: number): Promise<MessageRecord | undefined> {
+    return this.#device.records.get(eventKey(this.#store.room, seq));
+  }
+
+  async status(): Promise<SecretStatus> {
+    await this.#walkTo(0);
+    return statusOf(await this.#store.state());
+  }
+
+  async acknowledge(): Promise<void> {
+    await this.#store.change(({ state }) => state.changed.splice(0));
+    await this.#tellStatus();
+  }
+
+  /** What is stored needs no connection. */
+  async #walkTo(seq: number): Promise<void> {
+    const { start, through } = await this.#store.state();
+    if (start !== null && seq <= through) return;
+    await this.#walk.to(seq).catch((thrown: unknown) => {
+      this.check();
+      if (!isNoMember(errorOf(thrown))) throw thrown;
+    });
+  }
+
+  #walked(events: SecretEvent[]): void {
+    const { me } = this.#device;
+    for (const event of events) {
+      if (['joined', 'devices', 'commit'].includes(event.kind) || leaverOf(event)) this.#changedSeq = event.seq;
+      if (event.kind === 'commit' && event.user !== me.user && (event.restart || event.added?.[me.user])) this.#observer.onAdded();
+      this.#observer.emit('event', event);
+    }
+    if (this.#changedSeq > this.#mendedSeq || this.#outbox.isAwaited) this.#wake();
+  }
+
+  #wake(): void {
+    this.#woken.abort();
+    if (!this.#isRunning) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#device;
+    this.#isRunning = true;
+    while (!signal.aborted) {
+      this.#woken = new AbortController();
+      this.#connected = new AbortController();
+      const waitMs = await this.#step().catch((thrown: unknown) => this.#failed(errorOf(thrown)));
+      if (waitMs === null && !this.#woken.signal.aborted) break;
+      if (waitMs) await pause(waitMs, signal, this.#woken.signal);
+    }
+    this.#isRunning = false;
+  }
+
+  /** Resolves with the time until the next step, or null if none is due. */
+  async #step(): Promise<number | null> {
+    const state = await this.#store.state();
+    let attempt = await this.#nextAttempt();
+    if (state.pending !== null) return this.#submit(state.pending);
+    const isReady = this.#isSettled && state.revision !== null && !isPathDue(state);
+    if (this.#isDue || this.#changedSeq > this.#mendedSeq || (attempt && !isReady)) {
+      this.#isDue = false;
+      this.#isSettled = false;
+      const view = await this.#catchUp();
+      if (view === null) return null;
+      attempt = await this.#nextAttempt();
+      if (attempt && (await this.#reopen(view, attempt))) return 0;
+      const mended = await this.#mender.mend(view, attempt ? Date.now() - attempt.sinceMs : null);
+      await this.#tellStatus();
+      this.#isSettled = mended.is === 'settled';
+      if (mended.is !== 'settled') {
+        this.#isDue ||= mended.waitMs !== null;
+        if (mended.is === 'wait' || attempt === undefined) return mended.waitMs;
+      }
+    }
+    if (attempt !== undefined) return this.#send(attempt.payload);
+    this.#failures = 0;
+    return null;
+  }
+
+  async #nextAttempt(): Promise<Attempt | undefined> {
+    const payload = await this.#outbox.first();
+    if (payload?.cid !== this.#attempt?.payload.cid) {
+      this.#attempt = payload && { payload, sinceMs: Date.now(), mayBeClosed: true };
+      this.#failures = 0;
+    }
+    return this.#attempt;
+  }
+
+  /** Null if the user is not in the room: its records are deleted then. */
+  async #catchUp(): Promise<RoomView | null> {
+    try {
+      const view = await this.#walk.catchUp();
+      this.#mendedSeq = view.last_seq;
+      return view;
+    } catch (thrown) {
+      const error = errorOf(thrown);
+      // Without a code it is a proxy that says so.
+      if (!isNoMember(error) || error.code === 0) throw error;
+      this.#mendedSeq = this.#changedSeq;
+      await this.#outbox.first();
+      await this.#outbox.refuseAll(error);
+      await this.#store.forget();
+      return null;
+    }
+  }
+
+  /** A message brings back the other user of a direct room, and this one needs keys before it is encrypted. */
+  async #reopen({ devices }: RoomView, attempt: Attempt): Promise<boolean> {
+    if (!attempt.mayBeClosed || Object.keys(devices).length > 1) return false;
+    const { client } = this.#device;
+    const { kind, peer } = await client.call('room', { room: this.#store.room });
+    if (kind === 'direct' && peer) await call(client, 'create_room', { kind, with: peer.user, secret: true });
+    attempt.mayBeClosed = false;
+    return kind === 'direct';
+  }
+
+  /** The same request is repeated until it has a final response. Its state is adopted only by the walk. */
+  async #submit({ request }: PendingCommit): Promise<number> {
+    const drop = (through = 0) =>
+      this.#store.change((change) => {
+        if (change.state.pending?.request.cid === request.cid && change.state.through >= through) change.dropPending();
+      });
+    this.#isDue = true;
+    const { seq } = await postCommit(this.#device.client, this.#store.room, request).catch(async (thrown: unknown) => {
+      // Without a code it is no response of the server.
+      const { temporary, name, code, status } = errorOf(thrown);
+      if (!temporary && (code !== 0 || status !== 0)) await drop();
+      if (name === 'stale_epoch') this.#mender.refused(request.previous);
+      throw thrown;
+    });
+    await this.#walk.to(seq);
+    // It has expired, if the walk has passed it and it is still pending.
+    await drop(seq);
+    return (await this.#store.state()).through < seq ? AGAIN_MS : 0;
+  }
+
+  async #send(payload: Payload): Promise<number> {
+    const { cid } = payload;
+    const sealed = await this.#outbox.seal(cid);
+    if (sealed === null) return 0;
+    const about = payload.type === 'message' ? payload.file && { file: payload.file.file } : { target: payload.target };
+    const request = { room: this.#store.room, cid, data: sealed.data, ...about };
+    const sent = await call(this.#device.client, 'secret_send', request, { once: true }).catch((thrown: unknown) => {
+      if (errorOf(thrown).name === 'stale_epoch') this.#mender.refused(sealed.commitSeq);
+      throw thrown;
+    });
+    await this.#walk.to(sent.seq);
+    await this.#outbox.acknowledge(cid, sent);
+    return (await this.#store.state()).through < sent.seq ? AGAIN_MS : 0;
+  }
+
+  /** Resolves when the next step may begin, or with null if there is no use in one. */
+  async #failed(error: MadangError): Promise<number | null> {
+    const { signal } = this.#device;
+    const attempt = this.#attempt;
+    if (signal.aborted) return null;
+    this.#isDue ||= !this.#isSettled || !error.temporary;
+    const isRace = error.name === 'stale_epoch' || error.name === 'commit_needed';
+    if (!WAITS.has(error.name)) this.#failures += 1;
+    let delayMs = error.retryAfterMs || reconnectDelayMs(this.#failures);
+    if (error.temporary) {
+      if (this.#failures >= FAILURES_MAX) this.#outbox.rejectAll(error);
+    } else if (isRace && this.#failures < 3 * FAILURES_MAX) {
+      if (attempt) attempt.mayBeClosed = true;
+      delayMs = Math.random() * AGAIN_MS * (this.#failures - 1);
+    } else if (attempt === undefined) {
+      // The user may have been removed, which the next step finds out.
+      if (!isNoMember(error) || this.#failures > 1) return null;
+    } else if (error.name !== 'no_device' || !this.#mayWaitForDevice(attempt)) {
+      await this.#outbox.refuse(attempt.payload.cid, error).catch(() => pause(delayMs, signal));
+      return 0;
+    } else delayMs = AGAIN_MS;
+    await pause(delayMs, signal, this.#connected.signal);
+    return 0;
+  }
+
+  /** A room learns of a new device a moment after it was published. */
+  #mayWaitForDevice(attempt: Attempt): boolean {
+    attempt.noDeviceMs ??= Date.now();
+    this.#failures = 0;
+    if (Date.now() - attempt.noDeviceMs < NO_DEVICE_MS) return true;
+    this.#observer.onNoDevice();
+    return false;
+  }
+
+  async #tellStatus(): Promise<void> {
+    const status = await statusOf(await this.#store.state());
+    if (JSON.stringify(status) === this.#status) return;
+    this.#status = JSON.stringify(status);
+    this.#observer.emit('status', { room: this.#store.room, status });
+  }
+}
+
+async function statusOf({ revision, roster, changed, withoutDevice }: RoomState): Promise<SecretStatus> {
+  const isIn = revision !== null;
+  const number = isIn ? await safetyNumber(roster) : null;
+  return { state: isIn ? 'in' : 'waiting', safetyNumber: number, roster, changed, withoutDevice };
+}

@@ -1,0 +1,34 @@
+// Uploads and downloads the encrypted files of secret rooms.
+
+import type { BaseClient } from '../base-client.js';
+import { request } from '../connection/http.js';
+import { MadangError } from '../errors.js';
+import { decryptFile, encryptFile } from './files.js';
+import type { SecretFile, SecretUploadOptions } from './types.js';
+
+const BYTES = 'application/octet-stream';
+const PICTURE = /^image\/(png|jpeg|gif|webp|avif)$/;
+const SOUND = /^audio\/(aac|flac|mp4|mpeg|ogg|wav|webm)(; ?codecs=[\w.]+)?$/;
+/** Enough for the largest file at 60 kB a second. */
+const DOWNLOAD_MS = 1_800_000;
+
+export async function upload(client: BaseClient, room: string, plain: Blob, options: SecretUploadOptions): Promise<SecretFile> {
+  const { name = (plain as { name?: string }).name ?? 'file', type = plain.type, signal, onProgress } = options;
+  const { blob, key } = await encryptFile(plain);
+  const { file } = await client.upload(room, blob, {
+    name: 'secret',
+    type: BYTES,
+    ...(signal && { signal }),
+    ...(onProgress && { onProgress: (bytes) => onProgress(Math.min(bytes, plain.size)) }),
+  });
+  return { file, key, type: PICTURE.test(type) ? 'image' : 'file', name, mime: type || BYTES, bytes: plain.size };
+}
+
+/** The blob has the sender's type only if a browser runs no script in it. */
+export async function download(client: BaseClient, room: string, { file, key, mime }: SecretFile): Promise<Blob> {
+  const path = (await client.call('file_addresses', { room, files: [file] })).addresses[file];
+  if (typeof path !== 'string') throw new MadangError({ name: 'not_found', message: 'the room no longer has this file' });
+  const response = await request({ method: 'GET', url: client.url + path, timeoutMs: DOWNLOAD_MS });
+  const plain = await decryptFile(await response.blob(), key);
+  return new Blob([plain], { type: PICTURE.test(mime) || SOUND.test(mime) ? mime : BYTES });
+}

@@ -1,0 +1,163 @@
+// Reads a room's log in order, from pushes where they fit and from the history otherwise. Each event is taken once,
+// by whichever tab comes first, and every tab tells of it. The server is never called under the room's lock.
+
+import { adoptCommit, isPending, leave, takeCommit } from './commits.js';
+import { deleteMessage, takeChange, takeMessage } from './messages.js';
+import type { DeviceContext } from './records.js';
+import { reveal } from './reveal.js';
+import type { RoomChange, RoomState, RoomStore } from './room-store.js';
+import type { SecretEvent } from './types.js';
+import { type CommitBody, call, current, getCommit, type LogEvent, type RoomView } from './wire.js';
+
+/** Pushes that wait for earlier events. Others are read from the history. */
+const PUSHED_MAX = 500;
+/** Until the server has named its own limit. */
+const HISTORY_PAGE = 50;
+
+/** The user whom this event takes out of the room. */
+export function leaverOf(event: LogEvent | SecretEvent): string | undefined {
+  if (event.kind === 'left') return event.user;
+  return event.kind === 'kicked' || event.kind === 'banned' ? event.target : undefined;
+}
+
+export class Walk {
+  readonly #device: DeviceContext;
+  readonly #store: RoomStore;
+  readonly #onEvents: (events: SecretEvent[]) => void;
+  readonly #pushed = new Map<number, LogEvent>();
+  /** This instance has told of the events through here. */
+  #told: number | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(device: DeviceContext, store: RoomStore, onEvents: (events: SecretEvent[]) => void) {
+    this.#device = device;
+    this.#store = store;
+    this.#onEvents = onEvents;
+  }
+
+  hear(event: LogEvent): void {
+    if (event.seq > (this.#told ?? 0) && this.#pushed.size < PUSHED_MAX) this.#pushed.set(event.seq, event);
+  }
+
+  /** Walks through this seq, or to the end of a shorter log. */
+  to(seq: number): Promise<void> {
+    const done = this.#queue.then(() => this.#walk(seq));
+    this.#queue = done.catch(() => {});
+    return done;
+  }
+
+  /** Walks to the end of the log. Resolves with what the server says of the room there. */
+  async catchUp(): Promise<RoomView> {
+    const view = await this.#look();
+    await this.to(Math.max(view.last_seq, view.commit_seq));
+    await this.#store.change((change) => {
+      const { commitSeq, through } = change.state;
+      // Retention has removed commits that this device has not seen.
+      if (commitSeq < view.commit_seq && view.commit_seq <= through) leave(change, view.commit_seq, 'dropped');
+    });
+    return view;
+  }
+
+  async #look(): Promise<RoomView> {
+    const view = current(await call(this.#device.client, 'secret_room', { room: this.#store.room }));
+    await this.#store.change((change) => begin(change, view));
+    return view;
+  }
+
+  async #walk(end: number): Promise<void> {
+    if ((await this.#store.state()).start === null) await this.#look();
+    for (;;) {
+      this.#device.signal.throwIfAborted();
+      const { start, through } = await this.#store.state();
+      if (start === null) return;
+      // Another tab may have taken a push before this one has first looked.
+      this.#told ??= Math.min(through, ...[...this.#pushed.keys()].map((seq) => seq - 1));
+      this.#told = Math.max(this.#told, start);
+      const after = Math.min(this.#told, through);
+      if (after >= end) return;
+      const events = await this.#read(after);
+      if (events.length === 0) return;
+      // One commit at a time is in memory.
+      const commitAt = events.findIndex(({ kind, seq }) => kind === 'commit' && seq > through);
+      const step = commitAt === -1 ? events : events.slice(0, commitAt + 1);
+      for (const event of events.slice(step.length)) this.hear(event);
+      await this.#step(after, step);
+    }
+  }
+
+  async #read(after: number): Promise<LogEvent[]> {
+    const events: LogEvent[] = [];
+    for (const seq of this.#pushed.keys()) if (seq <= after) this.#pushed.delete(seq);
+    for (let next = this.#pushed.get(after + 1); next; next = this.#pushed.get(next.seq + 1)) events.push(next);
+    if (events.length > 0) return events;
+    const { client } = this.#device;
+    const limit = client.limits?.history_page_max ?? HISTORY_PAGE;
+    const page = await client.call('history', { room: this.#store.room, after, limit });
+    // What a node without a majority has is true, but it may lack the rest.
+    if (page.events.length === 0) current(page);
+    return (page.events as LogEvent[]).filter(({ seq }) => seq > after);
+  }
+
+  /** `events` follow the seq `after`. Only the last may be a new commit. */
+  async #step(after: number, events: LogEvent[]): Promise<void> {
+    const { client, me, records } = this.#device;
+    const { room } = this.#store;
+    const last = events.at(-1);
+    const state = await this.#store.state();
+    const isOthers = last?.kind === 'commit' && last.seq > state.through && !isPending(state, last, me);
+    const body = isOthers ? await getCommit(client, room, last.seq) : undefined;
+    const through = await this.#store.change(async (change) => {
+      // Another tab may have deleted the room meanwhile.
+      if (change.state.start === null || change.state.through < after) return 0;
+      for (const event of events) {
+        if (event.seq <= change.state.through) continue;
+        if (!(await this.#take(change, event, event === last ? body : undefined))) break;
+        change.state.through = event.seq;
+      }
+      return change.state.through;
+    });
+    const walked = events.filter(({ seq }) => seq > (this.#told ?? 0) && seq <= through);
+    const revealed = await Promise.all(walked.map((event) => reveal(records, room, event, me.user)));
+    this.#told = walked.at(-1)?.seq ?? this.#told;
+    if (revealed.length > 0) this.#onEvents(revealed);
+  }
+
+  /** False if it is a commit that has to be fetched first. */
+  async #take(change: RoomChange, event: LogEvent, body: CommitBody | null | undefined): Promise<boolean> {
+    const { me } = this.#device;
+    const { state } = change;
+    if (event.seq > state.through + 1) await change.dropBefore(event.seq);
+    const leaver = leaverOf(event);
+    if (leaver !== undefined && Object.hasOwn(state.roster, leaver)) state.gone = [...new Set([...state.gone, leaver])];
+    if (event.kind === 'message') await takeMessage(change, event, me);
+    if (event.kind === 'secret_change') await takeChange(change, event, me);
+    if (event.kind === 'deleted') await deleteMessage(change, event.target, { user: event.user, at_ms: event.at_ms });
+    if (event.kind === 'expired') await change.dropBefore(event.before);
+    if (event.kind !== 'commit') return true;
+    if (isPending(state, event, me)) await adoptCommit(change, event, me);
+    else if (body === undefined) return false;
+    else await takeCommit(change, event, body, me);
+    return true;
+  }
+}
+
+/** Finds where the walk begins: at first, and when the user has left the room and come back. */
+async function begin(change: RoomChange, view: RoomView): Promise<void> {
+  const { state } = change;
+  // Another tab knows more than this response.
+  if (view.last_seq < Math.max(state.through, state.firstSeq)) return;
+  const isBack = state.firstSeq !== 0 && state.firstSeq !== view.first_seq;
+  if (state.start === null || isBack) {
+    const start = view.first_seq === 0 ? view.last_seq : view.first_seq - 1;
+    if (state.through <= start) {
+      leave(change, view.first_seq === 0 ? view.commit_seq : 0, 'dropped');
+      Object.assign(state, { through: start, roster: {}, changed: [] } satisfies Partial<RoomState>);
+    }
+    state.start = start;
+    await change.dropBefore(start + 1);
+    change.put(`secret/${change.room}`, true);
+  }
+  state.firstSeq = view.first_seq;
+  const members = Object.entries(view.devices).filter(([user]) => !view.pending.includes(user));
+  state.withoutDevice = members.filter(([, keys]) => keys.length === 0).map(([user]) => user);
+}
