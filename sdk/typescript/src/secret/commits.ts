@@ -1,7 +1,7 @@
 // Takes a commit of the log: adopts an own one, joins by its welcome, or processes it. A device that cannot follow is out.
 
-import { areEqual, beyond, type Devices, devicesOf, has } from './devices.js';
 import type { StoredPackage } from './device.js';
+import { areEqual, beyond, type Devices, devicesOf, has } from './devices.js';
 import { applyCommit, type Group, type Identity, InvalidMls, join, rosterOf, saveGroup } from './mls.js';
 import { eventKey, type RoomChange, type RoomState } from './room-store.js';
 import type { CommitBody, OfKind } from './wire.js';

@@ -59,7 +59,8 @@ export function refill({ client, records, me }: DeviceContext): Promise<void> {
     const count = Math.max(1, STOCK - stock.packages);
     const { changes, publication } = await newBatch(me, stock.batch + 1, count, isOld);
     const unused = [...oldest(stored, 'once', count), ...oldest(stored, 'last_resort', isOld ? 1 : 0)];
-    for (const { ref } of unused) changes.push([`package/${ref}`, null], ...(await records.deletions(`joined/${ref}/`)));
+    for (const { ref } of unused)
+      changes.push([`package/${ref}`, null], ...(await records.deletions(`joined/${ref}/`)));
     await records.write(changes);
     await publish(client, records, publication);
   });
@@ -73,7 +74,8 @@ export async function eraseIfEnded(records: Records, error: MadangError, session
   await records.lock('device', async () => {
     const stored = await records.get<StoredSession>('session');
     const isOfLaterLogin = session !== undefined && stored?.id !== session;
-    const mayHaveExpired = stored?.expires && (error.name === 'unauthenticated' || error.code === CLOSE_UNAUTHENTICATED);
+    const mayHaveExpired =
+      stored?.expires && (error.name === 'unauthenticated' || error.code === CLOSE_UNAUTHENTICATED);
     if (!isOfLaterLogin && !mayHaveExpired) await eraseAll(records);
   });
 }

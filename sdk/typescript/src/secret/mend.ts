@@ -74,7 +74,9 @@ export class Mender {
   /** A welcome may lead into another epoch than the room's. No commit would ever mend that. */
   async #leaveWrongEpoch({ commit_seq }: RoomView): Promise<void> {
     if (this.#refusedAt === commit_seq)
-      await this.#store.change((change) => change.state.commitSeq === commit_seq && leave(change, commit_seq, 'failed'));
+      await this.#store.change(
+        (change) => change.state.commitSeq === commit_seq && leave(change, commit_seq, 'failed'),
+      );
     this.#refusedAt = null;
   }
 
@@ -157,7 +159,8 @@ export class Mender {
       const present = await change.group();
       const { group, id } = present ? { group: present, id: null } : await newGroup(this.#device.me, change.room);
       const add = await usable(group, claimed);
-      for (const device of beyond(devicesOf(asked), devicesOf(add))) this.#skipped.set(nameOf(device), Date.now() + REST_MS);
+      for (const device of beyond(devicesOf(asked), devicesOf(add)))
+        this.#skipped.set(nameOf(device), Date.now() + REST_MS);
       if (add.length === 0 && !isDue) return;
       const { group: next, commit, welcome } = await makeCommit(group, add, devicesOf(remove));
       const request = {

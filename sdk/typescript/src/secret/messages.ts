@@ -64,7 +64,9 @@ export async function takeChange(change: RoomChange, event: OfKind<'secret_chang
     const { emoji, on } = payload;
     const before = known.reactions ?? [];
     const own = before.find((each) => each.user === user && each.emoji === emoji);
-    record.reactions = on ? [...before, ...(own ? [] : [{ emoji, user, at_ms }])] : before.filter((each) => each !== own);
+    record.reactions = on
+      ? [...before, ...(own ? [] : [{ emoji, user, at_ms }])]
+      : before.filter((each) => each !== own);
     if (new Set(record.reactions.map((each) => each.emoji)).size > EMOJIS_MAX) return;
     read.reaction = { emoji, on, count: record.reactions.filter((each) => each.emoji === emoji).length };
   }

@@ -98,7 +98,8 @@ export class Outbox {
   /** For a message that the server has, and that the walk has passed without meeting it. */
   acknowledge(cid: string, sent: Sent): Promise<void> {
     return this.#store.change(async (change) => {
-      if (change.state.through >= sent.seq && (await change.get(outboxKey(change.room, cid)))) change.markSent(cid, sent);
+      if (change.state.through >= sent.seq && (await change.get(outboxKey(change.room, cid))))
+        change.markSent(cid, sent);
     });
   }
 

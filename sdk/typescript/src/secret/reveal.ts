@@ -4,8 +4,8 @@
 import type { Content, ReactionCount } from '../api.js';
 import type { CommitRecord } from './commits.js';
 import type { MessageRecord } from './messages.js';
-import { eventKey } from './room-store.js';
 import type { Records } from './records.js';
+import { eventKey } from './room-store.js';
 import type { SecretEvent, SecretFile, SecretMessage, SecretReaction } from './types.js';
 import type { LogEvent, OfKind } from './wire.js';
 
@@ -60,7 +60,13 @@ function change(event: OfKind<'secret_change' | 'edited' | 'reacted'>, record: M
   if (read === undefined) return { ...head, kind: 'secret_change', cid, data: ('data' in event && event.data) || '' };
   if (read.reaction) return { ...head, kind: 'reacted', ...read.reaction };
   const words = record?.edited?.seq === event.seq ? record.words : undefined;
-  return { ...head, kind: 'edited', cid, ...(words && { text: words.text }), ...(words?.mentions && { mentions: words.mentions }) };
+  return {
+    ...head,
+    kind: 'edited',
+    cid,
+    ...(words && { text: words.text }),
+    ...(words?.mentions && { mentions: words.mentions }),
+  };
 }
 
 function mediaOf({ key: _, ...media }: SecretFile): Content {

@@ -138,7 +138,8 @@ export class SecretRoom {
     const { me } = this.#device;
     for (const event of events) {
       if (['joined', 'devices', 'commit'].includes(event.kind) || leaverOf(event)) this.#changedSeq = event.seq;
-      if (event.kind === 'commit' && event.user !== me.user && (event.restart || event.added?.[me.user])) this.#observer.onAdded();
+      if (event.kind === 'commit' && event.user !== me.user && (event.restart || event.added?.[me.user]))
+        this.#observer.onAdded();
       this.#observer.emit('event', event);
     }
     if (this.#changedSeq > this.#mendedSeq || this.#outbox.isAwaited) this.#wake();

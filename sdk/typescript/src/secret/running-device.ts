@@ -83,8 +83,13 @@ export class RunningDevice {
       await this.#resumeRooms(seen, [...this.#rooms.keys(), ...stored.map(([key]) => key.split('/')[1] ?? '')]);
       const pages = [];
       for await (const page of client.pages('rooms', { limit: ROOMS_PAGE })) pages.push(page);
-      const joined = pages.flatMap(({ rooms }) => rooms).filter((room) => isSecretRoom(room) && room.my?.state === 'joined');
-      await this.#resumeRooms(seen, joined.map(({ room }) => room));
+      const joined = pages
+        .flatMap(({ rooms }) => rooms)
+        .filter((room) => isSecretRoom(room) && room.my?.state === 'joined');
+      await this.#resumeRooms(
+        seen,
+        joined.map(({ room }) => room),
+      );
       for (const page of pages) current(page);
     });
     this.#resumes -= 1;

@@ -19,7 +19,15 @@ import type { SecretRoom } from './room.js';
 import { RunningDevice } from './running-device.js';
 import type { SecretStorage } from './storage.js';
 import { download, upload } from './transfer.js';
-import type { SecretEvent, SecretFile, SecretReaction, SecretRoomsEvents, SecretSendable, SecretStatus, SecretUploadOptions } from './types.js';
+import type {
+  SecretEvent,
+  SecretFile,
+  SecretReaction,
+  SecretRoomsEvents,
+  SecretSendable,
+  SecretStatus,
+  SecretUploadOptions,
+} from './types.js';
 import { call, isSecretRoom } from './wire.js';
 
 export class SecretRooms extends Emitter<SecretRoomsEvents> {
@@ -64,9 +72,15 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** Resolves once the message is in the log for good. It waits for a connection, and arrives once and in order. */
   send(room: string, message: string | SecretSendable): Promise<Sent> {
-    const { text = '', cid = newId(), ...more }: SecretSendable = typeof message === 'string' ? { text: message } : message;
+    const {
+      text = '',
+      cid = newId(),
+      ...more
+    }: SecretSendable = typeof message === 'string' ? { text: message } : message;
     const isEmpty = text === '' && more.file === undefined;
-    return isEmpty ? Promise.reject(bad('a message needs a text or a file')) : this.#send(room, { ...more, type: 'message', cid, text });
+    return isEmpty
+      ? Promise.reject(bad('a message needs a text or a file'))
+      : this.#send(room, { ...more, type: 'message', cid, text });
   }
 
   /** Replaces the text of an own message. */

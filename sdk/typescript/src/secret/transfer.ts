@@ -12,7 +12,12 @@ const SOUND = /^audio\/(aac|flac|mp4|mpeg|ogg|wav|webm)(; ?codecs=[\w.]+)?$/;
 /** Enough for the largest file at 60 kB a second. */
 const DOWNLOAD_MS = 1_800_000;
 
-export async function upload(client: BaseClient, room: string, plain: Blob, options: SecretUploadOptions): Promise<SecretFile> {
+export async function upload(
+  client: BaseClient,
+  room: string,
+  plain: Blob,
+  options: SecretUploadOptions,
+): Promise<SecretFile> {
   const { name = (plain as { name?: string }).name ?? 'file', type = plain.type, signal, onProgress } = options;
   const { blob, key } = await encryptFile(plain);
   const { file } = await client.upload(room, blob, {
@@ -27,7 +32,8 @@ export async function upload(client: BaseClient, room: string, plain: Blob, opti
 /** The blob has the sender's type only if a browser runs no script in it. */
 export async function download(client: BaseClient, room: string, { file, key, mime }: SecretFile): Promise<Blob> {
   const path = (await client.call('file_addresses', { room, files: [file] })).addresses[file];
-  if (typeof path !== 'string') throw new MadangError({ name: 'not_found', message: 'the room no longer has this file' });
+  if (typeof path !== 'string')
+    throw new MadangError({ name: 'not_found', message: 'the room no longer has this file' });
   const response = await request({ method: 'GET', url: client.url + path, timeoutMs: DOWNLOAD_MS });
   const plain = await decryptFile(await response.blob(), key);
   return new Blob([plain], { type: PICTURE.test(mime) || SOUND.test(mime) ? mime : BYTES });
