@@ -1,5 +1,6 @@
 // Takes a commit of the log: adopts an own one, joins by its welcome, or processes it. A device that cannot follow is out.
 
+import { toBase64 } from './base64.js';
 import type { StoredPackage } from './device.js';
 import { areEqual, beyond, type Devices, devicesOf, has } from './devices.js';
 import { applyCommit, type Group, type Identity, InvalidMls, join, rosterOf, saveGroup } from './mls.js';
@@ -21,6 +22,7 @@ export const isPending = ({ pending }: RoomState, event: Commit, me: Identity) =
 
 export async function adoptCommit(change: RoomChange, event: Commit, me: Identity): Promise<void> {
   if (change.state.pending?.hasPath) change.state.pathMs = Date.now();
+  if (event.restart) change.state.restartMs = Date.now();
   enter(change, event, await change.nextGroup(), me);
 }
 
@@ -49,7 +51,7 @@ async function joined(change: RoomChange, welcome: string, me: Identity): Promis
   else {
     // A last resort opens the same welcome again, and the device would then use the keys of its messages twice.
     const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(saveGroup(group)));
-    const key = `joined/${used}/${btoa(String.fromCharCode(...new Uint8Array(hash)))}`;
+    const key = `joined/${used}/${toBase64(new Uint8Array(hash))}`;
     if (await change.get(key)) return null;
     change.put(key, true);
   }

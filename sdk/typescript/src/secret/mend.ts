@@ -5,7 +5,7 @@ import { newId } from '../new-id.js';
 import { leave } from './commits.js';
 import { beyond, type Device, devicesOf, has, listOf, nameOf } from './devices.js';
 import { errorOf } from './errors.js';
-import { type Claimed, makeCommit, newGroup, rosterOf, usable } from './mls.js';
+import { type Claimed, InvalidMls, makeCommit, newGroup, rosterOf, usable } from './mls.js';
 import type { DeviceContext } from './records.js';
 import type { RoomState, RoomStore } from './room-store.js';
 import { call, type RoomView } from './wire.js';
@@ -162,7 +162,13 @@ export class Mender {
       for (const device of beyond(devicesOf(asked), devicesOf(add)))
         this.#skipped.set(nameOf(device), Date.now() + REST_MS);
       if (add.length === 0 && !isDue) return;
-      const { group: next, commit, welcome } = await makeCommit(group, add, devicesOf(remove));
+      const made = await makeCommit(group, add, devicesOf(remove)).catch((thrown: unknown) => {
+        // A member has put a key into the tree to which nothing can be encrypted.
+        if (id === null && thrown instanceof InvalidMls) return null;
+        throw thrown;
+      });
+      if (made === null) return leave(change, state.commitSeq, 'failed');
+      const { group: next, commit, welcome } = made;
       const request = {
         cid: newId(),
         previous: state.commitSeq,
@@ -171,7 +177,6 @@ export class Mender {
         ...(welcome !== undefined && { welcome }),
       };
       change.setPending({ request, hasPath: id !== null || remove.length > 0 || add.length === 0 }, next);
-      if (id !== null) state.restartMs = Date.now();
     });
     return wait(0);
   }

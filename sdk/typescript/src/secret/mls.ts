@@ -17,9 +17,8 @@ import type { Proposal } from 'ts-mls/proposal.js';
 import { emptyPskIndex } from 'ts-mls/pskIndex.js';
 import { getHpkePublicKey } from 'ts-mls/ratchetTree.js';
 import { fromBase64, toBase64 } from './base64.js';
+import type { Devices } from './devices.js';
 
-/** User → the keys of their devices. */
-export type Devices = Record<string, string[]>;
 /** A device. */
 export type Identity = { user: string; key: string; privateKey: string };
 /** A key package of this device. `secret` has its private keys. */

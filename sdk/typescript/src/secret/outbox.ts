@@ -95,11 +95,10 @@ export class Outbox {
     });
   }
 
-  /** For a message that the server has, and that the walk has passed without meeting it. */
+  /** For a message that the server has, and that the walk will not meet. */
   acknowledge(cid: string, sent: Sent): Promise<void> {
     return this.#store.change(async (change) => {
-      if (change.state.through >= sent.seq && (await change.get(outboxKey(change.room, cid))))
-        change.markSent(cid, sent);
+      if (await change.get(outboxKey(change.room, cid))) change.markSent(cid, sent);
     });
   }
 

@@ -38,7 +38,7 @@ export interface RoomState {
   withoutDevice: string[];
   /** Own messages in this epoch. */
   encrypted: number;
-  /** When this device last got new keys in the tree, and when it last tried a restart. */
+  /** When this device last got new keys in the tree, and when it last restarted the group. */
   pathMs: number;
   restartMs: number;
   /** The newest refused sends, for the tab that waits for one. */

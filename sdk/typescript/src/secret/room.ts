@@ -40,6 +40,8 @@ const FAILURES_MAX = 10;
 const WAITS = new Set(['offline', 'rate_limited', 'slow_mode']);
 const NO_DEVICE_MS = 10_000;
 const AGAIN_MS = 200;
+/** A new connection ends this wait. */
+const OFFLINE_MS = 30_000;
 
 export class SecretRoom {
   readonly #device: DeviceContext;
@@ -234,9 +236,8 @@ export class SecretRoom {
       });
     this.#isDue = true;
     const { seq } = await postCommit(this.#device.client, this.#store.room, request).catch(async (thrown: unknown) => {
-      // Without a code it is no response of the server.
-      const { temporary, name, code, status } = errorOf(thrown);
-      if (!temporary && (code !== 0 || status !== 0)) await drop();
+      const { temporary, name } = errorOf(thrown);
+      if (!temporary) await drop();
       if (name === 'stale_epoch') this.#mender.refused(request.previous);
       throw thrown;
     });
@@ -256,9 +257,16 @@ export class SecretRoom {
       if (errorOf(thrown).name === 'stale_epoch') this.#mender.refused(sealed.commitSeq);
       throw thrown;
     });
-    await this.#walk.to(sent.seq);
+    try {
+      await this.#walk.to(sent.seq);
+      if ((await this.#store.state()).through < sent.seq) return AGAIN_MS;
+    } catch (thrown) {
+      // The message was sent, even if the user was removed a moment later.
+      if (!isNoMember(errorOf(thrown))) throw thrown;
+      this.#isDue = true;
+    }
     await this.#outbox.acknowledge(cid, sent);
-    return (await this.#store.state()).through < sent.seq ? AGAIN_MS : 0;
+    return 0;
   }
 
   /** Resolves when the next step may begin, or with null if there is no use in one. */
@@ -271,6 +279,7 @@ export class SecretRoom {
     if (!WAITS.has(error.name)) this.#failures += 1;
     let delayMs = error.retryAfterMs || reconnectDelayMs(this.#failures);
     if (error.temporary) {
+      if (this.#device.client.state.state !== 'online') delayMs = OFFLINE_MS;
       if (this.#failures >= FAILURES_MAX) this.#outbox.rejectAll(error);
     } else if (isRace && this.#failures < 3 * FAILURES_MAX) {
       if (attempt) attempt.mayBeClosed = true;

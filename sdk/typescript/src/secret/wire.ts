@@ -3,7 +3,7 @@
 import type { Event, Operations, Room, Sent } from '../api.js';
 import type { BaseClient } from '../base-client.js';
 import type { CallOptions } from '../connection/calls.js';
-import { MadangError } from '../errors.js';
+import { MadangError, offline } from '../errors.js';
 import type { Device, Devices } from './devices.js';
 
 type Added =
@@ -82,18 +82,21 @@ export async function postCommit(client: BaseClient, room: string, commit: Commi
     headers,
     body: JSON.stringify(commit),
   });
-  return (await response.json()) as Sent;
+  return bodyOf(response);
 }
 
 /** Null if the commit has expired. */
 export async function getCommit(client: BaseClient, room: string, seq: number): Promise<CommitBody | null> {
   try {
-    return (await (await client.request(`/v1/rooms/${room}/commits/${seq}`)).json()) as CommitBody;
+    return await bodyOf(await client.request(`/v1/rooms/${room}/commits/${seq}`));
   } catch (error) {
     // Without a code it is a proxy that says so.
     if ((error as MadangError).name === 'not_found' && (error as MadangError).code !== 0) return null;
     throw error;
   }
 }
+
+/** The connection may break in the middle of a body. */
+const bodyOf = <Body>(response: Response): Promise<Body> => response.json().catch(() => Promise.reject(offline()));
 
 export const isSecretRoom = (room: Room) => (room as { secret?: boolean }).secret === true;
