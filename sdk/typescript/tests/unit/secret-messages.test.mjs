@@ -1,0 +1,212 @@
+// What `SecretRooms` sends, shows and keeps.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { applyToMessage, BaseClient, MadangError } from '../../dist/esm/index.js';
+import { parsePayload } from '../../dist/esm/secret/payload.js';
+import { memorySecrets, SecretRooms } from '../../dist/esm/secret.js';
+import { lost, ROOM, refusal } from './fake-secret-server.mjs';
+import { device, next, requests, talking, until } from './secret-people.mjs';
+
+const FILE = { file: 'f1', key: 'k', type: 'image', name: 'cat.png', mime: 'image/png', bytes: 3 };
+
+test('replies, files, edits and reactions have the shapes of a plain room, and no request has a word', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  const { seq } = await jun.send({ text: 'tiger', reply: 5, mentions: { users: ['minji'] }, file: FILE });
+  await until(() => minji.heard.some((event) => event.seq === seq));
+  await jun.secrets.edit(ROOM, seq, 'zebra!');
+  await jun.secrets.react(ROOM, seq, '👍');
+  await minji.secrets.react(ROOM, seq, '👍');
+  const last = await jun.secrets.react(ROOM, seq, '👍', false);
+  const message = (await minji.messages())[1];
+  const { key: _, ...content } = FILE;
+  assert.deepEqual(message, {
+    ...{ room: ROOM, seq, at_ms: seq, user: 'jun', kind: 'message', cid: message.cid },
+    ...{ text: 'zebra!', reply: 5, mentions: { users: ['minji'] }, content, secret_file: FILE },
+    edited: { at_ms: seq + 1, count: 1 },
+    reactions: [{ emoji: '👍', count: 1, mine: true }],
+  });
+  await until(() => minji.heard.at(-1).seq === last.seq);
+  const [first, ...changes] = minji.heard.filter((event) => event.seq >= seq);
+  assert.deepEqual(changes.reduce((known, event) => applyToMessage(known, event, 'minji'), first), message);
+  assert.deepEqual(await jun.secrets.reactions(ROOM, seq), [{ emoji: '👍', user: 'minji', at_ms: seq + 3 }]);
+  assert.doesNotMatch(JSON.stringify(server.requests), /zebra!|👍|cat\.png/);
+  assert.doesNotMatch(await minji.stored(), /"tiger"/);
+});
+
+test('words that the server has written, moved or ascribed to another are not shown', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun', 'ara');
+  const [hello] = await jun.messages();
+  jun.offline();
+  await minji.send('mine');
+  const { cid, content } = server.log.at(-1);
+  server.log[server.log.length - 1].user = 'ara';
+  server.append('minji', { kind: 'message', cid, text: '', content });
+  server.append('minji', { kind: 'message', cid: 'c', text: 'forged', reactions: [{ emoji: 'forged', count: 1 }] });
+  server.append('minji', { kind: 'edited', target: hello.seq, text: 'forged' });
+  server.append('minji', { kind: 'reacted', target: hello.seq, emoji: 'forged', on: true, count: 1 });
+  jun.client.connect();
+  assert.deepEqual(await jun.texts(), ['hello', '(failed)', '(failed)', '(failed)']);
+  assert.doesNotMatch(JSON.stringify([jun.heard, await jun.secrets.history({ room: ROOM })]), /forged/);
+});
+
+test('only its sender edits a message', async (t) => {
+  const [, minji, jun] = await talking(t, 'minji', 'jun');
+  const [{ seq }] = await jun.messages();
+  await assert.rejects(jun.secrets.edit(ROOM, seq, 'mine'), { name: 'forbidden' });
+  // A client that does not know whose message it is sends the edit.
+  await jun.storage.write((await jun.storage.list(`jun/log/${ROOM}/event/`)).map(([key]) => [key, null]));
+  await jun.secrets.edit(ROOM, seq, 'mine');
+  assert.deepEqual(await minji.texts(), ['hello']);
+});
+
+test('a payload is taken only with fields of the right types', () => {
+  const bad = ['', 'null', '7', '{"type":"poll","cid":"c"}', '{"type":"message","cid":"c","text":7}'];
+  bad.push('{"type":"edit","cid":"c","text":""}', '{"type":"reaction","cid":"c","target":1,"emoji":"","on":true}');
+  for (const plain of bad) assert.equal(parsePayload(plain), null, plain);
+  const odd = { type: 'message', cid: 'c', text: 'a', reply: '1', mentions: { users: [1, 'jun'] }, user: 'ara' };
+  assert.deepEqual(parsePayload(JSON.stringify(odd)), { type: 'message', cid: 'c', text: 'a', mentions: { users: ['jun'] } });
+});
+
+test('what was decrypted follows deletion, retention and removal', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  const { seq } = await minji.send('a tiger');
+  await minji.secrets.react(ROOM, seq, '👍');
+  const kept = await minji.send('a zebra');
+  await jun.texts();
+  for (const [word, remove] of [
+    [/a tiger|👍/, () => server.delete(seq)],
+    [/"hello"/, () => server.expire(kept.seq)],
+    [/a zebra|jun\/group/, () => server.leave('jun')],
+  ]) {
+    assert.match(await jun.stored(), word);
+    remove();
+    await until(async () => !word.test(await jun.stored()));
+  }
+  assert.equal(await jun.secrets.isSecret(ROOM), true);
+  assert.equal((await jun.secrets.reveal(ROOM, server.log)).length, server.log.length);
+  await assert.rejects(jun.send('late'), { name: 'forbidden' });
+});
+
+test('a send without a response is repeated with the same ciphertext, also by the next process', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  next(server, 'secret_send', () => {
+    next(server, 'secret_send', () => {
+      minji.secrets.close();
+      throw lost();
+    });
+    throw lost();
+  });
+  await assert.rejects(minji.send({ text: 'once', cid: 'c1' }), { name: 'closed' });
+  const reloaded = await device(t, server, 'minji', minji.storage);
+  await until(async () => (await jun.texts()).length === 2);
+  const tries = requests(server, 'secret_send').filter(({ cid }) => cid === 'c1');
+  assert.deepEqual([tries.length, new Set(tries.map(({ data }) => data)).size], [3, 1]);
+  assert.deepEqual(await reloaded.texts(), ['hello', 'once']);
+  assert.equal((await reloaded.send({ text: 'once', cid: 'c1' })).dup, true);
+  assert.deepEqual(await jun.texts(), ['hello', 'once']);
+});
+
+test('a crash before or after any write of a first send loses no stored message, and doubles none', async (t) => {
+  for (let [point, hasCrashed] = [0, true]; hasCrashed; point++) {
+    const [server, first, jun] = await talking(t, 'minji', 'jun');
+    first.secrets.close();
+    jun.offline();
+    server.join('ara');
+    const ara = await device(t, server, 'ara');
+    server.leave('jun');
+    let left = point;
+    const mayCrash = () => {
+      if (left-- > 0) return;
+      dying.secrets.close();
+      throw new Error('crash');
+    };
+    const write = async (...given) => {
+      mayCrash();
+      await first.storage.write(...given);
+      mayCrash();
+    };
+    const dying = await device(t, server, 'minji', { ...first.storage, write });
+    hasCrashed = await dying.send({ text: 'once', cid: 'c1' }).then(() => false, () => true);
+    dying.secrets.close();
+    const minji = await device(t, server, 'minji', first.storage);
+    await minji.send({ text: 'once', cid: 'c1' });
+    await ara.send('back');
+    assert.deepEqual(await ara.texts(), ['(earlier)', 'once', 'back'], `point ${point}`);
+    assert.deepEqual(await minji.texts(), ['hello', 'once', 'back'], `point ${point}`);
+    for (const { secrets } of [minji, ara, jun]) secrets.close();
+  }
+});
+
+test('two tabs send in order, and each tells of every event once', async (t) => {
+  const [server, one, jun] = await talking(t, 'minji', 'jun');
+  const other = await device(t, server, 'minji', one.storage);
+  await until(() => server.requests.filter(({ session, operation }) => session === 'minji' && operation === 'rooms').length === 2);
+  const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
+  await Promise.all([...texts.map((text, index) => [one, other][index % 2].send(text))]);
+  const { seq } = await jun.send('g');
+  assert.deepEqual(await jun.texts(), ['hello', ...texts, 'g']);
+  for (const { heard } of [one, other]) {
+    await until(() => heard.at(-1)?.seq === seq);
+    assert.deepEqual(heard.filter(({ text }) => text && text !== 'hello').map(({ text }) => text), [...texts, 'g']);
+  }
+});
+
+test('a refused message rejects its send, or is reported, and the next one goes', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  const refuse = () => next(server, 'secret_send', () => Promise.reject(refusal('muted')));
+  refuse();
+  await assert.rejects(minji.send('no'), { name: 'muted' });
+  await assert.rejects(minji.send(''), { name: 'bad_request' });
+  minji.offline();
+  const unsent = minji.send({ text: 'later', cid: 'c1' });
+  await until(async () => (await minji.stored()).includes('"later"'));
+  minji.secrets.close();
+  await assert.rejects(unsent, { name: 'closed' });
+  refuse();
+  const reloaded = await device(t, server, 'minji', minji.storage);
+  const { cid, error } = await new Promise((resolve) => reloaded.secrets.on('send_failed', resolve));
+  assert.deepEqual([cid, error.name], ['c1', 'muted']);
+  await reloaded.send('yes');
+  assert.deepEqual(await jun.texts(), ['hello', 'yes']);
+});
+
+test('the end of a session erases the device, but a token that expires or a close does not', async (t) => {
+  const [, minji] = await talking(t, 'minji', 'jun');
+  const end = async (name, code) => {
+    minji.client.enter({ state: 'closed', error: new MadangError({ name, code, message: name }) });
+    await minji.storage.lock('minji/device', async () => {});
+    return minji.stored();
+  };
+  assert.match(await end('closed'), /hello/);
+  minji.client.connect();
+  await minji.secrets.ready();
+  assert.equal(await end('logged_out', 3500), '[]');
+  minji.client.connect({ token_ms: 1_000 });
+  await minji.secrets.ready();
+  assert.match(await end('logged_out', 3500), /identity/);
+  assert.equal(await end('logged_out', 3502), '[]');
+});
+
+test('after an erase no other tab writes', async (t) => {
+  const [server, one, jun] = await talking(t, 'minji', 'jun');
+  const other = await device(t, server, 'minji', one.storage);
+  await one.secrets.erase();
+  await jun.send('late');
+  await assert.rejects(other.send('no'), { name: 'erased' });
+  assert.equal(await one.stored(), '[]');
+});
+
+test('logOut erases', async (t) => {
+  t.mock.method(globalThis, 'fetch', async () => new Response('{}'));
+  class Silent extends EventTarget {
+    close() {}
+  }
+  const client = new BaseClient('http://127.0.0.1:1', { WebSocket: Silent });
+  const storage = memorySecrets();
+  await storage.write([['minji/identity', {}], ['jun/identity', {}]]);
+  new SecretRooms(client, { storage });
+  client.connect({ user: 'minji', token: 't' }).catch(() => {});
+  await client.logOut();
+  assert.deepEqual(await storage.list(''), [['jun/identity', {}]]);
+});
