@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Client } from 'madang';
 import { fileStorage } from 'madang/node';
+import { memorySecrets, SecretRooms } from 'madang/secret';
 import { test } from '../../../tests/browser/harness.mjs';
 import { botOf, clientFor, listen, newUser, nodeFor, together, until } from './people.mjs';
 import { render } from './render.mjs';
@@ -81,6 +82,19 @@ const CHECKS = {
     }
     const shown = timeline.messages.map(({ text }) => text.replace('You asked: ', '='));
     assert.deepEqual(shown, ['one', '=one', '=one', 'two', '=two', '=two']);
+  },
+
+  async 'Secret rooms'(t, { run, minji, jun }) {
+    const juns = new SecretRooms(jun, { storage: memorySecrets() });
+    t.after(() => juns.close());
+    await juns.ready();
+    const said = [];
+    const given = { client: minji, folderSecrets: memorySecrets, console: { log: (...words) => said.push(words) } };
+    const { secrets, room } = await run(given, '{ secrets, room }');
+    t.after(() => secrets.close());
+    const message = (await juns.history({ room })).events.find(({ kind }) => kind === 'message');
+    assert.deepEqual([message.text, said], ['For your eyes only', [['minji', 'For your eyes only']]]);
+    assert.equal(await (await juns.download(room, message.secret_file)).text(), '1234');
   },
 
   async 'After a restart'(t, { run, url, room, minji, jun }) {

@@ -12,7 +12,7 @@
 //   log/ROOM/sent/CID         the results of own sends
 
 import type { BaseClient } from '../base-client.js';
-import { erased, storageFailed } from './errors.js';
+import { erased, errorOf, storageFailed } from './errors.js';
 import type { Identity } from './mls.js';
 import type { SecretStorage } from './storage.js';
 
@@ -79,5 +79,5 @@ export class Records {
 }
 
 function fail(thrown: unknown): never {
-  throw storageFailed(thrown);
+  throw errorOf(thrown).name === 'storage_in_use' ? thrown : storageFailed(thrown);
 }

@@ -55,6 +55,8 @@ export class SecretRoom {
   #changedSeq = 0;
   #mendedSeq = 0;
   #isSettled = false;
+  /** Pushes lag: who has joined before a send was called must be able to read it. */
+  #mayLag = false;
   #attempt: Attempt | undefined;
   #failures = 0;
   #isRunning = false;
@@ -96,6 +98,7 @@ export class SecretRoom {
   }
 
   async send(payload: Payload): Promise<Sent> {
+    this.#mayLag = true;
     const { result } = await this.#outbox.add(payload);
     this.#wake();
     return unlessAborted(this.#device.signal, () => result);
@@ -167,13 +170,15 @@ export class SecretRoom {
 
   /** Resolves with the time until the next step, or null if none is due. */
   async #step(): Promise<number | null> {
-    const state = await this.#store.state();
     let attempt = await this.#nextAttempt();
+    if (attempt && this.#mayLag && this.#isSettled) return this.#readToEnd();
+    const state = await this.#store.state();
     if (state.pending !== null) return this.#submit(state.pending);
     const isReady = this.#isSettled && state.revision !== null && !isPathDue(state);
     if (this.#isDue || this.#changedSeq > this.#mendedSeq || (attempt && !isReady)) {
       this.#isDue = false;
       this.#isSettled = false;
+      this.#mayLag = false;
       const view = await this.#catchUp();
       if (view === null) return null;
       attempt = await this.#nextAttempt();
@@ -189,6 +194,13 @@ export class SecretRoom {
     if (attempt !== undefined) return this.#send(attempt.payload);
     this.#failures = 0;
     return null;
+  }
+
+  /** It costs less than `#catchUp`, whose response has all devices of the room. */
+  async #readToEnd(): Promise<number> {
+    this.#mayLag = false;
+    await this.#walk.to(Infinity).catch(() => this.check());
+    return 0;
   }
 
   async #nextAttempt(): Promise<Attempt | undefined> {

@@ -213,7 +213,8 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
       } catch (thrown) {
         const error = errorOf(thrown);
         if (signal.aborted) return;
-        if (!error.temporary) return this.#stop(error);
+        const isFinal = !error.temporary || (error.name === 'storage_failed' && this.#device === undefined);
+        if (isFinal) return this.#stop(error);
         await pause(error.retryAfterMs || reconnectDelayMs(attempt), signal);
       }
     }

@@ -137,7 +137,11 @@ export class FakeSecretServer {
     if (previous !== this.commitSeq) throw refusal('stale_epoch');
     const asked = [...this.devices.values()].filter((device) => has(devices, device));
     return {
-      packages: asked.map(({ user, key, packages, last_resort }) => ({ user, key, package: packages.shift() ?? last_resort })),
+      packages: asked.map(({ user, key, packages, last_resort }) => ({
+        user,
+        key,
+        package: packages.shift() ?? last_resort,
+      })),
     };
   }
 

@@ -190,7 +190,9 @@ test('a device with a bad package, or on a shard that is down, holds no message 
 test("a sender waits for another's turn", async (t) => {
   const [server, minji] = await talking(t, 'minji');
   const jun = await device(t, server, 'jun');
-  next(server, 'claim_key_packages', () => Promise.reject(refusal('rate_limited', { temporary: true, retry_after_ms: 50 })));
+  next(server, 'claim_key_packages', () =>
+    Promise.reject(refusal('rate_limited', { temporary: true, retry_after_ms: 50 })),
+  );
   server.join('jun');
   await minji.send('both');
   assert.deepEqual(await jun.texts(), ['(earlier)', 'both']);

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { applyToMessage, BaseClient, MadangError } from '../../dist/esm/index.js';
 import { parsePayload } from '../../dist/esm/secret/payload.js';
 import { memorySecrets, SecretRooms } from '../../dist/esm/secret.js';
-import { lost, ROOM, refusal } from './fake-secret-server.mjs';
+import { FakeSecretServer, lost, ROOM, refusal } from './fake-secret-server.mjs';
 import { device, next, requests, talking, until } from './secret-people.mjs';
 
 const FILE = { file: 'f1', key: 'k', type: 'image', name: 'cat.png', mime: 'image/png', bytes: 3 };
@@ -28,7 +28,10 @@ test('replies, files, edits and reactions have the shapes of a plain room, and n
   });
   await until(() => minji.heard.at(-1).seq === last.seq);
   const [first, ...changes] = minji.heard.filter((event) => event.seq >= seq);
-  assert.deepEqual(changes.reduce((known, event) => applyToMessage(known, event, 'minji'), first), message);
+  assert.deepEqual(
+    changes.reduce((known, event) => applyToMessage(known, event, 'minji'), first),
+    message,
+  );
   assert.deepEqual(await jun.secrets.reactions(ROOM, seq), [{ emoji: '👍', user: 'minji', at_ms: seq + 3 }]);
   assert.doesNotMatch(JSON.stringify(server.requests), /zebra!|👍|cat\.png/);
   assert.doesNotMatch(await minji.stored(), /"tiger"/);
@@ -60,12 +63,35 @@ test('only its sender edits a message', async (t) => {
   assert.deepEqual(await minji.texts(), ['hello']);
 });
 
+test('a file leaves without its name and type, and comes back without a type that runs scripts', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  let uploaded;
+  minji.client.upload = async (_, blob, options) => {
+    uploaded = { blob, options };
+    return { file: 'f1' };
+  };
+  server.file_addresses = () => ({ addresses: { f1: '/f1' } });
+  t.mock.method(globalThis, 'fetch', async () => new Response(uploaded.blob));
+  const file = await minji.secrets.upload(ROOM, new Blob(['<svg/>'], { type: 'image/svg+xml' }), { name: 'a.svg' });
+  assert.deepEqual(uploaded.options, { name: 'secret', type: 'application/octet-stream' });
+  assert.doesNotMatch(await uploaded.blob.text(), /<svg/);
+  await minji.send({ file });
+  const { secret_file } = (await jun.messages())[1];
+  const blob = await jun.secrets.download(ROOM, secret_file);
+  assert.deepEqual([secret_file.name, blob.type, await blob.text()], ['a.svg', 'application/octet-stream', '<svg/>']);
+});
+
 test('a payload is taken only with fields of the right types', () => {
   const bad = ['', 'null', '7', '{"type":"poll","cid":"c"}', '{"type":"message","cid":"c","text":7}'];
   bad.push('{"type":"edit","cid":"c","text":""}', '{"type":"reaction","cid":"c","target":1,"emoji":"","on":true}');
   for (const plain of bad) assert.equal(parsePayload(plain), null, plain);
   const odd = { type: 'message', cid: 'c', text: 'a', reply: '1', mentions: { users: [1, 'jun'] }, user: 'ara' };
-  assert.deepEqual(parsePayload(JSON.stringify(odd)), { type: 'message', cid: 'c', text: 'a', mentions: { users: ['jun'] } });
+  assert.deepEqual(parsePayload(JSON.stringify(odd)), {
+    type: 'message',
+    cid: 'c',
+    text: 'a',
+    mentions: { users: ['jun'] },
+  });
 });
 
 test('what was decrypted follows deletion, retention and removal', async (t) => {
@@ -127,7 +153,10 @@ test('a crash before or after any write of a first send loses no stored message,
       mayCrash();
     };
     const dying = await device(t, server, 'minji', { ...first.storage, write });
-    hasCrashed = await dying.send({ text: 'once', cid: 'c1' }).then(() => false, () => true);
+    hasCrashed = await dying.send({ text: 'once', cid: 'c1' }).then(
+      () => false,
+      () => true,
+    );
     dying.secrets.close();
     const minji = await device(t, server, 'minji', first.storage);
     await minji.send({ text: 'once', cid: 'c1' });
@@ -141,14 +170,19 @@ test('a crash before or after any write of a first send loses no stored message,
 test('two tabs send in order, and each tells of every event once', async (t) => {
   const [server, one, jun] = await talking(t, 'minji', 'jun');
   const other = await device(t, server, 'minji', one.storage);
-  await until(() => server.requests.filter(({ session, operation }) => session === 'minji' && operation === 'rooms').length === 2);
+  await until(
+    () => server.requests.filter(({ session, operation }) => session === 'minji' && operation === 'rooms').length === 2,
+  );
   const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
   await Promise.all([...texts.map((text, index) => [one, other][index % 2].send(text))]);
   const { seq } = await jun.send('g');
   assert.deepEqual(await jun.texts(), ['hello', ...texts, 'g']);
   for (const { heard } of [one, other]) {
     await until(() => heard.at(-1)?.seq === seq);
-    assert.deepEqual(heard.filter(({ text }) => text && text !== 'hello').map(({ text }) => text), [...texts, 'g']);
+    assert.deepEqual(
+      heard.filter(({ text }) => text && text !== 'hello').map(({ text }) => text),
+      [...texts, 'g'],
+    );
   }
 });
 
@@ -197,6 +231,18 @@ test('after an erase no other tab writes', async (t) => {
   assert.equal(await one.stored(), '[]');
 });
 
+test('a storage that fails rejects ready, and nothing is published', async (t) => {
+  const server = new FakeSecretServer();
+  for (const [thrown, name] of [
+    [new Error('the disk is full'), 'storage_failed'],
+    [refusal('storage_in_use'), 'storage_in_use'],
+  ])
+    await assert.rejects(device(t, server, 'minji', { ...memorySecrets(), write: () => Promise.reject(thrown) }), {
+      name,
+    });
+  assert.equal(server.devices.size, 0);
+});
+
 test('logOut erases', async (t) => {
   t.mock.method(globalThis, 'fetch', async () => new Response('{}'));
   class Silent extends EventTarget {
@@ -204,7 +250,10 @@ test('logOut erases', async (t) => {
   }
   const client = new BaseClient('http://127.0.0.1:1', { WebSocket: Silent });
   const storage = memorySecrets();
-  await storage.write([['minji/identity', {}], ['jun/identity', {}]]);
+  await storage.write([
+    ['minji/identity', {}],
+    ['jun/identity', {}],
+  ]);
   new SecretRooms(client, { storage });
   client.connect({ user: 'minji', token: 't' }).catch(() => {});
   await client.logOut();

@@ -56,7 +56,8 @@ export function next(server, operation, intercept) {
   };
 }
 
-export const requests = (server, name) => server.requests.filter(({ operation }) => operation === name).map(({ request }) => request);
+export const requests = (server, name) =>
+  server.requests.filter(({ operation }) => operation === name).map(({ request }) => request);
 export const commits = (server) => server.log.filter(({ kind }) => kind === 'commit');
 
 export function skipTime(t, ms) {
