@@ -229,8 +229,13 @@ macro_rules! for_each_operation {
                 /// room `with` the caller's own id is a chat with oneself: it has one member, nobody else can join it,
                 /// and its messages never count as unread or cause notifications.
                 ///
+                /// With `secret`, a direct room or a group is encrypted end to end, and stays so. Two users can have both
+                /// a plain and a secret direct room.
+                ///
                 /// Errors: `not_found` if one of the users does not exist; `forbidden` if one of the users has blocked
-                /// the caller; `too_large` if a user has too many rooms or pending invitations.
+                /// the caller; `too_large` if a user has too many rooms or pending invitations; `secret_room` if it is
+                /// secret and a bot or a server key takes part; `switched_off` if it is secret and `safety.secret_rooms`
+                /// is off.
                 CreateRoom "create_room" [POST "/v1/rooms" 201] (CreateRoom => Room)
                     (Session, Rooms, Requests, Small, Shown, Service::create_room);
                 /// Lists the caller's rooms: pinned rooms first, then the others by their newest message.
@@ -258,7 +263,8 @@ macro_rules! for_each_operation {
                 /// Who: Members with the right `describe` change the title, topic and picture. Admins change the other
                 /// fields, but cannot change a right from or to a role above their own.
                 /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
-                /// `places_max` is above `limits.room_places_max`.
+                /// `places_max` is above `limits.room_places_max`; `secret_room` if the room is secret and `places_max`
+                /// is above 100.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
                     (Session, Rooms, Commands, Small, Shown, Service::set_room);
                 /// Joins an open room, or accepts an invitation.
@@ -287,7 +293,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden` if the caller lacks the right or is blocked by the user; `banned`
                 /// if the user is banned from the room; `archived`; `conflict` if the room is full or is a direct room;
                 /// `too_large` if the user has too many pending invitations; `muted` if the caller is muted in the room,
-                /// or the user is a bot whose owner is.
+                /// or the user is a bot whose owner is; `secret_room` if the room is secret and the user is a bot.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
                     (Session, Rooms + AsUser, Requests, Small, Hidden, Service::invite);
                 /// Removes a member from a room, together with that member's bots.
@@ -388,7 +394,8 @@ macro_rules! for_each_operation {
                 /// Joins a room with an invitation link.
                 ///
                 /// Errors: `link_expired`; `banned`; `archived`; `conflict` if the room is full; `too_large` if the
-                /// caller has too many rooms; `muted` if the caller is a bot whose owner is muted in the room.
+                /// caller has too many rooms; `muted` if the caller is a bot whose owner is muted in the room;
+                /// `secret_room` if the room is secret and the caller is a bot.
                 JoinLink "join_link" [POST "/v1/links/{code}/join" 200] (ByCode => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::join_link);
                 /// Archives a room, which makes it read-only.
@@ -450,7 +457,8 @@ macro_rules! for_each_operation {
                 /// Who: Members with the right `send`. Mentioning everybody needs the right `mention_room`.
                 /// Errors: `not_found`; `forbidden`; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`;
                 /// `too_large` if the text or `custom` is too long; `feature_off` if it is a reply in a thread and the
-                /// room has threads turned off; `gone` if the root of a new thread was deleted.
+                /// room has threads turned off; `gone` if the root of a new thread was deleted; `secret_room` if the
+                /// room is secret.
                 Send "send" [POST "/v1/rooms/{room}/messages" 201] (Send => Sent)
                     (Ordered, Send, Commands, Small, Shown, sending::send);
                 /// Returns a page of a room's events, oldest first.
@@ -468,7 +476,8 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members with the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `slow_mode`; `archived`; `cid_conflict`;
-                /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`.
+                /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`;
+                /// `secret_room` if the room is secret.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
                     (Ordered, Send + Read, Commands, Small, Hidden, sending::forward);
                 /// Edits one of the caller's messages.
@@ -480,7 +489,7 @@ macro_rules! for_each_operation {
                 /// edits no others.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `too_large` if the
                 /// text is too long, or the message was edited 100 times; `conflict` if it is a poll or a live message
-                /// that has not ended.
+                /// that has not ended; `secret_room` if the room is secret.
                 Edit "edit" [PATCH "/v1/rooms/{room}/messages/{seq}" 200] (Edit => Sent)
                     (Session, Send, Commands, Small, Shown, Service::edit);
                 /// Deletes a message for everybody.
@@ -513,7 +522,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members of the room. Adding a reaction needs the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `feature_off`; `too_large` if the
-                /// message has 20 other emojis.
+                /// message has 20 other emojis; `secret_room` if the room is secret.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
                     (Session, Send + AsUser, Commands, Small, Shown, Service::react);
                 /// Lists the reactions to a message, with the users who reacted.
@@ -787,8 +796,10 @@ macro_rules! for_each_operation {
                 /// after the last report about it is closed (`safety.reported_files_ms`). Until then the file counts
                 /// towards its sender's quota.
                 ///
+                /// Of a secret room the staff gets only the `words` that the caller hands over, and no file.
+                ///
                 /// Errors: `not_found`; `forbidden` if the caller has not joined the room; `bad_request` if there is no
-                /// message at `seq`.
+                /// message at `seq`, or if the request has `words` and the room is not secret.
                 Report "report" [POST "/v1/reports" 201] (MakeReport => Reported)
                     (Session, Never, Reports, Small, Hidden, Service::report);
                 /// Lists the reports in one state, oldest first.
@@ -964,7 +975,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Staff admins who have joined the room. In a group they also need the right `invite`.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if there are 20
-                /// default rooms.
+                /// default rooms; `secret_room` if the room is secret.
                 SetDefaultRoom "set_default_room" [POST "/v1/default-rooms/{room}" 200] (SetDefaultRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::set_default_room);
                 /// While the cluster has no admin, returns the command that an operator runs to make the caller one.
@@ -1041,7 +1052,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Admins and the owner of the room. With an `address`, a bot also needs the scope `read`.
                 /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
-                /// room has 20 webhooks.
+                /// room has 20 webhooks; `secret_room` if the room is secret.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)
                     (Session, Rooms + Send + OwnToken, Requests, Small, Shown, webhooks::create);
                 /// Lists the webhooks of a room, without their secrets.
@@ -1179,7 +1190,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden` if `user` is not a member or lacks the right `send`; `suspended` if
                 /// `user` is suspended; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`; `feature_off`
                 /// if it is a reply in a thread and the room has threads turned off; `gone` if the root of a new thread
-                /// was deleted.
+                /// was deleted; `secret_room` if the room is secret.
                 ServerSend "server_send" [POST "/v1/server/rooms/{room}/messages" 201] (ServerSend => Sent)
                     (Ordered, OnlyKeys + KeySend, Commands, Small, Shown, sending::server_send);
             }
@@ -1271,6 +1282,77 @@ macro_rules! for_each_operation {
                 /// not a live message.
                 AskToStop "ask_to_stop" [POST "/v1/rooms/{room}/messages/{seq}/stop" 200] (AtMessage => Empty)
                     (Session, Send, Commands, Small, Hidden, Service::ask_to_stop);
+            }
+            "Secret rooms" {
+                /// Returns the device of the caller's session, and how many of its key packages are left.
+                SecretDevice "secret_device" [GET "/v1/me/secret-device" 200] (Empty => OwnSecretDevice)
+                    (Session, Never, Commands, Small, Hidden, Service::secret_device);
+                /// Publishes key packages, with which others add the caller's device to secret rooms.
+                ///
+                /// All packages have the same signature key. A new key makes the session a new device, and ends the device that it
+                /// was. A user has up to 10 devices: one more ends the device whose session was seen longest ago. A device has up to
+                /// 32 packages, and further ones are dropped. For a known key, a `batch` that is not above the stored one changes
+                /// nothing, so the request is safe to retry.
+                ///
+                /// Errors: `bad_request` if a package is malformed or has another user's identity, if the keys differ, if another
+                /// session has the key, or if a new key comes without `last_resort`; `too_large` if a package has more than 1,024
+                /// bytes; `switched_off` if `safety.secret_rooms` is off.
+                PublishKeyPackages "publish_key_packages" [POST "/v1/me/key-packages" 200] (PublishKeyPackages => OwnSecretDevice)
+                    (Session, Never, Commands, Small, Hidden, Service::publish_key_packages);
+                /// Returns the devices that may be in a secret room's group, and those that are.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `conflict` if the room is not secret.
+                SecretRoom "secret_room" [GET "/v1/rooms/{room}/secret" 200] (InRoom => SecretRoomState)
+                    (Session, Never, Commands, Large, Hidden, Service::secret_room);
+                /// Hands out a key package of each of these devices, for the caller's next commit.
+                ///
+                /// The request takes the room's turn for 10 seconds, or until the next commit, so that members do not use up packages
+                /// for the same change. Each package is handed out once, and a retry gets new ones. A device gives one user up to 8
+                /// packages an hour. After that, or if it has none left, it gives its last resort.
+                ///
+                /// Who: Members of the room, on a device.
+                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if the room is not secret; `no_device`; `stale_epoch`;
+                /// `rate_limited` while another device has the turn; `too_large` if it names more than 200 devices; `unavailable` if
+                /// the shard of one of the users is down; `switched_off` if `safety.secret_rooms` is off.
+                ClaimKeyPackages "claim_key_packages" [POST "/v1/rooms/{room}/key-packages" 200] (ClaimKeyPackages => ClaimedKeyPackages)
+                    (Session, Never, Commands, Large, Hidden, Service::claim_key_packages);
+                /// Logs a commit of a secret room's group, or starts a new group.
+                ///
+                /// Of the commits with the same `previous`, the log takes exactly one. With `group` it is a restart, as the first
+                /// commit of a room always is: the caller has created a new group and committed once. A retry with the same `cid` is
+                /// logged once, and its response has `dup: true`. Over HTTP the body may have 1 MiB, even if
+                /// `limits.frame_bytes_max` is lower.
+                ///
+                /// Who: Members of the room, on a device, even if they are muted.
+                /// Errors: `not_found`; `forbidden`; `archived`; `cid_conflict`; `conflict` if the room is not secret; `no_device`;
+                /// `stale_epoch` if `previous`, or the group or epoch of `commit`, is not the room's; `commit_needed` if `roster` has a
+                /// device that may not be in the group, or if it is no restart and the caller's device is not in the group;
+                /// `bad_request` if a value is malformed, `roster` lacks the caller's device, `welcome` is missing or needless, or
+                /// `group` is not a new id for this room; `too_large` if `commit` and `welcome` together have more than 512 KiB;
+                /// `switched_off` if `safety.secret_rooms` is off.
+                Commit "commit" [POST "/v1/rooms/{room}/commits" 201] (SubmitCommit => Sent)
+                    (Session, Never, Commands, Small, Hidden, Service::commit);
+                /// Returns a commit, or its welcome if it has added the caller's device.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found` if there is no such room or commit, or retention has removed the commit; `forbidden`;
+                /// `conflict` if the room is not secret.
+                SecretCommit "secret_commit" [GET "/v1/rooms/{room}/commits/{seq}" 200] (AtCommit => LoggedCommit)
+                    (Session, Never, Commands, Large, Hidden, Service::secret_commit);
+                /// Sends an encrypted message, edit or reaction to a secret room.
+                ///
+                /// Without `target` it is logged as a message whose content is `opaque`, with the scheme `mls`. With `target` it is
+                /// logged as `secret_change`, which never counts as unread and notifies nobody. If you receive no response, retry with
+                /// the same `cid` and the same `data`. Encrypt again only after `stale_epoch` or `commit_needed`.
+                ///
+                /// Who: Members with the right `send`, on a device that is in the group.
+                /// Errors: `not_found`; `forbidden`; `gone` if `target` was deleted; `muted`; `slow_mode`; `archived`; `cid_conflict`;
+                /// `conflict` if the room is not secret; `no_device`; `stale_epoch` if `data` is not of the room's group and epoch;
+                /// `commit_needed` if the room has no commit, a device of the group has lost its right, or the caller's device is not
+                /// in the group; `switched_off` if `safety.secret_rooms` is off.
+                SecretSend "secret_send" [POST "/v1/rooms/{room}/secret-messages" 201] (SendSecret => Sent)
+                    (Session, Never, Commands, Small, Hidden, Service::secret_send);
             }
         }
     };

@@ -80,7 +80,18 @@ fn report() -> StaffOp {
         reason: Reason::Spam,
         note: String::new(),
         context: vec![quoted],
+        is_unverified: false,
     }
+}
+
+#[test]
+fn a_report_keeps_that_its_words_are_unverified() {
+    let (mut shard, mut op) = (crate::test_shard::TestShard::default(), report());
+    if let StaffOp::Report { is_unverified, .. } = &mut op {
+        *is_unverified = true;
+    }
+    shard.apply(Op::Staff { by: user("jun"), standing: Authority::Listed, op }).unwrap();
+    assert!(shard.load(table::REPORT, &REPORT).unwrap().is_unverified);
 }
 
 fn go(to: ReportState) -> StaffOp {

@@ -2,7 +2,9 @@
 
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
-use madang_rules::command::{FileOp, RoomOp};
+use madang_model::row::MemberState;
+use madang_rules::command::{FileOp, Refusal, RoomOp};
+use madang_rules::room::secret::SECRET_FILE_NAME;
 
 use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
@@ -41,7 +43,15 @@ impl Service {
         let NewUpload { room, bytes, mut name, mut declared_type, mut metadata } = new;
         self.check_files_are_on()?;
         let readers = self.readers();
-        readers.joined(&caller.user, &room).await?;
+        let (room_row, me) = readers.visible_room(&caller.user, &room).await?;
+        if me.is_none_or(|me| me.state != MemberState::Joined) {
+            return Err(Refusal::NotMember.into());
+        }
+        // The room refuses it too, but only when its bytes are on the disks.
+        if room_row.is_secret && name != SECRET_FILE_NAME {
+            let why = "a secret room takes only encrypted files, with the name `secret`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::SecretRoom, why });
+        }
         self.0.cluster.check_space(self.0.cluster.slots().of_room(&room))?;
         let bytes_left = self.check_file_limits(caller, bytes).await?;
         for text in [&mut name, &mut declared_type] {
@@ -118,7 +128,7 @@ impl Service {
     /// Refuses while some nodes run a release that knows no files, or if the settings switch files off.
     pub(crate) fn check_files_are_on(&self) -> Result<(), ServiceError> {
         if self.file_bytes_max() == 0 {
-            return Err(madang_rules::command::Refusal::SwitchedOff.into());
+            return Err(Refusal::SwitchedOff.into());
         }
         if !self.0.cluster.supports(Since::Files) {
             let why = "files can be uploaded once the upgrade of this cluster is finished";
@@ -174,7 +184,7 @@ impl Service {
 impl From<FilesError> for ServiceError {
     fn from(error: FilesError) -> Self {
         match error {
-            FilesError::NoUpload => madang_rules::command::Refusal::NoFile.into(),
+            FilesError::NoUpload => Refusal::NoFile.into(),
             FilesError::NoPicture(why) => Self::BadRequest { what: why.to_owned() },
             FilesError::Superseded => Self::Unavailable(error.to_string()),
             // The reason may name a path on the disk: it is for the operator.
