@@ -30,6 +30,9 @@ import type {
 } from './types.js';
 import { call, isSecretRoom } from './wire.js';
 
+/** One try finds its records gone, the next that the device is replaced, and the third has the new one. */
+const DEVICE_TRIES = 3;
+
 export class SecretRooms extends Emitter<SecretRoomsEvents> {
   readonly #client: BaseClient;
   readonly #storage: SecretStorage;
@@ -164,14 +167,14 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** Work that a change of the device has cut short is done again by the new one. */
   async #in<Result>(room: string, work: (room: SecretRoom) => Promise<Result>): Promise<Result> {
-    const attempt = async () => {
+    for (let tries = 1; ; tries++) {
       const device = await (this.#device ?? this.#opened.promise);
-      return unlessAborted(device.signal, () => work(device.room(room)));
-    };
-    return attempt().catch((thrown: unknown) => {
-      if (errorOf(thrown).name !== 'erased') throw thrown;
-      return attempt();
-    });
+      try {
+        return await unlessAborted(device.signal, () => work(device.room(room)));
+      } catch (thrown) {
+        if (errorOf(thrown).name !== 'erased' || tries === DEVICE_TRIES) throw thrown;
+      }
+    }
   }
 
   #enter(state: ConnectionState): void {
@@ -196,8 +199,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** Takes the device that another tab has made. To make one would erase that of a tab with another session, in turns. */
   #follow(): void {
-    this.#stop(erased());
-    void this.#open(() => knownDevice(this.#client, this.#records()));
+    this.#device?.stop(erased());
+    this.#device = undefined;
+    // This instance may be the one that is making it.
+    if (!this.#isOpening) void this.#open(() => knownDevice(this.#client, this.#records()));
   }
 
   async #open(find: () => Promise<Identity | undefined>): Promise<void> {

@@ -141,6 +141,21 @@ test('after a restore all are new devices, and the first sender restarts at once
   assert.notEqual(server.devices.get('minji').key, minji.key);
 });
 
+test('a send while the device is being replaced goes from the new one', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  server.endDevice('minji');
+  let sent;
+  next(server, 'publish_key_packages', async () => {
+    sent = minji.send('meanwhile');
+    await minji.storage.lock(`minji/room/${ROOM}`, () => new Promise(setImmediate));
+    throw lost();
+  });
+  minji.client.connect();
+  await minji.secrets.ready();
+  await sent;
+  assert.deepEqual(await jun.texts(), ['hello', 'meanwhile']);
+});
+
 test('a new device that nobody adds restarts for its message', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   for (const { offline } of [minji, jun]) offline();
