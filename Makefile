@@ -62,7 +62,7 @@ test: ## also the tests with servers, clusters, processes and a browser; what CI
 	@deploy/setup.sh test
 	@$(TESTS) rust browser sdk
 
-test-release: ## also older releases, the Debian package, proxies, S3, ACME, Firefox, all layouts, new fault schedules
+test-release: ## also older releases, the Debian package, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
 	@deploy/setup.sh test-release
 	@$(TESTS) rust browser sdk release
 

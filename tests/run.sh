@@ -21,6 +21,7 @@ trap 'rm -rf "$work"' EXIT
 touch "$work/output" "$work/nextest" "$work/rust.skipped" "$work/node.skipped"
 export MADANG_FAILURES="${MADANG_FAILURES:-$CARGO_TARGET_DIR/failures}"
 export MADANG_BIN="$CARGO_TARGET_DIR/debug/madang"
+export MADANG_OPENMLS="$CARGO_TARGET_DIR/openmls/debug/madang-openmls"
 broken=()
 
 # Runs a command, and keeps what it says for the count.
@@ -62,6 +63,13 @@ build_releases() {
   done
 }
 
+# The second client of secret rooms is a workspace of its own, which `make lint` does not see.
+build_openmls() (
+  cd tests/openmls || exit
+  export CARGO_TARGET_DIR="$CARGO_TARGET_DIR/openmls"
+  cargo build --locked && cargo fmt --check && cargo clippy --locked -- -D warnings
+)
+
 new_fault_schedules() {
   MADANG_FAULT_SEED=$((RANDOM * 32768 + RANDOM)) MADANG_FAULT_SCHEDULES=20 MADANG_FAULT_SECONDS=${MADANG_FAULT_SECONDS:-12} \
     MADANG_SKIPPED="$work/rust.skipped" cargo test --locked --workspace --test promises -- fault:: --nocapture
@@ -102,6 +110,7 @@ for part; do
       step "older releases" build_releases '\w+'
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       step "browser, for a release" node_tests tests/browser test:release
+      step "openmls client" build_openmls
       step "SDK, for a release" node_tests sdk/typescript test:release
       step "fault schedules" new_fault_schedules
       ;;
