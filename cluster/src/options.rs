@@ -167,6 +167,9 @@ pub struct RaftOptions {
     /// The most batches of events that a receiver of a feed may be behind. Beyond that it reads them from the
     /// log.
     pub feed_batches_max: usize,
+    /// How many requests with entries may be on their way to one follower. With 1, entries gather while the follower
+    /// answers, which saves work if it is near.
+    pub appends_in_flight_max: usize,
 }
 
 impl RaftOptions {
@@ -219,6 +222,7 @@ impl Default for RaftOptions {
             log_entries_kept: 500,
             purge_entries_min: 1_000,
             feed_batches_max: 1_024,
+            appends_in_flight_max: 1,
         }
     }
 }

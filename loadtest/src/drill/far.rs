@@ -180,6 +180,7 @@ impl<'a> RelayedCluster<'a> {
             shards,
             ("MADANG_RAFT__ELECTION_MIN_MS", min_ms.as_str()),
             ("MADANG_RAFT__ELECTION_MAX_MS", max_ms.as_str()),
+            ("MADANG_RAFT__ENTRIES_IN_FLIGHT", "32"),
         ];
         let (mut cluster, mut relays) = (setting.prepare(nodes, &settings)?, Vec::new());
         for (index, peer) in cluster.peers().into_iter().enumerate() {

@@ -138,6 +138,7 @@ pub(super) fn cluster(config: &Config, secret: Option<&SecretText>) -> Result<Cl
             heartbeat_ms: raft.heartbeat_ms,
             election_min_ms: raft.election_min_ms,
             election_max_ms: raft.election_max_ms,
+            appends_in_flight_max: raft.entries_in_flight.saturating_sub(1).max(1),
             ..RaftOptions::default()
         },
         reports_files: true,

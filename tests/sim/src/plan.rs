@@ -24,6 +24,8 @@ const REPLICATION: &str = "raft.replication";
 const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
 /// Seeds up to this one have no gateways.
 const NO_GATEWAYS_UNTIL_SEED: u64 = 10_000;
+/// Up to this seed a follower gets one append at a time, so that kept seeds replay.
+const FEW_ENTRIES_UNTIL_SEED: u64 = 20_000;
 /// The most gateways that a seed chooses.
 pub(crate) const GATEWAYS_MAX: u8 = 3;
 /// Keeps the dice of the gateways apart from the others that come from the seed.
@@ -100,7 +102,7 @@ impl Plan {
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
             stop_ms_max: 1_000,
-            settings: settings(dice),
+            settings: settings(dice, seed),
             limits: Some(SmallLimits {
                 feed_batches_max: dice.pick(&[2, 8, 1_024]),
                 log_entries_kept: dice.pick(&[0, 8, 500]),
@@ -212,13 +214,14 @@ impl Plan {
     }
 }
 
-fn settings(dice: &mut Dice) -> Vec<(&'static str, String)> {
+fn settings(dice: &mut Dice, seed: u64) -> Vec<(&'static str, String)> {
+    let most_entries = if seed > FEW_ENTRIES_UNTIL_SEED { 16 } else { 2 };
     let choices: [(&str, &[u64]); 8] = [
         (SHARDS, &[1, 2, 2, 3, 3, 4, 8]),
         (REPLICATION, &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
         ("raft.checkpoint_ms", &[1_000, 3_000, 60_000]),
         ("raft.batch_commands_max", &[1, 512, 512]),
-        ("raft.entries_in_flight", &[1, 2, 2]),
+        ("raft.entries_in_flight", &[1, 2, most_entries]),
         ("rooms.hot_tail_events", &[2, 200]),
         ("rooms.idle_hibernate_ms", &[1_000, 300_000]),
         ("presence.grace_ms", &[500, 2_000]),

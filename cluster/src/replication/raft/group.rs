@@ -112,6 +112,7 @@ impl RaftGroup {
             group: id,
             withheld: withheld.clone(),
             announced: announced.clone(),
+            appends_max: options.appends_in_flight_max,
         };
         let patience = options.patience();
         let vote = log.read_vote().await.map_err(unavailable)?;

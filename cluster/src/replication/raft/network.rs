@@ -9,14 +9,15 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use futures_util::stream::BoxStream;
+use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt};
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
 use openraft::EmptyNode;
 use openraft::alias::SnapshotOf;
+use openraft::entry::RaftEntry;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
-use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
+use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
@@ -111,6 +112,8 @@ pub(super) struct GroupNetwork {
     pub(super) group: GroupId,
     pub(super) withheld: WithheldNodes,
     pub(super) announced: AnnouncedCommit,
+    /// How many requests with entries may be on their way to one follower.
+    pub(super) appends_max: usize,
 }
 
 /// How many entries this replica has reported to its followers as committed. A follower may apply them before the leader.
@@ -138,6 +141,7 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
             to: ReplicaId::from_raw(target),
             withheld: self.withheld.clone(),
             announced: self.announced.clone(),
+            appends_max: self.appends_max,
         }
     }
 }
@@ -151,9 +155,43 @@ pub(super) struct RaftPeer {
     to: ReplicaId,
     withheld: WithheldNodes,
     announced: AnnouncedCommit,
+    appends_max: usize,
 }
 
+type AppendAnswer = Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>>;
+
 impl RaftPeer {
+    async fn append(&self, request: &AppendEntriesRequest<TypeConfig>, timeout: Duration) -> AppendAnswer {
+        if !request.entries.is_empty() {
+            self.withheld.check(self.to)?;
+        }
+        self.announced.note(request);
+        let request = encode_append(request).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
+        Ok(self.call_encoded(RaftCall::Append, request, timeout).await?)
+    }
+
+    /// Sends up to `appends_max` requests at a time, and returns their answers in order, up to the first that is no success.
+    fn append_all(
+        &self,
+        requests: BoxStream<'static, AppendEntriesRequest<TypeConfig>>,
+        timeout: Duration,
+    ) -> AppendAnswers<'_> {
+        let send = move |request| async move { (self.append(&request, timeout).await, request) };
+        let answers = requests.map(send).buffered(self.appends_max).boxed();
+        let in_order = stream::unfold(Some((answers, false)), move |state| async move {
+            let (mut answers, follows_success) = state?;
+            let (mut answer, request) = answers.next().await?;
+            // It may have overtaken the one before. Raft would conclude that the follower has lost entries.
+            if follows_success && matches!(answer, Ok(AppendEntriesResponse::Conflict)) {
+                answer = self.append(&request, timeout).await;
+            }
+            let next = matches!(answer, Ok(AppendEntriesResponse::Success)).then_some((answers, true));
+            let last = request.entries.last().map(RaftEntry::log_id).or(request.prev_log_id);
+            Some((answer.map(|answer| answer.into_stream_result(request.prev_log_id, last)), next))
+        });
+        in_order.boxed()
+    }
+
     async fn call<Q: Serialize, A: DeserializeOwned>(
         &self,
         call: RaftCall,
@@ -211,16 +249,11 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
-        if !rpc.entries.is_empty() {
-            self.withheld.check(self.to)?;
-        }
-        self.announced.note(&rpc);
-        let request = encode_append(&rpc).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
-        Ok(self.call_encoded(RaftCall::Append, request, option.hard_ttl()).await?)
+    ) -> AppendAnswer {
+        self.append(&rpc, option.hard_ttl()).await
     }
 
-    /// One request after the other. What only says how far the log is committed needs no answer once the follower has
+    /// What only says how far the log is committed needs no answer once the follower has
     /// taken entries: if it is lost, the next heartbeat says it again. Heartbeats and probes begin streams of their own.
     fn stream_append<'s, S>(
         &'s mut self,
@@ -241,7 +274,7 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
             }
             ready(!is_commit)
         });
-        stream_append_sequential(self, answered, option)
+        Box::pin(ready(Ok(self.append_all(answered.boxed(), option.hard_ttl()))))
     }
 
     async fn vote(

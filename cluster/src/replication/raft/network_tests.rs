@@ -1,4 +1,4 @@
-//! How followers learn that an entry is committed.
+//! How entries travel to followers, and how these learn that an entry is committed.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -43,4 +43,41 @@ async fn a_heartbeat_makes_up_for_a_commit_that_was_lost() {
     let nodes = three(&wires, &options).await;
     wires.loses_posts.store(true, Ordering::SeqCst);
     all_apply_what_is_written(&wires, &nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it() {
+    let wires = Arc::new(TestNetwork::default());
+    let options = RaftOptions {
+        heartbeat_ms: 60_000,
+        election_min_ms: 200_000,
+        election_max_ms: 300_000,
+        appends_in_flight_max: 4,
+        ..RaftOptions::default()
+    };
+    let nodes = three(&wires, &options).await;
+    wires.loses_posts.store(true, Ordering::SeqCst);
+    let [leader, followers @ ..] = &nodes;
+    let begin_write = || {
+        let leader = leader.group.clone();
+        tokio::spawn(async move { write(&leader).await })
+    };
+
+    let closed = wires.slow_lane.write().await;
+    wires.holds_appends.store(true, Ordering::SeqCst);
+    let first = begin_write();
+    wait_until("it is on its way to both", LIMIT, || wires.held.load(Ordering::SeqCst) >= 2).await;
+    wires.holds_appends.store(false, Ordering::SeqCst);
+    let answered = wires.appends.load(Ordering::SeqCst);
+    let second = begin_write();
+    wait_until("the second overtakes it", LIMIT, || wires.appends.load(Ordering::SeqCst) >= answered + 2)
+        .await;
+    drop(closed);
+
+    first.await.unwrap();
+    second.await.unwrap();
+    let applied = leader.group.applied().now();
+    write(&leader.group).await;
+    wait_until("all have both", LIMIT, || followers.iter().all(|node| node.group.applied().now() >= applied))
+        .await;
 }

@@ -47,6 +47,13 @@ pub(super) struct TestNetwork {
     pub(super) copies: AtomicUsize,
     /// A write lock on this blocks all snapshot transfers.
     pub(super) road: RwLock<()>,
+    /// A write lock on this holds back the appends that are sent while `holds_appends` is set. Others overtake them.
+    pub(super) slow_lane: RwLock<()>,
+    pub(super) holds_appends: AtomicBool,
+    /// How many appends were held back.
+    pub(super) held: AtomicUsize,
+    /// How many appends were answered.
+    pub(super) appends: AtomicUsize,
 }
 
 /// One node's access to the network.
@@ -65,9 +72,14 @@ impl PeerTransport for Wire {
                 let is_apart = wires.cut.lock().is_some_and(|cut| cut.contains(&from) && cut.contains(&to));
                 is_apart || (call != RaftCall::Transfer && [from, to].contains(&alone))
             };
+            if call == RaftCall::Append && wires.holds_appends.load(Ordering::SeqCst) {
+                wires.held.fetch_add(1, Ordering::SeqCst);
+                drop(wires.slow_lane.read().await);
+            }
             let group = wires.groups.lock().get(&to).cloned().filter(|_| !is_cut());
             let group = group.ok_or_else(|| failed("not reached".to_owned()))?;
             let answer = group.answer(call, &request).await.map_err(|error| failed(error.to_string()))?;
+            wires.appends.fetch_add(usize::from(call == RaftCall::Append), Ordering::SeqCst);
             wires.pre_votes.fetch_add(usize::from(call == RaftCall::PreVote), Ordering::SeqCst);
             if is_cut() { Err(failed("the answer is lost".to_owned())) } else { Ok(answer) }
         })
