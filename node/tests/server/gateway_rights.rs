@@ -65,25 +65,29 @@ async fn a_server_key_keeps_its_scopes_its_user_and_its_end() {
     let (mut root, jun) = (gateway.newcomer("root").await, gateway.newcomer("jun").await);
     let key = issue(&node, "shop", &[BotScope::Rooms, BotScope::Read]).await.token;
     let mut shop = connected(&gateway, &key).await;
-    shop.ask("server_room", json!({ "title": "Order", "members": ["jun"] })).await;
-    assert_eq!(shop.refused("server_user", json!({ "subject": "hana", "user": "hana" })).await, "forbidden");
+    let hana = json!({ "subject": "hana", "user": "hana" });
+    assert_eq!(shop.refused("server_user", hana.clone()).await, "forbidden");
+    let desk = issue(&node, "desk", &[BotScope::Users]).await.token;
+    connected(&gateway, &desk).await.ask("server_user", hana).await;
+    shop.ask("server_room", json!({ "title": "Order", "members": ["hana"] })).await;
 
-    let as_jun = ("madang-user", "jun");
-    assert_eq!(get(&gateway, &key, "/v1/rooms", &[as_jun]).await["rooms"][0]["title"], "Order");
+    let as_hana = ("madang-user", "hana");
+    assert_eq!(get(&gateway, &key, "/v1/rooms", &[as_hana]).await["rooms"][0]["title"], "Order");
     let page = gateway.url("");
     for (token, headers, cause) in [
         (&key, vec![], "only as a user"),
-        (&key, vec![as_jun, ("origin", page.as_str())], "`Origin`"),
+        (&key, vec![as_hana, ("origin", page.as_str())], "`Origin`"),
         (&jun.token, vec![("madang-user", "root")], "only for server keys"),
     ] {
         let refusal = get(&gateway, token, "/v1/rooms", &headers).await;
         assert!(refusal["detail"].as_str().is_some_and(|detail| detail.contains(cause)), "{refusal}");
     }
 
-    let id = root.ask("server_keys", json!({})).await["keys"][0]["id"].take();
+    let keys = root.ask("server_keys", json!({})).await;
+    let id = &keys["keys"].as_array().unwrap().iter().find(|key| key["name"] == "shop").unwrap()["id"];
     root.ask("revoke_server_key", json!({ "id": id })).await;
     assert_eq!(shop.closed().await, 3502);
-    assert_eq!(get(&gateway, &key, "/v1/rooms", &[as_jun]).await["title"], "unauthenticated");
+    assert_eq!(get(&gateway, &key, "/v1/rooms", &[as_hana]).await["title"], "unauthenticated");
     assert!(has_forwarded(&gateway).await);
 }
 

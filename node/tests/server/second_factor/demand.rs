@@ -96,6 +96,7 @@ async fn a_demand_holds_at_a_gateway_from_its_response_on() {
     ask_until("the page is cached", LIMIT, async || jun.ask("history", page.clone()).await["cached"] == true)
         .await;
 
+    Authenticator::set_up(&gateway, &root.token).await;
     root.ask("set_community", json!({ "second_factor": "everybody", "team_name": "Yard" })).await;
     let policy = reply(&gateway, "sign_up_policy", json!({})).await;
     assert_eq!(policy["sign_up_policy"]["team_name"], "Yard");
