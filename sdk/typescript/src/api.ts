@@ -484,6 +484,22 @@ export interface CheckedResetLink {
   user: string;
 }
 
+/** A key package of one device. */
+export interface ClaimedKeyPackage {
+  /** The key of the device. */
+  key: string;
+  /** The key package, in base64. */
+  package: string;
+  /** The user of the device. */
+  user: string;
+}
+
+/** The key packages that were handed out. */
+export interface ClaimedKeyPackages {
+  /** One for each requested device that may be in the group. */
+  packages: Array<ClaimedKeyPackage>;
+}
+
 /** Limits that clients have to know. */
 export interface ClientLimits {
   /** Commands that may wait for a reply at the same time. */
@@ -576,6 +592,8 @@ export interface Connected {
   /** Present and true if the nodes are in several regions, so that one of `nodes` may be nearer than this one. */
   regions?: boolean;
   resume?: Resume;
+  /** Present and true if secret rooms can be used. */
+  secret_rooms?: boolean;
   /** The session of the token. */
   session: string;
   /** How long the token is valid, in milliseconds; absent: as long as the session exists. */
@@ -672,6 +690,8 @@ export interface ContentImage {
 export interface ContentOpaque {
   /** The encrypted data, base64. */
   data: string;
+  /** Only in messages of secret rooms: the id of the encrypted file. */
+  file?: string;
   /** The encryption scheme, 1 to 64 printable ASCII characters. */
   scheme: string;
   type: 'opaque';
@@ -807,7 +827,7 @@ export interface Entry {
 }
 
 /** One entry of a room's log. */
-export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
+export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
 
 /** The user archived the room: it is read-only now. */
 export interface EventArchived {
@@ -876,6 +896,27 @@ export interface EventChanged {
   user: string;
 }
 
+/** The user changed the group of a secret room. `secret_commit` returns the commit. */
+export interface EventCommit {
+  /** When it was logged. */
+  at_ms: number;
+  /** The committer's own id for the commit. */
+  cid: string;
+  kind: 'commit';
+  /** The seq of the commit before it; 0: there is none. */
+  previous: number;
+  /** Present and true if it starts a new group. */
+  restart?: boolean;
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
+  /** The user who caused it. */
+  user: string;
+}
+
 /** The room was created. */
 export interface EventCreated {
   /** When it was logged. */
@@ -908,6 +949,21 @@ export interface EventDeleted {
   subject?: string;
   /** The seq of the message. */
   target: number;
+  /** The user who caused it. */
+  user: string;
+}
+
+/** The user's devices have reached a secret room, or have changed. `secret_room` returns them. */
+export interface EventDevices {
+  /** When it was logged. */
+  at_ms: number;
+  kind: 'devices';
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -1228,6 +1284,27 @@ export interface EventRoomDeleted {
   user: string;
 }
 
+/** The user edited a message of a secret room, or reacted to it. */
+export interface EventSecretChange {
+  /** When it was logged. */
+  at_ms: number;
+  /** The sender's own id for the change. */
+  cid: string;
+  /** The encrypted change, base64. */
+  data: string;
+  kind: 'secret_change';
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
+  /** The seq of the message. */
+  target: number;
+  /** The user who caused it. */
+  user: string;
+}
+
 /** The user took the room out of the archive. */
 export interface EventUnarchived {
   /** When it was logged. */
@@ -1535,6 +1612,16 @@ export interface LiveText {
   live: LiveState;
   /** The whole text. */
   text: string;
+}
+
+/** What the caller's device needs of a commit. */
+export interface LoggedCommit {
+  /** The commit in base64. Absent if it is a restart, or has added the caller's device. */
+  commit?: string;
+  /** The devices that are in the group afterwards, as the committer has declared them: lists of keys by user id. */
+  roster: Record<string, Array<string>>;
+  /** The welcome in base64, if the commit has added the caller's device. */
+  welcome?: string;
 }
 
 /** The new session. */
@@ -1898,6 +1985,16 @@ export interface OwnCommands {
   commands: Array<OwnCommand>;
 }
 
+/** The device of the caller's session. */
+export interface OwnSecretDevice {
+  /** The highest `batch` that it has published. */
+  batch: number;
+  /** Its signature key, 32 bytes in base64. Absent: this session is no device. */
+  key?: string;
+  /** How many of its key packages are left, without the last resort. */
+  packages: number;
+}
+
 /** A page of a room's log, oldest first. */
 export interface Page {
   /** Present and true if the page is from a gateway's cache, as the request has permitted. */
@@ -2047,6 +2144,8 @@ export interface Preview {
   picture_path?: string;
   /** The room. */
   room: string;
+  /** Present and true if it is a secret room, which is encrypted end to end. */
+  secret?: boolean;
   /** Its title. */
   title: string;
   /** Its topic. */
@@ -2401,7 +2500,7 @@ export interface QuotedMessage {
   at_ms: number;
   /** The seq in the room's log. */
   seq: number;
-  /** The text, cut off after 2,000 bytes. */
+  /** The text, cut off after 2,000 bytes. In a secret room it is empty, or the `words` of the report. */
   text: string;
   /** The sender. */
   user: string;
@@ -2522,6 +2621,8 @@ export interface Report {
   state: ReportState;
   /** The newest changes of its state, oldest first. */
   steps: Array<ReportStep>;
+  /** Present and true if the text of the reported message comes from the reporter, who may have invented it. */
+  unverified?: boolean;
   /** The reported user, or the sender of the reported message. */
   user: string;
 }
@@ -2635,6 +2736,8 @@ export interface Room {
   rights: Rights;
   /** Its id. */
   room: string;
+  /** Present and true if it is a secret room, which is encrypted end to end. */
+  secret?: boolean;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s: number;
   /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
@@ -2794,6 +2897,24 @@ export interface SecondFactor {
 /** Who must use a second factor with their password: nobody (`optional`), the `staff`, or `everybody`. */
 export type SecondFactorPolicy = 'optional' | 'staff' | 'everybody';
 
+/** The devices of a secret room, and where its log stands. Devices are lists of keys by user id. */
+export interface SecretRoomState {
+  /** Whether the room takes no message until the next commit. */
+  commit_needed: boolean;
+  /** The seq of the newest commit; 0: there is none. */
+  commit_seq: number;
+  /** The devices that may be in the group. It has every joined member, perhaps with an empty list. */
+  devices: Record<string, Array<string>>;
+  /** The seq of the first commit that had the caller's device, in this membership; 0: there is none. */
+  first_seq: number;
+  /** The seq of the newest event, read just before the other fields. */
+  last_seq: number;
+  /** The members whose devices have not reached the room yet. The event `devices` follows. */
+  pending: Array<string>;
+  /** The devices that are in the group, as the newest commit has declared them. */
+  roster: Record<string, Array<string>>;
+}
+
 /** A user's sections. */
 export interface Sections {
   /** The sections, in the user's order. */
@@ -2845,6 +2966,8 @@ export interface SessionInfo {
   device: string;
   /** Whether it is connected now, to any node. */
   online: boolean;
+  /** Only in the user's own list: the key of its device in secret rooms, if it is one. */
+  secret_key?: string;
   /** When the session was last active, accurate to about five minutes. It is stored half a minute later, and lost if the node dies before that. */
   seen_ms: number;
   /** The id of the session. */
@@ -2891,6 +3014,8 @@ export interface SharedRoom {
   owner?: string;
   /** The room. */
   room: string;
+  /** Present and true if it is a secret room, which is encrypted end to end. */
+  secret?: boolean;
   /** The length of its log: messages and other events. */
   seq: number;
   /** Its title. */
@@ -3408,6 +3533,18 @@ export interface Operations {
     };
     answer: CheckedResetLink;
   };
+  /** Hands out a key package of each of these devices, for the caller's next commit. */
+  claim_key_packages: {
+    request: {
+      /** The room. */
+      room: string;
+      /** Up to 200 devices: lists of keys by user id. */
+      devices: Record<string, Array<string>>;
+      /** The seq of the newest commit; 0: there is none. */
+      previous: number;
+    };
+    answer: ClaimedKeyPackages;
+  };
   /** Lists the commands of the bots in a room. */
   commands: {
     request: {
@@ -3415,6 +3552,26 @@ export interface Operations {
       room: string;
     };
     answer: RoomCommands;
+  };
+  /** Logs a commit of a secret room's group, or starts a new group. */
+  commit: {
+    request: {
+      /** The room. */
+      room: string;
+      /** An id that the client chooses for this commit, unique per user and room. A retry uses the same id. */
+      cid: string;
+      /** The commit, a `PublicMessage` in base64. A restart has none. */
+      commit?: string;
+      /** Only in a restart: the id of the new group, in base64. It is the room's id followed by 16 random bytes. */
+      group?: string;
+      /** The seq of the newest commit; 0: there is none. */
+      previous: number;
+      /** The devices that are in the group afterwards: lists of keys by user id. */
+      roster: Record<string, Array<string>>;
+      /** The welcome in base64, exactly if a device enters the group. */
+      welcome?: string;
+    };
+    answer: Sent;
   };
   /** Confirms a mail address with the link that was sent to it. */
   confirm_mail: {
@@ -3493,6 +3650,8 @@ export interface Operations {
       kind: RoomKind;
       /** Users to invite, up to 99. */
       members?: Array<string>;
+      /** Whether it is a secret room, which is encrypted end to end: a direct room with another person, or a group of up to 100 people. That cannot be changed later. */
+      secret?: boolean;
       /** Its title. */
       title?: string;
       /** Its topic. */
@@ -4103,6 +4262,18 @@ export interface Operations {
     };
     answer: Profile;
   };
+  /** Publishes key packages, with which others add the caller's device to secret rooms. */
+  publish_key_packages: {
+    request: {
+      /** A number that is higher in each new request of this device. A retry uses the same. */
+      batch: number;
+      /** The key package that is handed out when no other is. It replaces the previous one. A new device needs it. */
+      last_resort?: string;
+      /** Key packages that are handed out once each, of up to 1,024 bytes, in base64. */
+      packages: Array<string>;
+    };
+    answer: OwnSecretDevice;
+  };
   /** Adds or removes the caller's reaction to a message. */
   react: {
     request: {
@@ -4219,6 +4390,8 @@ export interface Operations {
       seq?: number;
       /** The user, if no message is reported. */
       user?: string;
+      /** Only for a message of a secret room: its decrypted text, which the caller hands over to the staff. */
+      words?: string;
     };
     answer: Reported;
   };
@@ -4392,6 +4565,45 @@ export interface Operations {
   second_factor: {
     request: Record<string, never>;
     answer: SecondFactor;
+  };
+  /** Returns a commit, or its welcome if it has added the caller's device. */
+  secret_commit: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the event `commit`. */
+      seq: number;
+    };
+    answer: LoggedCommit;
+  };
+  /** Returns the device of the caller's session, and how many of its key packages are left. */
+  secret_device: {
+    request: Record<string, never>;
+    answer: OwnSecretDevice;
+  };
+  /** Returns the devices that may be in a secret room's group, and those that are. */
+  secret_room: {
+    request: {
+      /** The room. */
+      room: string;
+    };
+    answer: SecretRoomState;
+  };
+  /** Sends an encrypted message, edit or reaction to a secret room. */
+  secret_send: {
+    request: {
+      /** The room. */
+      room: string;
+      /** An id that the client chooses for this send, unique per user and room. A retry uses the same id. */
+      cid: string;
+      /** A `PrivateMessage` in base64, of up to `limits.text_bytes_max` characters. */
+      data: string;
+      /** The id of an encrypted file that the sender uploaded to this room and has not sent yet. */
+      file?: string;
+      /** For an edit or a reaction: the seq of its message. */
+      target?: number;
+    };
+    answer: Sent;
   };
   /** Returns the sections into which the caller has sorted the list of rooms. */
   sections: {
@@ -5033,6 +5245,9 @@ export const READS: readonly OperationName[] = [
   'saved_messages',
   'search',
   'second_factor',
+  'secret_commit',
+  'secret_device',
+  'secret_room',
   'sections',
   'server_keys',
   'server_rooms',

@@ -38,14 +38,16 @@ BotTokens = TypedDict("BotTokens", {"tokens": "list[BotToken]"})
 Bots = TypedDict("Bots", {"bots": "list[Profile]"})
 Button = TypedDict("Button", {"id": str, "label": str, "once": NotRequired[bool], "style": NotRequired["ButtonStyle"]})
 CheckedResetLink = TypedDict("CheckedResetLink", {"second_factor": bool, "user": str})
+ClaimedKeyPackage = TypedDict("ClaimedKeyPackage", {"key": str, "package": str, "user": str})
+ClaimedKeyPackages = TypedDict("ClaimedKeyPackages", {"packages": "list[ClaimedKeyPackage]"})
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
 ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
-Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
+Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "secret_rooms": NotRequired[bool], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
 Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
 ContentFile = TypedDict("ContentFile", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['file'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
 ContentImage = TypedDict("ContentImage", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['image'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
-ContentOpaque = TypedDict("ContentOpaque", {"data": str, "scheme": str, "type": Literal['opaque']})
+ContentOpaque = TypedDict("ContentOpaque", {"data": str, "file": NotRequired[str], "scheme": str, "type": Literal['opaque']})
 ContentPoll = TypedDict("ContentPoll", {"answers": list[str], "for_ms": NotRequired[int], "multiple": NotRequired[bool], "secret": NotRequired[bool], "type": Literal['poll']})
 ContentSystem = TypedDict("ContentSystem", {"type": Literal['system']})
 ContentVoice = TypedDict("ContentVoice", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['voice'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
@@ -59,8 +61,10 @@ Entry = TypedDict("Entry", {"at_ms": int, "device": NotRequired[str], "message":
 EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
 EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
+EventCommit = TypedDict("EventCommit", {"at_ms": int, "cid": str, "kind": Literal['commit'], "previous": int, "restart": NotRequired[bool], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventCreated = TypedDict("EventCreated", {"at_ms": int, "kind": Literal['created'], "room": str, "room_kind": "RoomKind", "seq": int, "subject": NotRequired[str], "title": str, "user": str})
 EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventDevices = TypedDict("EventDevices", {"at_ms": int, "kind": Literal['devices'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventEdited = TypedDict("EventEdited", {"at_ms": int, "buttons": NotRequired["list[Button]"], "cid": NotRequired[str], "custom": NotRequired["Custom"], "data": NotRequired[str], "kind": Literal['edited'], "live": NotRequired["LiveState"], "mentions": NotRequired["Mentions"], "room": str, "seq": int, "stopped_by": NotRequired[str], "subject": NotRequired[str], "target": int, "text": NotRequired[str], "user": str})
 EventExpired = TypedDict("EventExpired", {"at_ms": int, "before": int, "kind": Literal['expired'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventInvited = TypedDict("EventInvited", {"at_ms": int, "kind": Literal['invited'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
@@ -76,6 +80,7 @@ EventPressed = TypedDict("EventPressed", {"at_ms": int, "button": str, "kind": L
 EventReacted = TypedDict("EventReacted", {"at_ms": int, "count": int, "emoji": str, "kind": Literal['reacted'], "on": bool, "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
 EventRole = TypedDict("EventRole", {"at_ms": int, "kind": Literal['role'], "role": "Role", "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventRoomDeleted = TypedDict("EventRoomDeleted", {"at_ms": int, "kind": Literal['room_deleted'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventSecretChange = TypedDict("EventSecretChange", {"at_ms": int, "cid": str, "data": str, "kind": Literal['secret_change'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
 EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['unarchived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
@@ -99,6 +104,7 @@ LinkCard = TypedDict("LinkCard", {"host": str, "members": int, "sign_up": bool, 
 LinkInfo = TypedDict("LinkInfo", {"by": str, "code": str, "created_ms": int, "link": str, "sign_up": NotRequired[bool], "until_ms": int, "uses": int, "uses_max": int | None})
 Links = TypedDict("Links", {"links": "list[LinkInfo]"})
 LiveText = TypedDict("LiveText", {"length": int, "live": "LiveState", "text": str})
+LoggedCommit = TypedDict("LoggedCommit", {"commit": NotRequired[str], "roster": dict[str, list[str]], "welcome": NotRequired[str]})
 LoggedIn = TypedDict("LoggedIn", {"nodes": list[str], "session": str, "token": str, "user": str})
 LoginProvider = TypedDict("LoginProvider", {"label": str, "url": str})
 Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
@@ -118,6 +124,7 @@ NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired[
 OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "name": str, "usage": NotRequired[str]})
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
+OwnSecretDevice = TypedDict("OwnSecretDevice", {"batch": int, "key": NotRequired[str], "packages": int})
 Page = TypedDict("Page", {"cached": NotRequired[bool], "events": "list[Event]", "more": bool, "stale": NotRequired[bool]})
 People = TypedDict("People", {"next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Person]"})
 Person = TypedDict("Person", {"bot": NotRequired[bool], "display_name": str, "picture": NotRequired[str], "user": str})
@@ -128,7 +135,7 @@ PollVote = TypedDict("PollVote", {"answers": list[int], "user": str})
 PollVotes = TypedDict("PollVotes", {"next": str | None, "votes": "list[PollVote]"})
 Presence = TypedDict("Presence", {"last_active_ms": NotRequired[int], "state": "State", "status": NotRequired["Status"], "user": str})
 Presences = TypedDict("Presences", {"partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Presence]"})
-Preview = TypedDict("Preview", {"joined": bool, "kind": "RoomKind", "members": int, "picture": str, "picture_path": NotRequired[str], "room": str, "title": str, "topic": str})
+Preview = TypedDict("Preview", {"joined": bool, "kind": "RoomKind", "members": int, "picture": str, "picture_path": NotRequired[str], "room": str, "secret": NotRequired[bool], "title": str, "topic": str})
 Privacy = TypedDict("Privacy", {"findable": bool, "private_reading": bool})
 Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
 QuietHoursAsked = TypedDict("QuietHoursAsked", {"from": NotRequired[str], "time_zone": NotRequired[str], "to": NotRequired[str]})
@@ -143,14 +150,14 @@ Receipts = TypedDict("Receipts", {"receipts": "list[Receipt]"})
 ReceivedMark = TypedDict("ReceivedMark", {"received_seq": int})
 RecoveryCodes = TypedDict("RecoveryCodes", {"recovery_codes": list[str]})
 RenewedPassword = TypedDict("RenewedPassword", {"password": str})
-Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "user": str})
+Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "unverified": NotRequired[bool], "user": str})
 ReportStep = TypedDict("ReportStep", {"at_ms": int, "by": str, "note": str, "state": "ReportState"})
 Reported = TypedDict("Reported", {"report": str})
 Reports = TypedDict("Reports", {"next": NotRequired[str], "reports": "list[Report]"})
 RetentionChange = TypedDict("RetentionChange", {"days": NotRequired[int], "messages": NotRequired[int]})
 Rights = TypedDict("Rights", {"delete_others": "Role", "describe": "Role", "invite": "Role", "mention_room": "Role", "pin": "Role", "send": "Role"})
 RightsChange = TypedDict("RightsChange", {"delete_others": NotRequired["Role"], "describe": NotRequired["Role"], "invite": NotRequired["Role"], "mention_room": NotRequired["Role"], "pin": NotRequired["Role"], "send": NotRequired["Role"]})
-Room = TypedDict("Room", {"archived": bool, "created_ms": int, "custom": NotRequired["Custom"], "default_title": NotRequired[str], "features": "Features", "key": NotRequired[str], "kind": "RoomKind", "last": "Event | None", "last_in_room": NotRequired["Event"], "last_seq": int, "members": int, "my": "My | None", "own_retention": NotRequired["KeptMessages"], "peer": NotRequired["Profile"], "picture": str, "picture_path": NotRequired[str], "places_max": int, "retention": NotRequired["KeptMessages"], "rights": "Rights", "room": str, "slow_mode_s": int, "stale": NotRequired[bool], "title": str, "topic": str})
+Room = TypedDict("Room", {"archived": bool, "created_ms": int, "custom": NotRequired["Custom"], "default_title": NotRequired[str], "features": "Features", "key": NotRequired[str], "kind": "RoomKind", "last": "Event | None", "last_in_room": NotRequired["Event"], "last_seq": int, "members": int, "my": "My | None", "own_retention": NotRequired["KeptMessages"], "peer": NotRequired["Profile"], "picture": str, "picture_path": NotRequired[str], "places_max": int, "retention": NotRequired["KeptMessages"], "rights": "Rights", "room": str, "secret": NotRequired[bool], "slow_mode_s": int, "stale": NotRequired[bool], "title": str, "topic": str})
 RoomCommands = TypedDict("RoomCommands", {"commands": "list[OfferedCommand]", "more": NotRequired[bool]})
 RoomEventsPost = TypedDict("RoomEventsPost", {"data": "RoomEventsPostData", "type": Literal['room.events']})
 RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "webhook": str})
@@ -161,14 +168,15 @@ Rooms = TypedDict("Rooms", {"next": str | None, "partial": NotRequired[bool], "r
 SavedMessage = TypedDict("SavedMessage", {"at_ms": int, "message": NotRequired["Event"], "room": str, "seq": int})
 SavedMessages = TypedDict("SavedMessages", {"next": str | None, "partial": NotRequired[bool], "saved": "list[SavedMessage]", "stale": NotRequired[bool]})
 SecondFactor = TypedDict("SecondFactor", {"available": bool, "enabled": bool, "recovery_codes_left": int, "required": bool})
+SecretRoomState = TypedDict("SecretRoomState", {"commit_needed": bool, "commit_seq": int, "devices": dict[str, list[str]], "first_seq": int, "last_seq": int, "pending": list[str], "roster": dict[str, list[str]]})
 Sections = TypedDict("Sections", {"sections": "list[RoomSection]", "version": int})
 Sent = TypedDict("Sent", {"at_ms": int, "dup": bool, "seq": int})
 ServerKeyInfo = TypedDict("ServerKeyInfo", {"created_ms": int, "id": str, "name": str, "scopes": "list[KeyScope]", "seen_ms": int})
 ServerKeys = TypedDict("ServerKeys", {"keys": "list[ServerKeyInfo]"})
-SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "online": bool, "seen_ms": int, "session": str, "used_ms": int})
+SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "online": bool, "secret_key": NotRequired[str], "seen_ms": int, "session": str, "used_ms": int})
 Sessions = TypedDict("Sessions", {"sessions": "list[SessionInfo]"})
 SettingChange = TypedDict("SettingChange", {"at_ms": int, "by": str, "from": int, "name": str, "to": int})
-SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms": int, "invited": int, "kind": "RoomKind", "last_event_ms": int, "members": int, "owner": NotRequired[str], "room": str, "seq": int, "title": str})
+SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms": int, "invited": int, "kind": "RoomKind", "last_event_ms": int, "members": int, "owner": NotRequired[str], "room": str, "secret": NotRequired[bool], "seq": int, "title": str})
 SharedRoomMember = TypedDict("SharedRoomMember", {"role": "Role", "state": "MemberState", "user": str})
 SignUpInvitation = TypedDict("SignUpInvitation", {"by": str, "code": str, "created_ms": int, "link": str, "until_ms": int, "uses": int, "uses_max": int | None})
 SignUpInvitations = TypedDict("SignUpInvitations", {"invitations": "list[SignUpInvitation]"})
@@ -202,7 +210,7 @@ ButtonStyle: TypeAlias = Literal['primary', 'danger']
 Content: TypeAlias = ContentImage | ContentVoice | ContentFile | ContentSystem | ContentOpaque | ContentPoll
 LiveState: TypeAlias = Literal['writing', 'finished', 'stopped', 'abandoned', 'failed']
 Role: TypeAlias = Literal['owner', 'admin', 'moderator', 'member']
-Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
+Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
 RoomNotify: TypeAlias = Literal['all', 'mentions', 'nothing']
 MemberState: TypeAlias = Literal['joined', 'invited']
 Permission: TypeAlias = Literal['find_people', 'create_rooms', 'rename', 'leave_rooms', 'create_bots']
@@ -313,9 +321,17 @@ class Calls(ABC):
         """Checks a reset link without using it."""
         return await self._call("check_reset_link", "POST", "/v1/reset-links/check", locals())
 
+    async def claim_key_packages(self, room: str, *, devices: dict[str, list[str]], previous: int) -> ClaimedKeyPackages:
+        """Hands out a key package of each of these devices, for the caller's next commit."""
+        return await self._call("claim_key_packages", "POST", "/v1/rooms/{room}/key-packages", locals())
+
     async def commands(self, room: str) -> RoomCommands:
         """Lists the commands of the bots in a room."""
         return await self._call("commands", "GET", "/v1/rooms/{room}/commands", locals())
+
+    async def commit(self, room: str, *, previous: int, roster: dict[str, list[str]], cid: str | None = None, commit: str | None = None, group: str | None = None, welcome: str | None = None) -> Sent:
+        """Logs a commit of a secret room's group, or starts a new group."""
+        return await self._call("commit", "POST", "/v1/rooms/{room}/commits", locals())
 
     async def confirm_mail(self, *, link: str) -> Empty:
         """Confirms a mail address with the link that was sent to it."""
@@ -345,7 +361,7 @@ class Calls(ABC):
         """Creates a link with which a user chooses a new password, without the old one."""
         return await self._call("create_reset_link", "POST", "/v1/reset-links", locals())
 
-    async def create_room(self, *, kind: RoomKind, members: list[str] | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
+    async def create_room(self, *, kind: RoomKind, members: list[str] | None = None, secret: bool | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
         """Creates a room, or returns the existing direct room of two users."""
         return await self._call("create_room", "POST", "/v1/rooms", locals())
 
@@ -597,6 +613,10 @@ class Calls(ABC):
         """Returns a user's profile. That of `_server` has the name of the system user, `product.name`."""
         return await self._call("profile", "GET", "/v1/users/{user}", locals())
 
+    async def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None) -> OwnSecretDevice:
+        """Publishes key packages, with which others add the caller's device to secret rooms."""
+        return await self._call("publish_key_packages", "POST", "/v1/me/key-packages", locals())
+
     async def react(self, room: str, seq: int, *, emoji: str, on: bool | None = None) -> Sent:
         """Adds or removes the caller's reaction to a message."""
         return await self._call("react", "POST", "/v1/rooms/{room}/messages/{seq}/reactions", locals())
@@ -645,7 +665,7 @@ class Calls(ABC):
         """Replaces all recovery codes of the caller with ten new ones."""
         return await self._call("renew_recovery_codes", "POST", "/v1/me/second-factor/recovery-codes", locals())
 
-    async def report(self, *, reason: ReportReason, note: str | None = None, room: str | None = None, seq: int | None = None, user: str | None = None) -> Reported:
+    async def report(self, *, reason: ReportReason, note: str | None = None, room: str | None = None, seq: int | None = None, user: str | None = None, words: str | None = None) -> Reported:
         """Reports a message or a user to the staff."""
         return await self._call("report", "POST", "/v1/reports", locals())
 
@@ -716,6 +736,22 @@ class Calls(ABC):
     async def second_factor(self) -> SecondFactor:
         """Returns whether the caller has a second factor, and whether the server demands one."""
         return await self._call("second_factor", "GET", "/v1/me/second-factor", locals())
+
+    async def secret_commit(self, room: str, seq: int) -> LoggedCommit:
+        """Returns a commit, or its welcome if it has added the caller's device."""
+        return await self._call("secret_commit", "GET", "/v1/rooms/{room}/commits/{seq}", locals())
+
+    async def secret_device(self) -> OwnSecretDevice:
+        """Returns the device of the caller's session, and how many of its key packages are left."""
+        return await self._call("secret_device", "GET", "/v1/me/secret-device", locals())
+
+    async def secret_room(self, room: str) -> SecretRoomState:
+        """Returns the devices that may be in a secret room's group, and those that are."""
+        return await self._call("secret_room", "GET", "/v1/rooms/{room}/secret", locals())
+
+    async def secret_send(self, room: str, *, data: str, cid: str | None = None, file: str | None = None, target: int | None = None) -> Sent:
+        """Sends an encrypted message, edit or reaction to a secret room."""
+        return await self._call("secret_send", "POST", "/v1/rooms/{room}/secret-messages", locals())
 
     async def sections(self) -> Sections:
         """Returns the sections into which the caller has sorted the list of rooms."""
