@@ -15,6 +15,7 @@ import { correctedMls, mlsLicences } from '../sdk/typescript/scripts/mls-plugin.
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const SOURCES = path.join(ROOT, 'node/web');
 const DIST = path.join(SOURCES, 'dist');
+const SDK = path.join(ROOT, 'sdk/typescript/src');
 /** Where sdk.js leaves its errors for sdk-secret.js. An import would split the page's first file in two. */
 const SHARED_ERRORS = "globalThis[Symbol.for('madang.errors')]";
 const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
@@ -54,8 +55,10 @@ const sharedErrors = {
   name: 'shared-errors',
   setup(plugin) {
     const contents = `module.exports = ${SHARED_ERRORS};`;
-    plugin.onResolve({ filter: /^\.[./]*\/errors\.js$/ }, ({ importer }) =>
-      importer.includes('node_modules') ? undefined : { path: 'errors', namespace: 'shared' },
+    plugin.onResolve({ filter: /errors\.js$/ }, ({ resolveDir, path: name }) =>
+      path.resolve(resolveDir, name) === path.join(SDK, 'errors.js')
+        ? { path: 'errors', namespace: 'shared' }
+        : undefined,
     );
     plugin.onLoad({ filter: /./, namespace: 'shared' }, () => ({ contents }));
   },
@@ -65,7 +68,7 @@ const sharedErrors = {
 async function sdk(contents, options = {}) {
   const { outputFiles } = await build({
     ...OPTIONS,
-    stdin: { contents, resolveDir: path.join(ROOT, 'sdk/typescript/src'), loader: 'ts' },
+    stdin: { contents, resolveDir: SDK, loader: 'ts' },
     // Names stay, so that the page can be debugged.
     minifyIdentifiers: false,
     minify: false,
