@@ -96,12 +96,16 @@ test('"New secret chat" says what is different, and the room has a lock', async 
     await haru.page.locator('.room-item:has(.secret-mark)').evaluateAll((all) => all.map((el) => el.dataset.room)),
     [room],
   );
-  await line(minji, /New device: .*Haru/).waitFor();
+  await haru.page.locator('[data-do=safety]').click();
+  await haru.page.locator('.safety').getByText('first message').waitFor();
+  await haru.closeDialogs();
+  assert.equal(await haru.page.locator('.secret-note:visible').count(), 0);
 });
 
 test('texts, replies, edits and reactions arrive, and both see the same safety number', async () => {
   await minji.say(`${WORD} is ripe https://example.invalid/${WORD}`);
   await haru.rowOf('is ripe').waitFor();
+  await line(minji, /New device: .*Haru/).waitFor();
   await haru.act('is ripe', 'reply');
   await haru.say(`/${WORD} pie`);
   await minji.rowOf('pie').locator('.quote').getByText('is ripe').waitFor();
@@ -218,7 +222,7 @@ test('a new device reads from then on, and the others are warned', async () => {
   await checkView(minji, 'secret-room');
   assert.notEqual(await safetyNumber(minji), before);
   await phone.openRoom(TITLE);
-  await phone.page.locator('.bubble').getByText('이 기기가 추가되기 전에 보낸 메시지').first().waitFor();
+  await phone.page.locator('.bubble').getByText('기기 추가 전에 보낸 메시지').first().waitFor();
   await minji.say(`${WORD} for the phone`);
   await phone.hears(`${WORD} for the phone`);
   assert.equal((await phone.bubbles()).filter((text) => text.includes(WORD)).length, 1);

@@ -6,7 +6,7 @@ import { secretRoomIds } from '../../../node/web/js/browser-storage.js';
 import { MadangError } from '../../../node/web/js/sdk.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { toSave } from '../../../node/web/js/state/restored.js';
-import { shownAs } from '../../../node/web/js/state/secret.js';
+import { mentionedInPlain, shownAs } from '../../../node/web/js/state/secret.js';
 import { makesRow } from '../../../node/web/js/state/timeline.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { createSecret } from '../../../node/web/js/sync/secret.js';
@@ -173,4 +173,10 @@ test('a commit has a line if it changes devices, and a message has no thread, fo
   const room = roomOf('s', { secret: true, my: { state: 'joined', role: 'owner' } });
   const { thread, forward, edits, reply } = messageRights(room, { user: 'haru', text: 'hi', edited: {} }, 'minji');
   assert.deepEqual([thread, forward, edits, reply], [false, false, false, true]);
+});
+
+test('the page asks for no name that a secret message mentions', () => {
+  const message = { mentions: { users: ['jun'] } };
+  const named = ['p', 's', 'unknown'].map((room) => mentionedInPlain(store.state, room, message));
+  assert.deepEqual(named, [['jun'], [], []]);
 });

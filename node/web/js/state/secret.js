@@ -3,7 +3,7 @@
 
 import { typeOf } from './files.js';
 
-/** @import { Event, Room } from '../sdk.js' */
+/** @import { Event, Mentions, Room } from '../sdk.js' */
 /** @import { SecretEvent, SecretFile, SecretStatus } from '../sdk-secret.js' */
 /** @import { State } from '../types.js' */
 
@@ -13,6 +13,14 @@ const HIDDEN = new Set(['reply', 'mentions', 'reactions', 'edited', 'secret_file
 
 /** @type {(state: Pick<State, 'rooms'>, room: string | null) => boolean} */
 export const isSecretRoom = ({ rooms }, room) => room !== null && rooms.get(room)?.secret === true;
+
+/**
+ * The mentioned users whose names the page may ask for. The server must not learn whom a secret message mentions, and
+ * the list of members has their names.
+ * @type {(state: Pick<State, 'rooms'>, room: string, message?: { mentions?: Mentions }) => readonly string[]}
+ */
+export const mentionedInPlain = (state, room, message) =>
+  state.rooms.has(room) && !isSecretRoom(state, room) ? (message?.mentions?.users ?? []) : [];
 
 /**
  * An event without what was decrypted. A message becomes opaque, whatever the server has put into it.

@@ -7,6 +7,7 @@ import { errorText, t } from '../../i18n/index.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
 import { unreadAt, windowOf } from '../../state/reading.js';
+import { mentionedInPlain } from '../../state/secret.js';
 import { PAGE, WINDOW } from '../../state/timeline.js';
 import { createQuoteLoader } from '../../sync/quotes.js';
 import { createAnnouncer } from './announcer.js';
@@ -172,7 +173,8 @@ export function timelineView(app, room, thread) {
   function requestMissing() {
     for (const event of rows.nearEvents()) {
       const users = [event.user, 'target' in event && event.target];
-      if (event.kind === 'message') users.push(event.forward?.user ?? false, ...(event.mentions?.users ?? []));
+      if (event.kind === 'message')
+        users.push(event.forward?.user ?? false, ...mentionedInPlain(store.state, room, event));
       for (const user of users) if (typeof user === 'string') app.sync.requestName(user);
       if (event.kind === 'message' && event.reply !== undefined && !event.deleted) requestQuote(event.reply);
     }

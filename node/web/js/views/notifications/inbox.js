@@ -4,6 +4,7 @@
 import { avatar, h, iconButton, reconcile } from '../../dom.js';
 import { errorText, shortTime, t } from '../../i18n/index.js';
 import { handleOf } from '../../state/profiles.js';
+import { mentionedInPlain } from '../../state/secret.js';
 import { allEntries } from '../../sync/ended-notifications.js';
 import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
@@ -84,9 +85,10 @@ export function inboxPanel(app) {
 /** Rooms outside the loaded list need a name too, and so do people. */
 async function loadNames(app, rows) {
   const unknown = new Set(rows.map(({ room }) => room).filter((room) => room && !app.store.state.rooms.has(room)));
-  for (const { user, message } of rows)
-    for (const each of [user, ...(message?.mentions?.users ?? [])]) app.sync.requestName(each);
+  for (const { user } of rows) app.sync.requestName(user);
   await Promise.all([...unknown].map((room) => app.sync.loadRoom(room).catch(() => {})));
+  for (const { room, message } of rows)
+    for (const user of mentionedInPlain(app.store.state, room, message)) app.sync.requestName(user);
 }
 
 function mentionList(app, leave) {

@@ -7,6 +7,7 @@ import { inviterOf } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
 import { authorName } from '../../state/profiles.js';
 import { hasNoRooms, isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
+import { mentionedInPlain } from '../../state/secret.js';
 import { previewText } from '../messages/message-content.js';
 import { askView } from '../notifications/ask.js';
 import { pausedView } from '../notifications/pause.js';
@@ -230,7 +231,7 @@ function preview(app, state, room) {
   const last = lastInRoom(room);
   if (isSelfChat(state, room)) return last ? previewText(last, state) : t('self.text');
   if (!last) return room.topic || t(`kind.${room.kind}`);
-  for (const user of last.mentions?.users ?? []) app.sync.requestName(user);
+  for (const user of mentionedInPlain(state, room.room, last)) app.sync.requestName(user);
   if (last.user === state.me?.user) return `${t('room.you')}: ${previewText(last, state)}`;
   if (room.kind === 'direct') return previewText(last, state);
   app.sync.requestName(last.user);

@@ -89,7 +89,7 @@ export function secretView(app, room) {
     button.hidden = !isShown;
     warning.hidden = users.length === 0;
     setText(changed, warning.hidden ? '' : t('secret.changed', { names: namesOf(state, users) }));
-    setText(note, isShown ? noteOf(state, status) : '');
+    setText(note, isShown ? noteOf(state, room, status) : '');
     note.hidden = note.textContent === '';
   }
 
@@ -101,13 +101,14 @@ function setText(el, text) {
   if (el.textContent !== text) el.textContent = text;
 }
 
-/** @type {(state: State, status: SecretStatus | undefined) => string} */
-function noteOf(state, status) {
+/** @type {(state: State, room: string, status: SecretStatus | undefined) => string} */
+function noteOf(state, room, status) {
   if (!supportsSecretRooms()) return t('error.secret_unsupported');
   if (!state.offersSecretRooms && state.connection.state === 'online') return t('secret.off');
   const others = status?.withoutDevice.filter((user) => user !== state.me?.user) ?? [];
   if (others.length > 0) return t('secret.withoutDevice', { names: namesOf(state, others) });
-  return status?.state === 'waiting' ? t('secret.waiting') : '';
+  // Nobody has keys before the first message.
+  return status?.state === 'waiting' && state.rooms.get(room)?.last ? t('secret.waiting') : '';
 }
 
 /**
