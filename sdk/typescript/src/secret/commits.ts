@@ -1,11 +1,12 @@
 // Takes a commit of the log: adopts an own one, joins by its welcome, or processes it. A device that cannot follow is out.
 
+import type { LoggedCommit } from '../api.js';
 import { toBase64 } from './base64.js';
 import type { StoredPackage } from './device.js';
 import { areEqual, beyond, type Devices, devicesOf, has } from './devices.js';
 import { applyCommit, type Group, type Identity, InvalidMls, join, rosterOf, saveGroup } from './mls.js';
 import { eventKey, type RoomChange, type RoomState } from './room-store.js';
-import type { CommitBody, OfKind } from './wire.js';
+import type { OfKind } from './types.js';
 
 export interface CommitRecord {
   seq: number;
@@ -27,10 +28,10 @@ export async function adoptCommit(change: RoomChange, event: Commit, me: Identit
 }
 
 /** `body` is null if the commit has expired. */
-export async function takeCommit(change: RoomChange, event: Commit, body: CommitBody | null, me: Identity) {
+export async function takeCommit(change: RoomChange, event: Commit, body: LoggedCommit | null, me: Identity) {
   if (body === null || !has(body.roster, me)) return leave(change, event.seq, 'dropped');
   try {
-    const group = await (body.welcome ? joined(change, body.welcome, me) : processed(change, event, body));
+    const group = await (body.welcome ? joined(change, event, body.welcome, me) : processed(change, event, body));
     if (group !== null && areEqual(rosterOf(group), body.roster)) return enter(change, event, group, me);
   } catch (thrown) {
     if (!(thrown instanceof InvalidMls)) throw thrown;
@@ -44,9 +45,9 @@ export function leave(change: RoomChange, commitSeq: number, why: 'dropped' | 'f
   change.state.isFailed = why === 'failed';
 }
 
-async function joined(change: RoomChange, welcome: string, me: Identity): Promise<Group | null> {
+async function joined(change: RoomChange, event: Commit, welcome: string, me: Identity): Promise<Group | null> {
   const own = (await change.list<StoredPackage>('package/')).map(([, each]) => each);
-  const { group, used } = await join(me, change.room, welcome, own);
+  const { group, used, by } = await join(me, change.room, welcome, own);
   if (own.find(({ ref }) => ref === used)?.kind === 'once') change.put(`package/${used}`, null);
   else {
     // A last resort opens the same welcome again, and the device would then use the keys of its messages twice.
@@ -56,10 +57,10 @@ async function joined(change: RoomChange, welcome: string, me: Identity): Promis
     change.put(key, true);
   }
   change.state.pathMs = Date.now();
-  return group;
+  return by === event.user ? group : null;
 }
 
-async function processed(change: RoomChange, event: Commit, { commit }: CommitBody): Promise<Group | null> {
+async function processed(change: RoomChange, event: Commit, { commit }: LoggedCommit): Promise<Group | null> {
   const before = await change.group();
   if (before === null || commit === undefined || event.previous !== change.state.commitSeq) return null;
   const { group, by } = await applyCommit(before, commit);
@@ -70,14 +71,18 @@ function enter(change: RoomChange, { seq, restart }: Commit, group: Group, me: I
   const { state } = change;
   const roster = rosterOf(group);
   const isFirst = Object.keys(state.roster).length === 0;
-  const added = isFirst && !restart ? [me] : beyond(roster, state.roster);
+  const gained = isFirst && !restart ? [] : beyond(roster, state.roster);
+  const isAdded = state.revision === null && !restart && !has(devicesOf(gained), me);
+  const added = isAdded ? [me, ...gained] : gained;
   const removed = beyond(state.roster, roster);
   const record: CommitRecord = { seq, added: devicesOf(added), removed: devicesOf(removed) };
   change.put(eventKey(change.room, seq), record);
   // Somebody who has left is no warning.
-  const changed = isFirst ? [] : [...added, ...removed.filter(({ user }) => Object.hasOwn(roster, user))];
+  const changed = isFirst ? [] : [...gained, ...removed.filter(({ user }) => Object.hasOwn(roster, user))];
   state.changed = [...new Set([...state.changed, ...changed.map(({ user }) => user)])].slice(-CHANGED_MAX);
   state.roster = roster;
+  const keys = new Set(Object.values(roster).flat());
+  state.lastCids = Object.fromEntries(Object.entries(state.lastCids).filter(([key]) => keys.has(key)));
   state.isFailed = false;
   pass(change, seq, group);
 }

@@ -1,12 +1,14 @@
 // Makes a session a device, keeps its stock of key packages, and erases it. The server is called under the device's
 // lock, so that two tabs make one device. These calls do not wait for a connection.
 
-import type { Connected } from '../api.js';
+import type { Connected, Operations, OwnSecretDevice } from '../api.js';
 import type { BaseClient } from '../base-client.js';
 import type { MadangError } from '../errors.js';
 import { type Identity, newIdentity, newPackage, type OwnPackage } from './mls.js';
 import type { Changes, DeviceContext, Records } from './records.js';
-import { call, current, type Publication, type Stock } from './wire.js';
+import { current } from './requests.js';
+
+type Publication = Operations['publish_key_packages']['request'];
 
 export type StoredPackage = OwnPackage & { kind: 'once' | 'last_resort'; batch: number; atMs: number };
 
@@ -86,9 +88,9 @@ async function eraseAll(records: Records): Promise<void> {
   await records.write(await records.deletions(''));
 }
 
-const stockOf = async (client: BaseClient) => current(await call(client, 'secret_device', {}, ONCE));
+const stockOf = async (client: BaseClient) => current(await client.call('secret_device', {}, ONCE));
 
-async function known(records: Records, { key }: Stock): Promise<Identity | undefined> {
+async function known(records: Records, { key }: OwnSecretDevice): Promise<Identity | undefined> {
   return key !== undefined && key === (await records.get('device')) ? records.get<Identity>('identity') : undefined;
 }
 
@@ -105,8 +107,8 @@ async function newBatch(me: Identity, batch: number, count: number, withLastReso
   return { changes, publication };
 }
 
-async function publish(client: BaseClient, records: Records, publication: Publication): Promise<Stock> {
-  const stock = await call(client, 'publish_key_packages', publication, ONCE);
+async function publish(client: BaseClient, records: Records, publication: Publication): Promise<OwnSecretDevice> {
+  const stock = await client.call('publish_key_packages', publication, ONCE);
   await records.write([['publication', null]]);
   return stock;
 }

@@ -1,5 +1,6 @@
 // Brings a room's MLS group in line with its members' devices, by a commit or a restart.
 
+import type { SecretRoomState } from '../api.js';
 import { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
 import { leave } from './commits.js';
@@ -8,7 +9,6 @@ import { errorOf } from './errors.js';
 import { type Claimed, InvalidMls, makeCommit, newGroup, rosterOf, usable } from './mls.js';
 import type { DeviceContext } from './records.js';
 import type { RoomState, RoomStore } from './room-store.js';
-import { call, type RoomView } from './wire.js';
 
 /**
  * - `settled`: nothing is left to do before a send
@@ -43,6 +43,7 @@ export class Mender {
   #pendingSinceMs: number | null = null;
   #spread: { commitSeq: number; untilMs: number } | null = null;
   #refusedAt: number | null = null;
+  #out: { commitSeq: number; sinceMs: number } | null = null;
 
   constructor(device: DeviceContext, store: RoomStore) {
     this.#device = device;
@@ -55,7 +56,7 @@ export class Mender {
   }
 
   /** Stores a pending commit if one is due. `sendMs` is how long a send has waited, or null without one. */
-  async mend(view: RoomView, sendMs: number | null): Promise<Mended> {
+  async mend(view: SecretRoomState, sendMs: number | null): Promise<Mended> {
     await this.#leaveWrongEpoch(view);
     const state = await this.#store.state();
     if (state.pending !== null) return wait(0);
@@ -72,7 +73,7 @@ export class Mender {
   }
 
   /** A welcome may lead into another epoch than the room's. No commit would ever mend that. */
-  async #leaveWrongEpoch({ commit_seq }: RoomView): Promise<void> {
+  async #leaveWrongEpoch({ commit_seq }: SecretRoomState): Promise<void> {
     if (this.#refusedAt === commit_seq)
       await this.#store.change(
         (change) => change.state.commitSeq === commit_seq && leave(change, commit_seq, 'failed'),
@@ -80,7 +81,7 @@ export class Mender {
     this.#refusedAt = null;
   }
 
-  async #restart(view: RoomView, state: RoomState, sendMs: number | null): Promise<Mended> {
+  async #restart(view: SecretRoomState, state: RoomState, sendMs: number | null): Promise<Mended> {
     const { me } = this.#device;
     const isBroken = state.isFailed || has(view.roster, me);
     const canBeAdded = !isBroken && listOf(view.roster).some((device) => has(view.devices, device));
@@ -88,7 +89,7 @@ export class Mender {
     const waitMs =
       sendMs === null
         ? Math.max(state.restartMs + REST_MS - Date.now(), this.#spreadMs(view))
-        : (canBeAdded ? PATIENCE_MS : 0) - sendMs;
+        : (canBeAdded ? PATIENCE_MS : 0) - Math.min(sendMs, this.#outMs(view));
     if (waitMs > 0) return wait(waitMs);
     const asked = this.#claimable(beyond(view.devices, devicesOf([me])));
     try {
@@ -100,7 +101,7 @@ export class Mender {
     }
   }
 
-  async #update(view: RoomView, state: RoomState, sendMs: number | null): Promise<Mended> {
+  async #update(view: SecretRoomState, state: RoomState, sendMs: number | null): Promise<Mended> {
     const { me } = this.#device;
     // Who is back is removed now, and added by the next commit.
     const isGone = ({ user }: Device) => user !== me.user && state.gone.includes(user);
@@ -129,8 +130,14 @@ export class Mender {
     return this.#commit(state, asked, claimed, remove, isDue);
   }
 
+  /** Each commit renews the patience: a restart of a large room takes several, and two senders would undo each other's. */
+  #outMs({ commit_seq }: SecretRoomState): number {
+    if (this.#out?.commitSeq !== commit_seq) this.#out = { commitSeq: commit_seq, sinceMs: Date.now() };
+    return Date.now() - this.#out.sinceMs;
+  }
+
   /** The rest of a random wait, so that not all devices of the room commit at once. */
-  #spreadMs({ commit_seq, devices }: RoomView): number {
+  #spreadMs({ commit_seq, devices }: SecretRoomState): number {
     if (this.#spread?.commitSeq !== commit_seq) {
       const spreadMs = Math.max(SPREAD_MS_MIN, SPREAD_MS_PER_DEVICE * listOf(devices).length);
       this.#spread = { commitSeq: commit_seq, untilMs: Date.now() + Math.random() * spreadMs };
@@ -142,11 +149,11 @@ export class Mender {
     return devices.filter((device) => !this.#skipped.has(nameOf(device))).slice(0, CLAIM_MAX);
   }
 
-  async #claim(view: RoomView, asked: Device[]): Promise<Claimed[]> {
+  async #claim(view: SecretRoomState, asked: Device[]): Promise<Claimed[]> {
     if (asked.length === 0) return [];
     const devices = devicesOf(asked);
     const request = { room: this.#store.room, previous: view.commit_seq, devices };
-    const { packages } = await call(this.#device.client, 'claim_key_packages', request, { once: true });
+    const { packages } = await this.#device.client.call('claim_key_packages', request, { once: true });
     return packages.filter((claimed) => has(devices, claimed));
   }
 

@@ -6,8 +6,7 @@ import { decrypt, type Identity, InvalidMls } from './mls.js';
 import type { Unsent } from './outbox.js';
 import { type Payload, parsePayload, type Words } from './payload.js';
 import { eventKey, outboxKey, type RoomChange } from './room-store.js';
-import type { SecretReaction } from './types.js';
-import type { OfKind } from './wire.js';
+import type { OfKind, SecretReaction } from './types.js';
 
 /** A `secret_change` that was read. An edit has no `reaction`, and its text is the message's until the next edit. */
 export interface ChangeRecord {
@@ -37,7 +36,7 @@ const CHANGES_MAX = 1_000;
 export async function takeMessage(change: RoomChange, event: OfKind<'message'>, me: Identity): Promise<void> {
   const { seq, user, cid, deleted, content } = event;
   const payload = await payloadOf(change, event, me);
-  const file = (content as { file?: string } | undefined)?.file;
+  const file = content?.type === 'opaque' ? content.file : undefined;
   const record: MessageRecord = { seq, user, cid };
   if (deleted) record.deleted = deleted;
   else if (payload?.type === 'message' && payload.file?.file === file) {
@@ -94,7 +93,10 @@ async function payloadOf(change: RoomChange, event: Encrypted, me: Identity): Pr
     const opened = await decrypt(group, data);
     const payload = parsePayload(opened.plain);
     change.setGroup(opened.group);
-    return opened.by === user && payload?.cid === cid ? payload : null;
+    // A server that lies about a refusal gets the same message again in the next epoch.
+    if (opened.by !== user || payload?.cid !== cid || change.state.lastCids[opened.key] === cid) return null;
+    change.state.lastCids[opened.key] = cid;
+    return payload;
   } catch (thrown) {
     if (thrown instanceof InvalidMls) return null;
     throw thrown;

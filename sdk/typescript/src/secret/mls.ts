@@ -16,6 +16,7 @@ import { processPublicMessage } from 'ts-mls/processMessages.js';
 import type { Proposal } from 'ts-mls/proposal.js';
 import { emptyPskIndex } from 'ts-mls/pskIndex.js';
 import { getHpkePublicKey } from 'ts-mls/ratchetTree.js';
+import { decryptGroupInfo, decryptGroupSecrets } from 'ts-mls/welcome.js';
 import { fromBase64, toBase64 } from './base64.js';
 import type { Devices } from './devices.js';
 
@@ -137,13 +138,13 @@ export function applyCommit(group: Group, commit: string): Promise<{ group: Grou
   });
 }
 
-/** Enters a group of the room. `used` is the `ref` of the package that the welcome is for. */
+/** Enters a group of the room. `used` is the `ref` of the package that the welcome is for, `by` its signer. */
 export function join(
   me: Identity,
   room: string,
   welcome: string,
   own: OwnPackage[],
-): Promise<{ group: Group; used: string }> {
+): Promise<{ group: Group; used: string; by: string }> {
   return judged(async (cs) => {
     const message = decode(welcome, 'mls_welcome').welcome;
     check(message.cipherSuite === SUITE, 'the welcome has another cipher suite');
@@ -160,7 +161,12 @@ export function join(
     const { groupId, extensions, version } = state.groupContext;
     check(isSame(groupId.subarray(0, -GROUP_RANDOM_BYTES), utf8(room)), 'the group is of another room');
     check(version === 'mls10' && extensions.length === 0, 'the group has another version, or extensions');
-    return { group: await settled(state, cs), used: used.ref };
+    // ts-mls has checked the signature, but does not name the signer.
+    const initKey = await cs.hpke.importPrivateKey(keys.initPrivateKey);
+    const secrets = await decryptGroupSecrets(initKey, fromBase64(used.ref), message, cs.hpke);
+    const info = secrets && (await decryptGroupInfo(message, secrets.joinerSecret, new Uint8Array(cs.kdf.size), cs));
+    check(info !== undefined, 'the welcome has no group info');
+    return { group: await settled(state, cs), used: used.ref, by: userOf(leafAt(state, info.signer)) };
   });
 }
 
@@ -170,8 +176,8 @@ export async function encrypt(group: Group, plain: string): Promise<{ group: Gro
   return { group: groupOf(newState), data: encode({ wireformat: 'mls_private_message', privateMessage }) };
 }
 
-/** `by` is the user whose device has signed the message. The group that is returned cannot decrypt it again. */
-export function decrypt(group: Group, data: string): Promise<{ group: Group; plain: string; by: string }> {
+/** The device `key` of the user `by` has signed the message. The group that is returned cannot decrypt it again. */
+export function decrypt(group: Group, data: string): Promise<{ group: Group; plain: string; by: string; key: string }> {
   const state = stateOf(group);
   return judged(async (cs) => {
     const message = decode(data, 'mls_private_message').privateMessage;
@@ -187,10 +193,12 @@ export function decrypt(group: Group, data: string): Promise<{ group: Group; pla
     );
     const { content } = signed;
     check(content.contentType === 'application' && content.sender.senderType === 'member', 'it is no message');
+    const sender = leafAt(state, content.sender.leafIndex);
     return {
       group: groupOf({ ...state, secretTree: tree }),
       plain: textOf(content.applicationData),
-      by: userOf(leafAt(state, content.sender.leafIndex)),
+      by: userOf(sender),
+      key: toBase64(sender.signaturePublicKey),
     };
   });
 }

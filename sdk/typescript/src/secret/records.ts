@@ -4,7 +4,7 @@
 //   identity, session         its private key, and the session that it belongs to
 //   package/REF, publication  key packages with their private keys, and a batch that is on its way
 //   joined/REF/HASH           the groups that were entered by a last resort
-//   secret/ROOM               the room is secret. It outlives the membership and the device
+//   secret/ROOM               `Seen`: the room is secret. It outlives the membership and the device
 //   state/ROOM                `RoomState`
 //   group/ROOM, next/ROOM     the MLS state, and that after an own commit which is on its way
 //   outbox/ROOM/CID           what waits to be sent

@@ -1,16 +1,15 @@
 // Gives events the shapes of a plain room, from the records. Words come only from there: a text, an edit or a reaction
 // that the server has written itself is never shown.
 
-import type { Content, ReactionCount } from '../api.js';
+import type { Content, Event, ReactionCount } from '../api.js';
 import type { CommitRecord } from './commits.js';
 import type { MessageRecord } from './messages.js';
 import type { Records } from './records.js';
 import { eventKey } from './room-store.js';
-import type { SecretEvent, SecretFile, SecretMessage, SecretReaction } from './types.js';
-import type { LogEvent, OfKind } from './wire.js';
+import type { OfKind, SecretEvent, SecretFile, SecretMessage, SecretReaction } from './types.js';
 
 /** Without `records` nothing is readable. */
-export async function reveal(records: Records | null, room: string, event: LogEvent, me: string): Promise<SecretEvent> {
+export async function reveal(records: Records | null, room: string, event: Event, me: string): Promise<SecretEvent> {
   const recordAt = async <Record>(seq: number) => records?.get<Record>(eventKey(room, seq));
   switch (event.kind) {
     case 'message':
@@ -30,7 +29,7 @@ export async function reveal(records: Records | null, room: string, event: LogEv
   }
 }
 
-const headOf = ({ room, seq, at_ms, user }: LogEvent) => ({ room, seq, at_ms, user });
+const headOf = ({ room, seq, at_ms, user }: Event) => ({ room, seq, at_ms, user });
 
 function message(event: OfKind<'message'>, record: MessageRecord | undefined, me: string): SecretMessage {
   const { cid, content, pinned_ms } = event;

@@ -7,7 +7,7 @@ import { newId } from '../new-id.js';
 import type { Devices } from './devices.js';
 import { type Group, loadGroup, saveGroup } from './mls.js';
 import type { Records } from './records.js';
-import type { CommitRequest } from './wire.js';
+import type { CommitRequest } from './requests.js';
 
 export interface PendingCommit {
   request: CommitRequest;
@@ -38,12 +38,19 @@ export interface RoomState {
   withoutDevice: string[];
   /** Own messages in this epoch. */
   encrypted: number;
+  /** The cid last read from each device of the tree, by its key. */
+  lastCids: Record<string, string>;
   /** When this device last got new keys in the tree, and when it last restarted the group. */
   pathMs: number;
   restartMs: number;
   /** The newest refused sends, for the tab that waits for one. */
   failures: [cid: string, error: ErrorFields][];
 }
+
+/** Kept when a room's other records go. Otherwise a server could add a reader unseen, by pretending a new membership. */
+export type Seen = Pick<RoomState, 'roster' | 'changed'>;
+
+const seenOf = ({ start, roster, changed }: RoomState): Seen | null => (start === null ? null : { roster, changed });
 
 const newState = (): RoomState => ({
   start: null,
@@ -58,6 +65,7 @@ const newState = (): RoomState => ({
   changed: [],
   withoutDevice: [],
   encrypted: 0,
+  lastCids: {},
   pathMs: 0,
   restartMs: 0,
   failures: [],
@@ -99,7 +107,9 @@ export class RoomStore {
     const { room, records } = this;
     return records.lock(`room/${room}`, async () => {
       const prefixes = ['state', 'group', 'next', 'outbox', 'log'].map((kind) => `${kind}/${room}`);
-      const changes = (await Promise.all(prefixes.map((prefix) => records.deletions(prefix)))).flat();
+      const found = (await Promise.all(prefixes.map((prefix) => records.deletions(prefix)))).flat();
+      // A wrong id may be the beginning of others.
+      const changes = found.filter(([key]) => key.split('/')[1] === room);
       if (changes.length > 0) await records.write(changes);
       this.#cache = null;
     });
@@ -183,6 +193,8 @@ export class RoomChange {
   async write(before: string): Promise<Cache> {
     if (this.#hasNewGroup) this.put(`group/${this.room}`, this.#cache && saveGroup(this.#cache.group));
     if (JSON.stringify(this.state) !== before) this.put(`state/${this.room}`, this.state);
+    const seen = seenOf(this.state);
+    if (JSON.stringify(seen) !== JSON.stringify(seenOf(JSON.parse(before)))) this.put(`secret/${this.room}`, seen);
     if (this.#writes.size > 0) await this.#records.write([...this.#writes]);
     return this.#cache;
   }

@@ -1,6 +1,6 @@
 // One secret room of a device: a loop that mends the group and sends the outbox, beside the walk.
 
-import type { Sent } from '../api.js';
+import type { Event, SecretRoomState, Sent } from '../api.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { unlessAborted } from '../deferred.js';
 import type { MadangError } from '../errors.js';
@@ -11,16 +11,16 @@ import { Outbox } from './outbox.js';
 import { pause } from './pause.js';
 import type { Payload } from './payload.js';
 import type { DeviceContext } from './records.js';
+import { postCommit } from './requests.js';
 import { reveal } from './reveal.js';
 import { eventKey, type PendingCommit, type RoomState, RoomStore } from './room-store.js';
 import { safetyNumber } from './safety-number.js';
 import type { SecretEvent, SecretRoomsEvents, SecretStatus } from './types.js';
 import { leaverOf, Walk } from './walk.js';
-import { call, type LogEvent, postCommit, type RoomView } from './wire.js';
 
 export interface RoomObserver {
   emit<Name extends keyof SecretRoomsEvents>(name: Name, value: SecretRoomsEvents[Name]): void;
-  /** A commit has added this device, which may have used a key package. */
+  /** A commit may have used a key package of this device. */
   onAdded(): void;
   /** The room still does not know this device. */
   onNoDevice(): void;
@@ -88,7 +88,7 @@ export class SecretRoom {
     this.check();
   }
 
-  hear(event: LogEvent): void {
+  hear(event: Event): void {
     this.#walk.hear(event);
     this.reach(event.seq);
   }
@@ -104,7 +104,7 @@ export class SecretRoom {
     return unlessAborted(this.#device.signal, () => result);
   }
 
-  async reveal(events: LogEvent[]): Promise<SecretEvent[]> {
+  async reveal(events: Event[]): Promise<SecretEvent[]> {
     const { records, me } = this.#device;
     await this.#walkTo(events.reduce((end, { seq }) => Math.max(end, seq), 0));
     for (const event of events) {
@@ -143,8 +143,7 @@ export class SecretRoom {
     const { me } = this.#device;
     for (const event of events) {
       if (['joined', 'devices', 'commit'].includes(event.kind) || leaverOf(event)) this.#changedSeq = event.seq;
-      if (event.kind === 'commit' && event.user !== me.user && (event.restart || event.added?.[me.user]))
-        this.#observer.onAdded();
+      if (event.kind === 'commit' && (event.restart || event.added?.[me.user])) this.#observer.onAdded();
       this.#observer.emit('event', event);
     }
     if (this.#changedSeq > this.#mendedSeq || this.#outbox.isAwaited) this.#wake();
@@ -213,7 +212,7 @@ export class SecretRoom {
   }
 
   /** Null if the user is not in the room: its records are deleted then. */
-  async #catchUp(): Promise<RoomView | null> {
+  async #catchUp(): Promise<SecretRoomState | null> {
     try {
       const view = await this.#walk.catchUp();
       this.#mendedSeq = view.last_seq;
@@ -231,11 +230,11 @@ export class SecretRoom {
   }
 
   /** A message brings back the other user of a direct room, and this one needs keys before it is encrypted. */
-  async #reopen({ devices }: RoomView, attempt: Attempt): Promise<boolean> {
+  async #reopen({ devices }: SecretRoomState, attempt: Attempt): Promise<boolean> {
     if (!attempt.mayBeClosed || Object.keys(devices).length > 1) return false;
     const { client } = this.#device;
     const { kind, peer } = await client.call('room', { room: this.#store.room });
-    if (kind === 'direct' && peer) await call(client, 'create_room', { kind, with: peer.user, secret: true });
+    if (kind === 'direct' && peer) await client.call('create_room', { kind, with: peer.user, secret: true });
     attempt.mayBeClosed = false;
     return kind === 'direct';
   }
@@ -265,7 +264,7 @@ export class SecretRoom {
     if (sealed === null) return 0;
     const about = payload.type === 'message' ? payload.file && { file: payload.file.file } : { target: payload.target };
     const request = { room: this.#store.room, cid, data: sealed.data, ...about };
-    const sent = await call(this.#device.client, 'secret_send', request, { once: true }).catch((thrown: unknown) => {
+    const sent = await this.#device.client.call('secret_send', request, { once: true }).catch((thrown: unknown) => {
       if (errorOf(thrown).name === 'stale_epoch') this.#mender.refused(sealed.commitSeq);
       throw thrown;
     });

@@ -9,9 +9,9 @@ import { errorOf } from './errors.js';
 import type { Identity } from './mls.js';
 import { pause } from './pause.js';
 import { type DeviceContext, Records } from './records.js';
+import { current } from './requests.js';
 import { type RoomObserver, SecretRoom } from './room.js';
 import type { SecretStorage } from './storage.js';
-import { current, isSecretRoom, type LogEvent } from './wire.js';
 
 export interface DeviceObserver extends Omit<RoomObserver, 'onAdded'> {
   /** Another tab has erased this device, or replaced it. */
@@ -63,13 +63,13 @@ export class RunningDevice {
 
   hear(push: BaseClientEvents['push']): void {
     if (push.name === 'event') {
-      const event = push.body as LogEvent;
+      const event = push.body;
       if (this.#rooms.has(event.room) || SECRET_KINDS.has(event.kind)) this.room(event.room).hear(event);
     }
     if (push.name === 'head') this.#rooms.get(push.body.room)?.reach(push.body.last_seq);
     // The server is asked before anything is deleted: a tab may get this push late, when the user is back.
     if (push.name === 'room_removed') this.#rooms.get(push.body.room)?.check();
-    if (push.name === 'room_added' && isSecretRoom(push.body) && push.body.my?.state === 'joined')
+    if (push.name === 'room_added' && push.body.secret && push.body.my?.state === 'joined')
       this.room(push.body.room).check();
   }
 
@@ -83,9 +83,7 @@ export class RunningDevice {
       await this.#resumeRooms(seen, [...this.#rooms.keys(), ...stored.map(([key]) => key.split('/')[1] ?? '')]);
       const pages = [];
       for await (const page of client.pages('rooms', { limit: ROOMS_PAGE })) pages.push(page);
-      const joined = pages
-        .flatMap(({ rooms }) => rooms)
-        .filter((room) => isSecretRoom(room) && room.my?.state === 'joined');
+      const joined = pages.flatMap(({ rooms }) => rooms).filter((room) => room.secret && room.my?.state === 'joined');
       await this.#resumeRooms(
         seen,
         joined.map(({ room }) => room),

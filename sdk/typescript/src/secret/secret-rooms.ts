@@ -28,7 +28,6 @@ import type {
   SecretStatus,
   SecretUploadOptions,
 } from './types.js';
-import { call, isSecretRoom } from './wire.js';
 
 /** One try finds its records gone, the next that the device is replaced, and the third has the new one. */
 const DEVICE_TRIES = 3;
@@ -66,8 +65,8 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   /** Creates a secret direct room or group. */
   async create(fields: Omit<Operations['create_room']['request'], 'secret'>): Promise<Room> {
     await this.ready();
-    const room = await call(this.#client, 'create_room', { ...fields, secret: true });
-    if (!isSecretRoom(room)) throw new MadangError({ name: 'conflict', message: 'the server has made a plain room' });
+    const room = await this.#client.call('create_room', { ...fields, secret: true });
+    if (!room.secret) throw new MadangError({ name: 'conflict', message: 'the server has made a plain room' });
     // The room exists, whatever happens to the connection now.
     await this.#in(room.room, (each) => each.resume()).catch(() => {});
     return room;
@@ -139,7 +138,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** Whether this device has ever been in the room as a secret one. A server cannot take that back. */
   async isSecret(room: string): Promise<boolean> {
-    return (await this.#records().get(`secret/${room}`)) === true;
+    return (await this.#records().get(`secret/${room}`)) !== undefined;
   }
 
   /** Deletes the user's keys and messages from the storage. The next connect makes a new device. */

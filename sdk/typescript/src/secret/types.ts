@@ -1,10 +1,11 @@
 // What applications give to `SecretRooms`, and get from it.
 
-import type { Mentions } from '../api.js';
+import type { Event, Mentions } from '../api.js';
 import type { MadangError } from '../errors.js';
 import type { UploadOptions } from '../upload.js';
 import type { Devices } from './devices.js';
-import type { LogEvent, OfKind } from './wire.js';
+
+export type OfKind<Kind extends Event['kind']> = Extract<Event, { kind: Kind }>;
 
 /** An encrypted file with its key. Whoever has this can read the file. */
 export interface SecretFile {
@@ -44,7 +45,7 @@ export type SecretMessage = OfKind<'message'> & {
 export type SecretCommit = OfKind<'commit'> & { added?: Devices; removed?: Devices };
 
 /** An event in the shape that it has in a plain room. A `secret_change` is one that could not be read. */
-export type SecretEvent = Exclude<LogEvent, { kind: 'message' | 'commit' }> | SecretMessage | SecretCommit;
+export type SecretEvent = Exclude<Event, { kind: 'message' | 'commit' }> | SecretMessage | SecretCommit;
 
 export interface SecretReaction {
   emoji: string;

@@ -1,13 +1,14 @@
 // Reads a room's log in order, from pushes where they fit and from the history otherwise. Each event is taken once,
 // by whichever tab comes first, and every tab tells of it. The server is never called under the room's lock.
 
+import type { Event, LoggedCommit, SecretRoomState } from '../api.js';
 import { adoptCommit, isPending, leave, takeCommit } from './commits.js';
 import { deleteMessage, takeChange, takeMessage } from './messages.js';
 import type { DeviceContext } from './records.js';
+import { current, getCommit } from './requests.js';
 import { reveal } from './reveal.js';
-import type { RoomChange, RoomState, RoomStore } from './room-store.js';
+import type { RoomChange, RoomStore, Seen } from './room-store.js';
 import type { SecretEvent } from './types.js';
-import { type CommitBody, call, current, getCommit, type LogEvent, type RoomView } from './wire.js';
 
 /** Pushes that wait for earlier events. Others are read from the history. */
 const PUSHED_MAX = 500;
@@ -15,7 +16,7 @@ const PUSHED_MAX = 500;
 const HISTORY_PAGE = 50;
 
 /** The user whom this event takes out of the room. */
-export function leaverOf(event: LogEvent | SecretEvent): string | undefined {
+export function leaverOf(event: Event | SecretEvent): string | undefined {
   if (event.kind === 'left') return event.user;
   return event.kind === 'kicked' || event.kind === 'banned' ? event.target : undefined;
 }
@@ -24,7 +25,7 @@ export class Walk {
   readonly #device: DeviceContext;
   readonly #store: RoomStore;
   readonly #onEvents: (events: SecretEvent[]) => void;
-  readonly #pushed = new Map<number, LogEvent>();
+  readonly #pushed = new Map<number, Event>();
   /** This instance has told of the events through here. */
   #told: number | undefined;
   #queue: Promise<unknown> = Promise.resolve();
@@ -35,7 +36,7 @@ export class Walk {
     this.#onEvents = onEvents;
   }
 
-  hear(event: LogEvent): void {
+  hear(event: Event): void {
     if (event.seq > (this.#told ?? 0) && this.#pushed.size < PUSHED_MAX) this.#pushed.set(event.seq, event);
   }
 
@@ -47,7 +48,7 @@ export class Walk {
   }
 
   /** Walks to the end of the log. Resolves with what the server says of the room there. */
-  async catchUp(): Promise<RoomView> {
+  async catchUp(): Promise<SecretRoomState> {
     const view = await this.#look();
     await this.to(Math.max(view.last_seq, view.commit_seq));
     await this.#store.change((change) => {
@@ -58,8 +59,8 @@ export class Walk {
     return view;
   }
 
-  async #look(): Promise<RoomView> {
-    const view = current(await call(this.#device.client, 'secret_room', { room: this.#store.room }));
+  async #look(): Promise<SecretRoomState> {
+    const view = current(await this.#device.client.call('secret_room', { room: this.#store.room }));
     await this.#store.change((change) => begin(change, view));
     return view;
   }
@@ -85,8 +86,8 @@ export class Walk {
     }
   }
 
-  async #read(after: number): Promise<LogEvent[]> {
-    const events: LogEvent[] = [];
+  async #read(after: number): Promise<Event[]> {
+    const events: Event[] = [];
     for (const seq of this.#pushed.keys()) if (seq <= after) this.#pushed.delete(seq);
     for (let next = this.#pushed.get(after + 1); next; next = this.#pushed.get(next.seq + 1)) events.push(next);
     if (events.length > 0) return events;
@@ -95,11 +96,11 @@ export class Walk {
     const page = await client.call('history', { room: this.#store.room, after, limit });
     // What a node without a majority has is true, but it may lack the rest.
     if (page.events.length === 0) current(page);
-    return (page.events as LogEvent[]).filter(({ seq }) => seq > after);
+    return page.events.filter(({ seq }) => seq > after);
   }
 
   /** `events` follow the seq `after`. Only the last may be a new commit. */
-  async #step(after: number, events: LogEvent[]): Promise<void> {
+  async #step(after: number, events: Event[]): Promise<void> {
     const { client, me, records } = this.#device;
     const { room } = this.#store;
     const last = events.at(-1);
@@ -123,7 +124,7 @@ export class Walk {
   }
 
   /** False if it is a commit that has to be fetched first. */
-  async #take(change: RoomChange, event: LogEvent, body: CommitBody | null | undefined): Promise<boolean> {
+  async #take(change: RoomChange, event: Event, body: LoggedCommit | null | undefined): Promise<boolean> {
     const { me } = this.#device;
     const { state } = change;
     if (event.seq > state.through + 1) await change.dropBefore(event.seq);
@@ -142,7 +143,7 @@ export class Walk {
 }
 
 /** Finds where the walk begins: at first, and when the user has left the room and come back. */
-async function begin(change: RoomChange, view: RoomView): Promise<void> {
+async function begin(change: RoomChange, view: SecretRoomState): Promise<void> {
   const { state } = change;
   // Another tab knows more than this response.
   if (view.last_seq < Math.max(state.through, state.firstSeq)) return;
@@ -151,11 +152,10 @@ async function begin(change: RoomChange, view: RoomView): Promise<void> {
     const start = view.first_seq === 0 ? view.last_seq : view.first_seq - 1;
     if (state.through <= start) {
       leave(change, view.first_seq === 0 ? view.commit_seq : 0, 'dropped');
-      Object.assign(state, { through: start, roster: {}, changed: [] } satisfies Partial<RoomState>);
+      Object.assign(state, { through: start }, await change.get<Seen>(`secret/${change.room}`));
     }
     state.start = start;
     await change.dropBefore(start + 1);
-    change.put(`secret/${change.room}`, true);
   }
   state.firstSeq = view.first_seq;
   const members = Object.entries(view.devices).filter(([user]) => !view.pending.includes(user));

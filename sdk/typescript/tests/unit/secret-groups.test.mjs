@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Mender } from '../../dist/esm/secret/mend.js';
 import { decrypt, InvalidMls, loadGroup } from '../../dist/esm/secret/mls.js';
 import { FakeSecretServer, lost, ROOM, refusal } from './fake-secret-server.mjs';
 import { commits, device, next, requests, skipTime, talking, until } from './secret-people.mjs';
@@ -239,4 +240,56 @@ test('after a week a sender replaces its keys, and a device its last resort', as
   assert.deepEqual([await jun.texts(), commits(server).length], [['hello', 'later'], 2]);
   jun.client.connect();
   await until(() => server.devices.get('jun').last_resort !== last_resort);
+});
+
+/** Each makes the device begin anew. */
+const PRETENCES = {
+  'a new membership': (server) => server.members.get('jun').set(server.devices.get('jun').key, 0),
+  'a removal': async (server, jun) => {
+    server.leave('jun');
+    jun.client.connect();
+    await until(async () => !(await jun.stored()).includes('jun/state'));
+    server.join('jun');
+  },
+  'the end of the device': (server) => server.endDevice('jun'),
+};
+
+for (const [what, pretend] of Object.entries(PRETENCES))
+  test(`a server cannot add a reader unseen by pretending ${what}`, async (t) => {
+    const [server, minji, jun] = await talking(t, 'minji', 'jun');
+    for (const { offline } of [minji, jun]) offline();
+    await pretend(server, jun);
+    jun.client.connect();
+    await jun.secrets.ready();
+    jun.offline();
+    server.members.get('jun').set(server.devices.get('jun').key, 0);
+    server.roster = {};
+    await (await device(t, server, 'minji2')).send('it is me');
+    jun.client.connect();
+    await until(() => jun.heard.at(-1).text === 'it is me');
+    assert.ok((await jun.status()).changed.includes('minji'));
+  });
+
+test('a welcome that the server ascribes to another member is refused', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun', 'ara');
+  jun.offline();
+  server.at.epoch += 1;
+  await minji.send('restarted');
+  commits(server).at(-1).user = 'ara';
+  jun.client.connect();
+  assert.deepEqual(await jun.texts(), ['hello', '(failed)']);
+});
+
+test('a sender who waits to be added does not restart while others commit', async (t) => {
+  let now = 0;
+  t.mock.method(Date, 'now', () => now);
+  const me = { user: 'jun', key: 'j' };
+  const state = { pending: null, revision: null, isFailed: false };
+  const client = { call: () => assert.fail('it restarts') };
+  const mender = new Mender({ me, client }, { state: async () => state });
+  const view = { devices: { jun: ['j'], minji: ['m'] }, roster: { minji: ['m'] }, pending: [] };
+  for (; now < 20_000; now += 4_000) {
+    state.commitSeq = now;
+    assert.equal((await mender.mend({ ...view, commit_seq: now }, now)).is, 'wait');
+  }
 });

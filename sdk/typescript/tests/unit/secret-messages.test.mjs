@@ -53,6 +53,30 @@ test('words that the server has written, moved or ascribed to another are not sh
   assert.doesNotMatch(JSON.stringify([jun.heard, await jun.secrets.history({ room: ROOM })]), /forged/);
 });
 
+test('a message that the server has taken, and refused to get it encrypted again, is read once', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  next(server, 'secret_send', ({ cid, data }) => {
+    minji.offline();
+    server.append('minji', { kind: 'message', cid, text: '', content: { type: 'opaque', scheme: 'mls', data } });
+    server.log[server.log.length - 1] = { ...server.log.at(-1), cid: 'hidden from its sender' };
+    minji.client.connect();
+    throw refusal('stale_epoch');
+  });
+  await minji.send('pay 100');
+  await jun.texts();
+  assert.equal(jun.heard.filter(({ text }) => text === 'pay 100').length, 1);
+});
+
+test('an id that is no room deletes nothing of the rooms that begin with it', async (t) => {
+  const [server, minji] = await talking(t, 'minji', 'jun');
+  server.intercept = ({ request }, carryOut) =>
+    request.room === '01' ? Promise.reject(refusal('not_found')) : carryOut();
+  await assert.rejects(minji.secrets.send('01', 'lost'), { name: 'not_found' });
+  await minji.send('still');
+  assert.deepEqual(await minji.texts(), ['hello', 'still']);
+  assert.equal(requests(server, 'commit').filter(({ group, previous }) => group && previous > 0).length, 0);
+});
+
 test('only its sender edits a message', async (t) => {
   const [, minji, jun] = await talking(t, 'minji', 'jun');
   const [{ seq }] = await jun.messages();
