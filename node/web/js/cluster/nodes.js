@@ -33,7 +33,7 @@ export function gatewayCard(gateway) {
     [t('cluster.release'), release],
   ];
   const figures = [
-    figure(clients.toLocaleString(), t('cluster.connections')),
+    figure(clients.toLocaleString(), t('cluster.connections', { n: clients })),
     figure(most.toLocaleString(), t('cluster.connectionsMax')),
   ];
   return card(gateway, { gateway: id }, `…${String(id).slice(-ID_DIGITS_SHOWN)}`, figures, rows);
@@ -47,7 +47,7 @@ function card({ condition, here }, data, title, figures, rows) {
       'div',
       { class: 'node-head' },
       h('strong', {}, title),
-      here && h('small', {}, t('cluster.here')),
+      here && h('small', {}, t('gateway' in data ? 'cluster.hereGateway' : 'cluster.here')),
       h('span', { class: 'pill' }, t(`state.${condition}`)),
     ),
     h('div', { class: 'node-figures' }, figures),

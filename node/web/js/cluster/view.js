@@ -67,7 +67,9 @@ export function clusterView({ setLanguage, useSecret }) {
     if (!shown) return;
     facts.textContent = t('cluster.facts', {
       cluster: report.cluster.slice(0, 8),
-      node: report.node,
+      from: t(shown.gateways.some(({ here }) => here) ? 'cluster.fromGateway' : 'cluster.fromNode', {
+        node: report.node,
+      }),
       replication: report.replication,
     });
     nodes.update(shown.nodes);
