@@ -51,7 +51,7 @@ export async function personAt(
 const MIME = { html: 'text/html', js: 'text/javascript', css: 'text/css', svg: 'image/svg+xml' };
 
 /** Takes the page from a folder, but its security policy from the node. */
-function servePage(context, folder) {
+export function servePage(context, folder) {
   return context.route(/^https?:\/\/[^/]+\/(?!v1\/)/, async (route) => {
     const { pathname } = new URL(route.request().url());
     const file = { '/': 'index.html', '/cluster': 'cluster.html', '/staff': 'staff.html' }[pathname] ?? pathname;

@@ -9,7 +9,7 @@ import { launch, launchProfile } from './chromium.mjs';
 import { test } from './harness.mjs';
 import { lineTo } from './line.mjs';
 import { startNode } from './node.mjs';
-import { personAt, until } from './person.mjs';
+import { personAt, servePage, until } from './person.mjs';
 
 /** Minji with one tab that shows a room. `open()` adds a tab, `connections()` counts what they have dialled. */
 async function minjisTabs(t) {
@@ -182,6 +182,7 @@ test('where the user blocks site data, and so locks, each tab has a connection o
     await context.close();
     await rm(folder, { recursive: true, force: true });
   });
+  if (process.env.MADANG_PAGE) await servePage(context, process.env.MADANG_PAGE);
   const problems = [];
   for (let n = 0; n < 2; n++) {
     const page = await context.newPage();

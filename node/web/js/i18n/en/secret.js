@@ -37,5 +37,6 @@ export default {
   'error.secret_room': 'This isn’t available in a secret chat.',
   'error.secret_unsupported': 'Secret chats need a secure address (https) and a current browser that allows storage.',
   'error.secret_not_loaded': 'Secret chats couldn’t be loaded. Check the connection and reload the page.',
+  'error.storage_failed': 'Secret chats couldn’t use this browser’s storage. Allow site data, or free some space.',
   'error.no_device': 'This device isn’t set up for secret chats yet. Please try again in a moment.',
 };

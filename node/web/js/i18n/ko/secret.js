@@ -37,5 +37,6 @@ export default {
   'error.secret_room': '비밀 대화에서는 쓸 수 없는 기능이에요.',
   'error.secret_unsupported': '비밀 대화에는 보안 주소(https)와 저장소를 허용하는 최신 브라우저가 필요해요.',
   'error.secret_not_loaded': '비밀 대화를 불러오지 못했어요. 연결을 확인하고 페이지를 새로 고쳐 주세요.',
+  'error.storage_failed': '비밀 대화가 브라우저 저장소를 쓰지 못했어요. 사이트 데이터를 허용하거나 공간을 비워 주세요.',
   'error.no_device': '이 기기는 아직 비밀 대화 준비가 안 됐어요. 잠시 후 다시 시도해 주세요.',
 };

@@ -69,8 +69,12 @@ export function secretView(app, room) {
     'div',
     { class: 'secret-note changed', hidden: true },
     changed,
-    h('button', { type: 'button', data: { do: 'compare' }, onclick: compare }, t('secret.compare')),
-    actionButton(t('secret.acknowledge'), acknowledge, { data: { do: 'acknowledge' } }, toast),
+    h(
+      'div',
+      {},
+      h('button', { type: 'button', data: { do: 'compare' }, onclick: compare }, t('secret.compare')),
+      actionButton(t('secret.acknowledge'), acknowledge, { data: { do: 'acknowledge' } }, toast),
+    ),
   );
   const note = h('p', { class: 'secret-note', role: 'status', hidden: true });
 
