@@ -47,7 +47,7 @@ function card({ condition, here }, data, title, figures, rows) {
       'div',
       { class: 'node-head' },
       h('strong', {}, title),
-      here && h('small', {}, t('gateway' in data ? 'cluster.hereGateway' : 'cluster.here')),
+      here && h('small', {}, t(data.gateway ? 'cluster.hereGateway' : 'cluster.here')),
       h('span', { class: 'pill' }, t(`state.${condition}`)),
     ),
     h('div', { class: 'node-figures' }, figures),
