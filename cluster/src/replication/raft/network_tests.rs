@@ -57,7 +57,7 @@ async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it(
     };
     let nodes = three(&wires, &options).await;
     wires.loses_posts.store(true, Ordering::SeqCst);
-    let [leader, followers @ ..] = &nodes;
+    let [leader, ..] = &nodes;
     let begin_write = || {
         let leader = leader.group.clone();
         tokio::spawn(async move { write(&leader).await })
@@ -76,8 +76,6 @@ async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it(
 
     first.await.unwrap();
     second.await.unwrap();
-    let applied = leader.group.applied().now();
-    write(&leader.group).await;
-    wait_until("all have both", LIMIT, || followers.iter().all(|node| node.group.applied().now() >= applied))
-        .await;
+    wires.loses_posts.store(false, Ordering::SeqCst);
+    all_apply_what_is_written(&wires, &nodes).await;
 }
