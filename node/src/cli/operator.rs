@@ -32,7 +32,7 @@ pub(super) mod user;
 use std::future::Future;
 use std::time::Duration;
 
-use madang_cluster::ClusterError;
+use madang_cluster::{ClusterError, is_gateway};
 
 /// How often a request is tried: leaders may change, and links break.
 const TRIES: u32 = 5;
@@ -41,6 +41,16 @@ const TRY_AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// Runs a future to its end. It only waits for the network, so one thread is enough.
 pub(super) fn wait<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
+}
+
+/// For the commands that take the id of a node with data.
+fn refuse_gateway(id: u64) -> anyhow::Result<()> {
+    anyhow::ensure!(
+        !is_gateway(id),
+        "{id} is the id of a gateway, and this command is only for nodes. To stop a gateway, send its process SIGTERM: \
+         it sends its clients elsewhere, and the cluster forgets it"
+    );
+    Ok(())
 }
 
 /// Repeats a request that fails, if that may pass. Only for requests that may be repeated.

@@ -96,16 +96,24 @@ async fn run(serve: Serve) -> anyhow::Result<()> {
     };
     // Whatever else went wrong may follow from it.
     let ended = disk.check().map_err(anyhow::Error::from).and(ended);
-    let is_not_of_folder = ended.as_ref().is_err_and(|error| {
-        matches!(
-            error.downcast_ref(),
-            Some(NodeError::Address(_) | NodeError::Listen { .. } | NodeError::Task(_))
-        )
-    });
-    if is_not_of_folder {
+    if ended.as_ref().is_err_and(|error| !is_of_folder(error, config.gateway.enabled)) {
         return ended;
     }
     ended.with_context(|| format!("data folder {}", config.node.data_dir.display()))
+}
+
+/// Whether the data folder may be the cause. That of a gateway does not tie it to a cluster.
+fn is_of_folder(error: &anyhow::Error, is_gateway: bool) -> bool {
+    match error.downcast_ref::<NodeError>() {
+        Some(NodeError::Address(_) | NodeError::Listen { .. } | NodeError::Task(_)) => false,
+        Some(
+            NodeError::Storage(_)
+            | NodeError::Search(_)
+            | NodeError::GatewayOnData
+            | NodeError::System { .. },
+        ) => true,
+        _ => !is_gateway || error.is::<super::DiskFailed>(),
+    }
 }
 
 async fn run_node(

@@ -86,6 +86,30 @@ fn the_last_node_can_neither_leave_nor_be_removed_and_nobody_is_asked_who_is_not
 }
 
 #[test]
+fn a_command_for_nodes_says_how_to_stop_a_gateway() {
+    let node = Serving::start(&[]);
+    let id = (1_u64 << 52).to_string();
+    for command in ["drain", "undrain", "leave", "remove"] {
+        let said = run(&[command, &id, "--node", node.peer()]);
+        assert_eq!(said.code, Some(1), "{command}: {}", said.err);
+        assert!(
+            said.err.contains("id of a gateway") && said.err.contains("SIGTERM"),
+            "{command}: {}",
+            said.err
+        );
+    }
+}
+
+#[test]
+fn a_gateway_that_is_refused_does_not_blame_its_folder() {
+    let node = Serving::start(&["--set", "peer.secret=the-secret-of-this-cluster"]);
+    let line = "serve --gateway --http-listen 127.0.0.1:0 --peer-listen 127.0.0.1:0 --set peer.secret=the-secret-of-another";
+    let said = run(&[line.split(' ').collect(), vec!["--seeds", node.peer()]].concat());
+    let cause = said.err.lines().rfind(|line| line.contains("the cluster secrets differ"));
+    assert!(cause.is_some_and(|line| !line.contains("data folder")), "{}", said.err);
+}
+
+#[test]
 fn the_region_of_the_leaders_is_named_and_one_without_a_node_is_refused() {
     let node = Serving::start(&["--set", "peer.region=seoul"]);
     let ask = |line: &str| run(&[line.split(' ').collect(), vec!["--node", node.peer()]].concat());

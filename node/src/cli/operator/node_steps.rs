@@ -6,7 +6,7 @@ use madang_cluster::{NodeView, Overview};
 use madang_rules::meta::NodeState;
 
 use super::contact::{ContactFlags, OperatorContact};
-use super::wait;
+use super::{refuse_gateway, wait};
 use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, print};
 use crate::cli::time_limit::TimeLimit;
@@ -85,6 +85,7 @@ fn run_if(
     wait(async {
         let overview = contact.overview().await?;
         let id = args.id.unwrap_or(overview.node);
+        refuse_gateway(id)?;
         if let Some(node) = overview.nodes.iter().find(|node| node.node == id)
             && !is_confirmed(node)?
         {

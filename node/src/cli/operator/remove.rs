@@ -6,7 +6,7 @@ use anyhow::bail;
 use madang_cluster::{NodeView, Overview};
 
 use super::contact::ContactFlags;
-use super::wait;
+use super::{refuse_gateway, wait};
 use crate::cli::confirmation::is_yes;
 use crate::cli::output::{CommandEnd, note, print};
 
@@ -25,6 +25,7 @@ pub(in crate::cli) struct RemoveArgs {
 }
 
 pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
+    refuse_gateway(args.id)?;
     let mut contact = args.contact.open()?;
     let overview = wait(async { Ok(contact.overview().await?) })?;
     let Some(node) = overview.nodes.iter().find(|node| node.node == args.id) else {
