@@ -1,9 +1,11 @@
-// Finds the node that responds first, in a cluster that has several regions.
+// Finds the node that responds fastest, in a cluster that has several regions.
 
 import { readiness } from './node-check.js';
 
 /** A smaller gain is not worth a reconnect, and may be noise. */
 const GAIN_MIN_MS = 30;
+/** Requests to each node. The fastest counts: the first may have to open a connection, and any may be delayed. */
+const PROBES = 4;
 
 export class NearestNode {
   /** The node at which the last race was run, and its winner. A client that is at one of them stays. */
@@ -21,9 +23,10 @@ export class NearestNode {
     if (others.length === 0 || this.#settled.includes(own)) return;
     const race = {};
     this.#race = race;
-    const found = await Promise.all([timed(own), Promise.any(others.map(timed))]).catch(() => undefined);
+    const [ownMs, ...trips] = await Promise.all([own, ...others].map(roundTripMs));
     if (race !== this.#race) return;
-    if (found !== undefined && found[0].ms - found[1].ms >= GAIN_MIN_MS) this.#nearer = found[1].url;
+    const bestMs = Math.min(...trips.map((ms) => ms ?? Infinity));
+    if (ownMs !== undefined && ownMs - bestMs >= GAIN_MIN_MS) this.#nearer = others[trips.indexOf(bestMs)];
     this.#settled = [own, this.#nearer ?? own];
   }
 
@@ -33,14 +36,13 @@ export class NearestNode {
   }
 }
 
-/** One round trip to a node. Rejects unless the node is ready. */
-async function timed(url: string): Promise<{ url: string; ms: number }> {
-  const check = async () => {
-    if ((await readiness(url)) !== 'ready') throw new Error(`${url} is not ready`);
-  };
-  // The first request may have to open a connection.
-  await check();
-  const began = Date.now();
-  await check();
-  return { url, ms: Date.now() - began };
+/** The shortest of a few round trips to a node, or nothing if the node is not ready. */
+async function roundTripMs(url: string): Promise<number | undefined> {
+  let bestMs = Infinity;
+  for (let probe = 0; probe < PROBES; probe++) {
+    const began = Date.now();
+    if ((await readiness(url)) !== 'ready') return undefined;
+    bestMs = Math.min(bestMs, Date.now() - began);
+  }
+  return bestMs;
 }

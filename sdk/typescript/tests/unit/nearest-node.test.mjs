@@ -8,12 +8,16 @@ import { fakeSockets, turns } from './fake-socket.mjs';
 
 const NODES = ['http://b:1', 'http://c:1'];
 
-/** A connection to `a`. `trips` are the round trips to the nodes in milliseconds; a node without one is not ready. */
+/**
+ * A connection to `a`. `trips` are the round trips to the nodes in milliseconds, or lists with one for each request.
+ * A node without one is not ready.
+ */
 async function connectedToA(t, trips, welcome = { regions: true }) {
   t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
   t.mock.method(Math, 'random', () => 0);
   const fetched = t.mock.method(globalThis, 'fetch', async (url) => {
-    const ms = trips[new URL(url).hostname];
+    const trip = trips[new URL(url).hostname];
+    const ms = Array.isArray(trip) ? trip.shift() : trip;
     await new Promise((resolve) => setTimeout(resolve, ms ?? 1));
     return { ok: ms !== undefined, status: ms === undefined ? 503 : 200, json: async () => null };
   });
@@ -21,7 +25,7 @@ async function connectedToA(t, trips, welcome = { regions: true }) {
   const connection = new Connection({ urls: ['http://a:1'], WebSocket: FakeSocket, onState() {}, onPush() {} });
   connection.start('minji', 'token');
   const pass = async () => {
-    for (let ms = 0; ms < 500; ms++) {
+    for (let ms = 0; ms < 700; ms++) {
       t.mock.timers.tick(1);
       await turns();
     }
@@ -32,7 +36,7 @@ async function connectedToA(t, trips, welcome = { regions: true }) {
   return { connection, last, pass, accept, hosts, requests: () => fetched.mock.callCount() };
 }
 
-test('it resumes at the node that responds first, and stays there', async (t) => {
+test('it resumes at the node that responds fastest, and stays there', async (t) => {
   const trips = { a: 150, b: 70, c: 10 };
   const { last, pass, accept, hosts, requests } = await connectedToA(t, trips);
   await pass();
@@ -43,8 +47,21 @@ test('it resumes at the node that responds first, and stays there', async (t) =>
   await pass();
   await accept();
   await pass();
-  assert.deepEqual([hosts(), requests()], ['a c c', 6]);
+  assert.deepEqual([hosts(), requests()], ['a c c', 12]);
 });
+
+for (const slow of [0, 1, 2, 3]) {
+  const noisy = () => [10, 10, 10, 10].with(slow, 300);
+  for (const [whose, trips, visited] of [
+    ['its own node', { a: noisy(), b: 70, c: 70 }, 'a'],
+    ['the nearest node', { a: 150, b: 70, c: noisy() }, 'a c'],
+  ])
+    test(`a delay of probe ${slow + 1} of ${whose} changes nothing`, async (t) => {
+      const { pass, hosts } = await connectedToA(t, trips);
+      await pass();
+      assert.equal(hosts(), visited);
+    });
+}
 
 for (const [why, trips, welcome] of [
   ['the gain is small', { a: 39, b: 10, c: 10 }],
