@@ -39,7 +39,7 @@ beforeEach(() => {
     async (...fields) =>
       list.push([name, ...fields]);
   device = { reveal: async (_, events) => events.map(decrypted), status: async () => ({}) };
-  for (const name of ['send', 'edit', 'react', 'upload']) device[name] = noted(asked, name);
+  for (const name of ['send', 'edit', 'react', 'upload', 'discard']) device[name] = noted(asked, name);
   const client = { send: noted(plain, 'send'), upload: noted(plain, 'upload'), typing() {} };
   secret = createSecret(store, client, { open: async () => device });
   store.dispatch({ type: 'me_loaded', profile: { user: 'minji' } });
@@ -69,6 +69,15 @@ test('words for a secret room go to the device or nowhere, also once the server 
   ]);
   await secret.outgoing.send('p', { cid: 'b', text: 'hi' });
   assert.equal(plain.length, 1);
+});
+
+test('a discarded message also leaves the outbox of the device', async () => {
+  for (const room of ['p', 's']) {
+    store.dispatch({ type: 'send_queued', room, cid: 'a', text: 'hi' });
+    store.dispatch({ type: 'send_discarded', room, cid: 'a' });
+  }
+  await new Promise(setImmediate);
+  assert.deepEqual(asked, [['discard', 's', 'a']]);
 });
 
 test('an unsent message stays secret where nothing else is known of its room', async () => {

@@ -183,12 +183,17 @@ export function createSecret(store, client, device) {
     if (store.state.connection.state === 'online') load().catch(() => {});
   }
 
+  /** @type {(room: string, cid: string) => Promise<void>} */
+  const discard = async (room, cid) => (await device.open()).discard(room, cid);
+
   let { rooms: known } = store.state;
-  store.subscribe((state, { type, room, rooms }) => {
+  store.subscribe((state, { type, room, rooms, cid }) => {
     const before = known;
     known = state.rooms;
     const loaded = /** @type {Room[]} */ (type === 'room_loaded' ? [room] : type === 'rooms_loaded' ? rooms : []);
     for (const each of loaded) if (each.secret || isSecret(each.room)) roomLoaded(each, before.get(each.room));
+    // The device has an outbox of its own, in which a message stays after a temporary failure.
+    if (type === 'send_discarded' && isSecret(String(room))) discard(String(room), String(cid)).catch(() => {});
     const isOpened = type === 'room_opened' || type === 'connection_changed';
     if (isOpened && state.open !== null && isSecretRoom(state, state.open)) loadStatus(state.open);
   });
@@ -213,6 +218,9 @@ export function createSecret(store, client, device) {
  * @param {NonNullable<OutboxEntry['file']>} file
  * @returns {SecretFile}
  */
-function described({ upload: _, slow: __, stored, ...measured }) {
-  return /** @type {SecretFile} */ ({ .../** @type {SecretFile} */ (stored), ...measured, type: typeOf(measured) });
+function described(file) {
+  const all = /** @type {SecretFile} */ ({ .../** @type {SecretFile} */ (file.stored), ...file });
+  const { key, name, mime, bytes, width, height, duration_ms, waveform } = all;
+  const measured = { ...(width && height && { width, height }), ...(duration_ms !== undefined && { duration_ms }) };
+  return { file: all.file, key, type: typeOf(file), name, mime, bytes, ...measured, ...(waveform && { waveform }) };
 }

@@ -11,7 +11,7 @@ const RECORD = /^[0-9a-f]{64}$/;
 const OWNER = /^pid-(\d+)$/;
 
 /** Real path → the one storage of this process for it. */
-const storages = new Map<string, SecretStorage>();
+const storages = new Map<string, Required<SecretStorage>>();
 
 /**
  * Only the owner can read the folder; its files are not encrypted. One process, and one thread of it, uses the folder at
@@ -19,9 +19,9 @@ const storages = new Map<string, SecretStorage>();
  */
 export function folderSecrets(path: string): SecretStorage {
   const absolute = resolve(path);
-  let found: SecretStorage | undefined;
+  let found: Required<SecretStorage> | undefined;
 
-  async function storage(): Promise<SecretStorage> {
+  async function storage(): Promise<Required<SecretStorage>> {
     if (found !== undefined) return found;
     await mkdir(absolute, { recursive: true, mode: 0o700 });
     const folder = await realpath(absolute);
@@ -38,15 +38,26 @@ export function folderSecrets(path: string): SecretStorage {
     list: async (prefix) => (await shared()).list(prefix),
     write: async (changes, guard) => (await shared()).write(changes, guard),
     lock: async (name, work) => (await shared()).lock(name, work),
+    hold() {
+      // A folder that cannot be opened fails the first read.
+      const held = shared().then(
+        (each) => each.hold(),
+        () => {},
+      );
+      return async () => (await held)?.();
+    },
   };
 }
 
-function storageIn(folder: string): SecretStorage {
+function storageIn(folder: string): Required<SecretStorage> {
   const redo = join(folder, 'redo');
   const fileOf = (key: string) => join(folder, createHash('sha256').update(key).digest('hex'));
   const inTurn = localLocks();
   /** Unknown at first and after a write that failed. */
   let known: Set<string> | undefined;
+  const holders = new Set<object>();
+  /** The last holder has gone, so this process owns the folder only for a step at a time. */
+  let isReleased = false;
 
   async function read(key: string): Promise<unknown> {
     return (fromJson(await textOf(fileOf(key))) as [string, unknown] | undefined)?.[1];
@@ -76,9 +87,19 @@ function storageIn(folder: string): SecretStorage {
 
   const step = <T>(work: (keys: Set<string>) => Promise<T>) =>
     inTurn('', async () => {
-      known ??= await recover();
-      return work(known);
+      try {
+        known ??= await recover();
+        return await work(known);
+      } finally {
+        await leaveIfReleased();
+      }
     });
+
+  async function leaveIfReleased(): Promise<void> {
+    if (!isReleased) return;
+    known = undefined;
+    await rm(markIn(folder), { force: true });
+  }
 
   return {
     get: (key) => step(() => read(key)),
@@ -105,12 +126,24 @@ function storageIn(folder: string): SecretStorage {
       });
     },
     lock: localLocks(),
+    hold() {
+      const holder = {};
+      holders.add(holder);
+      isReleased = false;
+      return () => {
+        holders.delete(holder);
+        isReleased = holders.size === 0;
+        return inTurn('', leaveIfReleased);
+      };
+    },
   };
 }
 
+const markIn = (folder: string) => join(folder, `pid-${process.pid}`);
+
 /** Each process leaves its mark before it looks for others, so of two that start at once at most one goes on. */
 async function own(folder: string): Promise<void> {
-  const mark = join(folder, `pid-${process.pid}`);
+  const mark = markIn(folder);
   await writeFile(mark, '', { mode: 0o600 });
   for (const name of await readdir(folder)) {
     const pid = Number(OWNER.exec(name)?.[1] ?? process.pid);

@@ -30,8 +30,12 @@ export interface MessageRecord {
 type Encrypted = OfKind<'message' | 'secret_change'>;
 
 /** Of one message. A reaction with one more emoji stays unreadable, and so do changes older than these. */
-const EMOJIS_MAX = 50;
+export const EMOJIS_MAX = 50;
 const CHANGES_MAX = 1_000;
+
+export function hasPlaceFor(message: MessageRecord | undefined, emoji: string): boolean {
+  return new Set([emoji, ...(message?.reactions ?? []).map((each) => each.emoji)]).size <= EMOJIS_MAX;
+}
 
 export async function takeMessage(change: RoomChange, event: OfKind<'message'>, me: Identity): Promise<void> {
   const { seq, user, cid, deleted, content } = event;
@@ -56,17 +60,17 @@ export async function takeChange(change: RoomChange, event: OfKind<'secret_chang
   const record = { ...known };
   const read: ChangeRecord = { seq, user };
   if (payload.type === 'edit') {
-    if (user !== known.user) return;
+    if (user !== known.user || (payload.text === '' && !known.words.file)) return;
     record.words = { ...known.words, text: payload.text };
     record.edited = { seq, at_ms, count: (known.edited?.count ?? 0) + 1 };
   } else {
     const { emoji, on } = payload;
+    if (on && (seq > (change.state.reactionsOffSeq ?? seq) || !hasPlaceFor(known, emoji))) return;
     const before = known.reactions ?? [];
     const own = before.find((each) => each.user === user && each.emoji === emoji);
     record.reactions = on
       ? [...before, ...(own ? [] : [{ emoji, user, at_ms }])]
       : before.filter((each) => each !== own);
-    if (new Set(record.reactions.map((each) => each.emoji)).size > EMOJIS_MAX) return;
     read.reaction = { emoji, on, count: record.reactions.filter((each) => each.emoji === emoji).length };
   }
   change.put(key, { ...record, changes: [...(known.changes ?? []), read].slice(-CHANGES_MAX) });

@@ -5,9 +5,10 @@ import type { Sent } from '../api.js';
 import { Deferred } from '../deferred.js';
 import { MadangError } from '../errors.js';
 import { erased } from './errors.js';
+import type { MessageRecord } from './messages.js';
 import { encrypt } from './mls.js';
 import type { Payload } from './payload.js';
-import { outboxKey, type RoomStore, sentKey } from './room-store.js';
+import { eventKey, outboxKey, type RoomChange, type RoomStore, sentKey } from './room-store.js';
 
 export interface Sealed {
   data: string;
@@ -19,6 +20,8 @@ export interface Unsent {
   order: number;
   payload: Payload;
   sealed?: Sealed;
+  /** It is not sent again. Its ciphertext may have arrived, so the words stay until its epoch is over. */
+  isDiscarded?: boolean;
 }
 
 const UNSENT_MAX = 1_000;
@@ -45,8 +48,11 @@ export class Outbox {
     const { cid } = payload;
     const sent = await this.#store.change(async (change) => {
       const known = await change.get<Sent>(sentKey(change.room, cid));
+      const stored = await change.get<Unsent>(outboxKey(change.room, cid));
+      const before = known ? await sentAs(change, known, payload) : stored?.payload;
+      if (stored?.isDiscarded || (before && JSON.stringify(before) !== JSON.stringify(payload))) throw conflict();
+      if (known !== undefined || stored !== undefined) return known;
       const unsent = await this.#list();
-      if (known !== undefined || unsent.some((each) => each.payload.cid === cid)) return known;
       if (unsent.length >= UNSENT_MAX) throw full();
       change.put(outboxKey(change.room, cid), { order: (unsent.at(-1)?.order ?? 0) + 1, payload } satisfies Unsent);
       change.state.failures = change.state.failures.filter(([failed]) => failed !== cid);
@@ -84,7 +90,7 @@ export class Outbox {
       const unsent = await change.get<Unsent>(key);
       const before = await change.group();
       const { commitSeq } = change.state;
-      if (unsent === undefined || before === null) return null;
+      if (unsent === undefined || unsent.isDiscarded || before === null) return null;
       if (unsent.sealed?.commitSeq === commitSeq) return unsent.sealed;
       const { group, data } = await encrypt(before, JSON.stringify(unsent.payload));
       const sealed = { data, commitSeq };
@@ -103,14 +109,13 @@ export class Outbox {
   }
 
   async refuse(cid: string, error: MadangError): Promise<void> {
-    const wasUnsent = await this.#store.change(async (change) => {
-      const key = outboxKey(change.room, cid);
-      if ((await change.get(key)) === undefined) return false;
-      change.put(key, null);
-      change.state.failures = [...change.state.failures.slice(1 - FAILURES_MAX), [cid, error.fields]];
-      return true;
-    });
+    const wasUnsent = await takeOut(this.#store, cid, error);
     if (wasUnsent) this.#reject(cid, error);
+  }
+
+  async discard(cid: string): Promise<void> {
+    await discard(this.#store, cid);
+    await this.first();
   }
 
   /** The user is not in the room. The caller deletes the records. */
@@ -132,9 +137,41 @@ export class Outbox {
 
   async #list(): Promise<Unsent[]> {
     const records = await this.#store.records.list<Unsent>(outboxKey(this.#store.room, ''));
-    return records.map(([, unsent]) => unsent).sort((one, other) => one.order - other.order);
+    const unsent = records.map(([, each]) => each).filter(({ isDiscarded }) => !isDiscarded);
+    return unsent.sort((one, other) => one.order - other.order);
   }
 }
+
+/** False if the message was not waiting. */
+function takeOut(store: RoomStore, cid: string, error: MadangError): Promise<boolean> {
+  return store.change(async (change) => {
+    const key = outboxKey(change.room, cid);
+    const unsent = await change.get<Unsent>(key);
+    if (unsent === undefined || unsent.isDiscarded) return false;
+    change.put(key, error.name === 'discarded' && unsent.sealed ? { ...unsent, isDiscarded: true } : null);
+    change.state.failures = [...change.state.failures.slice(1 - FAILURES_MAX), [cid, error.fields]];
+    return true;
+  });
+}
+
+export const discard = (store: RoomStore, cid: string): Promise<boolean> =>
+  takeOut(store, cid, new MadangError({ name: 'discarded', message: 'the message was discarded' }));
+
+/** At a commit: no ciphertext from before it can enter the log any more. */
+export async function dropDiscarded(change: RoomChange): Promise<void> {
+  for (const [key, { isDiscarded }] of await change.list<Unsent>(outboxKey(change.room, '')))
+    if (isDiscarded) change.put(key, null);
+}
+
+/** What was sent, as far as it is kept. Nothing remains of a deleted message, or of a text that an edit has replaced. */
+async function sentAs(change: RoomChange, { seq }: Sent, again: Payload): Promise<Payload | undefined> {
+  const record = await change.get<MessageRecord>(eventKey(change.room, seq));
+  if (record?.words === undefined || again.type !== 'message') return undefined;
+  return { type: 'message', cid: record.cid, ...record.words, ...(record.edited && { text: again.text }) };
+}
+
+const conflict = () =>
+  new MadangError({ name: 'cid_conflict', message: 'field `cid`: this cid was used for another message' });
 
 const full = () =>
   new MadangError({

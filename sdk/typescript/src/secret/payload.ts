@@ -18,12 +18,15 @@ export type Payload = { cid: string } & (
 
 type Fields<Name extends string> = { [Each in Name]?: unknown };
 
-const EMOJI_CHARS_MAX = 64;
-const MENTIONS_MAX = 50;
-const WAVEFORM_MAX = 64;
+const EMOJI_BYTES_MAX = 64;
+export const MENTIONS_MAX = 50;
+export const WAVEFORM_MAX = 64;
 
-const isText = (value: unknown) => typeof value === 'string';
-const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
+export const isText = (value: unknown) => typeof value === 'string';
+export const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
+export const isUser = (value: unknown): value is string => isText(value) && /^[a-z0-9][a-z0-9._-]{1,31}$/.test(value);
+export const isEmoji = (value: unknown): value is string =>
+  isText(value) && /^[^\p{Cc}\p{Z}]+$/u.test(value) && new TextEncoder().encode(value).length <= EMOJI_BYTES_MAX;
 
 /** Null if it is no payload that this release knows. */
 export function parsePayload(plain: string): Payload | null {
@@ -37,21 +40,19 @@ export function parsePayload(plain: string): Payload | null {
   if (!isText(cid)) return null;
   if (type === 'edit') return isCount(target) && isText(text) ? { type, cid, target, text } : null;
   if (type === 'reaction') {
-    const isEmoji = isText(emoji) && emoji !== '' && emoji.length <= EMOJI_CHARS_MAX;
-    return isCount(target) && isEmoji && typeof on === 'boolean' ? { type, cid, target, emoji, on } : null;
+    return isCount(target) && isEmoji(emoji) && typeof on === 'boolean' ? { type, cid, target, emoji, on } : null;
   }
   if (type !== 'message' || !isText(text)) return null;
   const file = fields.file ? fileOf(fields.file) : undefined;
-  if (file === null) return null;
+  if (file === null || (text === '' && file === undefined)) return null;
   const mentions = fields.mentions ? mentionsOf(fields.mentions) : undefined;
   return { type, cid, text, ...(isCount(reply) && { reply }), ...(mentions && { mentions }), ...(file && { file }) };
 }
 
-function mentionsOf({ room, users }: Fields<keyof Mentions>): Mentions {
-  return {
-    ...(room === true && { room }),
-    ...(Array.isArray(users) && { users: users.filter(isText).slice(0, MENTIONS_MAX) }),
-  };
+function mentionsOf({ room, users }: Fields<keyof Mentions>): Mentions | undefined {
+  const named = Array.isArray(users) ? users.filter(isUser).slice(0, MENTIONS_MAX) : [];
+  if (room !== true && named.length === 0) return undefined;
+  return { ...(room === true && { room }), ...(named.length > 0 && { users: named }) };
 }
 
 function fileOf(fields: Fields<keyof SecretFile>): SecretFile | null {

@@ -47,10 +47,12 @@ export class Records {
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
+    this.#guard?.signal.throwIfAborted();
     return ((await this.#storage.get(this.#prefix + key).catch(fail)) ?? undefined) as Value | undefined;
   }
 
   async list<Value>(prefix: string): Promise<[string, Value][]> {
+    this.#guard?.signal.throwIfAborted();
     const found = await this.#storage.list(this.#prefix + prefix).catch(fail);
     return found.map(([key, value]) => [key.slice(this.#prefix.length), value as Value]);
   }

@@ -42,10 +42,11 @@ function message(event: OfKind<'message'>, record: MessageRecord | undefined, me
     return { ...shown, content: opaque, unreadable: record === undefined ? 'earlier' : 'failed' };
   }
   const { edited, reactions = [] } = record;
-  const { file, ...words } = record.words;
+  const { file, reply, ...words } = record.words;
   return {
     ...shown,
     ...words,
+    ...(reply && reply < event.seq && { reply }),
     ...(file && { content: mediaOf(file), secret_file: file }),
     ...(edited && { edited: { at_ms: edited.at_ms, count: edited.count } }),
     ...(reactions.length > 0 && { reactions: counted(reactions, me) }),

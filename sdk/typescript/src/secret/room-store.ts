@@ -36,6 +36,8 @@ export interface RoomState {
   gone: string[];
   changed: string[];
   withoutDevice: string[];
+  /** The room's reactions are switched off behind this seq. Null: they are on. */
+  reactionsOffSeq: number | null;
   /** Own messages in this epoch. */
   encrypted: number;
   /** The cid last read from each device of the tree, by its key. */
@@ -64,6 +66,7 @@ const newState = (): RoomState => ({
   gone: [],
   changed: [],
   withoutDevice: [],
+  reactionsOffSeq: null,
   encrypted: 0,
   lastCids: {},
   pathMs: 0,

@@ -4,6 +4,7 @@ import type { Event, SecretRoomState, Sent } from '../api.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { unlessAborted } from '../deferred.js';
 import type { MadangError } from '../errors.js';
+import { admit } from './admit.js';
 import { errorOf, isNoMember } from './errors.js';
 import { isPathDue, Mender } from './mend.js';
 import { deleteMessage, type MessageRecord } from './messages.js';
@@ -15,6 +16,7 @@ import { postCommit } from './requests.js';
 import { reveal } from './reveal.js';
 import { eventKey, type PendingCommit, type RoomState, RoomStore } from './room-store.js';
 import { safetyNumber } from './safety-number.js';
+import { localLocks } from './storage.js';
 import type { SecretEvent, SecretRoomsEvents, SecretStatus } from './types.js';
 import { leaverOf, Walk } from './walk.js';
 
@@ -50,6 +52,8 @@ export class SecretRoom {
   readonly #walk: Walk;
   readonly #mender: Mender;
   readonly #outbox: Outbox;
+  /** Messages enter the outbox in the order of the calls, however long their checks take. */
+  readonly #inTurn = localLocks();
   /** The group has to be compared with the room: because somebody said so, or because of an event after `#mendedSeq`. */
   #isDue = false;
   #changedSeq = 0;
@@ -98,10 +102,18 @@ export class SecretRoom {
   }
 
   async send(payload: Payload): Promise<Sent> {
-    this.#mayLag = true;
-    const { result } = await this.#outbox.add(payload);
+    const { result } = await this.#inTurn('', async () => {
+      await admit(this.#device, this.#store, this.#walk, payload);
+      this.#mayLag = true;
+      return this.#outbox.add(payload);
+    });
     this.#wake();
     return unlessAborted(this.#device.signal, () => result);
+  }
+
+  async discard(cid: string): Promise<void> {
+    await this.#inTurn('', () => this.#outbox.discard(cid));
+    this.#wake();
   }
 
   async reveal(events: Event[]): Promise<SecretEvent[]> {

@@ -7,15 +7,17 @@ import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
 import { closed, MadangError } from '../errors.js';
-import { newId } from '../new-id.js';
 import { erase, eraseIfEnded, knownDevice, openDevice } from './device.js';
 import { erased, errorOf } from './errors.js';
+import { badField, editOf, messageOf, reactionOf } from './fields.js';
 import type { Identity } from './mls.js';
+import { discard } from './outbox.js';
 import { pause } from './pause.js';
-import { parsePayload } from './payload.js';
+import { type Payload, parsePayload } from './payload.js';
 import { Records } from './records.js';
 import { reveal } from './reveal.js';
 import type { SecretRoom } from './room.js';
+import { RoomStore } from './room-store.js';
 import { RunningDevice } from './running-device.js';
 import type { SecretStorage } from './storage.js';
 import { download, upload } from './transfer.js';
@@ -36,6 +38,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   readonly #client: BaseClient;
   readonly #storage: SecretStorage;
   readonly #unsubscribe: (() => void)[];
+  readonly #release: (() => Promise<void>) | undefined;
   #device: RunningDevice | undefined;
   /** The result of the newest look at the server's device. */
   #opened = new Deferred<RunningDevice>();
@@ -49,6 +52,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     super();
     this.#client = client;
     this.#storage = storage;
+    this.#release = storage.hold?.();
     this.#unsubscribe = [
       client.on('state', (state) => this.#enter(state)),
       client.on('push', (push) => this.#device?.hear(push)),
@@ -73,28 +77,23 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   }
 
   /** Resolves once the message is in the log for good. It waits for a connection, and arrives once and in order. */
-  send(room: string, message: string | SecretSendable): Promise<Sent> {
-    const {
-      text = '',
-      cid = newId(),
-      ...more
-    }: SecretSendable = typeof message === 'string' ? { text: message } : message;
-    const isEmpty = text === '' && more.file === undefined;
-    return isEmpty
-      ? Promise.reject(bad('a message needs a text or a file'))
-      : this.#send(room, { ...more, type: 'message', cid, text });
+  async send(room: string, message: string | SecretSendable): Promise<Sent> {
+    return this.#send(room, messageOf(message));
   }
 
   /** Replaces the text of an own message. */
   async edit(room: string, seq: number, text: string): Promise<Sent> {
-    const message = await this.#in(room, (each) => each.message(seq));
-    if (message !== undefined && message.user !== this.#client.user)
-      throw new MadangError({ name: 'forbidden', message: 'only its sender can edit a message' });
-    return this.#send(room, { type: 'edit', cid: newId(), target: seq, text });
+    return this.#send(room, editOf(seq, text));
   }
 
-  react(room: string, seq: number, emoji: string, on = true): Promise<Sent> {
-    return this.#send(room, { type: 'reaction', cid: newId(), target: seq, emoji, on });
+  async react(room: string, seq: number, emoji: string, on = true): Promise<Sent> {
+    return this.#send(room, reactionOf(seq, emoji, on));
+  }
+
+  /** Gives up an unsent message, also without a connection. A try that was made already may still arrive. */
+  async discard(room: string, cid: string): Promise<void> {
+    if (this.#device) await this.#in(room, (each) => each.discard(cid));
+    else await discard(new RoomStore(this.#records(), room), cid);
   }
 
   /** Who has reacted to a message, oldest first. */
@@ -103,7 +102,13 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   }
 
   /** Encrypts and uploads a file. A message then has the result as its `file`. */
-  upload(room: string, file: Blob, options: SecretUploadOptions = {}): Promise<SecretFile> {
+  async upload(room: string, file: Blob, options: SecretUploadOptions = {}): Promise<SecretFile> {
+    if (typeof file?.arrayBuffer !== 'function') throw badField('file', 'expected a Blob');
+    await unlessAborted(options.signal ?? new AbortController().signal, () => this.ready());
+    if (this.#server && !this.#server.secret_rooms)
+      throw new MadangError({ name: 'switched_off', message: 'secret rooms are switched off on this server' });
+    if (!(await this.isSecret(room)) && !(await this.#client.call('room', { room })).secret)
+      throw new MadangError({ name: 'conflict', message: 'this room is not secret: use `client.upload`' });
     return upload(this.#client, room, file, options);
   }
 
@@ -148,19 +153,19 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   }
 
   /** Stops for good. The storage stays as it is, and a later instance sends what is unsent. */
-  close(): void {
+  async close(): Promise<void> {
     for (const end of this.#unsubscribe) end();
     this.#stop(closed());
+    await this.#release?.();
   }
 
   #records(): Records {
     return new Records(this.#storage, this.#client.user);
   }
 
-  /** It is checked as a receiver would, and so has only the known fields. */
-  async #send(room: string, fields: object): Promise<Sent> {
-    const payload = parsePayload(JSON.stringify(fields));
-    if (payload === null) throw bad('a field has the wrong type, or an emoji has not 1 to 64 characters');
+  /** The sender keeps what receivers will read. */
+  #send(room: string, checked: Payload): Promise<Sent> {
+    const payload = parsePayload(JSON.stringify(checked)) ?? checked;
     return this.#in(room, (each) => each.send(payload));
   }
 
@@ -253,5 +258,3 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     this.#opened.reject(error);
   }
 }
-
-const bad = (message: string) => new MadangError({ name: 'bad_request', message });

@@ -12,6 +12,8 @@ export interface SecretStorage {
   write(changes: [string, unknown][], guard?: [string, string]): Promise<void>;
   /** Exclusive among all users of this storage, also in other tabs. Not reentrant. */
   lock<T>(name: string, work: () => Promise<T>): Promise<T>;
+  /** Each `SecretRooms` calls it at first, and its result at `close`. For a storage that keeps other processes out. */
+  hold?(): () => Promise<void>;
 }
 
 /** What a write rejects with if its guard does not hold. */

@@ -3,6 +3,8 @@
 import type { BaseClient } from '../base-client.js';
 import { request } from '../connection/http.js';
 import { MadangError } from '../errors.js';
+import { errorOf } from './errors.js';
+import { checkFile } from './fields.js';
 import { decryptFile, encryptFile } from './files.js';
 import type { SecretFile, SecretUploadOptions } from './types.js';
 
@@ -30,11 +32,22 @@ export async function upload(
 }
 
 /** The blob has the sender's type only if a browser runs no script in it. */
-export async function download(client: BaseClient, room: string, { file, key, mime }: SecretFile): Promise<Blob> {
-  const path = (await client.call('file_addresses', { room, files: [file] })).addresses[file];
-  if (typeof path !== 'string')
-    throw new MadangError({ name: 'not_found', message: 'the room no longer has this file' });
+export async function download(client: BaseClient, room: string, secret: SecretFile): Promise<Blob> {
+  checkFile(secret);
+  const { file, key, mime } = secret;
+  const { addresses } = await client
+    .call('file_addresses', { room, files: [file] })
+    .catch((thrown: unknown) => Promise.reject(errorOf(thrown).name === 'not_found' ? gone(errorOf(thrown)) : thrown));
+  const path = addresses[file];
+  if (typeof path !== 'string') throw gone();
   const response = await request({ method: 'GET', url: client.url + path, timeoutMs: DOWNLOAD_MS });
   const plain = await decryptFile(await response.blob(), key);
   return new Blob([plain], { type: PICTURE.test(mime) || SOUND.test(mime) ? mime : BYTES });
 }
+
+const gone = ({ code = 0 } = {}) =>
+  new MadangError({
+    name: 'not_found',
+    code,
+    message: 'the room does not have this file: its message may have been deleted, or have expired',
+  });

@@ -1,13 +1,14 @@
 // Reads a room's log in order, from pushes where they fit and from the history otherwise. Each event is taken once,
 // by whichever tab comes first, and every tab tells of it. The server is never called under the room's lock.
 
-import type { Event, LoggedCommit, SecretRoomState } from '../api.js';
+import type { Event, LoggedCommit, Room, SecretRoomState } from '../api.js';
 import { adoptCommit, isPending, leave, takeCommit } from './commits.js';
 import { deleteMessage, takeChange, takeMessage } from './messages.js';
+import { dropDiscarded } from './outbox.js';
 import type { DeviceContext } from './records.js';
 import { current, getCommit } from './requests.js';
 import { reveal } from './reveal.js';
-import type { RoomChange, RoomStore, Seen } from './room-store.js';
+import type { RoomChange, RoomState, RoomStore, Seen } from './room-store.js';
 import type { SecretEvent } from './types.js';
 
 /** Pushes that wait for earlier events. Others are read from the history. */
@@ -60,8 +61,12 @@ export class Walk {
   }
 
   async #look(): Promise<SecretRoomState> {
-    const view = current(await this.#device.client.call('secret_room', { room: this.#store.room }));
-    await this.#store.change((change) => begin(change, view));
+    const { client } = this.#device;
+    const { room } = this.#store;
+    const view = current(await client.call('secret_room', { room }));
+    // The walk learns the features from the log, but for those from before its beginning.
+    const settings = mayBegin(await this.#store.state(), view) ? await client.call('room', { room }) : undefined;
+    await this.#store.change((change) => begin(change, view, settings));
     return view;
   }
 
@@ -134,27 +139,34 @@ export class Walk {
     if (event.kind === 'secret_change') await takeChange(change, event, me);
     if (event.kind === 'deleted') await deleteMessage(change, event.target, { user: event.user, at_ms: event.at_ms });
     if (event.kind === 'expired') await change.dropBefore(event.before);
+    if (event.kind === 'changed' && event.features?.reactions !== undefined)
+      state.reactionsOffSeq = event.features.reactions ? null : event.seq;
     if (event.kind !== 'commit') return true;
     if (isPending(state, event, me)) await adoptCommit(change, event, me);
     else if (body === undefined) return false;
     else await takeCommit(change, event, body, me);
+    await dropDiscarded(change);
     return true;
   }
 }
 
-/** Finds where the walk begins: at first, and when the user has left the room and come back. */
-async function begin(change: RoomChange, view: SecretRoomState): Promise<void> {
+/** At first, and when the user has left the room and come back. */
+const mayBegin = ({ start, firstSeq }: RoomState, view: SecretRoomState) =>
+  start === null || (firstSeq !== 0 && firstSeq !== view.first_seq);
+
+/** Finds where the walk begins. */
+async function begin(change: RoomChange, view: SecretRoomState, settings: Room | undefined): Promise<void> {
   const { state } = change;
   // Another tab knows more than this response.
   if (view.last_seq < Math.max(state.through, state.firstSeq)) return;
-  const isBack = state.firstSeq !== 0 && state.firstSeq !== view.first_seq;
-  if (state.start === null || isBack) {
+  if (mayBegin(state, view)) {
     const start = view.first_seq === 0 ? view.last_seq : view.first_seq - 1;
     if (state.through <= start) {
       leave(change, view.first_seq === 0 ? view.commit_seq : 0, 'dropped');
       Object.assign(state, { through: start }, await change.get<Seen>(`secret/${change.room}`));
     }
     state.start = start;
+    if (settings) state.reactionsOffSeq = settings.features.reactions ? null : settings.last_seq;
     await change.dropBefore(start + 1);
   }
   state.firstSeq = view.first_seq;

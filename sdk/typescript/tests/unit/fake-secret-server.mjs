@@ -22,6 +22,7 @@ export const ROOM = '01KB0000000000000000000000';
 /** It has one room. */
 export class FakeSecretServer {
   kind = 'group';
+  features = { reactions: true };
   log = [];
   lastSeq = 0;
   /** User → key → `first_seq`. */
@@ -64,6 +65,11 @@ export class FakeSecretServer {
     const { user } = this.devices.get(session);
     this.devices.delete(session);
     this.#devicesChanged(user);
+  }
+
+  setFeatures(features) {
+    this.features = features;
+    this.append('_server', { kind: 'changed', features });
   }
 
   delete(seq) {
@@ -114,7 +120,9 @@ export class FakeSecretServer {
   }
 
   room(_, { user }) {
-    return { kind: this.kind, peer: { user: this.log.find((event) => event.user !== user)?.user } };
+    const { kind, features, lastSeq: last_seq } = this;
+    const peer = { user: this.log.find((event) => event.user !== user)?.user };
+    return { kind, peer, features, last_seq, secret: true, rights: { mention_room: 'admin' }, my: { role: 'member' } };
   }
 
   create_room({ kind, with: peer }, { user }) {
@@ -220,7 +228,7 @@ export class FakeClient extends Emitter {
 
   connect(more) {
     this.#server.clients.add(this);
-    this.enter({ state: 'online', server: { user: this.user, session: this.session, ...more } });
+    this.enter({ state: 'online', server: { user: this.user, session: this.session, secret_rooms: true, ...more } });
   }
 
   enter(state) {

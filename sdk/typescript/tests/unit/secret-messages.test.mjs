@@ -12,7 +12,7 @@ const FILE = { file: 'f1', key: 'k', type: 'image', name: 'cat.png', mime: 'imag
 
 test('replies, files, edits and reactions have the shapes of a plain room, and no request has a word', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
-  const { seq } = await jun.send({ text: 'tiger', reply: 5, mentions: { users: ['minji'] }, file: FILE });
+  const { seq } = await jun.send({ text: 'tiger', reply: 6, mentions: { users: ['minji'] }, file: FILE });
   await until(() => minji.heard.some((event) => event.seq === seq));
   await jun.secrets.edit(ROOM, seq, 'zebra!');
   await jun.secrets.react(ROOM, seq, '👍');
@@ -22,7 +22,7 @@ test('replies, files, edits and reactions have the shapes of a plain room, and n
   const { key: _, ...content } = FILE;
   assert.deepEqual(message, {
     ...{ room: ROOM, seq, at_ms: seq, user: 'jun', kind: 'message', cid: message.cid },
-    ...{ text: 'zebra!', reply: 5, mentions: { users: ['minji'] }, content, secret_file: FILE },
+    ...{ text: 'zebra!', reply: 6, mentions: { users: ['minji'] }, content, secret_file: FILE },
     edited: { at_ms: seq + 1, count: 1 },
     reactions: [{ emoji: '👍', count: 1, mine: true }],
   });

@@ -10,6 +10,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { folderSecrets } from '../../dist/esm/node.js';
 import { indexedDbSecrets } from '../../dist/esm/secret/indexed-db.js';
 import { memorySecrets } from '../../dist/esm/secret/storage.js';
+import { FakeSecretServer } from './fake-secret-server.mjs';
+import { device } from './secret-people.mjs';
 
 async function folderFor(t) {
   const parent = await mkdtemp(path.join(tmpdir(), 'madang-secrets-'));
@@ -82,6 +84,19 @@ test('a folder is private, has no trace of a deleted record, and is refused to a
   for (const file of files) assert.doesNotMatch(await readFile(file, 'utf8'), /marker|deleted/);
   const { said } = await inProcess(folder, "await storage.get('kept').catch((error) => console.log(error.name));");
   assert.equal(said, 'storage_in_use');
+});
+
+test('a folder is free for another process once its last SecretRooms is closed', async (t) => {
+  const [folder, server] = [await folderFor(t), new FakeSecretServer()];
+  const open = () => device(t, server, 'minji', folderSecrets(folder));
+  const [one, other] = [await open(), await open()];
+  const read = "console.log(await storage.get('minji/device').catch((error) => error.name));";
+  await one.secrets.close();
+  await one.secrets.close();
+  assert.equal((await inProcess(folder, read)).said, 'storage_in_use');
+  await other.secrets.close();
+  await other.secrets.isSecret('room');
+  assert.equal((await inProcess(folder, read)).said, one.key);
 });
 
 test('a process that is killed in a write leaves all of it or nothing', async (t) => {

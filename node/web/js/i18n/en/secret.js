@@ -7,6 +7,7 @@ export default {
   'secret.with': 'With {name}',
   'secret.about': 'Messages and files are end-to-end encrypted. Only the members’ devices can read them.',
   'secret.noHistory': 'A new device doesn’t get earlier messages. Logging out deletes them from this one.',
+  'secret.leaveText': 'Leaving deletes this chat’s messages from your devices for good.',
   'secret.noFeatures': 'There is no search, and no link previews, bots, forwards, polls or threads.',
   'secret.noWords': 'Notifications don’t show the text.',
   'secret.notHidden': 'The server still sees the title, the topic, the members, and who writes when.',

@@ -7,6 +7,7 @@ export default {
   'secret.with': '{name}님과 대화',
   'secret.about': '메시지와 파일이 종단 간 암호화돼요. 멤버의 기기에서만 읽을 수 있어요.',
   'secret.noHistory': '새 기기에서는 이전 메시지를 볼 수 없어요. 로그아웃하면 이 기기에서도 지워져요.',
+  'secret.leaveText': '나가면 이 대화의 메시지가 내 모든 기기에서 지워지고, 되돌릴 수 없어요.',
   'secret.noFeatures': '검색, 링크 미리보기, 봇, 전달, 투표, 스레드는 쓸 수 없어요.',
   'secret.noWords': '알림에 내용이 나오지 않아요.',
   'secret.notHidden': '방 이름과 주제, 멤버, 누가 언제 보냈는지는 서버가 알 수 있어요.',

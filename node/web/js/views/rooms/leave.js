@@ -14,8 +14,9 @@ export async function hideRoom(app, room) {
 }
 
 export function confirmLeaving(app, room) {
-  const isDirect = app.store.state.rooms.get(room)?.kind === 'direct';
-  confirmDialog(t('room.leave'), t(isDirect ? 'room.leaveDirectText' : 'room.leaveText'), t('room.leave'), async () => {
+  const { kind, secret } = app.store.state.rooms.get(room) ?? {};
+  const text = t(kind === 'direct' ? 'room.leaveDirectText' : 'room.leaveText');
+  confirmDialog(t('room.leave'), secret ? `${t('secret.leaveText')} ${text}` : text, t('room.leave'), async () => {
     await app.call('leave', { room });
     app.store.dispatch({ type: 'room_removed', room });
   });
