@@ -52,7 +52,7 @@ fn a_deletion_by_the_staff_keeps_their_pages_from_the_cache_until_the_feed_has_i
     Script::nodes(3).gateways(1).set("safety.admins", "root").run(async |cluster| {
         let ([gateway], [root, jun]) = (cluster.gateways::<1>(), cluster.people(["root", "jun"]).await);
         let (node, room) = (cluster.any().url(), cluster.room_of(&[&root, &jun]).await);
-        let seq = say(&jun, &node, &room, "buy now").await;
+        let seq = say(&jun, &node, &room, "buy-now").await;
         let (of_root, _roots_pushes) = root.listen(&gateway.url()).await;
         let about = json!({ "room": room, "seq": seq, "reason": "spam" });
         let report: Value = of_root.call("report", &about, LIMIT).await.expect("a report");
@@ -61,7 +61,7 @@ fn a_deletion_by_the_staff_keeps_their_pages_from_the_cache_until_the_feed_has_i
 
         of_root.call::<Value>("delete_reported", &report, LIMIT).await.expect("a deletion");
         assert_ne!(page(&of_root, &room).await["cached"], true, "the feed is not confirmed yet");
-        assert!(!cached_page(&of_root, &room).await.to_string().contains("buy now"));
+        assert!(!cached_page(&of_root, &room).await.to_string().contains("buy-now"));
     })
 }
 
