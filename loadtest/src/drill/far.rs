@@ -33,6 +33,9 @@ const REGIONS: [&str; 3] = ["here", "east", "west"];
 /// The shortest election timer is so many round trips long, as the manual advises, and no less than its default.
 const ELECTION_ROUND_TRIPS: u32 = 5;
 const ELECTION_MIN: Duration = Duration::from_millis(500);
+/// What the manual advises for nodes in several regions: no write waits for the one before.
+const WITHOUT_WAITING: [(&str, &str); 2] =
+    [("MADANG_RAFT__ENTRIES_IN_FLIGHT", "32"), ("MADANG_RAFT__GATHER_MS", "0")];
 const ROOMS_EACH: usize = 5;
 const FILE_BYTES: usize = 100_000;
 const LIMIT: Duration = Duration::from_secs(60);
@@ -151,6 +154,7 @@ async fn in_three_regions(args: &FarArgs, setting: &DrillSetting) -> anyhow::Res
         RelayedCluster::prepare(REGIONS.len(), args.between_regions, args.rounds, setting).await?;
     for (index, region) in REGIONS.into_iter().enumerate() {
         nodes.cluster.set(index, &[("MADANG_PEER__REGION", region), ("MADANG_PEER__ZONE", region)])?;
+        nodes.cluster.set(index, &WITHOUT_WAITING)?;
     }
     nodes.delay_new_links();
     nodes.cluster.start_all().await?;
@@ -180,7 +184,6 @@ impl<'a> RelayedCluster<'a> {
             shards,
             ("MADANG_RAFT__ELECTION_MIN_MS", min_ms.as_str()),
             ("MADANG_RAFT__ELECTION_MAX_MS", max_ms.as_str()),
-            ("MADANG_RAFT__ENTRIES_IN_FLIGHT", "32"),
         ];
         let (mut cluster, mut relays) = (setting.prepare(nodes, &settings)?, Vec::new());
         for (index, peer) in cluster.peers().into_iter().enumerate() {

@@ -119,9 +119,13 @@ fn operation(route: &'static Route, example: Option<ApiExample>) -> Endpoint {
         Access::Public => endpoint.public(),
         Access::Session => endpoint,
         Access::Ordered => endpoint
-            .header("Idempotency-Key?", text("The `cid`, if the body has none. One of them is needed."))
-            .returns(200, "a retry: the response to the first request, with `dup: true`", response),
+            .header("Idempotency-Key?", text("The `cid`, if the body has none. One of them is needed.")),
     };
+    if operation.access() == Access::Ordered || matches!(operation, Operation::Commit | Operation::SecretSend)
+    {
+        endpoint =
+            endpoint.returns(200, "a retry: the response to the first request, with `dup: true`", response);
+    }
     if operation.key_rule() != KeyRule::Refused {
         endpoint = endpoint.for_named_user();
     }
