@@ -40,7 +40,37 @@ async fn a_chat_follows_a_test_plan_and_goose_counts_every_ack() {
 
 /// Only `make test-release` runs these.
 mod further_runs {
+    use madang_tests::node::binary;
+
     use super::*;
+
+    /// The report of a drill that has found nothing wrong. Its goals are about time, and may be missed.
+    fn drill(line: &str) -> Value {
+        let folder = tempfile::tempdir().unwrap();
+        let mut command = load_tester(&format!("drill {line} --report-json report.json --madang"));
+        let output = command.arg(binary()).current_dir(folder.path()).output().unwrap();
+        let report = fs::read(folder.path().join("report.json")).unwrap_or_else(|_| panic!("{output:?}"));
+        let report: Value = serde_json::from_slice(&report).unwrap();
+        assert_eq!(report["wrong"], json!([]));
+        report
+    }
+
+    #[test]
+    fn the_relays_of_the_drill_far_delay_each_send_at_a_gateway() {
+        let report = drill("far --rounds 1 --far 40 --between-regions 20");
+        let at_gateway =
+            report["rows"].as_array().unwrap().iter().find(|row| row["client_at"] == "a far gateway");
+        assert!(at_gateway.unwrap()["send"].as_f64().unwrap() >= 1.0, "{report}");
+    }
+
+    #[test]
+    fn the_listeners_of_the_drill_gateways_miss_nothing() {
+        let report = drill("gateways --gateways 2 --few 50 --many 200 --turns 1 --warm-up 1 --duration 2");
+        for (turn, connections) in [(&report["turns"][0], 100), (&report["turns"][1], 400)] {
+            assert_eq!(turn["connections"], connections);
+            assert_eq!(turn["level"], json!({ "listeners": 100, "behind": 0, "missed": 0 }));
+        }
+    }
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_mixed_day_follows_a_test_plan_and_everybody_leaves_level() {
@@ -128,10 +158,8 @@ impl Run {
     async fn start(line: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let node = Node::start(&folder.path().join("data"), &SCENARIO_SETTINGS).await;
-        let path = std::env::current_exe().unwrap().ancestors().nth(2).unwrap().join("madang-loadtest");
         let output = File::create(folder.path().join("output")).unwrap();
-        let program = Command::new(path)
-            .args(line.split(' '))
+        let program = load_tester(line)
             .args(["--url", &node.url, "--report-json", "report.json", "--goose-report", "goose.json"])
             .current_dir(folder.path())
             .stdout(output.try_clone().unwrap())
@@ -162,6 +190,13 @@ impl Drop for Run {
         let _ = self.program.wait();
         println!("{}", fs::read_to_string(self.folder.path().join("output")).unwrap_or_default());
     }
+}
+
+fn load_tester(line: &str) -> Command {
+    let path = std::env::current_exe().unwrap().ancestors().nth(2).unwrap().join("madang-loadtest");
+    let mut command = Command::new(path);
+    command.args(line.split(' '));
+    command
 }
 
 /// Requests of this name that succeeded.

@@ -57,11 +57,13 @@ fn a_deletion_by_the_staff_keeps_their_pages_from_the_cache_until_the_feed_has_i
         let about = json!({ "room": room, "seq": seq, "reason": "spam" });
         let report: Value = of_root.call("report", &about, LIMIT).await.expect("a report");
         cluster.move_away(gateway, ROUND_TRIP);
-        cached_page(&of_root, &room).await;
+        // The cid is the same word, and stays in the tombstone.
+        let has_text = |page: Value| page.to_string().contains(r#""text":"buy-now""#);
+        assert!(has_text(cached_page(&of_root, &room).await));
 
         of_root.call::<Value>("delete_reported", &report, LIMIT).await.expect("a deletion");
         assert_ne!(page(&of_root, &room).await["cached"], true, "the feed is not confirmed yet");
-        assert!(!cached_page(&of_root, &room).await.to_string().contains("buy-now"));
+        assert!(!has_text(cached_page(&of_root, &room).await));
     })
 }
 
