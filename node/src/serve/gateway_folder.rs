@@ -1,7 +1,7 @@
 //! The folder of a gateway. Its stores stay empty, and uploads are prepared there. Nothing in it outlasts the process.
 
-use std::fs::{self, DirBuilder, File, TryLockError};
-use std::io;
+use std::fs::{self, DirBuilder, File};
+use std::io::{self, ErrorKind};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
@@ -34,10 +34,13 @@ pub(super) fn claim(data_dir: &Path) -> Result<File, NodeError> {
         return Err(NodeError::ForeignGatewayFolder { folder });
     }
     let lock = File::create(folder.join(LOCK)).map_err(failed)?;
-    match lock.try_lock() {
-        Ok(()) => empty(&folder).map(|()| lock).map_err(failed),
-        Err(TryLockError::WouldBlock) => Err(StorageError::Locked { path: data_dir.to_owned() }.into()),
-        Err(TryLockError::Error(error)) => Err(failed(error)),
+    match lock.try_lock().map_err(io::Error::from).and_then(|()| empty(&folder)) {
+        Ok(()) => Ok(lock),
+        // A gateway that has just stopped releases the lock before its stores have written their last files.
+        Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::DirectoryNotEmpty) => {
+            Err(StorageError::Locked { path: data_dir.to_owned() }.into())
+        }
+        Err(error) => Err(failed(error)),
     }
 }
 

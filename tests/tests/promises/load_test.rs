@@ -51,7 +51,7 @@ mod further_runs {
         let output = command.arg(binary()).current_dir(folder.path()).output().unwrap();
         let report = fs::read(folder.path().join("report.json")).unwrap_or_else(|_| panic!("{output:?}"));
         let report: Value = serde_json::from_slice(&report).unwrap();
-        assert_eq!(report["wrong"], json!([]));
+        assert_eq!(report["wrong"]["complaints"], 0, "{report}");
         report
     }
 
