@@ -125,3 +125,41 @@ async fn its_notification_counts_it_though_the_marker_has_passed_its_opening() {
     finish(&mut jun, &room, seq).await;
     while !minji.push("notification").await.to_string().contains("2 unread") {}
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn its_end_notifies_like_an_edit_though_the_notification_of_a_newer_message_is_on_its_way() {
+    let (_node, room, [mut minji, mut jun, mut sora]) = start(|config| {
+        (config.notifications.page_answer_ms, config.notifications.later_ms) = (60_000, 100);
+    })
+    .await;
+    let to = |user: &str| json!({ "users": [user] });
+    let live = open(&mut jun, &room, "c1", json!({ "mentions": to("minji") })).await;
+    let end = json!({ "room": room, "seq": live, "offset": 0, "text": "Done" });
+    rings_behind_newer((&mut minji, &mut sora), &room, (&mut jun, "finish", end)).await;
+    let plain = sora.send(&room, "c1", "Who knows?").await["seq"].as_u64().unwrap();
+    let edit = json!({ "room": room, "seq": plain, "text": "Who knows, @jun?", "mentions": to("jun") });
+    rings_behind_newer((&mut jun, &mut minji), &room, (&mut sora, "edit", edit)).await;
+}
+
+/// `author` mentions `called` in an older message, while the page of `called` has not answered for a newer one.
+async fn rings_behind_newer(
+    (called, other): (&mut Client, &mut Client),
+    room: &str,
+    (author, operation, fields): (&mut Client, &str, Value),
+) {
+    called.ask("subscribe", json!({ "type": "page" })).await;
+    let newer = other.send(room, "c2", "meanwhile").await["seq"].take();
+    let mut on_its_way = called.push("notification").await;
+    while on_its_way["seq"] != newer {
+        called.ask("notification_shown", json!({ "id": on_its_way["id"] })).await;
+        on_its_way = called.push("notification").await;
+    }
+    author.ask(operation, fields.clone()).await;
+    while called.ask("inbox", json!({})).await["unread"] != 1 {
+        called.push("inbox").await;
+    }
+    called.ask("notification_shown", json!({ "id": on_its_way["id"] })).await;
+    let next = called.push("notification").await;
+    assert_eq!((&next["reason"], &next["seq"]), (&json!("mention"), &fields["seq"]), "{operation}");
+    called.ask("notification_shown", json!({ "id": next["id"] })).await;
+}

@@ -9,10 +9,10 @@ use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::UserId;
 use madang_model::row::{
-    Blocked, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomNotifications,
-    Switch,
+    Blocked, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice,
+    RoomNotifications, Switch,
 };
-use madang_rules::command::{NotificationCall, NotificationOp, ReadNotifications, Ring};
+use madang_rules::command::{InboxCorrection, NotificationCall, NotificationOp, ReadNotifications, Ring};
 
 use super::NotificationsShared;
 use super::changes::STORED_AT_ONCE;
@@ -31,6 +31,8 @@ struct NoticeToCallee {
     callee: CalleeSettings,
     /// See [`shows_recent`].
     is_shown: bool,
+    /// See [`is_late_news`].
+    is_late: bool,
 }
 
 impl NotificationsShared {
@@ -53,14 +55,23 @@ impl NotificationsShared {
         let mut looking = self.looking(asked).await.into_iter();
         let decided = callees.into_iter().map(|one| {
             let is_looking = looked_at(&one).is_some() && looking.next().unwrap_or(false);
-            let NoticeToCallee { notice, callee, is_shown } = one;
+            let NoticeToCallee { notice, callee, is_shown, is_late } = one;
             let (is_blocked, is_hot) = (callee.blocked == Blocked::Yes, notice.is_hot);
             let facts =
                 CallFacts { is_blocked, is_looking, is_hot, is_shown, ..self.facts(&callee, notice.reason) };
-            (notice, decide(facts, self.options.later))
+            let call = self.call_of(notice, decide(facts, self.options.later));
+            async move { Some((call.await?, is_late.then_some(callee.push.seq))) }
         });
-        let calls = join_all(decided.map(|(notice, decision)| self.call_of(notice, decision))).await;
-        self.store_calls(calls.into_iter().flatten().collect()).await
+        let (mut calls, mut displaced) = (Vec::new(), Vec::new());
+        for ((to, call), queued_seq) in join_all(decided).await.into_iter().flatten() {
+            if let Some(seq) = queued_seq.filter(|_| call.ring != Ring::No && self.corrects()) {
+                let unqueue = InboxCorrection::Read(call.subject.clone(), seq);
+                displaced.push((to.clone(), NotificationOp::Correct(vec![unqueue])));
+            }
+            calls.push((to, call));
+        }
+        self.change_all(displaced).await?;
+        self.store_calls(calls).await
     }
 
     /// Stores calls, and tells the queue of those that ring.
@@ -100,7 +111,9 @@ impl NotificationsShared {
                 let inbox = reader.inbox(&notice.to).await?;
                 is_shown = shows_recent(&inbox, &callee.settings.devices, &notice, self.options.later);
             }
-            callees.push(NoticeToCallee { notice, callee, is_shown });
+            let is_behind_queued = callee.push.due_ms > 0 && callee.push.seq > notice.seq;
+            let is_late = is_behind_queued && is_late_news(&reader.inbox(&notice.to).await?, &notice);
+            callees.push(NoticeToCallee { notice, callee, is_shown, is_late });
         }
         Ok(callees)
     }
@@ -166,6 +179,14 @@ impl NotificationsShared {
     }
 }
 
+/// Whether a notice about an older message than the queued one is news: the end of a live message, or a mention by an edit.
+/// It takes the place of what is queued. Otherwise the queue would keep the higher seq, which may be on its way to the devices
+/// already, and both would end with that delivery.
+fn is_late_news(inbox: &InboxRow, notice: &UserNotice) -> bool {
+    let is_known = |entry: &InboxEntry| entry.subject == notice.subject && entry.at_ms >= notice.at_ms;
+    notice.reason != Reason::Message && !inbox.entries.iter().any(is_known)
+}
+
 /// Whether all these devices show a notification of an unread plain message of the notice's room, which was sent at most
 /// `within` before.
 fn shows_recent(inbox: &InboxRow, devices: &[PushDevice], notice: &UserNotice, within: Duration) -> bool {
@@ -180,7 +201,7 @@ fn shows_recent(inbox: &InboxRow, devices: &[PushDevice], notice: &UserNotice, w
 #[cfg(test)]
 mod tests {
     use madang_model::id::{RoomId, SessionId};
-    use madang_model::row::{DeliveredNotification, InboxEntry, PushAddress, PushLanguage};
+    use madang_model::row::{DeliveredNotification, PushAddress, PushLanguage};
 
     use super::*;
     use crate::test_values::user;
