@@ -36,7 +36,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         holdings.remove(&me);
         regions.remove(&me);
     }
-    let round_trip = router.peers.round_trips.longest(router.groups.options().raft.election_min_ms);
+    let round_trip = router.peers.round_trips.longest(&router.groups.options().raft);
     let is_behind = timeout(CAUGHT_UP_WITHIN, catch_up(router, &told)).await.is_err();
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();

@@ -5,12 +5,16 @@ use std::collections::{BTreeMap, VecDeque};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use crate::options::RaftOptions;
+
 /// The shortest of so many measurements counts: the others have waited in a queue.
 const MEASUREMENTS: usize = 5;
 /// Shorter round trips are those of one site, and are not reported.
 const REPORTED_FROM_MS: u64 = 5;
 /// How many round trips should fit into `raft.election_min_ms`.
 const TRIPS_PER_ELECTION: u64 = 5;
+/// How many should fit into `raft.heartbeat_ms`, which is also how long a leader waits for a follower.
+const TRIPS_PER_HEARTBEAT: u64 = 2;
 
 /// The longest round trip from one node to the others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,17 +25,20 @@ pub struct RoundTrip {
     pub ms: u64,
     /// `raft.election_min_ms` of the node that has measured it.
     pub election_min_ms: u64,
+    /// `raft.heartbeat_ms` of that node.
+    pub heartbeat_ms: u64,
 }
 
 impl RoundTrip {
     /// What to do if the timers are too short for it.
     pub(super) fn warning(self) -> Option<String> {
-        let Self { node, ms, election_min_ms } = self;
-        let needed = ms.saturating_mul(TRIPS_PER_ELECTION);
-        (election_min_ms < needed).then(|| {
+        let Self { node, ms, election_min_ms, heartbeat_ms } = self;
+        let [election, heartbeat] =
+            [TRIPS_PER_ELECTION, TRIPS_PER_HEARTBEAT].map(|trips| ms.saturating_mul(trips));
+        (election_min_ms < election || heartbeat_ms < heartbeat).then(|| {
             format!(
-                "set raft.election_min_ms to at least {needed} on every node, and raft.election_max_ms above it: a round \
-                 trip to node {node} takes {ms} ms"
+                "on every node, set raft.heartbeat_ms to at least {heartbeat}, raft.election_min_ms to at least {election}, \
+                 and raft.election_max_ms above that: a round trip to node {node} takes {ms} ms"
             )
         })
     }
@@ -54,11 +61,12 @@ impl PeerRoundTrips {
     }
 
     /// `None`: all nodes are near, or were not measured often enough yet.
-    pub(crate) fn longest(&self, election_min_ms: u64) -> Option<RoundTrip> {
+    pub(crate) fn longest(&self, timers: &RaftOptions) -> Option<RoundTrip> {
         let all = self.0.lock();
         let known = all.iter().filter(|(_, measured)| measured.len() == MEASUREMENTS);
         let (ms, node) = known.filter_map(|(node, measured)| Some((*measured.iter().min()?, *node))).max()?;
-        (ms >= REPORTED_FROM_MS).then_some(RoundTrip { node, ms, election_min_ms })
+        let RaftOptions { election_min_ms, heartbeat_ms, .. } = *timers;
+        (ms >= REPORTED_FROM_MS).then_some(RoundTrip { node, ms, election_min_ms, heartbeat_ms })
     }
 }
 
@@ -71,10 +79,17 @@ mod tests {
         let trips = PeerRoundTrips::default();
         [900, 1, 700, 800, 600].into_iter().for_each(|ms| trips.add(2, ms));
         [150, 160, 400, 151].into_iter().for_each(|ms| trips.add(3, ms));
-        assert_eq!(trips.longest(500), None);
+        let longest = |election_min_ms, heartbeat_ms| {
+            trips.longest(&RaftOptions { election_min_ms, heartbeat_ms, ..RaftOptions::default() })
+        };
+        assert_eq!(longest(500, 200), None);
         trips.add(3, 155);
-        let warning = trips.longest(500).unwrap().warning().unwrap();
-        assert!(warning.contains("at least 750") && warning.contains("node 3 takes 150 ms"), "{warning}");
-        assert_eq!(trips.longest(750).unwrap().warning(), None);
+        for (election_min_ms, heartbeat_ms) in [(749, 300), (750, 299)] {
+            let warning = longest(election_min_ms, heartbeat_ms).unwrap().warning().unwrap();
+            for part in ["heartbeat_ms to at least 300", "min_ms to at least 750", "node 3 takes 150 ms"] {
+                assert!(warning.contains(part), "{warning}");
+            }
+        }
+        assert_eq!(longest(750, 300).unwrap().warning(), None);
     }
 }

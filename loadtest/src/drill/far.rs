@@ -30,9 +30,8 @@ const ONE_TRIP: f64 = 1.3;
 const TWO_TRIPS: f64 = 2.3;
 const SEND_IN_LEADING_REGION: f64 = 1.2;
 const REGIONS: [&str; 3] = ["here", "east", "west"];
-/// The shortest election timer is so many round trips long, as the manual advises, and no less than its default.
-const ELECTION_ROUND_TRIPS: u32 = 5;
-const ELECTION_MIN: Duration = Duration::from_millis(500);
+/// The timers have their defaults up to this round trip. Beyond it they grow with it, as the manual advises.
+const NEAR_ROUND_TRIP_MAX: Duration = Duration::from_millis(100);
 /// What the manual advises for nodes in several regions: no write waits for the one before.
 const WITHOUT_WAITING: [(&str, &str); 2] =
     [("MADANG_RAFT__ENTRIES_IN_FLIGHT", "32"), ("MADANG_RAFT__GATHER_MS", "0")];
@@ -177,11 +176,12 @@ impl<'a> RelayedCluster<'a> {
         rounds: usize,
         setting: &'a DrillSetting,
     ) -> anyhow::Result<Self> {
-        let election = ELECTION_MIN.max(round_trip * ELECTION_ROUND_TRIPS).as_millis();
-        let (min_ms, max_ms) = (election.to_string(), (2 * election).to_string());
+        let trip_ms = NEAR_ROUND_TRIP_MAX.max(round_trip).as_millis();
+        let [heartbeat_ms, min_ms, max_ms] = [2, 5, 10].map(|trips| (trips * trip_ms).to_string());
         let [shards] = EIGHT_SHARDS;
         let settings = [
             shards,
+            ("MADANG_RAFT__HEARTBEAT_MS", heartbeat_ms.as_str()),
             ("MADANG_RAFT__ELECTION_MIN_MS", min_ms.as_str()),
             ("MADANG_RAFT__ELECTION_MAX_MS", max_ms.as_str()),
         ];

@@ -303,7 +303,7 @@ fn gateways_regions_and_a_long_round_trip_are_shown() {
         regions: [(1, "seoul"), (2, "paris"), (3, "seoul")]
             .map(|(node, name)| (node, name.to_owned()))
             .into(),
-        round_trip: Some(RoundTrip { node: 2, ms: 240, election_min_ms: 500 }),
+        round_trip: Some(RoundTrip { node: 2, ms: 240, election_min_ms: 500, heartbeat_ms: 200 }),
         ..well()
     };
     let text = status_text::status(&overview).split_whitespace().collect::<Vec<_>>().join(" ");
@@ -311,7 +311,7 @@ fn gateways_regions_and_a_long_round_trip_are_shown() {
         "4503599627370496 draining edge:7300 paris 12 100 0.3.0",
         "regions paris: nodes 2; seoul: nodes 1,3",
         "latency 240 ms to node 2 and back",
-        "set raft.election_min_ms to at least 1200",
+        "set raft.heartbeat_ms to at least 480, raft.election_min_ms to at least 1200",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
