@@ -6,7 +6,7 @@
 //! `group_state.rs` (a group's rows) with `activity_cache.rs`, `log.rs` (openraft's log on our log store),
 //! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
-//! node), `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
+//! node), `answered_appends.rs`, `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `early_election.rs` (after a closed link),
 //! `quiescence.rs` (while nothing happens), `membership_change.rs`, `full_disk.rs`, `restored.rs` (begins with rows from a backup),
 //! `stopped.rs` (reads a replica of a node that does not run).
@@ -14,6 +14,7 @@
 mod activity_cache;
 #[cfg(test)]
 mod activity_cache_tests;
+mod answered_appends;
 mod applied;
 mod early_election;
 #[cfg(test)]

@@ -67,6 +67,8 @@ fn ground(name: &str, schedule: &Schedule) -> Ground {
         ("MADANG_STORAGE__COMPARE_EVERY_MS", "1000"),
         ("MADANG_LIMITS__PASSWORD_CHANGES_PER_MINUTE", "0"),
         ("MADANG_SAFETY__ADMINS", &admin),
+        // Gateways come with far regions, where a leader sends several appends at a time.
+        ("MADANG_RAFT__ENTRIES_IN_FLIGHT", if schedule.gateways > 0 { "16" } else { "2" }),
     ];
     let settings =
         settings.into_iter().chain(shards.as_deref().map(|shards| ("MADANG_RAFT__SHARDS", shards)));

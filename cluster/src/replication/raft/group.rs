@@ -20,6 +20,7 @@ use openraft::{Raft, RaftLogReader, SnapshotPolicy, StepDownPolicy};
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, oneshot};
 
+use super::answered_appends::AnsweredAppends;
 use super::applied::AppliedWatch;
 use super::early_election::EarlyElection;
 use super::entry::{decode, decode_append, encode};
@@ -62,6 +63,7 @@ pub(crate) struct RaftGroup {
     state: Arc<GroupState>,
     pub(super) applied: AppliedWatch,
     pub(super) announced: AnnouncedCommit,
+    pub(super) answered: AnsweredAppends,
     pub(super) receiving: Arc<Receiving>,
     /// The term in which this node began to transfer leadership; 0: none. From then on another node may be
     /// elected at once, so the lease of that term is void.
@@ -106,12 +108,13 @@ impl RaftGroup {
         let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
         let mut log = GroupLog::new(log, id);
-        let announced = AnnouncedCommit::default();
+        let (announced, answered) = (AnnouncedCommit::default(), AnsweredAppends::default());
         let network = GroupNetwork {
             transport: Arc::clone(&transport),
             group: id,
             withheld: withheld.clone(),
             announced: announced.clone(),
+            answered: answered.clone(),
             appends_max: options.appends_in_flight_max,
         };
         let patience = options.patience();
@@ -129,6 +132,7 @@ impl RaftGroup {
             state,
             applied,
             announced,
+            answered,
             receiving: Arc::default(),
             transfer_term: Arc::default(),
             promised_until,

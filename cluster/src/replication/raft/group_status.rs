@@ -87,13 +87,20 @@ impl RaftGroup {
         let awake_since = self.awake.lock().since(look);
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let heard = |voter: u64| Some((*metrics.heartbeat.as_ref()?.get(&voter)?)?.into_inner());
         let follower = |voter: u64| FollowerLease {
-            heard: heard(voter).max(self.quiescence.accepted_at(term_of(&metrics.vote), voter)),
+            heard: self
+                .heard(&metrics, voter)
+                .max(self.quiescence.accepted_at(term_of(&metrics.vote), voter)),
             waits: self.transport.patience(ReplicaId::from_raw(voter).node()),
         };
         let voters = metrics.membership_config.get_joint_config();
         self.leads(&metrics) && lease::holds(self.me, voters, follower, look.now, awake_since)
+    }
+
+    /// When the newest append of this term was sent that `voter` has answered.
+    pub(super) fn heard(&self, metrics: &RaftMetrics<TypeConfig>, voter: u64) -> Option<TokioInstant> {
+        let credited = (*metrics.heartbeat.as_ref()?.get(&voter)?)?.into_inner();
+        Some(credited.min(self.answered.sent_at(voter)?))
     }
 
     /// While this node holds the lease: how many entries a read must show. They include all that was acknowledged, and all
@@ -133,7 +140,15 @@ impl RaftGroup {
     /// everything acknowledged. Errors: `NotLeader`, `Unavailable`.
     pub(crate) async fn confirm(&self) -> Result<u64, ClusterError> {
         let _activity = self.activity();
-        let confirmed = self.raft.get_read_log_id(ReadPolicy::ReadIndex);
+        let begun = TokioInstant::now();
+        let confirmed = async {
+            loop {
+                let confirmed = self.raft.get_read_log_id(ReadPolicy::ReadIndex).await;
+                if confirmed.is_err() || self.has_majority_answered_since(begun) {
+                    return confirmed;
+                }
+            }
+        };
         match tokio::time::timeout(CONFIRMED_WITHIN, confirmed).await.map_err(unavailable)? {
             Ok((read, _)) => Ok(read.index() + 1),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
@@ -141,6 +156,12 @@ impl RaftGroup {
             }
             Err(error) => Err(unavailable(error)),
         }
+    }
+
+    fn has_majority_answered_since(&self, begun: TokioInstant) -> bool {
+        let has_answered = |voter: u64| voter == self.me || self.answered.sent_at(voter) >= Some(begun);
+        let metrics = self.raft.metrics();
+        lease::is_majority(metrics.borrow_watched().membership_config.get_joint_config(), has_answered)
     }
 
     /// The progress as consensus reports it, with a short delay.

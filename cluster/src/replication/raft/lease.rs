@@ -86,9 +86,12 @@ pub(super) fn holds(
     awake_since: TokioInstant,
 ) -> bool {
     let is_bound = |voter: u64| voter == me || follower(voter).is_bound(now, awake_since);
-    voters
-        .iter()
-        .all(|set| set.contains(&me) && set.iter().filter(|voter| is_bound(**voter)).count() * 2 > set.len())
+    voters.iter().all(|set| set.contains(&me)) && is_majority(voters, is_bound)
+}
+
+/// Whether the voters that `count` are a majority of each set.
+pub(super) fn is_majority(voters: &[BTreeSet<u64>], count: impl Fn(u64) -> bool) -> bool {
+    voters.iter().all(|set| set.iter().filter(|voter| count(**voter)).count() * 2 > set.len())
 }
 
 #[cfg(test)]

@@ -22,9 +22,12 @@ use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
+use openraft_rt::Instant;
+use openraft_rt_tokio::TokioInstant;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::answered_appends::AnsweredAppends;
 use super::entry::{decode, encode, encode_append};
 use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
@@ -112,6 +115,7 @@ pub(super) struct GroupNetwork {
     pub(super) group: GroupId,
     pub(super) withheld: WithheldNodes,
     pub(super) announced: AnnouncedCommit,
+    pub(super) answered: AnsweredAppends,
     /// How many requests with entries may be on their way to one follower.
     pub(super) appends_max: usize,
 }
@@ -141,6 +145,7 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
             to: ReplicaId::from_raw(target),
             withheld: self.withheld.clone(),
             announced: self.announced.clone(),
+            answered: self.answered.clone(),
             appends_max: self.appends_max,
         }
     }
@@ -155,6 +160,7 @@ pub(super) struct RaftPeer {
     to: ReplicaId,
     withheld: WithheldNodes,
     announced: AnnouncedCommit,
+    answered: AnsweredAppends,
     appends_max: usize,
 }
 
@@ -167,7 +173,12 @@ impl RaftPeer {
         }
         self.announced.note(request);
         let request = encode_append(request).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
-        Ok(self.call_encoded(RaftCall::Append, request, timeout).await?)
+        let sent_at = TokioInstant::now();
+        let answer = self.call_encoded(RaftCall::Append, request, timeout).await?;
+        if !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
+            self.answered.note(self.to.raw(), sent_at);
+        }
+        Ok(answer)
     }
 
     /// Sends up to `appends_max` requests at a time, and returns their answers in order, up to the first that is no success.

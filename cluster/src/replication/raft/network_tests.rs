@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use madang_test_support::wait_until;
+use openraft_rt::{Instant, WatchReceiver};
+use openraft_rt_tokio::TokioInstant;
 
 use super::test_network::{LIMIT, Node, TestNetwork, three, write};
 use crate::options::RaftOptions;
@@ -45,8 +47,8 @@ async fn a_heartbeat_makes_up_for_a_commit_that_was_lost() {
     all_apply_what_is_written(&wires, &nodes).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it() {
+/// Three that send several appends at a time, and no heartbeats by themselves. What needs no answer is lost.
+async fn three_far_apart() -> (Arc<TestNetwork>, [Node; 3]) {
     let wires = Arc::new(TestNetwork::default());
     let options = RaftOptions {
         heartbeat_ms: 60_000,
@@ -57,25 +59,57 @@ async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it(
     };
     let nodes = three(&wires, &options).await;
     wires.loses_posts.store(true, Ordering::SeqCst);
-    let [leader, ..] = &nodes;
-    let begin_write = || {
-        let leader = leader.group.clone();
-        tokio::spawn(async move { write(&leader).await })
-    };
+    (wires, nodes)
+}
 
-    let closed = wires.slow_lane.write().await;
+fn begin_write(leader: &Node) -> tokio::task::JoinHandle<()> {
+    let leader = leader.group.clone();
+    tokio::spawn(async move { write(&leader).await })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it() {
+    let (wires, nodes) = three_far_apart().await;
+    let [leader, ..] = &nodes;
     wires.holds_appends.store(true, Ordering::SeqCst);
-    let first = begin_write();
+    let first = begin_write(leader);
     wait_until("it is on its way to both", LIMIT, || wires.held.load(Ordering::SeqCst) >= 2).await;
     wires.holds_appends.store(false, Ordering::SeqCst);
     let answered = wires.appends.load(Ordering::SeqCst);
-    let second = begin_write();
+    let second = begin_write(leader);
     wait_until("the second overtakes it", LIMIT, || wires.appends.load(Ordering::SeqCst) >= answered + 2)
         .await;
-    drop(closed);
+    wires.slow_lane.notify_waiters();
 
     first.await.unwrap();
     second.await.unwrap();
     wires.loses_posts.store(false, Ordering::SeqCst);
     all_apply_what_is_written(&wires, &nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost() {
+    let (wires, [leader, ..]) = &three_far_apart().await;
+    let metrics = leader.group.raft.metrics();
+    let matched = |voter: u64| metrics.borrow_watched().replication.as_ref().unwrap()[&voter];
+    wait_until("no append is on its way", LIMIT, || [2, 3].map(matched) == [matched(1); 2]).await;
+    wires.holds_appends.store(true, Ordering::SeqCst);
+    let written = begin_write(leader);
+    wait_until("it is on its way to both", LIMIT, || wires.held.load(Ordering::SeqCst) >= 2).await;
+    let (entry_sent_by, group) = (TokioInstant::now(), leader.group.clone());
+    let confirmed = tokio::spawn(async move { group.confirm().await });
+    wait_until("so are the heartbeats", LIMIT, || wires.held.load(Ordering::SeqCst) >= 4).await;
+
+    let posts = wires.posts.load(Ordering::SeqCst);
+    wires.slow_lane.notify_one();
+    written.await.unwrap();
+    wait_until("the commit is sent to both", LIMIT, || wires.posts.load(Ordering::SeqCst) >= posts + 2).await;
+    wires.slow_lane.notify_one();
+    wait_until("both have answered for the entry", LIMIT, || matched(2) == matched(3)).await;
+
+    for voter in [2, 3] {
+        let heard = leader.group.heard(&metrics.borrow_watched(), voter).unwrap();
+        assert!(heard <= entry_sent_by, "the lease that {voter} gives would end too late");
+    }
+    assert!(confirmed.await.unwrap().is_err(), "nobody has answered a request that was sent after the read");
 }

@@ -17,7 +17,7 @@ use madang_supervision::TaskSupervisor;
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
 use tempfile::TempDir;
-use tokio::sync::{RwLock, broadcast};
+use tokio::sync::{Notify, RwLock, broadcast};
 
 use super::group::{GroupParts, RaftGroup};
 use super::membership_change::MembershipChange;
@@ -47,8 +47,8 @@ pub(super) struct TestNetwork {
     pub(super) copies: AtomicUsize,
     /// A write lock on this blocks all snapshot transfers.
     pub(super) road: RwLock<()>,
-    /// A write lock on this holds back the appends that are sent while `holds_appends` is set. Others overtake them.
-    pub(super) slow_lane: RwLock<()>,
+    /// The appends that are sent while `holds_appends` is set wait for this, in their order. Others overtake them.
+    pub(super) slow_lane: Notify,
     pub(super) holds_appends: AtomicBool,
     /// How many appends were held back.
     pub(super) held: AtomicUsize,
@@ -73,8 +73,10 @@ impl PeerTransport for Wire {
                 is_apart || (call != RaftCall::Transfer && [from, to].contains(&alone))
             };
             if call == RaftCall::Append && wires.holds_appends.load(Ordering::SeqCst) {
+                let mut turn = std::pin::pin!(wires.slow_lane.notified());
+                turn.as_mut().enable();
                 wires.held.fetch_add(1, Ordering::SeqCst);
-                drop(wires.slow_lane.read().await);
+                turn.await;
             }
             let group = wires.groups.lock().get(&to).cloned().filter(|_| !is_cut());
             let group = group.ok_or_else(|| failed("not reached".to_owned()))?;
