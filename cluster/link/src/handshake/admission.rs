@@ -14,9 +14,11 @@ pub(crate) fn admit(
 ) -> Result<(), HandshakeRefusal> {
     let myself = myself.ok_or(HandshakeRefusal::NotJoined)?;
     if request.cluster_id != myself.cluster_id {
-        return Err(HandshakeRefusal::OtherCluster {
-            ours: hex(&myself.cluster_id),
-            theirs: hex(&request.cluster_id),
+        let (ours, theirs) = (hex(&myself.cluster_id), hex(&request.cluster_id));
+        return Err(if is_gateway(request.node) {
+            HandshakeRefusal::GatewayOfOtherCluster { ours, theirs }
+        } else {
+            HandshakeRefusal::OtherCluster { ours, theirs }
         });
     }
     if request.shards != myself.shards {

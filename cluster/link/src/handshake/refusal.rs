@@ -38,6 +38,11 @@ pub(crate) enum HandshakeRefusal {
     )]
     OtherCluster { ours: String, theirs: String },
     #[error(
+        "this node is part of cluster {ours}, and your gateway has joined cluster {theirs}: if that was restored \
+         or recovered, start the gateway again"
+    )]
+    GatewayOfOtherCluster { ours: String, theirs: String },
+    #[error(
         "this cluster was formed with {ours} shards, you say {theirs}: the number is chosen once, when a \
          cluster is formed"
     )]
@@ -104,6 +109,7 @@ impl HandshakeRefusal {
             | Self::Version { .. }
             | Self::OldRelease { .. }
             | Self::OtherCluster { .. }
+            | Self::GatewayOfOtherCluster { .. }
             | Self::OtherShards { .. }
             | Self::AnotherNode { .. }
             | Self::Replaced { .. }

@@ -13,7 +13,7 @@ use super::frame::{
 use super::proof::{ProofRole, Transcript};
 use super::wire::{FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, encode, read_bytes};
 use super::{HandshakeRefusal, admit, prove_as_caller, prove_as_listener};
-use crate::identity::{Lane, LinkIdentity, PeerAddress};
+use crate::identity::{GATEWAY_IDS, Lane, LinkIdentity, PeerAddress};
 use crate::secret::ClusterSecret;
 
 fn terms() -> LinkTerms {
@@ -186,8 +186,9 @@ fn whoever_may_not_be_linked_is_told_why() {
     let peers = BTreeMap::from([(1, peer(10)), (3, peer(30))]);
     assert_eq!(admit(&request(), Some(&myself), &peers), Ok(()));
     assert_eq!(admit(&request(), None, &peers), Err(HandshakeRefusal::NotJoined));
-    let rows: [Row; 8] = [
+    let rows: [Row; 9] = [
         (|r| r.cluster_id = [3; 16], "two clusters never merge"),
+        (|r| (r.cluster_id, r.node) = ([3; 16], GATEWAY_IDS.start), "start the gateway again"),
         (|r| r.shards = 17, "formed with 16 shards, you say 17"),
         (|r| r.dialled_node = 4, "now belongs to node 2, you mean node 4"),
         (|r| r.dialled_incarnation = 21, "node 2 has another data folder than the one you mean"),
