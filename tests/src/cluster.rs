@@ -146,12 +146,17 @@ impl TestCluster {
     /// Starts so many gateways, and waits until they are ready. They get the next hosts if there are any.
     pub async fn add_gateways(&mut self, gateways: usize) {
         for _ in 0..gateways {
-            let mut gateway = self.next_member(None);
-            gateway.set("MADANG_GATEWAY__ENABLED", "true");
-            gateway.start();
-            self.gateways.push(gateway);
+            self.add_gateway().start();
         }
         self.wait_for_gateways().await;
+    }
+
+    /// One more gateway, not started, whose seeds are the nodes.
+    pub fn add_gateway(&mut self) -> &mut ClusterMember {
+        let (index, mut gateway) = (self.gateways.len(), self.next_member(None));
+        gateway.set("MADANG_GATEWAY__ENABLED", "true");
+        self.gateways.push(gateway);
+        self.gateway_mut(index)
     }
 
     /// Waits until all gateways are ready. Panics when one has ended by itself.

@@ -7,7 +7,7 @@ mod tickets;
 use std::path::Path;
 use std::process::Command;
 
-use madang_tests::cluster::WHOLE_WITHIN;
+use madang_tests::cluster::{TestCluster, WHOLE_WITHIN};
 use madang_tests::frozen::compare;
 use madang_tests::node::{NO_RATE_LIMITS, Node, binary, launch};
 use madang_tests::people::{LIMIT, Person};
@@ -71,6 +71,28 @@ async fn a_cluster_of_format_5_goes_there_and_back_too() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_format_11_goes_there_and_back_too() {
     goes_there_and_back(PREVIOUS, "0.2.0", 11).await;
+}
+
+async fn assert_gateway_refused(cluster: &mut TestCluster, cause: &str) {
+    let (status, said) = cluster.gateway_mut(0).start_or_refuse(WHOLE_WITHIN).await.unwrap_err();
+    assert!(!status.success() && said.contains(cause), "{status}: {said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_gateway_is_refused_with_the_cause_until_the_upgrade_is_finished() {
+    let Some(old) = Release::find(PREVIOUS) else { return };
+    let (mut cluster, chat) = chat_on(&old).await;
+    cluster.add_gateway();
+    assert_gateway_refused(&mut cluster, "its release has no gateways: upgrade all nodes").await;
+
+    roll(&mut cluster, None, &chat).await;
+    assert_gateway_refused(&mut cluster, "gateways work once the upgrade of this cluster is finished").await;
+
+    cluster.node(0).operate(&["upgrade", "--finish"]);
+    chat.goes_on(100).await;
+    cluster.gateway_mut(0).start();
+    cluster.wait_for_gateways().await;
+    assert_nothing_lost(&cluster, chat).await;
 }
 
 /// Who asks for something, how, where (`R`: the room's id) and with what.
