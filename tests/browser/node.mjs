@@ -78,7 +78,7 @@ export async function startNode({ settings = [] } = {}) {
 }
 
 /**
- * Starts a cluster: `{ urls, folder(index), isWhole(), kill(index), restart(index), stop() }`. `folder` is where a node
+ * Starts a cluster: `{ urls, peers, folder(index), isWhole(), kill(index), restart(index), stop() }`. `folder` is where a node
  * keeps its data. `isWhole` resolves once the cluster can lose a node. `kill` returns a function that starts the node again with the same data and port. `restart` stops it in order
  * and starts it again.
  */
@@ -109,6 +109,7 @@ export async function startNodes(count, { settings = [] } = {}) {
   }
   return {
     urls: running.map(({ url }) => url),
+    peers,
     folder: (index) => path.join(dir, String(index), 'data'),
     async isWhole() {
       const limit = Date.now() + WHOLE_LIMIT_MS;

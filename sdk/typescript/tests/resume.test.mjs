@@ -86,6 +86,33 @@ test('when the connected one of three nodes dies, the client goes on at another'
   assert.deepEqual(await textsOf(jun, room), numbered(100));
 });
 
+test('when its gateway dies, the client goes on at another address and misses nothing', async (t) => {
+  const cluster = await startNodes(1);
+  t.after(() => cluster.stop());
+  const gateway = await nodeFor(t, { settings: ['gateway.enabled=true', `peer.seeds=["${cluster.peers[0]}"]`] });
+  await until(async () => (await fetch(`${gateway.url}/readyz`)).ok);
+  const [minji, first] = [clientFor(t, cluster.urls[0]), clientFor(t, cluster.urls[0])];
+  await minji.signUp(newUser('minji'));
+  const session = await first.signUp(newUser('jun'));
+  const { room } = await minji.call('create_room', { kind: 'open', title: 'madang' });
+  await first.call('join', { room });
+  first.close();
+  const jun = clientFor(t, [gateway.url, cluster.urls[0]]);
+  await jun.connect(session);
+  const heard = listen(jun, room);
+  await minji.send(room, '1');
+  await heard.reach(1);
+  assert.equal(jun.url, gateway.url);
+  // The gateway never passes these on.
+  await gateway.freeze();
+  await Promise.all(numbered(49, 2).map((text) => minji.send(room, text)));
+  await gateway.kill();
+  await jun.send(room, '51');
+  await heard.reach(51);
+  assert.deepEqual(heard.texts, numbered(51));
+  assert.equal(jun.url, cluster.urls[0]);
+});
+
 test('what a process had not sent when it ended is sent by the next one with the same file', async (t) => {
   const folder = await mkdtemp(path.join(tmpdir(), 'madang-sdk-'));
   t.after(() => rm(folder, { recursive: true }));
