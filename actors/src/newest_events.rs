@@ -67,6 +67,8 @@ pub(crate) struct NewestEvents {
     last_seq: u64,
     /// The log begins here, as far as is known: retention may have removed what was before.
     oldest_seq: u64,
+    /// The newest event that was rewritten here, and has lost its own changes of older events by that; 0: none.
+    rewritten_seq: u64,
     bytes: usize,
     events_max: usize,
     budget: TailBudget,
@@ -76,7 +78,15 @@ impl NewestEvents {
     /// Without any event.
     pub(crate) fn new(events_max: usize, budget: TailBudget) -> Self {
         let events_max = events_max.max(1);
-        Self { events: VecDeque::new(), last_seq: 0, oldest_seq: 1, bytes: 0, events_max, budget }
+        Self {
+            events: VecDeque::new(),
+            last_seq: 0,
+            oldest_seq: 1,
+            rewritten_seq: 0,
+            bytes: 0,
+            events_max,
+            budget,
+        }
     }
 
     /// Sets how many events are cached.
@@ -112,6 +122,10 @@ impl NewestEvents {
     /// gap. The limits may be exceeded until [`trim`](Self::trim), so that readers who waited for this load
     /// can be served from it.
     pub(crate) fn load(&mut self, page: EventPage) {
+        // Nothing could bring this page up to date: it may have the text of a message that is deleted by now.
+        if page.events.last().is_some_and(|last| last.seq < self.rewritten_seq) {
+            return;
+        }
         if let Some(first) = page.events.first().filter(|_| !page.more) {
             self.oldest_seq = first.seq;
         }
@@ -221,6 +235,9 @@ impl NewestEvents {
         let index = self.events.front().and_then(|first| change.seq.checked_sub(first.seq));
         let index = index.and_then(|index| usize::try_from(index).ok());
         let Some(known) = index.and_then(|index| self.events.get_mut(index)) else { return };
+        if change.body.is_some() && !known.changes.is_empty() {
+            self.rewritten_seq = self.rewritten_seq.max(known.seq);
+        }
         let before = kept(known);
         let event = Arc::make_mut(known);
         event.apply_change(change);

@@ -80,6 +80,17 @@ fn a_page_follows_the_feed_also_while_it_is_loaded() {
 }
 
 #[test]
+fn a_page_is_not_cached_if_a_change_of_it_was_rewritten_while_it_was_loaded() {
+    let followed = started(usize::MAX);
+    let loading = begin_load(&followed, ROOM);
+    let rewrite = |seq| vec![LogChange { seq, body: Some(EventBody::Joined), overlay: None }];
+    // A second edit takes the text out of the first one, and the deletion does so with the second.
+    followed.fed(&[happened(3, EventBody::Left, rewrite(2)), happened(4, EventBody::Left, rewrite(3))]);
+    loading.finish(two_messages(ROOM));
+    assert_eq!(texts(&followed, ROOM), None);
+}
+
+#[test]
 fn what_may_hide_a_change_ends_the_stamp_the_page_and_its_load() {
     let cases: [fn(&Followed); 5] = [
         |followed| {
