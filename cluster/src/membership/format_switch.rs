@@ -19,9 +19,10 @@ pub(crate) struct FormatSwitch {
 impl FormatSwitch {
     /// Updates since when every node can read the newest format. Returns that format once it is time to
     /// switch. `after`: how long nodes can go back to the previous release; `None`: until an operator asks
-    /// for the switch.
+    /// for the switch, or while an older gateway is linked. That time does not count: the gateway may only have lost its link.
     pub(crate) fn on_look(&mut self, meta: &MetaRow, now: Instant, after: Option<Duration>) -> Option<u32> {
-        self.ready_since = if is_ready(meta) { self.ready_since.or(Some(now)) } else { None };
+        self.ready_since =
+            if is_ready(meta) && after.is_some() { self.ready_since.or(Some(now)) } else { None };
         self.due_in(now, after).filter(Duration::is_zero).map(|_| PROTOCOL_VERSION)
     }
 
@@ -102,9 +103,10 @@ mod tests {
         assert_eq!(switch.on_look(&new, at(4), Some(AFTER)), None);
         assert_eq!(switch.on_look(&new, at(7), Some(AFTER)), None);
         assert_eq!(switch.on_look(&new, at(8), None), None, "an operator decides");
-        assert_eq!(switch.on_look(&new, at(8), Some(AFTER)), Some(now));
+        assert_eq!(switch.on_look(&new, at(8), Some(AFTER)), None, "an older gateway may come back");
+        assert_eq!(switch.on_look(&new, at(12), Some(AFTER)), Some(now));
         let switched = MetaRow { machine_version: now, ..new };
-        assert_eq!(switch.on_look(&switched, at(9), Some(AFTER)), None);
+        assert_eq!(switch.on_look(&switched, at(13), Some(AFTER)), None);
     }
 
     #[test]
