@@ -132,30 +132,37 @@ async fn its_end_notifies_like_an_edit_though_the_notification_of_a_newer_messag
         (config.notifications.page_answer_ms, config.notifications.later_ms) = (60_000, 100);
     })
     .await;
+    let in_room = json!({ "room": room, "cid": "c2", "text": "meanwhile" });
     let to = |user: &str| json!({ "users": [user] });
     let live = open(&mut jun, &room, "c1", json!({ "mentions": to("minji") })).await;
     let end = json!({ "room": room, "seq": live, "offset": 0, "text": "Done" });
-    rings_behind_newer((&mut minji, &mut sora), &room, (&mut jun, "finish", end)).await;
+    rings_behind_newer((&mut minji, &mut sora), in_room.clone(), (&mut jun, "finish", end)).await;
     let plain = sora.send(&room, "c1", "Who knows?").await["seq"].as_u64().unwrap();
     let edit = json!({ "room": room, "seq": plain, "text": "Who knows, @jun?", "mentions": to("jun") });
-    rings_behind_newer((&mut jun, &mut minji), &room, (&mut sora, "edit", edit)).await;
+    rings_behind_newer((&mut jun, &mut minji), in_room, (&mut sora, "edit", edit)).await;
+
+    let root = sora.send(&room, "c3", "How?").await["seq"].take();
+    let live = open(&mut jun, &room, "c2", json!({ "thread": root, "mentions": to("sora") })).await;
+    let in_thread = json!({ "room": room, "cid": "c3", "text": "meanwhile", "thread": root });
+    let end = json!({ "room": room, "seq": live, "offset": 0, "text": "Done" });
+    rings_behind_newer((&mut sora, &mut minji), in_thread, (&mut jun, "finish", end)).await;
 }
 
 /// `author` mentions `called` in an older message, while the page of `called` has not answered for a newer one.
 async fn rings_behind_newer(
     (called, other): (&mut Client, &mut Client),
-    room: &str,
+    newer: Value,
     (author, operation, fields): (&mut Client, &str, Value),
 ) {
     called.ask("subscribe", json!({ "type": "page" })).await;
-    let newer = other.send(room, "c2", "meanwhile").await["seq"].take();
+    let newer = other.ask("send", newer).await["seq"].take();
     let mut on_its_way = called.push("notification").await;
     while on_its_way["seq"] != newer {
         called.ask("notification_shown", json!({ "id": on_its_way["id"] })).await;
         on_its_way = called.push("notification").await;
     }
     author.ask(operation, fields.clone()).await;
-    while called.ask("inbox", json!({})).await["unread"] != 1 {
+    while !called.ask("inbox", json!({})).await.to_string().contains("mention") {
         called.push("inbox").await;
     }
     called.ask("notification_shown", json!({ "id": on_its_way["id"] })).await;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::options::shard_share;
-use madang_cluster::{CalleeSettings, ClusterError};
+use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
 use madang_model::id::UserId;
 use madang_model::row::{
     Blocked, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice,
@@ -31,8 +31,8 @@ struct NoticeToCallee {
     callee: CalleeSettings,
     /// See [`shows_recent`].
     is_shown: bool,
-    /// See [`is_late_news`].
-    is_late: bool,
+    /// See [`NotificationsShared::displaced_seq`].
+    displaces: Option<u64>,
 }
 
 impl NotificationsShared {
@@ -55,16 +55,16 @@ impl NotificationsShared {
         let mut looking = self.looking(asked).await.into_iter();
         let decided = callees.into_iter().map(|one| {
             let is_looking = looked_at(&one).is_some() && looking.next().unwrap_or(false);
-            let NoticeToCallee { notice, callee, is_shown, is_late } = one;
+            let NoticeToCallee { notice, callee, is_shown, displaces } = one;
             let (is_blocked, is_hot) = (callee.blocked == Blocked::Yes, notice.is_hot);
             let facts =
                 CallFacts { is_blocked, is_looking, is_hot, is_shown, ..self.facts(&callee, notice.reason) };
             let call = self.call_of(notice, decide(facts, self.options.later));
-            async move { Some((call.await?, is_late.then_some(callee.push.seq))) }
+            async move { Some((call.await?, displaces)) }
         });
         let (mut calls, mut displaced) = (Vec::new(), Vec::new());
         for ((to, call), queued_seq) in join_all(decided).await.into_iter().flatten() {
-            if let Some(seq) = queued_seq.filter(|_| call.ring != Ring::No && self.corrects()) {
+            if let Some(seq) = queued_seq.filter(|_| call.ring != Ring::No) {
                 let unqueue = InboxCorrection::Read(call.subject.clone(), seq);
                 displaced.push((to.clone(), NotificationOp::Correct(vec![unqueue])));
             }
@@ -111,11 +111,38 @@ impl NotificationsShared {
                 let inbox = reader.inbox(&notice.to).await?;
                 is_shown = shows_recent(&inbox, &callee.settings.devices, &notice, self.options.later);
             }
-            let is_behind_queued = callee.push.due_ms > 0 && callee.push.seq > notice.seq;
-            let is_late = is_behind_queued && is_late_news(&reader.inbox(&notice.to).await?, &notice);
-            callees.push(NoticeToCallee { notice, callee, is_shown, is_late });
+            let displaces = self.displaced_seq(&reader, &notice, &callee).await?;
+            callees.push(NoticeToCallee { notice, callee, is_shown, displaces });
         }
         Ok(callees)
+    }
+
+    /// The seq of the queued notification whose place a notice takes, since it is newer news of an older message: the end of a
+    /// live message, or a mention by an edit. Otherwise the queue would keep the higher seq, which may be on its way to the
+    /// devices already, and both would end with that delivery.
+    async fn displaced_seq(
+        &self,
+        reader: &ShardReader,
+        notice: &UserNotice,
+        callee: &CalleeSettings,
+    ) -> Result<Option<u64>, ClusterError> {
+        let may_be_behind = match notice.subject {
+            NotificationSubject::Room(_) => callee.push.due_ms > 0 && callee.push.seq > notice.seq,
+            NotificationSubject::Thread(..) => !callee.settings.devices.is_empty(),
+            _ => false,
+        };
+        if !may_be_behind || notice.reason == Reason::Message || !self.has_pages() {
+            return Ok(None);
+        }
+        let queued = reader.queued_push(&notice.to, &notice.subject).await?.pop();
+        let Some((_, row)) = queued.filter(|(_, row)| row.seq > notice.seq && row.at_ms <= notice.at_ms)
+        else {
+            return Ok(None);
+        };
+        let is_repeat = |entry: &InboxEntry| {
+            entry.subject == notice.subject && entry.at_ms >= notice.at_ms && entry.seq >= notice.seq
+        };
+        Ok((!reader.inbox(&notice.to).await?.entries.iter().any(is_repeat)).then_some(row.seq))
     }
 
     /// What the user's settings say now.
@@ -177,14 +204,6 @@ impl NotificationsShared {
         }
         self.change(&user, NotificationOp::Read(ReadNotifications::Room(room, seq))).await
     }
-}
-
-/// Whether a notice about an older message than the queued one is news: the end of a live message, or a mention by an edit.
-/// It takes the place of what is queued. Otherwise the queue would keep the higher seq, which may be on its way to the devices
-/// already, and both would end with that delivery.
-fn is_late_news(inbox: &InboxRow, notice: &UserNotice) -> bool {
-    let is_known = |entry: &InboxEntry| entry.subject == notice.subject && entry.at_ms >= notice.at_ms;
-    notice.reason != Reason::Message && !inbox.entries.iter().any(is_known)
 }
 
 /// Whether all these devices show a notification of an unread plain message of the notice's room, which was sent at most
