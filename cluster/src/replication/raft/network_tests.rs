@@ -107,6 +107,9 @@ async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost(
     wires.slow_lane.notify_one();
     wait_until("both have answered for the entry", LIMIT, || matched(2) == matched(3)).await;
 
+    let credited =
+        |voter: u64| metrics.borrow_watched().heartbeat.as_ref().unwrap()[&voter].unwrap().into_inner();
+    assert!(credited(2).max(credited(3)) > entry_sent_by, "openraft is exact now: `AnsweredAppends` can go");
     for voter in [2, 3] {
         let heard = leader.group.heard(&metrics.borrow_watched(), voter).unwrap();
         assert!(heard <= entry_sent_by, "the lease that {voter} gives would end too late");
