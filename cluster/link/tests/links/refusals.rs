@@ -119,5 +119,5 @@ async fn gateways_dial_a_node_that_does_not_know_them_up_to_its_limit() {
 async fn a_gateway_of_another_cluster_is_refused() {
     let stranger = LinkIdentity { cluster_id: [8; 16], ..myself(GATEWAY_IDS.start) };
     let (_one, _two, why) = why(calm(), stranger, myself(2), myself(1)).await;
-    assert!(why.contains("two clusters never merge"), "{why}");
+    assert!(why.contains("start the gateway again"), "{why}");
 }
