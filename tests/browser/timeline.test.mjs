@@ -220,10 +220,14 @@ test('a key and an arriving message touch no row that is out of sight', async ()
   const room = await roomWith((room) => fill(host, room, 420, (n) => `row ${n}`));
   await readOnServer(room);
   await open(room);
-  await until('the window is full', async () => {
-    if ((await page.locator('.message').count()) >= 400) return true;
-    await haru.scrollTo(0);
-  });
+  // In one step: a scroll after the window has filled would load the room's start, whose first events are no messages.
+  await until('the window is full', () =>
+    page.locator('.scroll').evaluate((scroll) => {
+      const isFull = scroll.querySelectorAll('.message').length >= 400;
+      if (!isFull) scroll.scrollTop = 0;
+      return isFull;
+    }),
+  );
   await page.locator('[data-do=jump]').click();
   await inSight(haru.rowOf('the last word'));
   const laidOut = () =>
