@@ -1,6 +1,6 @@
 //! The cluster gets its certificate from an authority: Pebble, which Let's Encrypt has made for tests.
 
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 
@@ -14,9 +14,10 @@ use reqwest::Certificate;
 use reqwest::tls::TlsInfo;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use tokio::net::TcpSocket;
 
 use crate::checked_http::Http;
-use crate::node::{LIMIT, TestNode};
+use crate::node::{LIMIT, TestNode, hold_port};
 
 const NAME: &str = "chat.example.org";
 /// Renewed after two thirds.
@@ -28,6 +29,7 @@ const A_DAY: u64 = 24 * 3_600;
 struct Pebble {
     own: Issued,
     _folder: TempDir,
+    _ports: [TcpSocket; 5],
     processes: Vec<Child>,
     directory: SocketAddr,
     management: SocketAddr,
@@ -45,10 +47,9 @@ impl Pebble {
             skip("pebble, which deploy/setup.sh test-release installs");
             return None;
         }
-        let listeners = [(); 5].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
+        let ports = [(); 5].map(|()| hold_port());
         let [directory, management, dns, names, asked] =
-            listeners.each_ref().map(|listener| listener.local_addr().unwrap());
-        drop(listeners);
+            ports.each_ref().map(|port| port.local_addr().unwrap());
         let (own, folder) = (Issued::new(), TempDir::new().unwrap());
         let config = folder.path().join("pebble.json");
         let settings = json!({ "pebble": {
@@ -65,11 +66,12 @@ impl Pebble {
         authority.args(["-config", config.to_str().unwrap(), "-dnsserver", &dns.to_string()]);
         // Every order is proven anew, and at once.
         authority.env("PEBBLE_AUTHZREUSE", "0").env("PEBBLE_VA_NOSLEEP", "1");
-        let processes = [name_server, authority]
-            .map(|mut program| program.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+        let processes =
+            [name_server, authority].map(|mut program| program.stdout(Stdio::null()).spawn().unwrap());
         let asked_port = asked.port();
-        let (_folder, processes) = (folder, processes.into());
-        let pebble = Self { own, _folder, processes, directory, management, names, asked_port, network };
+        let (_folder, _ports, processes) = (folder, ports, processes.into());
+        let pebble =
+            Self { own, _folder, _ports, processes, directory, management, names, asked_port, network };
         ask_until("the authority to answer", LIMIT, async || pebble.root().await.is_some()).await;
         pebble.lead_to(1).await;
         Some(pebble)
