@@ -69,7 +69,8 @@ export async function walk(name, look) {
   await see('files-chosen');
   for (let n = 0; n < 2; n++) await page.locator('[data-do=remove-file]').first().click();
   await page.locator('[data-do=record]').click();
-  await page.locator('.recorder-time').getByText('0:01').waitFor();
+  // The clock runs on, and a busy machine may not look during a certain second.
+  await page.locator('.recorder-time', { hasNotText: '0:00' }).waitFor();
   await see('recording');
   await page.locator('[data-do=cancel-voice]').click();
   await person.roomAction('room-files');
