@@ -27,6 +27,9 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::Room { room, .. } => {
             of_room(room, table, key) || of_files(room, table, key) || table == table::id::AUDIT
         }
+        Op::User { user, op: AccountOp::WithCode { op, .. } } => {
+            is_its_own(&Op::User { user: user.clone(), op: (**op).clone() }, table, key)
+        }
         // What others do to an account is audited with it.
         Op::User {
             user,
