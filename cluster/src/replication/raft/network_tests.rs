@@ -91,8 +91,12 @@ async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it(
 async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost() {
     let (wires, [leader, ..]) = &three_far_apart().await;
     let metrics = leader.group.raft.metrics();
-    let matched = |voter: u64| metrics.borrow_watched().replication.as_ref().unwrap()[&voter];
-    wait_until("no append is on its way", LIMIT, || [2, 3].map(matched) == [matched(1); 2]).await;
+    // The metrics lag behind, so two followers that are equal in them may both lack the newest entry.
+    let have_answered = |voter: u64| {
+        let matched = metrics.borrow_watched().replication.as_ref().unwrap()[&voter];
+        matched.is_some_and(|log_id| log_id.index + 1 == leader.group.applied().now().entries)
+    };
+    wait_until("no append is on its way", LIMIT, || have_answered(2) && have_answered(3)).await;
     wires.holds_appends.store(true, Ordering::SeqCst);
     let written = begin_write(leader);
     wait_until("it is on its way to both", LIMIT, || wires.held.load(Ordering::SeqCst) >= 2).await;
@@ -105,7 +109,7 @@ async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost(
     written.await.unwrap();
     wait_until("the commit is sent to both", LIMIT, || wires.posts.load(Ordering::SeqCst) >= posts + 2).await;
     wires.slow_lane.notify_one();
-    wait_until("both have answered for the entry", LIMIT, || matched(2) == matched(3)).await;
+    wait_until("both have answered for the entry", LIMIT, || have_answered(2) && have_answered(3)).await;
 
     let credited =
         |voter: u64| metrics.borrow_watched().heartbeat.as_ref().unwrap()[&voter].unwrap().into_inner();
