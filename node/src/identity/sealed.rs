@@ -51,7 +51,7 @@ mod tests {
         let sealed = seal(1, "a").seal(&"words").unwrap();
         assert_eq!(seal(1, "a").open::<String>(&sealed).unwrap(), "words");
         assert_ne!(seal(1, "a").seal(&"words").unwrap(), sealed);
-        let changed = format!("A{}", &sealed[1..]);
+        let changed = format!("{}{}", if sealed.starts_with('A') { 'B' } else { 'A' }, &sealed[1..]);
         for (other, text) in [(seal(2, "a"), &sealed), (seal(1, "b"), &sealed), (seal(1, "a"), &changed)] {
             assert_eq!(other.open::<String>(text), None);
         }
