@@ -299,10 +299,13 @@ async fn being_added_can_notify_in_the_name_of_the_product() {
     })
     .await;
     let (mut buyer, mut agent) = (node.newcomer("buyer").await, node.newcomer("agent").await);
-    let mut shop = Backend::of(&node).await;
+    let (mut seller, mut shop) = (node.newcomer("seller").await, Backend::of(&node).await);
     agent.ask("subscribe", json!({ "type": "page" })).await;
-    let room = shop.room(json!({ "title": "Ticket", "members": ["buyer"] })).await;
+    seller.ask("subscribe", json!({ "type": "page" })).await;
+    let room = shop.room(json!({ "title": "Ticket", "members": ["buyer", "seller"] })).await;
     buyer.send(&room, "c1", "anybody?").await;
+    // Members are looked up after the ack, so one who is added before that is notified of the unread message too.
+    assert_eq!(seller.push("notification").await["reason"], "message");
     shop.socket.ask("server_add_member", json!({ "room": room, "user": "agent", "notify": true })).await;
     let notification = agent.push("notification").await;
     assert_eq!(notification["reason"], "invitation");
