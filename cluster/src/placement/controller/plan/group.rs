@@ -211,7 +211,9 @@ impl<'p> GroupPlan<'p> {
 
     /// The node for the next new replica, if no other copy is in progress.
     fn beginning(&self) -> Option<u64> {
-        if self.is_crowded() || self.is_copying() || !self.opened().is_empty() {
+        // A leader without a vote is a learner too. If all voters leave, only a new replica can take over from it.
+        let copies = self.learners().any(|node| node != self.report.leader);
+        if self.is_crowded() || copies || !self.opened().is_empty() {
             return None;
         }
         let missing = self.target.iter().copied().filter(|node| !self.report.voters.contains(node));

@@ -325,6 +325,20 @@ fn a_leaving_node_goes_although_every_change_of_voters_is_cut_short() {
 }
 
 #[test]
+fn a_newcomer_takes_over_from_a_leader_without_a_vote_whose_voters_all_leave() {
+    let mut world = World::formed(4, Demoted::Learner);
+    world.join();
+    world.settle();
+    world.join();
+    world.second_half = SecondHalf::Lost;
+    for node in [1, 2] {
+        world.run(MetaOp::SetState { node, state: NodeState::Leaving });
+    }
+    world.settle();
+    world.check_settled();
+}
+
+#[test]
 fn a_learner_is_promoted_only_when_it_has_caught_up() {
     let mut world = settled(2);
     world.join();
