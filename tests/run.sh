@@ -22,6 +22,8 @@ touch "$work/output" "$work/nextest" "$work/rust.skipped" "$work/node.skipped"
 export MADANG_FAILURES="${MADANG_FAILURES:-$CARGO_TARGET_DIR/failures}"
 export MADANG_BIN="$CARGO_TARGET_DIR/debug/madang"
 export MADANG_OPENMLS="$CARGO_TARGET_DIR/openmls/debug/madang-openmls"
+# Property tests try the same cases in each run. `release` tries new ones.
+export PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}"
 broken=()
 
 # Runs a command, and keeps what it says for the count.
@@ -70,6 +72,12 @@ build_openmls() (
   cargo build --locked && cargo fmt --check && cargo clippy --locked -- -D warnings
 )
 
+new_property_cases() {
+  local seed=$((RANDOM * 32768 + RANDOM))
+  echo "PROPTEST_RNG_SEED=$seed"
+  PROPTEST_RNG_SEED=$seed cargo_tests --lib --test media
+}
+
 new_fault_schedules() {
   MADANG_FAULT_SEED=$((RANDOM * 32768 + RANDOM)) MADANG_FAULT_SCHEDULES=20 MADANG_FAULT_SECONDS=${MADANG_FAULT_SECONDS:-12} \
     MADANG_SKIPPED="$work/rust.skipped" cargo test --locked --workspace --test promises -- fault:: --nocapture
@@ -112,6 +120,7 @@ for part; do
       step "browser, for a release" node_tests tests/browser test:release
       step "openmls client" build_openmls
       step "SDK, for a release" node_tests sdk/typescript test:release
+      step "properties with a new seed" new_property_cases
       step "fault schedules" new_fault_schedules
       ;;
     *) echo "there is no part $part" >&2; exit 2 ;;
