@@ -63,9 +63,15 @@ async function sendFile(person, file) {
 /** All records of a database of the browser, as one text. Null if there is no such database. */
 const stored = ({ page }, wanted) =>
   page.evaluate(async (name) => {
-    if (!(await indexedDB.databases()).some((each) => each.name === name)) return null;
+    const database = await new Promise((done, failed) => {
+      const request = indexedDB.open(name);
+      // A missing one would be made, without tables. `databases()` cannot tell: it lists one that is being deleted.
+      request.onupgradeneeded = () => request.transaction.abort();
+      request.onerror = () => (request.error.name === 'AbortError' ? done(null) : failed(request.error));
+      request.onsuccess = () => done(request.result);
+    });
+    if (database === null) return null;
     const result = (request) => new Promise((done) => request.addEventListener('success', () => done(request.result)));
-    const database = await result(indexedDB.open(name));
     const tables = [...database.objectStoreNames];
     const all = await Promise.all(
       tables.map((table) => result(database.transaction(table).objectStore(table).getAll())),
