@@ -61,6 +61,9 @@ test('a webhook is made in the room settings, and others see that a program post
 
 test('a bot is created with a token, which ends when it is revoked', async () => {
   await minji.openAccount('security');
+  // These parts move the bots down when they have loaded, which would lose a click.
+  await minji.page.locator('.sessions [data-session]').first().waitFor();
+  await minji.page.locator('[data-do=second-factor]').waitFor();
   await minji.page.locator('summary').getByText('Your bots').click();
   await minji.page.locator('[data-do=create-bot]').click();
   await dialog(minji).locator('[name=user]').fill(id('ci'));
