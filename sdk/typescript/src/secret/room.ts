@@ -59,8 +59,8 @@ export class SecretRoom {
   #changedSeq = 0;
   #mendedSeq = 0;
   #isSettled = false;
-  /** Pushes lag: who has joined before a send was called must be able to read it. */
-  #mayLag = false;
+  /** The cids of sends since the last read of the log began. Pushes lag, and who has joined before must be able to read them. */
+  readonly #newerThanLog = new Set<string>();
   #attempt: Attempt | undefined;
   #failures = 0;
   #isRunning = false;
@@ -104,7 +104,7 @@ export class SecretRoom {
   async send(payload: Payload): Promise<Sent> {
     const { result } = await this.#inTurn('', async () => {
       await admit(this.#device, this.#store, this.#walk, payload);
-      this.#mayLag = true;
+      this.#newerThanLog.add(payload.cid);
       return this.#outbox.add(payload);
     });
     this.#wake();
@@ -182,14 +182,14 @@ export class SecretRoom {
   /** Resolves with the time until the next step, or null if none is due. */
   async #step(): Promise<number | null> {
     let attempt = await this.#nextAttempt();
-    if (attempt && this.#mayLag && this.#isSettled) return this.#readToEnd();
+    if (attempt && this.#newerThanLog.has(attempt.payload.cid) && this.#isSettled) return this.#readToEnd();
     const state = await this.#store.state();
     if (state.pending !== null) return this.#submit(state.pending);
     const isReady = this.#isSettled && state.revision !== null && !isPathDue(state);
     if (this.#isDue || this.#changedSeq > this.#mendedSeq || (attempt && !isReady)) {
       this.#isDue = false;
       this.#isSettled = false;
-      this.#mayLag = false;
+      this.#newerThanLog.clear();
       const view = await this.#catchUp();
       if (view === null) return null;
       attempt = await this.#nextAttempt();
@@ -202,14 +202,14 @@ export class SecretRoom {
         if (mended.is === 'wait' || attempt === undefined) return mended.waitMs;
       }
     }
-    if (attempt !== undefined) return this.#send(attempt.payload);
+    if (attempt !== undefined) return this.#newerThanLog.has(attempt.payload.cid) ? 0 : this.#send(attempt.payload);
     this.#failures = 0;
     return null;
   }
 
   /** It costs less than `#catchUp`, whose response has all devices of the room. */
   async #readToEnd(): Promise<number> {
-    this.#mayLag = false;
+    this.#newerThanLog.clear();
     await this.#walk.to(Infinity).catch(() => this.check());
     return 0;
   }

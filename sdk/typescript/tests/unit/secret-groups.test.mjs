@@ -43,6 +43,46 @@ test('the next sender removes a device that has lost its right, which decrypts n
   for (const saved of kept) await assert.rejects(decrypt(loadGroup(saved), server.log.at(-1).content.data), InvalidMls);
 });
 
+test('who joins before a send reads it, although the sender was loading an older state of the room', async (t) => {
+  const [server, minji] = await talking(t, 'minji');
+  const jun = await device(t, server, 'jun');
+  minji.client.push = () => {};
+  let sent;
+  // The first is that of the connect, the second that of the room's own check.
+  next(server, 'secret_room', (_, carryOut) => {
+    next(server, 'secret_room', async (_, carryOut) => {
+      const older = structuredClone(carryOut());
+      server.join('jun');
+      sent = minji.send({ text: 'welcome', cid: 'c-welcome' });
+      await until(async () => (await minji.stored()).includes('c-welcome'));
+      return older;
+    });
+    return carryOut();
+  });
+  minji.offline();
+  minji.client.connect();
+  await until(() => sent !== undefined);
+  await sent;
+  assert.deepEqual(await jun.texts(), ['(earlier)', 'welcome']);
+});
+
+test('a message is sent although newer ones are added during each read of the log', async (t) => {
+  const [server, minji] = await talking(t, 'minji', 'jun');
+  const [sends, before] = [[], requests(server, 'secret_send').length];
+  server.intercept = async ({ session, operation }, carryOut) => {
+    const isWaiting = requests(server, 'secret_send').length === before;
+    if (session === 'minji' && operation === 'history' && isWaiting && sends.length < 10) {
+      const cid = `c-newer-${sends.length}`;
+      sends.push(minji.send({ text: 'newer', cid }));
+      await until(async () => (await minji.stored()).includes(cid));
+    }
+    return carryOut();
+  };
+  await minji.send('first');
+  await Promise.all(sends);
+  assert.equal(sends.length, 1);
+});
+
 test('a message that a commit overtakes is encrypted again, under its cid', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun', 'ara');
   next(server, 'secret_send', async (_, carryOut) => {
