@@ -61,7 +61,11 @@ test('a forward makes the chat with oneself, which Ctrl+K then finds', async () 
   await haru.page.locator('dialog').waitFor({ state: 'detached' });
   await haru.page.keyboard.press('Control+k');
   await haru.page.locator('dialog input').fill('Haru');
-  await haru.page.getByRole('option').filter({ hasText: 'Chat with myself' }).click();
+  // The list is drawn again between press and release, as when the server's suggestions arrive.
+  await haru.page.getByRole('option').filter({ hasText: 'Chat with myself' }).hover();
+  await haru.page.mouse.down();
+  await haru.page.locator('dialog input').dispatchEvent('input');
+  await haru.page.mouse.up();
   await haru.page.locator('.room-head h1').getByText('Chat with myself').waitFor();
   await haru.rowOf('soup').locator('.forwarded').waitFor();
 });

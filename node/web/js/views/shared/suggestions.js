@@ -68,7 +68,7 @@ export function suggestions(input, { label, row, pick }) {
     items = next;
     active = Math.max(first, kept);
     shownFor = input.value;
-    list.replaceChildren(...items.map((item, index) => h('li', { id: `${id}-${index}`, role: 'option' }, row(item))));
+    drawOptions();
     const open = items.length > 0;
     list.hidden = !open;
     // A field can have several lists, of which one is open.
@@ -77,6 +77,19 @@ export function suggestions(input, { label, row, pick }) {
     const words = open ? t('suggestions.count', { n: items.length }) : '';
     if (status.textContent !== words) status.textContent = words;
     mark();
+  }
+
+  /** An option that is replaced between press and release gets no click, so unchanged ones stay. */
+  function drawOptions() {
+    const before = [...list.children];
+    items.forEach((item, index) => {
+      const option = h('li', { id: `${id}-${index}`, role: 'option' }, row(item));
+      const old = before[index];
+      old?.removeAttribute('aria-selected');
+      if (!old) list.append(option);
+      else if (!old.isEqualNode(option)) old.replaceWith(option);
+    });
+    for (const old of before.slice(items.length)) old.remove();
   }
 
   function mark() {
