@@ -37,8 +37,8 @@ export function personDialog(app, user, closeAll = () => {}) {
     draw(app.store.state);
     read(app, user)
       .then((answer) => {
+        // The paint that `read` has caused shows it. Drawing at once could replace a pressed button.
         profile = answer;
-        draw(app.store.state);
       })
       .catch(() => {});
     return el;
