@@ -60,7 +60,7 @@ spec:
             matchLabels: { app: madang-gateway }
       containers:
         - name: madang
-          image: madang:0.3.0
+          image: madang:0.4.0
           # Give gateways the settings of the nodes: they log users in, check limits and send mail.
           env:
             - { name: MADANG_GATEWAY__ENABLED, value: "true" }

@@ -78,7 +78,7 @@ spec:
             matchLabels: { app: madang }
       containers:
         - name: madang
-          image: madang:0.3.0
+          image: madang:0.4.0
           # The image sets the data folder and the address for clients.
           env:
             - name: POD_NAME
@@ -165,7 +165,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: backup
-              image: madang:0.3.0
+              image: madang:0.4.0
               args: [backup, "s3://chat-backups/madang", --keep, "14"]
               env:
                 - name: MADANG_PEER__SEEDS

@@ -36,7 +36,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: recover
-          image: madang:0.3.0
+          image: madang:0.4.0
           # If the nodes keep uploaded files in a store, copy their MADANG_FILES__… variables here.
           # For a backup, copy those of the CronJob in madang.yaml, and write:
           #   args: [restore, "s3://chat-backups/madang", --set-aside]

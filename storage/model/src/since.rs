@@ -126,6 +126,13 @@ features! {
         Gateways,
         /// Secret rooms, the devices of users and their key packages, and reports with unverified words.
         SecretRooms;
+    13:
+        /// META stores the settings of the cluster that each machine names.
+        ClusterSettings,
+        /// Sessions are reauthenticated, changes of an account are announced, and wrong passwords are counted.
+        GuardedAccounts,
+        /// A product decides who may delete an account, set a picture or a status, change messages, and upload.
+        FinerPermits;
 }
 
 impl Since {
