@@ -52,6 +52,7 @@ pub use integrity::replica_check::name_program;
 pub use leader_tasks::shard_changes::ShardChanges;
 pub use madang_link::is_gateway;
 pub use madang_model::disk_space::{DiskSpace, DiskState};
+pub use membership::newcomer::NewcomerPlace;
 pub use operators::client::{OLDER_RELEASE, Operator};
 pub use operators::requests::NOT_A_MEMBER;
 pub use options::{
@@ -66,7 +67,7 @@ pub use peers::gateways::GatewayInfo;
 pub use peers::health::{ClusterHealth, FileCopying, RelayedLink, StorageHealth};
 pub use peers::holdings::{FileCount, FileReporter, NodeFiles, ShardFiles};
 pub use peers::message::{ClientLoad, FormatView};
-pub use peers::overview::{AutomaticShards, GroupView, NodeView, Overview};
+pub use peers::overview::{AutomaticShards, GroupView, NodeView, Overview, SettingsView};
 pub use peers::release::NodeRelease;
 pub use peers::round_trips::RoundTrip;
 pub use peers::service::{PeerService, ServiceId};

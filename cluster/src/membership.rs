@@ -1,6 +1,6 @@
 //! This node as a member of its cluster: it follows META, finds and links the other nodes, compares clocks
 //! with them, switches to newer formats, and notices an old copy of its folder, or that its cluster
-//! was replaced. A gateway has only `meta_puller`, `gateway_discovery` and the comparison of clocks.
+//! was replaced or must yield. A gateway has only `meta_puller`, `gateway_discovery` and the comparison of clocks.
 
 pub(crate) mod clock_comparison;
 pub(crate) mod discovery;
@@ -14,5 +14,6 @@ pub(crate) mod members;
 pub(crate) mod meta_follower;
 pub(crate) mod meta_puller;
 mod new_shards;
+pub(crate) mod newcomer;
 pub(crate) mod old_copy;
 pub(crate) mod successor;

@@ -12,6 +12,7 @@ mod import;
 mod operator;
 pub mod output;
 mod recover;
+mod replaces;
 mod serve;
 mod set_aside;
 mod settings;

@@ -9,7 +9,7 @@ use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
-use super::successor;
+use super::{newcomer, successor};
 use crate::error::ClusterError;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::replication::identity::Identity;
@@ -90,7 +90,23 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
         }
         if row.version > 0 {
             membership.update_links();
+            yield_if_newcomer(&membership).await;
         }
+    }
+}
+
+/// If another cluster was met in this round, finds out whether this node has to leave the place to it.
+async fn yield_if_newcomer(membership: &Membership) {
+    let rival = membership.rival.lock().take();
+    if rival.is_none() && membership.other_clusters.lock().is_empty() {
+        return;
+    }
+    let (router, groups) = (&membership.router, &membership.router.groups);
+    let (row, seeds) = (router.meta.now(), &groups.options().peers.seeds);
+    if let Err(ClusterError::Misfit(why)) =
+        newcomer::check(router.peers.links(), groups.log(), &row, seeds, rival).await
+    {
+        membership.refused_for(why);
     }
 }
 

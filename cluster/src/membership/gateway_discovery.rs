@@ -10,7 +10,7 @@ use madang_link::PROTOCOL_VERSION;
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
-use crate::peers::message::{OperatorAnswer, OperatorRequest};
+use crate::peers::message::{OperatorAnswer, OperatorRequest, Succession};
 
 /// The pause between rounds.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
@@ -38,27 +38,42 @@ async fn look(membership: &Membership) -> Result<(), String> {
     let missing = row.alive().filter(|(id, _)| !linked.contains(id));
     let mut addresses: BTreeSet<String> = missing.map(|(_, node)| node.peer.clone()).collect();
     if addresses.is_empty() {
+        membership.other_clusters.lock().clear();
         return Ok(());
     }
     addresses.extend(router.groups.options().peers.seeds.iter().cloned());
     let who = OperatorRequest::Who;
     let answers = join_all(addresses.iter().map(|address| peers.ask_address(address, &who))).await;
-    let (mut member, mut has_stranger) = (None, false);
+    let (mut member, mut strangers) = (None, Vec::new());
     for (address, answer) in addresses.iter().zip(answers) {
         let Some(OperatorAnswer::Member(view)) = answer else { continue };
         if view.cluster_id != router.identity.cluster_id {
-            has_stranger = true;
+            strangers.push((address, view.peers.len()));
             continue;
         }
         // A seed may be a name for several nodes.
         membership.heard_of(&view, view.peers.get(&view.node).map_or(address, |(_, own)| own));
         member = Some(address);
     }
+    *membership.other_clusters.lock() = strangers.iter().map(|(address, _)| String::clone(address)).collect();
     membership.update_links();
     if !peers.linked().is_empty() {
         return Ok(());
     }
-    let Some(member) = member else { return if has_stranger { Err(REPLACED.to_owned()) } else { Ok(()) } };
+    let Some(member) = member else {
+        let succession = OperatorRequest::CheckSuccession { cluster_id: row.cluster_id, members: Vec::new() };
+        for (address, nodes) in strangers {
+            // One new node leaves three or more their majority, which may only be restarting.
+            let may_return = nodes == 1 && row.alive().count() > 2;
+            if !may_return
+                || peers.ask_address(address, &succession).await
+                    == Some(OperatorAnswer::Succession(Succession::Named))
+            {
+                return Err(REPLACED.to_owned());
+            }
+        }
+        return Ok(());
+    };
     match peers.ask_address(member, &OperatorRequest::Gateway { protocol: PROTOCOL_VERSION }).await {
         Some(OperatorAnswer::GatewayRefused(why)) => Err(why),
         _ => Ok(()),

@@ -33,6 +33,8 @@ pub(crate) struct Membership {
     refused: watch::Sender<Option<String>>,
     /// The addresses of seeds and members at which a node of another cluster answered when they were asked last.
     pub(crate) other_clusters: Mutex<BTreeSet<String>>,
+    /// The members of another cluster that has looked for one of them here since the last round of discovery.
+    pub(super) rival: Mutex<Option<Vec<String>>>,
 }
 
 impl Membership {
@@ -53,6 +55,7 @@ impl Membership {
             stamp,
             refused,
             other_clusters: Mutex::default(),
+            rival: Mutex::default(),
         }
     }
 

@@ -17,10 +17,10 @@ use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::{MetaRefusal, Refusal};
 use madang_rules::meta::MetaRow;
 use madang_storage::LogStore;
-use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
+use super::successor::{is_member, save};
 use crate::error::ClusterError;
 use crate::peers::message::{OperatorAnswer, OperatorRequest, decode, encode};
 
@@ -74,9 +74,7 @@ pub(crate) async fn renew(log: &LogStore, format: u32) -> Result<Option<FolderSt
     };
     let stamp = before.unwrap_or(FolderStamp { count: 0, mark: 0 }).next(rand::random());
     let bytes = rmp_serde::to_vec(&stamp).map_err(|error| odd(&error))?;
-    let (done, saved) = oneshot::channel();
-    log.put_meta(STAMP, Bytes::from(bytes), Box::new(move |result| drop(done.send(result))));
-    saved.await.map_err(|_| StorageError::Closed)??;
+    save(log, STAMP, Bytes::from(bytes)).await?;
     Ok(Some(stamp))
 }
 
@@ -90,9 +88,12 @@ pub(crate) async fn check(
 ) -> Result<(), ClusterError> {
     let question = encode(&OperatorRequest::CheckFolder { node, stamp })?;
     let answers = row.peers_of(node).map(|(_, peer)| links.ask(&peer.peer, question.clone(), ASKED_WITHIN));
-    for answer in join_all(answers).await.into_iter().flatten() {
-        if let Ok(OperatorAnswer::Decided(Err(refusal))) = decode(&answer)
+    for (answer, (_, peer)) in join_all(answers).await.into_iter().zip(row.peers_of(node)) {
+        // Another cluster takes the stamp for that of its own node with this id.
+        if let Ok(answer) = answer
+            && let Ok(OperatorAnswer::Decided(Err(refusal))) = decode(&answer)
             && is_about_copy(&refusal)
+            && is_member(links, row, &peer.peer).await
         {
             return Err(ClusterError::Misfit(refusal.to_string()));
         }

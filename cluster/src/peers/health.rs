@@ -82,7 +82,8 @@ impl ClusterHealth {
         let mut found = Vec::new();
         found.extend(self.other_clusters.iter().map(|address| {
             format!(
-                "stop the node at {address}, and start it with an empty folder: it belongs to another cluster"
+                "stop the node at {address}, or these nodes: it belongs to another cluster. Find out which of the two \
+                 has the data that you need before you empty a folder"
             )
         }));
         if self.awaits_seeds {

@@ -310,11 +310,18 @@ pub(crate) enum OperatorRequest {
     /// From a node that has joined and waits for META's state: was it removed meanwhile?
     #[serde(rename = "156")]
     CheckRemoved { node: u64 },
-    /// From a node of another cluster: was yours restored or recovered from that one?
+    /// From a node of format 12 in another cluster, which ends for good if so: has yours replaced that one?
     #[serde(rename = "230")]
     CheckReplaced {
         #[serde(with = "serde_id")]
         cluster_id: [u8; 16],
+    },
+    /// From a node or gateway of the cluster with this id, whose nodes have these addresses: what is yours to that one?
+    #[serde(rename = "231")]
+    CheckSuccession {
+        #[serde(with = "serde_id")]
+        cluster_id: [u8; 16],
+        members: Vec<String>,
     },
     /// Which release does this node run?
     #[serde(rename = "190")]
@@ -375,6 +382,9 @@ pub(crate) enum OperatorAnswer {
     /// Whether the cluster of the node that answers has replaced the one that was named.
     #[serde(rename = "230")]
     Replaced(bool),
+    /// What that cluster is to the one that was named.
+    #[serde(rename = "231")]
+    Succession(Succession),
     /// The release that the node runs.
     #[serde(rename = "190")]
     Release(NodeRelease),
@@ -398,6 +408,20 @@ pub struct FormatView {
     /// When the cluster switches to the newest format by itself, if no node goes back to an older release, in
     /// milliseconds from now. `None`: a node or an operator has to do something first.
     pub switches_in_ms: Option<u64>,
+}
+
+/// What a cluster is to another.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Succession {
+    /// It has no claim to its place.
+    #[serde(rename = "1")]
+    Unclaimed,
+    /// It was restored or recovered from it, and has several nodes.
+    #[serde(rename = "2")]
+    Grown,
+    /// The operator has said that it replaces it.
+    #[serde(rename = "3")]
+    Named,
 }
 
 /// A cluster, as one of its members knows it.

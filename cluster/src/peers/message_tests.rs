@@ -187,6 +187,9 @@ fn what_is_said_about_shards_never_changes() {
     let replaced = format!("81a332333091c410{}", "07".repeat(16));
     check(&OperatorRequest::CheckReplaced { cluster_id: [7; 16] }, &replaced);
     check(&OperatorAnswer::Replaced(true), "81a3323330c3");
+    let succession = OperatorRequest::CheckSuccession { cluster_id: [7; 16], members: vec!["a".to_owned()] };
+    check(&succession, &format!("81a332333192c410{}91a161", "07".repeat(16)));
+    check(&OperatorAnswer::Succession(super::message::Succession::Named), "81a3323331a133");
     check(&OperatorAnswer::ShardsRefused("a".to_owned()), "81a3313534a161");
     check(&OperatorAnswer::ShardUsage(usage.into()), "81a33135358101920203");
 }

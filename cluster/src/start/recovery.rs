@@ -110,6 +110,11 @@ impl Recovery {
         self.meta.cluster_id.iter().map(|byte| format!("{byte:02x}")).collect()
     }
 
+    /// The newest state of META in the folders.
+    pub fn meta(&self) -> &MetaRow {
+        &self.meta
+    }
+
     /// What is known of each shard.
     pub fn shards(&self) -> &[RecoveredShard] {
         &self.shards

@@ -11,7 +11,7 @@ use madang_link::PROTOCOL_VERSION;
 use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command::NewNode;
-use madang_rules::meta::{self, META_KEY, MetaRow};
+use madang_rules::meta::{self, ClusterOrigin, META_KEY, MetaRow};
 use madang_rules::slots::SlotMap;
 use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
@@ -23,6 +23,7 @@ use crate::backup::row_check::meta_row;
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::membership::meta_follower::remember;
+use crate::membership::newcomer;
 use crate::replication::identity::Identity;
 use crate::replication::raft::{GroupState, RestoredGroup};
 
@@ -58,6 +59,7 @@ impl Restore {
             return Err(ClusterError::Misfit(why));
         }
         note(&log, true).await?;
+        newcomer::mark(&log, &before).await?;
         let (cluster_id, incarnation) = (rand::random(), rand::random());
         // Its addresses are those of its first start.
         let node = NewNode {
@@ -75,6 +77,12 @@ impl Restore {
         let identity =
             Identity { node: ONLY_NODE, cluster_id, incarnation, shards: row.slots().first_shards() };
         Ok(Self { log, state, identity, row })
+    }
+
+    /// Names the cluster whose nodes end for good when they meet the new one.
+    pub fn replacing(mut self, cluster_id: Option<[u8; 16]>) -> Self {
+        self.row.replaced = cluster_id.map(ClusterOrigin);
+        self
     }
 
     /// The id of the new cluster, as hexadecimal text.

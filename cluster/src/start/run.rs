@@ -21,7 +21,7 @@ use crate::clock::ClusterClock;
 use crate::error::ClusterError;
 use crate::membership::members::{Membership, describe};
 use crate::membership::meta_follower::recall;
-use crate::membership::{meta_follower, meta_puller, old_copy, successor};
+use crate::membership::{meta_follower, meta_puller, newcomer, old_copy, successor};
 use crate::node_parts::NodeParts;
 use crate::options::{ClusterOptions, GatewayOptions};
 use crate::peer_requests::PeerRequests;
@@ -86,10 +86,12 @@ pub(crate) async fn run(
     let format = place.row.as_ref().map_or(0, MetaRow::format_version);
     let stamp = old_copy::renew(&log, format).await?;
     if let Some(row) = &place.row {
-        let checks = (successor::check(&links, &log, row, node), old_copy::check(&links, row, node, stamp));
-        // A successor takes the stamp for that of its own node with this id, so its verdict on it comes second.
-        let (replaced, copied) = tokio::join!(checks.0, checks.1);
-        replaced.and(copied)?;
+        let (replaced, yielded, copied) = tokio::join!(
+            successor::check_at_start(&links, &log, row, node),
+            newcomer::check(&links, &log, row, &peers.seeds, None),
+            old_copy::check(&links, row, node, stamp),
+        );
+        replaced.and(yielded).and(copied)?;
     }
     links.set_stamp(stamp);
     links.activate(LinkIdentity { cluster_id, node, incarnation, shards }).await?;
@@ -279,6 +281,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         has_automatic_shards: false,
         community: Default::default(),
         lead_region: String::new(),
+        replaced: None,
     }
 }
 

@@ -16,6 +16,7 @@ use madang_storage::{DataDisk, FileStore};
 
 use super::operator::wait;
 use super::output::{note, print};
+use super::replaces::ReplacesFlag;
 use super::set_aside::SetAsideFlag;
 use super::settings::{SettingFlags, path};
 use crate::config::{Config, unused_shards};
@@ -43,6 +44,9 @@ pub(super) struct RecoverArgs {
     old_data: SetAsideFlag,
 
     #[command(flatten)]
+    old_cluster: ReplacesFlag,
+
+    #[command(flatten)]
     settings: SettingFlags,
 }
 
@@ -63,6 +67,7 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
     note("reading the folders\n");
     let mut folders = args.folders.clone();
     let mut recovery = read(&config, &folders, note)?;
+    wait(args.old_cluster.check(&config, recovery.meta()))?;
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
     if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
         bail!(
@@ -89,7 +94,7 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
             .map(|options| Bucket::new(&BucketOptions { folder: old.clone(), ..options }))
             .transpose()?;
         let missing = copy_files(&config, &folders, store, &files).await?;
-        restore.finish().await?;
+        restore.replacing(args.old_cluster.replaces).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
                 "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"

@@ -1,5 +1,5 @@
 //! Promise: `madang recover` gives one consistent cluster from folders of any ages, also from damaged ones, and the nodes of
-//! the old cluster do not serve beside it.
+//! a cluster that it replaces do not serve beside it. A working majority yields to no new cluster unless it is named.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,21 +8,30 @@ use std::process::Command;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{ClientPage, HttpClient, SendMessage, ServerPush};
+use madang_loadtest::local::SECRET;
 use madang_loadtest::meters::counted;
 use madang_test_support::ask_until;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::damage;
 use madang_tests::node::binary;
 use madang_tests::people::{LIMIT, PASSWORD, Person, messages, read_forwards};
+use madang_tests::release::{PREVIOUS, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
 /// Runs a command that writes a new cluster into `data_dir`, and returns all that it prints.
 fn begin_cluster(command: &[&str], folders: &[&Path], data_dir: &Path) -> Result<String, String> {
-    let ran =
-        Command::new(binary()).args(command).args(folders).arg("--data-dir").arg(data_dir).output().unwrap();
+    let mut program = Command::new(binary());
+    program.env("MADANG_PEER__SECRET", SECRET);
+    let ran = program.args(command).args(folders).arg("--data-dir").arg(data_dir).output().unwrap();
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
     if ran.status.success() { Ok(said) } else { Err(said) }
+}
+
+/// The same with the folder and the address of the first node, but without seeds.
+fn begin_at_first_node(cluster: &TestCluster, command: &[&str], from: &Path) -> Result<String, String> {
+    let address = format!("peer.listen={}", cluster.node(0).peer());
+    begin_cluster(&[command, &["--set", &address]].concat(), &[from], cluster.node(0).data_dir())
 }
 
 fn copy(folder: &Path, name: &str) -> PathBuf {
@@ -222,15 +231,125 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
     }
 }
 
+/// Three nodes of this program, and a backup that lacks the user `after`. The first node is dead.
+async fn after_a_backup_and_a_death(program: Option<&Path>) -> (TestCluster, PathBuf) {
+    let settings = vec![("MADANG_RAFT__SHARDS".to_owned(), "1".to_owned())];
+    let mut cluster = TestCluster::prepare(3, Ground { settings, ..Ground::default() });
+    (0..3).for_each(|node| cluster.node_mut(node).run_by(program));
+    cluster.start_all();
+    cluster.wait_whole(WHOLE_WITHIN).await;
+    let backup = cluster.node(0).data_dir().with_extension("backup");
+    cluster.node(0).operate(&["backup", backup.to_str().unwrap()]);
+    Person::sign_up(&cluster.node(0).url(), "after").await;
+    cluster.node_mut(0).kill();
+    cluster.node_mut(0).run_by(None);
+    (cluster, backup)
+}
+
+/// The first node ends, and does not start again. The others serve all that they had.
+async fn check_first_node_yields(cluster: &mut TestCluster) {
+    let ended = cluster.node_mut(0).wait_end(LIMIT).await;
+    assert_eq!(cluster.restart_ended(), [""; 0]);
+    assert!(ended.is_some_and(|status| !status.success()), "the new node has ended: {ended:?}");
+    let (_, said) = cluster.node_mut(0).start_or_refuse(LIMIT).await.unwrap_err();
+    assert!(said.contains("still works") && said.contains("empty data folder"), "{said}");
+    for url in cluster.urls().into_iter().skip(1).chain(cluster.gateways().into_iter().map(|(_, url)| url)) {
+        assert!(log_in(&url, "after").await.is_some(), "{url}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_cluster_begins_in_the_place_of_one_that_works_but_a_trial_runs_beside_it() {
+    let (mut cluster, backup) = after_a_backup_and_a_death(None).await;
+    let data_dir = cluster.node(0).data_dir().to_owned();
+    let seeds = format!("peer.seeds={}", cluster.node(1).peer());
+    for (command, from) in [("restore", &backup), ("recover", &data_dir)] {
+        let by_address = begin_at_first_node(&cluster, &[command, "--set-aside"], from);
+        let by_seed = begin_cluster(&[command, "--set-aside", "--set", &seeds], &[from], &data_dir);
+        for said in [by_address.unwrap_err(), by_seed.unwrap_err()] {
+            assert!(said.contains("still works") && said.contains("empty data folder"), "{said}");
+        }
+        assert!(data_dir.join("log").is_dir(), "a refusal moves nothing");
+    }
+
+    let mut trial = TestCluster::prepare(1, Ground::default());
+    let said = begin_at_first_node(&trial, &["restore"], &backup).unwrap();
+    assert!(said.contains("old passwords and used recovery codes work again"), "{said}");
+    trial.node_mut(0).start_alone();
+    trial.node_mut(0).wait_ready(WHOLE_WITHIN).await;
+
+    // Without seeds it forms a cluster, and hears of the old one only from that.
+    cluster.node(0).wipe();
+    cluster.node_mut(0).start_alone();
+    check_first_node_yields(&mut cluster).await;
+    Person::sign_up(&trial.node(0).url(), "after").await;
+}
+
+/// The old nodes are down during the restore, and each comes back when it has no majority yet.
+async fn check_restored_node_yields_later(cluster: &mut TestCluster, backup: &Path) {
+    cluster.kill_all();
+    begin_at_first_node(cluster, &["restore", "--set-aside"], backup).unwrap();
+    cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+    cluster.node_mut(1).start();
+    for url in &cluster.urls()[..2] {
+        ask_until("the two clusters have met", LIMIT, async || {
+            assert_eq!(cluster.restart_ended(), [""; 0]);
+            counted([url.as_str()], "madang_other_cluster_nodes").await == Some(1)
+        })
+        .await;
+    }
+    cluster.node_mut(2).start();
+    check_first_node_yields(cluster).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_node_yields_to_a_majority_that_comes_back_and_its_gateway_waits_for_that() {
+    let (mut cluster, backup) = after_a_backup_and_a_death(None).await;
+    cluster.add_gateways(1).await;
+    check_restored_node_yields_later(&mut cluster, &backup).await;
+
+    // Once another node has joined it, the old cluster does not begin to run beside it, but loses nothing.
+    cluster.kill_all();
+    cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+    let gateway = cluster.gateways().remove(0).1;
+    let others = async || counted([gateway.as_str()], "madang_other_cluster_nodes").await;
+    ask_until("the gateway has met only the new node, and waits", LIMIT, async || others().await == Some(1))
+        .await;
+    assert_eq!(cluster.restart_ended(), [""; 0]);
+    cluster.node(2).wipe();
+    cluster.node_mut(2).start_and_wait(WHOLE_WITHIN).await;
+    let (_, said) = cluster.node_mut(1).start_or_refuse(LIMIT).await.unwrap_err();
+    assert!(said.contains("a cluster of several nodes"), "{said}");
+    assert!(
+        cluster.gateway_mut(0).wait_end(LIMIT).await.is_some(),
+        "the gateway ends, to join the new cluster"
+    );
+    cluster.kill_all();
+    cluster.node_mut(1).start();
+    ask_until("the old node runs", LIMIT, async || cluster.report_of(1).await.is_some()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_node_yields_to_a_majority_of_the_release_before() {
+    let Some(before) = Release::find(PREVIOUS) else { return };
+    let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
+    check_restored_node_yields_later(&mut cluster, &backup).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
     let mut cluster = TestCluster::on_loopback(3).await;
     let data_dir = cluster.node(0).data_dir().to_owned();
+    let id = cluster.report().await.cluster;
     cluster.node_mut(0).kill();
-    cluster.node_mut(2).kill();
     let folder = data_dir.with_extension("old");
     fs::rename(&data_dir, &folder).unwrap();
-    begin_cluster(&["recover"], &[&folder], &data_dir).unwrap();
+    for (wrong, why) in [("7", "32 hexadecimal digits"), (&"7".repeat(32), "still works")] {
+        let said = begin_at_first_node(&cluster, &["recover", "--replaces", wrong], &folder).unwrap_err();
+        assert!(said.contains(why), "{said}");
+    }
+    begin_at_first_node(&cluster, &["recover", "--replaces", &id], &folder).unwrap();
+    cluster.node_mut(2).kill();
     cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
 
     let ended = cluster.node_mut(1).wait_end(LIMIT).await;
@@ -249,7 +368,7 @@ async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
     cluster.node(1).wipe();
     cluster.node_mut(1).start_alone();
     let url = cluster.node(0).url();
-    let others = async || counted([url.as_str()].into_iter(), "madang_other_cluster_nodes").await;
+    let others = async || counted([url.as_str()], "madang_other_cluster_nodes").await;
     ask_until("the metric counts it", LIMIT, async || others().await == Some(1)).await;
     let (said, address) = (cluster.node(0).output(&["status"]), cluster.node(1).peer());
     assert!(said.contains(&format!("stop the node at {address}")), "{said}");
@@ -264,7 +383,7 @@ async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn recover_and_restore_set_the_old_data_aside_within_the_data_folder() {
-    let secret = vec![("MADANG_PEER__SECRET".to_owned(), madang_loadtest::local::SECRET.to_owned())];
+    let secret = vec![("MADANG_PEER__SECRET".to_owned(), SECRET.to_owned())];
     let mut cluster = TestCluster::form(1, Ground { settings: secret, ..Ground::default() }).await;
     let (url, data_dir) = (cluster.node(0).url(), cluster.node(0).data_dir().to_owned());
     let backup = data_dir.join("backups");

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::Context;
-use madang_cluster::{Restore, unpack_part};
+use madang_cluster::{Restore, meta_row, unpack_part};
 use madang_storage::FileStore;
 
 use super::manifest::{BackupManifest, BackupObject};
@@ -12,6 +12,7 @@ use super::progress::BackupProgress;
 use super::target::{BackupTarget, ChosenBackup};
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note, print};
+use crate::cli::replaces::ReplacesFlag;
 use crate::cli::set_aside::SetAsideFlag;
 use crate::config::{Config, unused_shards};
 use crate::serve::{data_disk, open_stores};
@@ -23,9 +24,14 @@ pub(in crate::cli) struct RestoreArgs {
 
     #[command(flatten)]
     old_data: SetAsideFlag,
+
+    #[command(flatten)]
+    old_cluster: ReplacesFlag,
 }
 
-pub(in crate::cli) fn restore(RestoreArgs { chosen, old_data }: RestoreArgs) -> anyhow::Result<CommandEnd> {
+pub(in crate::cli) fn restore(
+    RestoreArgs { chosen, old_data, old_cluster }: RestoreArgs,
+) -> anyhow::Result<CommandEnd> {
     let loaded = chosen.settings.layers()?.load()?;
     let (shards_set, config) = (loaded.shards_set(), loaded.config);
     let target = BackupTarget::open(&chosen.place, &config)?;
@@ -33,9 +39,10 @@ pub(in crate::cli) fn restore(RestoreArgs { chosen, old_data }: RestoreArgs) -> 
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
         let (meta, shards) = manifest.groups.split_first().context("the backup has no groups")?;
         let meta = target.rows(meta).await?;
+        old_cluster.check(&config, &meta_row(&meta)?).await?;
         old_data.carry_out(&config)?;
         let (log, state) = open_stores(&config).await?;
-        let restore = Restore::begin(log, state, &meta).await?;
+        let restore = Restore::begin(log, state, &meta).await?.replacing(old_cluster.replaces);
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());
         let mut written = 0;
@@ -84,6 +91,8 @@ fn report(name: &str, manifest: &BackupManifest, data_dir: &Path) -> String {
     let (rows, files, data_dir) = (manifest.rows(), manifest.files.len(), data_dir.display());
     format!(
         "{name} is restored into {data_dir}: {rows} rows and {files} files\n\
+         Accounts are as they were then: old passwords and used recovery codes work again, and so do server keys that \
+         were revoked since. Tell the users, and revoke those keys again.\n\
          Start this node, then those that join it, with empty folders. Everybody has to log in again.\n"
     )
 }

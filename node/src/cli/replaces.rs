@@ -1,0 +1,44 @@
+//! Keeps `madang restore` and `madang recover` from taking the place of a cluster that works, unless a flag names it.
+
+use madang_cluster::NewcomerPlace;
+use madang_rules::meta::MetaRow;
+
+use super::output::note;
+use crate::config::Config;
+use crate::serve::{SecretForms, link_client};
+
+#[derive(Debug, clap::Args)]
+pub(super) struct ReplacesFlag {
+    /// End the cluster with this id for good, even if it works: its nodes exit when they meet the new cluster, and never
+    /// start again with their data. `madang status --json` shows the id
+    #[arg(long, value_name = "CLUSTER", value_parser = cluster_id)]
+    pub(super) replaces: Option<[u8; 16]>,
+}
+
+impl ReplacesFlag {
+    /// Refuses if another cluster works where the node of these settings would run. `before`: whose data it gets.
+    pub(super) async fn check(&self, config: &Config, before: &MetaRow) -> anyhow::Result<()> {
+        let peer = &config.peer;
+        let address =
+            if peer.advertise.is_empty() { peer.listen.to_string() } else { peer.advertise.clone() };
+        let place = NewcomerPlace { address, seeds: &peer.seeds, replaces: self.replaces };
+        match SecretForms::read(config) {
+            Ok(secret) => place.check_is_free(before, &link_client(config, secret.plain.as_ref())).await?,
+            Err(error) => note(&format!("the old cluster is not asked until this node starts: {error}\n")),
+        }
+        if self.replaces != Some(before.cluster_id) && before.alive().count() > 1 {
+            note(&format!(
+                "the data is of cluster {:032x}. Its other nodes can still start, since `--replaces` does not name it\n",
+                u128::from_be_bytes(before.cluster_id)
+            ));
+        }
+        Ok(())
+    }
+}
+
+fn cluster_id(text: &str) -> Result<[u8; 16], &'static str> {
+    let is_id = text.len() == 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let id = u128::from_str_radix(text, 16).ok().filter(|_| is_id);
+    id.map(u128::to_be_bytes)
+        .ok_or("the id of a cluster has 32 hexadecimal digits: see `madang status --json`")
+}
