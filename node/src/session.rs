@@ -21,9 +21,11 @@ mod machine;
 mod machine_tests;
 pub(crate) mod missed_events;
 mod output;
+mod transient_login;
 
 pub use actor::{SessionOptions, SessionParts, WebSocketSession};
 pub use drain_notice::DrainPush;
 pub use frame_encoder::JsonFrames;
 pub use listening::ListeningSession;
 pub use output::{SessionOutput, poll_heard};
+pub(crate) use transient_login::TransientLogin;

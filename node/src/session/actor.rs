@@ -26,6 +26,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
+use super::transient_login::TransientLogin;
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::edge::{Closed, SessionHandler, SessionLink};
 use crate::operations::Operations;
@@ -82,19 +83,19 @@ pub struct SessionOptions {
 pub struct WebSocketSession {
     parts: Arc<SessionParts>,
     live: Option<Rc<SessionShared>>,
-    /// Whether a login is for this connection only.
-    is_transient: bool,
+    /// `None`: a login outlives the connection.
+    transient: Option<Rc<TransientLogin>>,
 }
 
 impl WebSocketSession {
     /// Creates the handler for a new connection.
     pub fn new(parts: Arc<SessionParts>) -> Self {
-        Self { parts, live: None, is_transient: false }
+        Self { parts, live: None, transient: None }
     }
 
     /// The same for a connection that keeps the token of a login from its client, and logs out when it closes.
-    pub(crate) fn with_transient_login(parts: Arc<SessionParts>) -> Self {
-        Self { parts, live: None, is_transient: true }
+    pub(crate) fn with_transient_login(parts: Arc<SessionParts>, login: Rc<TransientLogin>) -> Self {
+        Self { parts, live: None, transient: Some(login) }
     }
 }
 
@@ -117,13 +118,15 @@ impl SessionHandler for WebSocketSession {
         if let Some(live) = &self.live {
             let text_bytes_max = live.parts.options.limits.text_bytes_max;
             let object = expected_bytes::read(text, text_bytes_max, |request| live.may_forward(request));
-            let mut effect = live.machine.borrow_mut().on_object(object, live.room());
-            if let Some(SessionEffect::RunPublic { request: Request::Login(login), .. }) = &mut effect {
-                login.is_transient = self.is_transient;
-            }
+            let effect = live.machine.borrow_mut().on_object(object, live.room());
             live.update_expected_bytes();
-            if let Some(effect) = effect {
-                live.carry_out(effect);
+            match (effect, &self.transient) {
+                (Some(SessionEffect::RunPublic { id, request: Request::Login(login) }), Some(transient)) => {
+                    let answer = Rc::clone(transient).log_in(live.client(), login);
+                    live.answer(id, answer, AfterAnswer::Continue, None);
+                }
+                (Some(effect), _) => live.carry_out(effect),
+                (None, _) => {}
             }
         }
     }

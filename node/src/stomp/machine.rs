@@ -59,7 +59,6 @@ pub(super) struct StompMachine {
 struct OpenSession {
     token: String,
     connected: SessionOpened,
-    ends: AfterConnection,
 }
 
 /// What becomes of the session when the connection ends.
@@ -195,11 +194,9 @@ impl StompMachine {
         out
     }
 
-    /// The last command to the session when the connection is over, if there is one.
-    pub(super) fn farewell(&mut self) -> Option<String> {
+    /// The connection is over.
+    pub(super) fn on_disconnected(&mut self) {
         self.is_over = true;
-        let open = self.open.take().filter(|open| open.ends == AfterConnection::LoggedOut);
-        open.map(|_| json!({ "id": self.next_id(), "logout": {} }).to_string())
     }
 
     fn on_closed(&mut self, close: Close, out: &mut Effects) {
@@ -394,7 +391,7 @@ impl StompMachine {
                     self.devices_id = Some(id);
                     out.push(StompEffect::Command(json!({ "id": id, "sessions": {} }).to_string()));
                 }
-                self.open = Some(OpenSession { token, connected, ends });
+                self.open = Some(OpenSession { token, connected });
             }
             (FrameStep::Resume { .. }, SessionObject { connect: Some(connected), .. }) => {
                 let told = json!({ "connect": connected }).to_string();

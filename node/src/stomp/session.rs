@@ -14,7 +14,7 @@ use super::effect::{StompEffect, Wake};
 use super::machine::{BETWEEN_SESSIONS, StompMachine};
 use super::parser::Parser;
 use crate::edge::{Closed, SessionHandler, SessionLink};
-use crate::session::{SessionOutput, SessionParts, WebSocketSession, poll_heard};
+use crate::session::{SessionOutput, SessionParts, TransientLogin, WebSocketSession, poll_heard};
 
 /// The ping of the session. Clients of STOMP get one of WebSocket, which every WebSocket library answers.
 const PING: &[u8] = b"{}";
@@ -35,6 +35,7 @@ struct StompShared {
     /// What the session says, before it is translated.
     said: SessionLink,
     session: RefCell<WebSocketSession>,
+    login: Rc<TransientLogin>,
     parser: RefCell<Parser>,
     machine: RefCell<StompMachine>,
 }
@@ -49,10 +50,13 @@ impl StompSession {
 impl SessionHandler for StompSession {
     fn on_open(&mut self, link: SessionLink) {
         let connection = format!("stomp-{:016x}", rand::random::<u64>());
+        let login = TransientLogin::new(Arc::clone(&self.parts.public));
+        let session = WebSocketSession::with_transient_login(Arc::clone(&self.parts), Rc::clone(&login));
         let live = Rc::new(StompShared {
             said: link.translated(),
             client: link,
-            session: RefCell::new(WebSocketSession::with_transient_login(Arc::clone(&self.parts))),
+            session: RefCell::new(session),
+            login,
             parser: RefCell::new(Parser::new(self.parts.options.limits.frame_bytes_max)),
             machine: RefCell::new(StompMachine::new(self.subprotocol, connection, Instant::now())),
             parts: Arc::clone(&self.parts),
@@ -87,10 +91,9 @@ impl SessionHandler for StompSession {
 
     fn on_closed(&mut self, why: Closed) {
         if let Some(live) = self.live.take() {
-            let farewell = live.machine.borrow_mut().farewell();
-            let mut session = live.session.borrow_mut();
-            farewell.iter().for_each(|command| session.on_text(command));
-            session.on_closed(why);
+            live.machine.borrow_mut().on_disconnected();
+            live.session.borrow_mut().on_closed(why);
+            live.client.spawn(Rc::clone(&live.login).close());
             // Ends the translation.
             live.said.close(Close::NORMAL);
         }

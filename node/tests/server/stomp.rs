@@ -1,12 +1,15 @@
 //! STOMP over WebSocket. Real clients are in `tests/browser/stomp.test.mjs`.
 
 use futures_util::{SinkExt, StreamExt};
+use madang_protocol::staff::community::SecondFactorPolicy;
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
+use crate::checked_http::Http;
+use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 
 pub(crate) struct StompClient(WebSocketStream<MaybeTlsStream<TcpStream>>);
@@ -110,7 +113,7 @@ async fn a_wrong_frame_is_told_before_the_connection_ends() {
 async fn a_device_that_logs_in_by_password_is_gone_with_its_connection() {
     let node = TestNode::start().await;
     let mut minji = node.newcomer("minji").await;
-    let devices = async |client: &mut crate::client::Client| {
+    let devices = async |client: &mut Client| {
         client.ask("sessions", json!({})).await["sessions"].as_array().unwrap().len()
     };
     assert_eq!(devices(&mut minji).await, 1);
@@ -122,6 +125,45 @@ async fn a_device_that_logs_in_by_password_is_gone_with_its_connection() {
     // Like a phone that loses its network.
     drop(client);
     ask_until("the device is gone", LIMIT, async || devices(&mut minji).await == 1).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_login_ends_also_if_its_connection_closes_before_it_is_connected() {
+    let node = TestNode::start_with(|config| config.limits.sessions_per_user_max = 2).await;
+    let first = node.newcomer("minji").await;
+    let mut minji = node.again("minji").await;
+    let token = first.token.clone();
+    drop(first);
+    let mut client = StompClient::open(&node).await;
+    client.say(&format!("CONNECT\nlogin:minji\npasscode:{PASSWORD}\n\n\0NONSENSE\n\n\0")).await;
+    client.refused().await;
+    drop(client);
+    // That the first device is displaced shows that the login has happened.
+    ask_until("one device is left", LIMIT, async || {
+        minji.ask("sessions", json!({})).await["sessions"].as_array().unwrap().len() == 1
+    })
+    .await;
+    assert!(!is_logged_in(&node, &token).await);
+}
+
+async fn is_logged_in(node: &TestNode, token: &str) -> bool {
+    Http::new().get(node.url("/v1/me")).bearer_auth(token).send().await.unwrap().status().is_success()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_login_that_lacks_a_demanded_factor_displaces_no_device() {
+    let node = TestNode::start_with(|config| {
+        config.limits.sessions_per_user_max = 1;
+        config.auth.second_factor = SecondFactorPolicy::Everybody;
+    })
+    .await;
+    let account = json!({ "user": "minji", "password": PASSWORD });
+    let laptop = Client::open(&node).await.ask("sign_up", account).await;
+    let mut client = StompClient::open(&node).await;
+    client.say(&format!("CONNECT\nlogin:minji\npasscode:{PASSWORD}\n\n\0")).await;
+    let (error, code) = client.refused().await;
+    assert!(error.contains("message:second_factor_required") && code == 3500, "{code} {error}");
+    assert!(is_logged_in(&node, laptop["token"].as_str().unwrap()).await);
 }
 
 #[tokio::test(flavor = "multi_thread")]

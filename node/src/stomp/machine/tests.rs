@@ -62,7 +62,7 @@ fn check(effects: &[String], expected: &[&str]) {
 }
 
 #[test]
-fn a_password_begins_a_session_that_ends_with_the_connection() {
+fn a_password_begins_a_session_and_ends_those_that_were_left_behind() {
     let mut connection = Connection::new();
     let asked = connection.frame("CONNECT\nlogin:minji\npasscode:correct:horse\nheart-beat:0,20000\n\n\0");
     check(
@@ -90,8 +90,6 @@ fn a_password_begins_a_session_that_ends_with_the_connection() {
     );
     let left_behind = connection.says(&json!({ "id": 6, "sessions": { "sessions": devices } }).to_string());
     check(&left_behind, &[r#"> {"id":8,"revoke":{"session":"left"}}"#]);
-    assert_eq!(connection.0.farewell().as_deref(), Some(r#"{"id":10,"logout":{}}"#));
-    assert_eq!(Connection::open().0.farewell(), None, "a token belongs to somebody else");
 }
 
 #[test]
