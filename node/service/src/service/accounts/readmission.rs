@@ -3,12 +3,13 @@
 //! After their own deletion a newer token makes a new, empty account. After one by an operator they are refused until
 //! they are readmitted. The audit log tells the two apart, also for what earlier releases deleted: its entry is written
 //! by the same command, and is never removed. It stays in the shard that had the account then.
+//! A suspension by the staff outlasts a deletion by a key, which may not lift it.
 
 use madang_cluster::ShardReader;
 use madang_model::Since;
 use madang_model::id::{IdentityId, UserId};
 use madang_model::row::{AccountIdentityRow, AccountState, AuditAction, UserRow};
-use madang_rules::command::AccountOp;
+use madang_rules::command::{AccountOp, Refusal};
 
 use crate::service::{Service, ServiceError};
 use crate::splits::lineage;
@@ -46,7 +47,18 @@ impl Service {
         if !link.is_readmitted && self.is_deleted_by_operator(user, deleted_ms).await? {
             return Err(BY_OPERATOR);
         }
-        Ok(Some(tokens_until_ms(&link, deleted_ms, self.now_ms())))
+        let now_ms = self.now_ms();
+        let suspension = self.staff_reader().await?.suspensions_of(vec![user.clone()]).await?.pop();
+        if let Some((_, row)) = suspension.filter(|(_, row)| !row.by.is_server() && row.until.holds(now_ms))
+            && !self.is_deleted_by_operator(user, deleted_ms).await?
+        {
+            return Err(Refusal::Suspended {
+                reason: row.reason,
+                retry_after_ms: row.until.remaining_ms(now_ms),
+            }
+            .into());
+        }
+        Ok(Some(tokens_until_ms(&link, deleted_ms, now_ms)))
     }
 
     /// Lets somebody have a new account whose account an operator deleted. Can be repeated.
