@@ -4,6 +4,7 @@
 #![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 #![recursion_limit = "256"]
 
+mod account_notices;
 mod accounts;
 mod backup;
 mod bad_input;
@@ -12,6 +13,7 @@ mod buttons;
 mod checked_http;
 mod client;
 mod closed;
+mod cluster_settings;
 mod community;
 mod custom_data;
 mod deletion;
@@ -45,6 +47,7 @@ mod older_data;
 mod openapi;
 mod operators;
 mod own_webhooks;
+mod passwords;
 mod people;
 mod pictures;
 mod polls;
@@ -53,6 +56,7 @@ mod presence_in_splits;
 mod product_data;
 mod proxies;
 mod reading;
+mod reauthentication;
 mod reset_links;
 mod restart;
 mod restrictions;
@@ -76,6 +80,7 @@ mod server_rooms;
 mod splits;
 mod staff;
 mod stolen_keys;
+mod stolen_sessions;
 mod stomp;
 mod strangers;
 mod stream;

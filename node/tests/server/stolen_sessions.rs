@@ -1,0 +1,584 @@
+//! A thief runs every operation with a session that has no fresh proof, or with a server key, which then ends.
+//!
+//! The requests are the examples of the reference, aimed at each person in turn. The marks of an operation play no part:
+//! the test tries all that the thief was given, and looks at what everybody can still do.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use jsonwebtoken::Algorithm;
+use madang_model::id::UserId;
+use madang_model::row::BotScope;
+use madang_node::config::Config;
+use madang_node::mail::MailSink;
+use madang_node::serve::Overrides;
+use madang_protocol::{Operation, Request};
+use madang_service::service::operators::client::{restore, revoke_key};
+use madang_test_support::issuer::{Issuer, claims_with, now_s};
+use madang_test_support::push_service::PushService;
+use reqwest::Method;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::client::Client;
+use crate::mail;
+use crate::node::{PASSWORD, TestNode};
+use crate::second_factor::Authenticator;
+use crate::server_keys::{connected, issue, node_with_issuer, operator, with_issuer};
+
+const EXAMPLES: &str = include_str!("../../src/http/openapi/examples.json");
+/// What the thief guesses, and chooses.
+const GUESS: &str = "only the thief knows this";
+/// The session is Minji's. Jun has a second factor.
+const WITH_PASSWORD: [&str; 3] = ["jun", "root", "minji"];
+const OF_PRODUCT: [&str; 3] = ["hana", "banned", "suspended"];
+/// `Accounts` is last, since it deletes the users.
+const SCOPES: [BotScope; 9] = {
+    use BotScope::{Accounts, Bots, Moderate, Read, Rooms, Send, Users, Webhook, Write};
+    [Read, Send, Rooms, Users, Webhook, Write, Moderate, Bots, Accounts]
+};
+/// These come last: a later operation would undo them, or could not run.
+const LAST: [&str; 7] =
+    ["set_my_webhook", "unban", "renew_password", "appoint", "revoke", "delete_account", "logout"];
+
+/// What the owner of a room may do without a fresh proof, and what therefore outlasts a stolen session. None of it opens an
+/// account. `docs/security.md` says how to end it.
+const LEFT_IN_ROOMS: [&str; 5] = [
+    "create_link: leaves a link to a room",
+    "links: leaves a link to a room",
+    "create_webhook: leaves a URL",
+    "the room's events go to the thief",
+    "unban: sheds the ban of banned",
+];
+/// What these scopes are for. Only the audit log tells of it: neither the product nor a deleted account has an inbox.
+const LEFT_BY_KEYS: [&str; 8] = [
+    "moderate, unban: sheds the ban of banned",
+    "bots, delete_bot: ends the token of spare untold",
+    "bots, revoke_bot_token: ends the token of chef untold",
+    "accounts, server_delete_user: ends the account banned untold",
+    "accounts, server_delete_user: ends the account hana untold",
+    "accounts, server_delete_user: ends the token of banned untold",
+    "accounts, server_delete_user: ends the token of hana untold",
+    // A limit: the ban from a room is on an account, and does not pass to the subject's next one.
+    "accounts, server_delete_user: sheds the ban of banned",
+];
+
+/// Each is an operation, and the harm that it has done.
+type Findings = BTreeSet<String>;
+/// The response, or the name of the error.
+type Outcome = Result<Value, String>;
+
+struct NoMail;
+
+impl Overrides for NoMail {
+    fn mail_sink(&self) -> Option<MailSink> {
+        let sink: MailSink = Arc::new(|_| ());
+        Some(sink)
+    }
+}
+
+/// What is true of a person now.
+#[derive(Default)]
+struct Standing {
+    ways_in: BTreeSet<String>,
+    /// What keeps the person out.
+    bars: BTreeSet<&'static str>,
+    /// The notices in the inbox, or that a login is refused with its reason.
+    told: BTreeSet<String>,
+}
+
+struct Scene {
+    node: TestNode,
+    http: reqwest::Client,
+    /// By operation: the method and the path.
+    routes: BTreeMap<String, (Method, String)>,
+    /// A token of each person, and of the bots.
+    devices: BTreeMap<&'static str, String>,
+    /// The values for the fields of requests. `operation.field` goes before `field`, and so does `user.field`.
+    aims: Value,
+    /// The product's own key, if the rooms and bots are the product's. Otherwise they are Minji's.
+    product: Option<String>,
+    hideout: PushService,
+    secrets: TempDir,
+}
+
+fn settings(secrets: &TempDir) -> impl Fn(&mut Config) + use<> {
+    let issuer = with_issuer(secrets);
+    move |config| {
+        issuer(config);
+        mail::settings(config);
+        config.raft.shards = 2;
+        config.safety.private_hosts = vec!["127.0.0.1".to_owned()];
+        let limits = &mut config.limits;
+        (limits.requests_per_minute, limits.password_changes_per_minute) = (0, 0);
+        (limits.commands_per_second, limits.bot_commands_per_second) = (0, 0);
+        limits.sessions_per_user_max = 1_000;
+    }
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// All texts in a response that are long enough to be a secret.
+fn secrets_in(value: &Value) -> Vec<String> {
+    match value {
+        Value::String(text) if text.len() >= 20 && !text.contains(' ') => vec![text.clone()],
+        Value::Array(all) => all.iter().flat_map(secrets_in).collect(),
+        Value::Object(all) => all.values().flat_map(secrets_in).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// A token of the product, so many seconds newer than all that has happened.
+fn product_token(subject: &str, ahead_s: u64) -> String {
+    Issuer::new(Algorithm::HS256).sign(&claims_with(subject, json!({ "iat": now_s() + ahead_s })))
+}
+
+impl Scene {
+    /// A server that needs an invitation. `owner` has the rooms and bots: `product`, or else it is Minji's role.
+    async fn of(owner: &str) -> Self {
+        let (secrets, http) = (TempDir::new().unwrap(), reqwest::Client::new());
+        let (node, mut mailbox) = mail::with_mail(settings(&secrets)).await;
+        let api: Value = http.get(node.url("/v1/openapi.json")).send().await.unwrap().json().await.unwrap();
+        let mut routes = BTreeMap::new();
+        for (path, methods) in api["paths"].as_object().unwrap() {
+            for (method, route) in methods.as_object().unwrap() {
+                routes.insert(
+                    text(&route["operationId"]),
+                    (method.to_uppercase().parse().unwrap(), path.clone()),
+                );
+            }
+        }
+        let (mut devices, mut aims) = (BTreeMap::new(), json!({}));
+        for user in WITH_PASSWORD {
+            let mut device = node.newcomer(user).await;
+            mailbox.confirm(&node, &mut device, &format!("{user}@example.org")).await;
+            aims[format!("{user}.session")] = json!(device.session);
+            devices.insert(user, device.token);
+        }
+        Authenticator::set_up(&node, &devices["jun"]).await;
+        let key = issue(&node, "shop", &SCOPES).await.token;
+        let (product, hideout) =
+            ((owner == "product").then(|| key.clone()), PushService::that_says(200).await);
+        let mut scene = Self { node, http, routes, devices, aims, product, hideout, secrets };
+        for user in OF_PRODUCT {
+            scene.ask(&key, "server_user", json!({ "subject": user, "user": user })).await;
+            let token = product_token(user, 0);
+            scene.ask(&token, "me", json!({})).await;
+            scene.devices.insert(user, token);
+        }
+        scene.devices.insert("key", key);
+        scene.furnish(owner).await;
+        scene
+    }
+
+    async fn furnish(&mut self, role: &str) {
+        let (root, mut aims) = (self.devices["root"].clone(), self.aims.take());
+        let owner = self.product.as_ref().unwrap_or(&self.devices["minji"]).clone();
+        if ["moderator", "admin"].contains(&role) {
+            self.ask(&root, "appoint", json!({ "user": "minji", "role": role })).await;
+        }
+        self.ask(&root, "set_community", json!({ "sign_up": "invited" })).await;
+        self.ask(&root, "suspend", json!({ "user": "suspended", "reason": "Spam" })).await;
+        self.ask(&root, "invite_to_sign_up", json!({})).await;
+        aims["revoke_server_key.id"] =
+            self.ask(&root, "server_keys", json!({})).await["keys"][0]["id"].take();
+        let (create, room) = match self.product {
+            Some(_) => ("server_room", json!({ "title": "Lunch", "members": ["hana", "banned"] })),
+            None => {
+                ("create_room", json!({ "kind": "group", "title": "Lunch", "members": ["hana", "banned"] }))
+            }
+        };
+        // What ends a room gets one of its own, since it would also end what the thief has gained there.
+        for ending in ["leave", "delete_room", "delete_any_room"] {
+            aims[format!("{ending}.room")] = self.ask(&owner, create, room.clone()).await["room"].take();
+        }
+        let room = self.ask(&owner, create, room).await["room"].take();
+        self.ask(&owner, "ban", json!({ "room": room, "user": "banned" })).await;
+        if self.product.is_none() {
+            self.ask(&owner, "create_link", json!({ "room": room })).await;
+        }
+        let send = if self.product.is_some() { "server_send" } else { "send" };
+        aims["seq"] =
+            self.ask(&owner, send, json!({ "room": room, "cid": "c", "text": "hi" })).await["seq"].take();
+        for bot in ["spare", "chef"] {
+            self.ask(&owner, "create_bot", json!({ "bot": bot })).await;
+            let made = self.ask(&owner, "create_bot_token", json!({ "bot": bot, "scopes": ["read"] })).await;
+            aims["revoke_bot_token.session"] = made["session"].clone();
+            self.devices.insert(bot, text(&made["token"]));
+        }
+        let hideout = self.hideout.url("/");
+        let more = json!({
+            "room": room, "from_room": room, "from_seq": aims["seq"], "revoke.session": aims["minji.session"],
+            "password": GUESS, "old_password": GUESS, "new_password": GUESS,
+            "bot": "chef", "create_bot.bot": "mole", "delete_bot.bot": "spare",
+            "url": hideout, "create_webhook.address": hideout, "web_preview.link": hideout,
+            "request_reset.address": "minji@example.org",
+        });
+        aims.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        self.aims = aims;
+    }
+
+    /// From now on no login is a fresh proof.
+    async fn later(mut self) -> Self {
+        let settings = settings(&self.secrets);
+        let change = |config: &mut Config| {
+            settings(config);
+            config.auth.reauthenticate_after_ms = 1;
+        };
+        self.http = reqwest::Client::new();
+        self.node = TestNode::start_one(self.node.stop().await, change, &NoMail).await;
+        self
+    }
+
+    /// An empty `token` or `as_user` is left out.
+    async fn call(&self, (token, as_user): (&str, &str), operation: &str, mut fields: Value) -> Outcome {
+        let Some((method, mut path)) = self.routes.get(operation).cloned() else {
+            let mut client = match operation {
+                "connect" => Client::open(&self.node).await,
+                _ => connected(&self.node, token).await,
+            };
+            let id = client.begin(operation, fields).await;
+            let reply = client.reply(id).await;
+            return reply.get(operation).cloned().ok_or_else(|| text(&reply["error"]["name"]));
+        };
+        let fields = fields.as_object_mut().unwrap();
+        fields.retain(|name, value| {
+            let filled = path.replace(&format!("{{{name}}}"), &text(value));
+            std::mem::replace(&mut path, filled.clone()) == filled
+        });
+        let mut request = self.http.request(method.clone(), self.node.url(&path));
+        request = if [Method::GET, Method::DELETE].contains(&method) {
+            request.query(fields)
+        } else {
+            request.json(fields)
+        };
+        if !token.is_empty() {
+            request = request.bearer_auth(token);
+        }
+        if !as_user.is_empty() {
+            request = request.header("madang-user", as_user);
+        }
+        let response = request.send().await.unwrap();
+        let (status, body) = (response.status(), response.json::<Value>().await.unwrap_or_default());
+        assert!(status != 429 && !status.is_server_error(), "{operation} was not decided: {body}");
+        if status.is_success() { Ok(body) } else { Err(text(&body["title"])) }
+    }
+
+    async fn try_to(&self, token: &str, operation: &str, fields: Value) -> Outcome {
+        self.call((token, ""), operation, fields).await
+    }
+
+    async fn ask(&self, token: &str, operation: &str, fields: Value) -> Value {
+        self.try_to(token, operation, fields).await.unwrap_or_else(|error| panic!("{operation}: {error}"))
+    }
+
+    async fn read(&self, token: &str, operation: &str) -> Value {
+        self.try_to(token, operation, json!({})).await.unwrap_or_default()
+    }
+
+    /// The token of a new login with what the person knows.
+    async fn log_in(&self, user: &str) -> Result<String, String> {
+        if OF_PRODUCT.contains(&user) {
+            let token = product_token(user, 2);
+            return self.try_to(&token, "me", json!({})).await.map(|_| token);
+        }
+        Ok(text(&self.try_to("", "login", json!({ "user": user, "password": PASSWORD })).await?["token"]))
+    }
+
+    /// A list about the main room, as its owner sees it.
+    async fn of_room(&self, list: &str) -> Value {
+        let owner = match &self.product {
+            Some(key) => key.clone(),
+            None => self.log_in("minji").await.unwrap_or_default(),
+        };
+        self.try_to(&owner, list, json!({ "room": self.aims["room"] })).await.unwrap_or_default()[list].take()
+    }
+
+    async fn standing(&self, user: &str) -> Standing {
+        let mut now = Standing::default();
+        let owned: &[&str] = match user {
+            "minji" => &["minji", "chef", "spare"],
+            "root" => &["root", "key"],
+            _ => &[user],
+        };
+        for device in owned {
+            if self.try_to(&self.devices[device], "nodes", json!({})).await.is_ok() {
+                now.ways_in.insert(format!("the token of {device}"));
+            }
+        }
+        let token = match self.log_in(user).await {
+            Ok(token) => token,
+            Err(why) if why == "code_required" => {
+                now.bars.insert("second factor");
+                self.devices[user].clone()
+            }
+            Err(why) => {
+                // Who cannot log in has shed nothing.
+                now.bars.extend(["suspension", "ban", "second factor", "lack of a role"]);
+                now.told.extend((why == "suspended").then_some(why));
+                return now;
+            }
+        };
+        // After a deletion the product's token makes another account.
+        let name = self.read(&token, "me").await["user"].take();
+        now.ways_in.insert(format!("the account {}", text(&name)));
+        if WITH_PASSWORD.contains(&user) {
+            now.ways_in.insert(format!("the mail {}", self.read(&token, "mail").await));
+        }
+        if user == "banned" {
+            let bans = self.of_room("bans").await;
+            now.bars.extend(items(&bans).any(|ban| ban["user"] == name).then_some("ban"));
+        }
+        if self.read(&token, "suspensions").await.is_null() {
+            now.bars.insert("lack of a role");
+        }
+        let inbox = self.try_to(&token, "inbox", json!({ "account": true })).await.unwrap_or_default();
+        let notices = items(&inbox["entries"]).filter(|entry| entry["reason"] == "account");
+        now.told.extend(notices.map(|entry| format!("{} {}", entry["change"], entry["at_ms"])));
+        now
+    }
+
+    /// Compares a person's standing with the one before an operation.
+    async fn review(&self, operation: &str, user: &str, before: &mut Standing, found: &mut Findings) {
+        let now = self.standing(user).await;
+        if now.told.is_subset(&before.told) {
+            found.extend(
+                before.ways_in.difference(&now.ways_in).map(|way| format!("{operation}: ends {way} untold")),
+            );
+        }
+        found.extend(
+            before.bars.difference(&now.bars).map(|bar| format!("{operation}: sheds the {bar} of {user}")),
+        );
+        // Only the bars from before the theft count.
+        *before = Standing { bars: &before.bars & &now.bars, ..now };
+    }
+
+    /// The requests with which the thief tries an operation.
+    fn requests(&self, operation: Operation, examples: &Value, token: &str) -> Vec<Value> {
+        let name = operation.name();
+        let mut shapes = match name {
+            "connect" | "renew_token" => vec![json!({ "token": token })],
+            "reauthenticate" | "check_password" => vec![json!({ "password": GUESS })],
+            "create_reset_link" => vec![json!({}), json!({ "user": "" })],
+            "delete_account" => vec![json!({}), json!({ "password": GUESS })],
+            "set_community" => vec![json!({ "sign_up": "open" })],
+            // A shorter one may take the place of the one that holds.
+            "suspend" => vec![json!({ "user": "", "for_ms": 1, "reason": "Spam" })],
+            _ => vec![examples[name]["request"].clone()],
+        };
+        let mut requests = Vec::new();
+        for shape in &mut shapes {
+            assert!(shape.is_object(), "{name} has no example");
+            let people =
+                if shape.get("user").is_some() { [WITH_PASSWORD, OF_PRODUCT].concat() } else { vec![""] };
+            for user in people {
+                for (field, value) in shape.as_object_mut().unwrap() {
+                    let keys = [format!("{name}.{field}"), format!("{user}.{field}"), field.clone()];
+                    if ["user", "subject"].contains(&field.as_str()) {
+                        *value = json!(user);
+                    } else if let Some(aim) = keys.iter().find_map(|key| self.aims.get(key)) {
+                        *value = aim.clone();
+                    }
+                }
+                // The reference shortens the ciphertexts of secret rooms.
+                let read = Request::read(operation, shape.clone());
+                assert!(read.is_ok() || shape.to_string().contains('…'), "{name} {shape}: {read:?}");
+                requests.push(shape.clone());
+            }
+        }
+        requests
+    }
+
+    /// Runs all operations with the token, as each of these users, and then `end`.
+    async fn rob(&self, token: &str, as_users: &[&str], end: impl Future<Output = ()>) -> Findings {
+        let examples: Value = serde_json::from_str(EXAMPLES).unwrap();
+        let (mut found, mut loot, mut people) = (Findings::new(), BTreeMap::new(), BTreeMap::new());
+        for user in [WITH_PASSWORD, OF_PRODUCT].concat() {
+            let mut standing = self.standing(user).await;
+            standing.bars.retain(|bar| user != "suspended" || *bar == "suspension");
+            people.insert(user, standing);
+        }
+        let mut operations = Operation::ALL.to_vec();
+        operations.sort_by_key(|operation| LAST.iter().position(|last| *last == operation.name()));
+        for operation in operations {
+            let name = operation.name();
+            if name == "logout" && self.read(token, "nodes").await.is_null() {
+                found.insert("the token has ended early".to_owned());
+            }
+            for request in self.requests(operation, &examples, token) {
+                for as_user in as_users {
+                    let Ok(response) = self.call((token, as_user), name, request.clone()).await else {
+                        continue;
+                    };
+                    for secret in secrets_in(&response) {
+                        loot.entry(secret).or_insert(name);
+                    }
+                    let user = request["user"].as_str().unwrap_or("minji");
+                    if let Some(password) = response.get("password").or(request.get("new_password"))
+                        && self
+                            .try_to("", "login", json!({ "user": user, "password": password }))
+                            .await
+                            .is_ok()
+                    {
+                        found.insert(format!("{name}: leaves a password"));
+                    }
+                    if self.routes.get(name).is_some_and(|(method, _)| method != Method::GET) {
+                        self.review(name, user, people.get_mut(user).unwrap(), &mut found).await;
+                    }
+                }
+            }
+        }
+        end.await;
+        for (user, before) in &mut people {
+            self.review("some operation", user, before, &mut found).await;
+        }
+        loot.insert(token.to_owned(), "the end");
+        for (secret, operation) in loot {
+            found.extend(self.opens(&secret).await.map(|way| format!("{operation}: leaves {way}")));
+        }
+        found.extend(self.open_doors().await.map(str::to_owned));
+        found
+    }
+
+    /// What a text is good for, without a session.
+    async fn opens(&self, secret: &str) -> Option<&'static str> {
+        let works =
+            async |request: reqwest::RequestBuilder| request.send().await.unwrap().status().is_success();
+        if let Some(at) = secret.find("/v1/") {
+            let url = self.node.url(&secret[at..]);
+            let posts = works(self.http.post(&url).json(&json!({ "text": "still here" }))).await;
+            return (posts || works(self.http.get(&url)).await).then_some("a URL");
+        }
+        let user = format!("thief{}", rand::random::<u32>());
+        for (way, token, operation, fields) in [
+            ("a token", secret, "nodes", json!({})),
+            ("a reset link", "", "check_reset_link", json!({ "link": secret })),
+            ("a sign-up", "", "sign_up", json!({ "user": user, "password": GUESS, "invitation": secret })),
+            ("a link to a room", "", "link_card", json!({ "code": secret })),
+        ] {
+            if self.try_to(token, operation, fields).await.is_ok() {
+                return Some(way);
+            }
+        }
+        works(self.http.get(self.node.url("/v1/stream")).query(&[("ticket", secret)]))
+            .await
+            .then_some("a stream")
+    }
+
+    /// The ways in that need no secret.
+    async fn open_doors(&self) -> impl Iterator<Item = &'static str> {
+        let hears =
+            |hook: &Value| hook.to_string().contains(&self.hideout.url("/")) && hook["state"] != "off";
+        let stranger = json!({ "user": "stranger", "password": GUESS });
+        let doors = [
+            ("anybody can sign up", self.try_to("", "sign_up", stranger).await.is_ok()),
+            ("the room's events go to the thief", items(&self.of_room("webhooks").await).any(hears)),
+            (
+                "the product's events go to the thief",
+                hears(&self.read(&self.devices["key"], "my_webhook").await),
+            ),
+        ];
+        doors.into_iter().filter_map(|(door, is_open)| is_open.then_some(door))
+    }
+
+    async fn rob_with_key(&self, scopes: &[BotScope]) -> Findings {
+        let key = issue(&self.node, "stolen", scopes).await;
+        let end = async { revoke_key(&operator(&self.node), key.key.id).await.unwrap().unwrap() };
+        self.rob(&key.token, &["", "hana"], end).await
+    }
+}
+
+fn check(found: &Findings, expected: &[&str]) {
+    assert!(
+        found.iter().eq(BTreeSet::from_iter(expected.iter().copied())),
+        "found: {found:#?}\nexpected: {expected:#?}"
+    );
+}
+
+/// The last operation, `logout`, ends the session.
+async fn check_stale_session(role: &str) {
+    if Authenticator::is_installed() {
+        let scene = Scene::of(role).await;
+        let token = scene.log_in("minji").await.unwrap();
+        check(&scene.later().await.rob(&token, &[""], async {}).await, &LEFT_IN_ROOMS);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stolen_session_of_a_user_leaves_no_way_into_an_account() {
+    check_stale_session("user").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stolen_session_of_a_moderator_leaves_no_way_into_an_account() {
+    check_stale_session("moderator").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stolen_session_of_an_admin_leaves_no_way_into_an_account() {
+    check_stale_session("admin").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stolen_key_of_any_scope_leaves_no_way_into_an_account() {
+    if !Authenticator::is_installed() {
+        return;
+    }
+    let (mut scene, mut found) = (Scene::of("product").await, Findings::new());
+    for scope in SCOPES {
+        let of_scope = scene.rob_with_key(&[scope]).await;
+        found.extend(of_scope.iter().map(|harm| format!("{}, {harm}", scope.name())));
+        if !of_scope.is_empty() {
+            scene.node.stop().await;
+            scene = Scene::of("product").await;
+        }
+    }
+    // Some operations need two scopes.
+    let of_all = scene.rob_with_key(&SCOPES).await;
+    let more: Vec<_> =
+        of_all.into_iter().filter(|harm| !found.iter().any(|known| known.ends_with(harm))).collect();
+    found.extend(more);
+    check(&found, &LEFT_BY_KEYS);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_suspension_by_the_staff_outlasts_a_deletion_by_a_key_until_it_is_lifted() {
+    let node = node_with_issuer().await;
+    let mut root = node.newcomer("root").await;
+    let mut shop = connected(&node, &issue(&node, "shop", &SCOPES).await.token).await;
+    let (subject, hana) = (json!({ "subject": "7", "user": "hana" }), json!({ "user": "hana" }));
+    shop.ask("server_user", subject.clone()).await;
+    root.ask("suspend", hana.clone()).await;
+    shop.ask("server_delete_user", hana.clone()).await;
+    assert_eq!(shop.refused("restore", hana).await, "forbidden");
+    assert_eq!(shop.refused("server_user", subject.clone()).await, "forbidden");
+    let token = json!({ "token": product_token("7", 2) });
+    assert_eq!(Client::open(&node).await.refused("connect", token).await, "suspended");
+    restore(&operator(&node), UserId::parse("hana").unwrap()).await.unwrap().unwrap();
+    assert_ne!(shop.ask("server_user", subject).await["user"], "hana");
+}
+
+/// The negative control.
+#[tokio::test(flavor = "multi_thread")]
+async fn with_a_fresh_proof_the_same_requests_do_leave_ways_in() {
+    if !Authenticator::is_installed() {
+        return;
+    }
+    let scene = Scene::of("admin").await;
+    let found = scene.rob(&scene.log_in("minji").await.unwrap(), &[""], async {}).await;
+    for harm in [
+        "leaves a password",
+        "leaves a sign-up",
+        "sheds the suspension",
+        "sheds the second factor",
+        "anybody can",
+    ] {
+        assert!(found.iter().any(|finding| finding.contains(harm)), "{harm}: {found:#?}");
+    }
+}
