@@ -20,6 +20,7 @@ mod hooks;
 mod hot_rooms;
 mod openapi;
 mod openid;
+mod plain_route;
 mod problem;
 mod route;
 pub mod state;
@@ -39,6 +40,7 @@ use crate::web::page;
 pub use cluster::{ClusterAccess, ClusterReport, ClusterSource, LiveClusterSource};
 pub use hot_rooms::{RoomReport, RoomsReport, SHOWN, SHOWN_MAX};
 pub use openapi::document;
+pub use plain_route::PlainRoute;
 pub(crate) use problem::not_found;
 pub use route::{ROUTES, Route};
 

@@ -41,37 +41,71 @@ pub enum KeyScope {
     Bots,
 }
 
-/// Something that the product can allow the users of a closed server.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Permission {
+macro_rules! permissions {
+    ($( #[doc = $doc:literal] $variant:ident $name:literal, )*) => {
+        /// Something that the product can allow the users of a closed server.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+        #[serde(rename_all = "snake_case")]
+        pub enum Permission {
+            $( #[doc = $doc] $variant, )*
+        }
+
+        impl Permission {
+            /// All of them.
+            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$variant),*];
+
+            /// Its name in the protocol and in the settings.
+            pub const fn name(self) -> &'static str {
+                match self { $( Self::$variant => $name, )* }
+            }
+
+            /// How rows store it.
+            pub const fn stored(self) -> UserPermit {
+                match self { $( Self::$variant => UserPermit::$variant, )* }
+            }
+
+            /// What a user who lacks it is told.
+            pub const fn refusal(self) -> &'static str {
+                match self { $(
+                    Self::$variant => concat!(
+                        "this needs `", $name, "`, which the product has not allowed you (`product.users_may`, \
+                         `product.users_may_not`, or `may` of `server_user`)"
+                    ),
+                )* }
+            }
+        }
+    };
+}
+
+permissions! {
     /// Find, see and reach users without a shared room, and use open rooms.
-    FindPeople,
+    FindPeople "find_people",
     /// Create rooms, also direct ones.
-    CreateRooms,
+    CreateRooms "create_rooms",
     /// Change the own display name.
-    Rename,
+    Rename "rename",
     /// Leave rooms.
-    LeaveRooms,
+    LeaveRooms "leave_rooms",
     /// Create bots and webhooks.
-    CreateBots,
+    CreateBots "create_bots",
+    /// Delete the own account.
+    DeleteAccount "delete_account",
+    /// Set and remove the own picture.
+    SetPicture "set_picture",
+    /// Set a status.
+    SetStatus "set_status",
+    /// Edit the own messages.
+    EditMessages "edit_messages",
+    /// Delete the own messages.
+    DeleteMessages "delete_messages",
+    /// Upload files, and pictures of rooms.
+    UploadFiles "upload_files",
 }
 
 impl Permission {
-    /// All of them.
-    pub const ALL: [Self; 5] =
+    /// A user has these only if the profile's `may` lists them, and the others unless `may_not` lists them.
+    pub const OPT_IN: [Self; 5] =
         [Self::FindPeople, Self::CreateRooms, Self::Rename, Self::LeaveRooms, Self::CreateBots];
-
-    /// How rows store it.
-    pub const fn stored(self) -> UserPermit {
-        match self {
-            Self::FindPeople => UserPermit::FindPeople,
-            Self::CreateRooms => UserPermit::CreateRooms,
-            Self::Rename => UserPermit::Rename,
-            Self::LeaveRooms => UserPermit::LeaveRooms,
-            Self::CreateBots => UserPermit::CreateBots,
-        }
-    }
 }
 
 /// The server keys.
@@ -122,7 +156,8 @@ pub struct PutServerUser {
     pub name: Option<DisplayName>,
     /// Replaces the custom data about the user. Everybody who can see the profile can see it.
     pub custom: Option<Custom>,
-    /// Replaces what this user may do on a closed server, in addition to `product.users_may`.
+    /// Replaces what this user may do on a closed server, in addition to `product.users_may` and in spite of
+    /// `product.users_may_not`.
     pub may: Option<Vec<Permission>>,
 }
 
@@ -230,7 +265,7 @@ pub struct ServerSend {
     /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
     /// With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the
-    /// message answers may.
+    /// message answers may, or every member if it has neither `reply` nor `thread`.
     #[schema(value_type = Option<Vec<String>>)]
     pub stop_by: Option<Vec<UserId>>,
 }

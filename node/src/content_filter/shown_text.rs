@@ -251,24 +251,19 @@ impl<'a> From<&'a SetPresence> for ShownText<'a> {
 }
 
 macro_rules! words {
-    (Shown, $request:ident) => {
-        Some($request.into())
-    };
-    (Hidden, $request:ident) => {{
-        let _ = $request;
-        None
-    }};
+    ([filtered $($rest:tt)*] $request:ident) => { Some($request.into()) };
+    ([$other:tt $($rest:tt)*] $request:ident) => { words!([$($rest)*] $request) };
+    ([] $request:ident) => { None };
 }
 
 macro_rules! define {
     ($( $chapter:literal { $(
         $(#[doc = $doc:literal])*
-        $op:ident $name:literal $route:tt $types:tt
-            ($access:ident, $bots:ident $(+ $also:ident)*, $pace:ident, $size:ident $(($items:literal))?, $words:ident, $handler:path);
+        $op:ident $name:literal $route:tt $types:tt $handler:path { $($marks:tt)* };
     )* } )*) => {
         /// The words of a request that other people will see. Those of `forward` are in the log.
         pub fn of(request: &Request) -> Option<ShownText<'_>> {
-            let words = match request { $($( Request::$op(request) => words!($words, request), )*)* };
+            let words = match request { $($( Request::$op(_request) => words!([$($marks)*] _request), )*)* };
             words.filter(|words: &ShownText<'_>| !words.texts.is_empty())
         }
     };

@@ -12,7 +12,6 @@ mod small_upload;
 mod tus;
 mod upload_body;
 
-use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_model::id::{FileId, RoomId};
 use madang_protocol::operation::{BotAccess, KeyRule};
@@ -20,10 +19,10 @@ use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 
 use super::handle::caller;
-use super::problem;
 use super::problem::HttpRefusal;
 use super::state::HttpState;
-use crate::operations::Operations;
+use super::{PlainRoute, problem};
+use crate::operations::{Operations, file_error};
 
 type FileResponse = Result<HttpResponse, HttpRefusal>;
 
@@ -76,16 +75,11 @@ fn operations(state: &HttpState) -> Result<&Operations, ApiError> {
     state.files.as_ref().ok_or_else(missing)
 }
 
-/// The session whose token the request has. `needed`: what a bot needs.
-async fn session(state: &HttpState, request: &HttpRequest, needed: BotAccess) -> Result<Caller, ApiError> {
-    session_for(state, request, request.method(), needed).await
-}
-
-/// Like [`session`], for a request that stands for one with another method.
-async fn session_for(
+/// The session whose token the request has, if it may use the route. `needed`: what a bot needs.
+async fn session(
     state: &HttpState,
     request: &HttpRequest,
-    method: &Method,
+    route: PlainRoute,
     needed: BotAccess,
 ) -> Result<Caller, ApiError> {
     let remote = state.trusted_proxies.client(request.head());
@@ -95,16 +89,18 @@ async fn session_for(
         return Err(ApiError::new(ErrorKind::Unauthenticated, message));
     };
     let operations = operations(state)?;
-    let caller = match method.is_safe() {
+    let caller = match matches!(route.method(), "GET" | "HEAD") {
         true => operations.authenticate_for(token.expose(), Operations::ANY_TOKEN).await?,
         false => operations.authenticate_command(token.expose(), Operations::ANY_TOKEN).await?,
     };
-    // The paths without a room are those of the caller's own picture and of the team's logo.
-    let (needed, rule) = match request.match_info().get("room") {
-        Some(_) => (vec![needed], KeyRule::AsUserOrOwner),
-        None => (vec![needed, BotAccess::OwnToken], KeyRule::Refused),
-    };
-    operations.acting((&caller, &client), &needed, rule).await
+    let caller =
+        operations.acting((&caller, &client), &[needed], KeyRule::of(&[needed], route.path())).await?;
+    if let Some(permission) = route.closed_rule().permission() {
+        let service = operations.service();
+        let checked = service.read_across_splits(|| service.check_permission(&caller, permission)).await;
+        checked.map_err(|error| file_error(&error))?;
+    }
+    Ok(caller)
 }
 
 /// The room and the file in the path.

@@ -32,7 +32,8 @@ use row_comment::{COMMON_ERRORS, RowComment};
 use schema::{named, object, text};
 
 const ABOUT: &str = "The client API over HTTP. The operations with `x-websocket` also exist over WebSocket at \
-    `/v1/ws`, which begins with `Connect` and also delivers each `Push`. Later releases may add fields to responses, \
+    `/v1/ws`, which begins with `Connect` and also delivers each `Push`. Those with `x-repeatable` are safe to retry: \
+    always if it is `true`, or else with the field that it names. Later releases may add fields to responses, \
     and kinds of events and pushes. Log in, put the token into *Authorize*, and try it out.";
 
 /// An example for each operation, by its name. `make docs` records them from a running node.
@@ -111,10 +112,11 @@ fn add<T: ToSchema>(schemas: &mut Schemas) {
 fn operation(route: &'static Route, example: Option<ApiExample>) -> Endpoint {
     let (operation, comment) = (route.operation, RowComment::of(route.operation));
     let response = [(JSON, named(&operation.response_schema().0))];
-    let mut endpoint = Endpoint::new(route.method.as_str(), route.path, operation.name())
-        .about(operation.chapter(), &comment.summary)
-        .also_by_websocket()
-        .returns(route.status, "done", response.clone());
+    let mut endpoint = Endpoint::of_operation(route).about(operation.chapter(), &comment.summary).returns(
+        route.status,
+        "done",
+        response.clone(),
+    );
     endpoint = match operation.access() {
         Access::Public => endpoint.public(),
         Access::Session => endpoint,

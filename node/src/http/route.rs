@@ -20,7 +20,7 @@ pub struct Route {
 macro_rules! define {
     ($( $chapter:literal { $(
         $(#[doc = $doc:literal])*
-        $op:ident $name:literal [$($method:ident $path:literal $status:literal)?] $types:tt $columns:tt;
+        $op:ident $name:literal [$($method:ident $path:literal $status:literal)?] $types:tt $handler:path { $($marks:tt)* };
     )* } )*) => {
         /// Every operation but `connect`, which only WebSocket has.
         pub static ROUTES: &[Route] = &[$($($(

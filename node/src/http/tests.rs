@@ -1,12 +1,6 @@
 mod clients;
-mod messages;
-mod moderation;
 mod operators;
-mod people;
-mod products;
 mod routes;
-mod second_factor;
-mod secret;
 
 use std::sync::{Arc, Mutex};
 
@@ -17,19 +11,16 @@ use actix_web::test::{TestRequest, init_service};
 use futures_util::future::{BoxFuture, ready};
 use madang_protocol::accounts::{Empty, LoggedIn};
 use madang_protocol::messages::Sent;
-use madang_protocol::{ApiError, ErrorKind, Request, Response};
+use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::{ClientAddress, TrustedProxies};
+use crate::client::{ClientAddress, RequestSource, TrustedProxies};
 use crate::config::{Config, LiveConfig};
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::telemetry::{Metrics, Readiness, Ready};
 
 const ROOM: &str = "01K9ZZZZZZZZZZZZZZZZZZZZZZ";
-
-/// Method, path and body of an HTTP request, and the name and fields of the equivalent command.
-type Row = (&'static str, String, Option<Value>, &'static str, Value);
 
 /// Records the requests it receives and returns the responses it was given.
 #[derive(Default)]
@@ -152,179 +143,76 @@ fn command(name: &str, fields: Value) -> Request {
     Request::read(Operation::from_name(name).unwrap(), fields).unwrap()
 }
 
-use madang_protocol::Operation;
+/// Spreads the fields of a command over the path, and the query or the body.
+fn over_http(route: &Route, fields: &Value) -> TestRequest {
+    let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    let (mut path, mut rest) = (route.path.to_owned(), fields.as_object().unwrap().clone());
+    for name in route.path.split(['{', '}']).skip(1).step_by(2) {
+        path = path.replace(&format!("{{{name}}}"), &plain(&rest.remove(name).unwrap()));
+    }
+    let request = match route.method.as_str() {
+        _ if rest.is_empty() => get(&path),
+        "GET" | "DELETE" => {
+            let pairs = rest.iter().map(|(name, value)| (name, plain(value)));
+            let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
+            get(&format!("{path}?{query}"))
+        }
+        _ => get(&path).set_json(rest),
+    };
+    request.method(route.method.clone())
+}
 
 #[actix_web::test]
 async fn every_route_makes_the_request_that_the_command_makes() {
-    let rooms = format!("/v1/rooms/{ROOM}");
-    let mut rows: Vec<Row> = vec![
-        ("GET", "/v1/connect".into(), None, "nodes", json!({})),
-        ("POST", "/v1/stream-tickets".into(), None, "stream_ticket", json!({})),
-        (
-            "POST",
-            "/v1/users".into(),
-            Some(json!({"user": "minji", "password": "password", "display_name": "민지", "device": "d"})),
-            "sign_up",
-            json!({"user": "minji", "password": "password", "display_name": "민지", "device": "d"}),
-        ),
-        (
-            "POST",
-            "/v1/login".into(),
-            Some(json!({"user": "minji", "password": "x"})),
-            "login",
-            json!({"user": "minji", "password": "x"}),
-        ),
-        ("POST", "/v1/logout".into(), None, "logout", json!({})),
-        ("GET", "/v1/me".into(), None, "me", json!({})),
-        (
-            "PATCH",
-            "/v1/me".into(),
-            Some(json!({"display_name": "M"})),
-            "set_profile",
-            json!({"display_name": "M"}),
-        ),
-        ("DELETE", "/v1/me/picture".into(), None, "remove_picture", json!({})),
-        (
-            "POST",
-            "/v1/me/password".into(),
-            Some(json!({"old_password": "a", "new_password": "12345678"})),
-            "change_password",
-            json!({"old_password": "a", "new_password": "12345678"}),
-        ),
-        (
-            "POST",
-            "/v1/reset-links".into(),
-            Some(json!({"user": "jun"})),
-            "create_reset_link",
-            json!({"user": "jun"}),
-        ),
-        (
-            "POST",
-            "/v1/reset-links/check".into(),
-            Some(json!({"link": "a"})),
-            "check_reset_link",
-            json!({"link": "a"}),
-        ),
-        (
-            "POST",
-            "/v1/reset-links/use".into(),
-            Some(json!({"link": "a", "password": "12345678"})),
-            "reset_password",
-            json!({"link": "a", "password": "12345678"}),
-        ),
-        (
-            "POST",
-            "/v1/reset-links/request".into(),
-            Some(json!({"address": "a@b"})),
-            "request_reset",
-            json!({"address": "a@b"}),
-        ),
-        ("GET", "/v1/me/mail".into(), None, "mail", json!({})),
-        (
-            "PUT",
-            "/v1/me/mail".into(),
-            Some(json!({"address": "a@b", "password": "a"})),
-            "set_mail",
-            json!({"address": "a@b", "password": "a"}),
-        ),
-        ("POST", "/v1/mail/confirm".into(), Some(json!({"link": "a"})), "confirm_mail", json!({"link": "a"})),
-        ("DELETE", "/v1/me/mail".into(), None, "remove_mail", json!({})),
-        ("GET", "/v1/me/sessions".into(), None, "sessions", json!({})),
-        ("DELETE", format!("/v1/me/sessions/{ROOM}"), None, "revoke", json!({"session": ROOM})),
-        ("GET", "/v1/users/min.ji".into(), None, "profile", json!({"user": "min.ji"})),
-        (
-            "POST",
-            "/v1/rooms".into(),
-            Some(json!({"kind": "group", "title": "T", "members": ["jun"]})),
-            "create_room",
-            json!({"kind": "group", "title": "T", "members": ["jun"]}),
-        ),
-        ("GET", "/v1/rooms?limit=5&next=a%20b".into(), None, "rooms", json!({"limit": 5, "next": "a b"})),
-        ("GET", "/v1/open-rooms".into(), None, "open_rooms", json!({})),
-        ("GET", rooms.clone(), None, "room", json!({"room": ROOM})),
-        (
-            "PATCH",
-            rooms.clone(),
-            Some(json!({"title": "T"})),
-            "set_room",
-            json!({"room": ROOM, "title": "T"}),
-        ),
-        ("POST", format!("{rooms}/join"), None, "join", json!({"room": ROOM})),
-        ("POST", format!("{rooms}/leave"), Some(json!({})), "leave", json!({"room": ROOM})),
-        (
-            "POST",
-            format!("{rooms}/invite"),
-            Some(json!({"user": "jun"})),
-            "invite",
-            json!({"room": ROOM, "user": "jun"}),
-        ),
-        (
-            "POST",
-            format!("{rooms}/kick"),
-            Some(json!({"user": "jun"})),
-            "kick",
-            json!({"room": ROOM, "user": "jun"}),
-        ),
-        (
-            "POST",
-            format!("{rooms}/role"),
-            Some(json!({"user": "jun", "role": "admin"})),
-            "set_role",
-            json!({"room": ROOM, "user": "jun", "role": "admin"}),
-        ),
-        ("GET", format!("{rooms}/members?limit=200"), None, "members", json!({"room": ROOM, "limit": 200})),
-        (
-            "POST",
-            format!("{rooms}/read"),
-            Some(json!({"seq": 9})),
-            "mark_read",
-            json!({"room": ROOM, "seq": 9}),
-        ),
-        (
-            "POST",
-            "/v1/presence".to_owned(),
-            Some(json!({"users": ["jun"]})),
-            "presence",
-            json!({"users": ["jun"]}),
-        ),
-        (
-            "PATCH",
-            "/v1/me/presence".to_owned(),
-            Some(json!({"state": "idle"})),
-            "set_presence",
-            json!({"state": "idle"}),
-        ),
-        (
-            "POST",
-            format!("{rooms}/typing"),
-            Some(json!({"on": true})),
-            "typing",
-            json!({"room": ROOM, "on": true}),
-        ),
-    ];
-    rows.extend(moderation::rows());
-    rows.extend(people::rows());
-    rows.extend(second_factor::rows());
-    rows.extend(messages::rows());
-    rows.extend(messages::of_polls());
-    rows.extend(products::rows());
-    rows.extend(secret::rows());
-    assert_eq!(rows.len(), ROUTES.len());
-    for (method, path, body, name, fields) in rows {
-        let fixture = fixture();
-        let mut request = get(&path).method(method.parse().unwrap());
-        if let Some(body) = body {
-            request = request.set_json(body);
-        }
-        let answer = fixture.ask(request).await;
-        let route = ROUTES.iter().find(|route| route.operation.name() == name).unwrap();
+    let examples: Value = serde_json::from_str(include_str!("openapi/examples.json")).unwrap();
+    let fixture = fixture();
+    let service = init_service(app(fixture.state.clone())).await;
+    for route in ROUTES {
+        let name = route.operation.name();
+        let fields = &examples[name]["request"];
+        assert!(fields.is_object(), "`{name}` has no example: run `make docs`");
+        let request = over_http(route, fields).peer_addr("10.1.2.3:4".parse().unwrap());
+        let answer = read(service.call(request.to_request()).await.unwrap()).await;
         assert_eq!(answer.status, route.status, "{name}: {:?}", answer.body);
         assert_eq!(answer.header("cache-control"), "no-store");
         let (caller, request) = fixture.only_request();
-        assert_eq!(request, command(name, fields), "{name}");
+        assert_eq!(request, command(name, fields.clone()), "{name}");
         assert_eq!(caller.token.unwrap().expose(), "t0k3n");
         assert_eq!(caller.remote, ClientAddress::Peer("10.1.2.3".parse().unwrap()));
     }
+}
+
+#[actix_web::test]
+async fn escapes_numbers_and_words_in_an_address_are_read() {
+    let history = format!("/v1/rooms/{ROOM}/messages?before=77&limit=20");
+    let reactions = format!("/v1/rooms/{ROOM}/messages/7/reactions?emoji=%F0%9F%91%8D");
+    for (path, name, fields) in [
+        ("/v1/users/min.ji", "profile", json!({"user": "min.ji"})),
+        ("/v1/rooms?limit=5&next=a%20b", "rooms", json!({"limit": 5, "next": "a b"})),
+        ("/v1/me/saved?with=references", "saved_messages", json!({"with": "references"})),
+        ("/v1/reports?state=taken", "reports", json!({"state": "taken"})),
+        (
+            "/v1/search?text=%EC%A0%90%EC%8B%AC&has=file&before_ms=9",
+            "search",
+            json!({"text": "점심", "has": "file", "before_ms": 9}),
+        ),
+        (history.as_str(), "history", json!({"room": ROOM, "before": 77, "limit": 20})),
+        (reactions.as_str(), "reactions", json!({"room": ROOM, "seq": 7, "emoji": "👍"})),
+    ] {
+        let fixture = fixture();
+        fixture.ask(get(path)).await;
+        assert_eq!(fixture.only_request().1, command(name, fields), "{path}");
+    }
+}
+
+#[actix_web::test]
+async fn a_request_with_an_origin_is_that_of_a_page() {
+    let fixture = fixture();
+    fixture.ask(get("/v1/connect")).await;
+    assert_eq!(fixture.only_request().0.source, RequestSource::Program);
+    let from_page = get("/v1/connect").insert_header((header::ORIGIN, "http://a.example:7300"));
+    fixture.ask(from_page).await;
+    assert_eq!(fixture.only_request().0.source, RequestSource::Page);
 }
 
 #[actix_web::test]
@@ -334,6 +222,7 @@ async fn the_body_is_the_answer_itself() {
         user: madang_model::id::UserId::parse("minji").unwrap(),
         session: madang_model::id::SessionId([0; 16]),
         token: "secret".into(),
+        device_key: None,
         nodes: vec!["http://a:7300".into()],
     })));
     let answer = fixture.ask(post("/v1/users", json!({"user": "minji", "password": "password"}))).await;

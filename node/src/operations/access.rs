@@ -30,18 +30,6 @@ pub(super) fn check_access(caller: &Caller, needed: &[BotAccess]) -> Result<(), 
     checked.map_err(|error| errors::api_error(Operation::Connect, &error))
 }
 
-/// Whether an account may run the operation while it lacks the second factor that the server demands.
-pub(super) fn works_without_factor(operation: Operation) -> bool {
-    matches!(
-        operation,
-        Operation::Me
-            | Operation::Logout
-            | Operation::SecondFactor
-            | Operation::BeginSecondFactor
-            | Operation::ConfirmSecondFactor
-    )
-}
-
 /// The caller as whom an HTTP request runs: the one whose token it has, or the one as whom a server key acts by `rule`.
 pub(super) async fn acting_caller(
     service: &Service,

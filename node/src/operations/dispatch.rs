@@ -8,12 +8,12 @@ use futures_util::future::{BoxFuture, ready};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::{Access, BotAccess, KeyRule, WrittenRequest, for_each_operation};
+use madang_protocol::operation::{Access, BotAccess, KeyRule, WayIn, WrittenRequest, for_each_operation};
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
-use super::access::{acting_caller, check_access, check_source, works_without_factor};
+use super::access::{acting_caller, check_access, check_source};
 use super::{accounts, errors, mail, sending, server, tunables, web_previews, webhooks};
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
@@ -148,7 +148,7 @@ impl Operations {
             true => self.identify(token.expose(), Self::ANY_TOKEN).await?,
             false => self.identify_for_command(token.expose(), Self::ANY_TOKEN).await?,
         };
-        if !works_without_factor(operation) {
+        if !operation.works_without_factor() {
             self.check_demand(&caller).await?;
         }
         let acting = self.acting((&caller, client), operation.bots(), operation.key_rule()).await?;
@@ -161,24 +161,30 @@ impl Operations {
         Ok((response, user))
     }
 
-    /// Calls the handler, after the checks of a closed server and of a demand for a second factor. Sends must be queued at
-    /// once: they need none of the former, and the latter was made with their token.
+    /// Calls the handler, after the checks of a demand for a second factor, of a closed server and of a fresh proof. Sends
+    /// must be queued at once: the first check was made with their token, and they need no other.
     pub(crate) fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
         let operation = request.operation();
         let is_closed = self.service.options().closed.is_some();
+        let needs_proof = operation.way_in() == WayIn::Fresh;
         let meets_demand =
-            || works_without_factor(operation) || self.service.is_known_to_meet_demand(&caller);
-        if operation.access() == Access::Ordered || (!is_closed && meets_demand()) {
+            || operation.works_without_factor() || self.service.is_known_to_meet_demand(&caller);
+        if operation.access() == Access::Ordered || (!is_closed && !needs_proof && meets_demand()) {
             return self.begin_allowed(caller, request);
         }
         let operations = self.clone();
         async move {
             let service = &operations.service;
-            if !works_without_factor(operation) {
+            if !operation.works_without_factor() {
                 operations.check_demand(&caller).await?;
             }
             if is_closed {
                 let checked = service.read_across_splits(|| service.check_closed(&caller, &request)).await;
+                checked.map_err(|error| errors::api_error(operation, &error))?;
+            }
+            if needs_proof {
+                let checked =
+                    service.read_across_splits(|| service.check_fresh_proof(&caller, &request)).await;
                 checked.map_err(|error| errors::api_error(operation, &error))?;
             }
             operations.begin_allowed(caller, request).await
@@ -306,28 +312,36 @@ impl AsRef<Self> for Operations {
 
 /// Checks the words of a request with the content filter, if other people will see them.
 macro_rules! check_words {
-    (Shown, $operations:ident, $user:expr, $request:ident) => {
+    ([filtered $($rest:tt)*], $operations:ident, $user:expr, $request:ident) => {
         $operations.filter.check(&$user, &(&$request).into()).await?
     };
-    (Hidden, $operations:ident, $user:expr, $request:ident) => {};
+    ([$other:tt $($rest:tt)*], $($arguments:tt)*) => { check_words!([$($rest)*], $($arguments)*) };
+    ([], $($arguments:tt)*) => {};
+}
+
+/// Calls the macro `$then` with the access that these marks name, and the other arguments.
+macro_rules! by_access {
+    ([access: $access:ident $($rest:tt)*], $then:ident, $($arguments:tt)*) => { $then!($access, $($arguments)*) };
+    ([$other:tt $($rest:tt)*], $($arguments:tt)*) => { by_access!([$($rest)*], $($arguments)*) };
+    ([], $then:ident, $($arguments:tt)*) => { $then!(Session, $($arguments)*) };
 }
 
 /// The future that calls the handler of an operation for a session.
 macro_rules! for_session {
-    (Session, $operations:ident, $caller:ident, $request:ident, $op:ident, $words:ident, $handler:path) => {{
+    (Session, $operations:ident, $caller:ident, $request:ident, $op:ident, $marks:tt, $handler:path) => {{
         let operations = $operations.clone();
         async move {
-            check_words!($words, operations, $caller.user, $request);
+            check_words!($marks, operations, $caller.user, $request);
             let done = $handler(operations.as_ref(), &$caller, $request).await;
             let response = done.map_err(|error| errors::api_error(Operation::$op, &error))?;
             Ok(Response::$op(response.into()))
         }
         .boxed()
     }};
-    (Ordered, $operations:ident, $caller:ident, $request:ident, $op:ident, $words:ident, $handler:path) => {
+    (Ordered, $operations:ident, $caller:ident, $request:ident, $op:ident, $marks:tt, $handler:path) => {
         $handler($operations, $caller, $request)
     };
-    (Public, $operations:ident, $caller:ident, $request:ident, $op:ident, $words:ident, $handler:path) => {{
+    (Public, $operations:ident, $caller:ident, $request:ident, $op:ident, $marks:tt, $handler:path) => {{
         let _ = ($caller, $request);
         let error = ServiceError::Internal("this operation is not for a session".to_owned());
         ready(Err(errors::api_error(Operation::$op, &error))).boxed()
@@ -336,16 +350,16 @@ macro_rules! for_session {
 
 /// The future that calls the handler of an operation for a caller without a session.
 macro_rules! for_anybody {
-    (Public, $operations:ident, $request:ident, $op:ident, $words:ident, $handler:path) => {{
+    (Public, $operations:ident, $request:ident, $op:ident, $marks:tt, $handler:path) => {{
         let operations = $operations.clone();
         async move {
-            check_words!($words, operations, $request.user, $request);
+            check_words!($marks, operations, $request.user, $request);
             let done = $handler(operations.as_ref(), $request).await;
             done.map(Response::$op).map_err(|error| errors::api_error(Operation::$op, &error))
         }
         .boxed()
     }};
-    ($access:ident, $operations:ident, $request:ident, $op:ident, $words:ident, $handler:path) => {{
+    ($access:ident, $operations:ident, $request:ident, $op:ident, $marks:tt, $handler:path) => {{
         let _ = $request;
         ready(Err(ApiError::new(ErrorKind::Unauthenticated, "a token is needed"))).boxed()
     }};
@@ -354,15 +368,14 @@ macro_rules! for_anybody {
 macro_rules! define {
     ($( $chapter:literal { $(
         $(#[doc = $doc:literal])*
-        $op:ident $name:literal $route:tt $types:tt
-            ($access:ident, $bots:ident $(+ $also:ident)*, $pace:ident, $size:ident $(($items:literal))?, $words:ident, $handler:path);
+        $op:ident $name:literal $route:tt $types:tt $handler:path { $($marks:tt)* };
     )* } )*) => {
         impl Operations {
             fn handle(&self, caller: Caller, request: Request) -> ResponseFuture {
                 let operations = self;
                 match request { $($(
                     Request::$op(request) => {
-                        for_session!($access, operations, caller, request, $op, $words, $handler)
+                        by_access!([$($marks)*], for_session, operations, caller, request, $op, [$($marks)*], $handler)
                     }
                 )*)* }
             }
@@ -371,7 +384,7 @@ macro_rules! define {
                 let operations = self;
                 match request { $($(
                     Request::$op(request) => {
-                        for_anybody!($access, operations, request, $op, $words, $handler)
+                        by_access!([$($marks)*], for_anybody, operations, request, $op, [$($marks)*], $handler)
                     }
                 )*)* }
             }

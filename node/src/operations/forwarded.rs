@@ -4,8 +4,8 @@ use futures_util::FutureExt;
 use futures_util::future::ready;
 use madang_model::id::UserId;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::{OperationPlace, WrittenRequest};
-use madang_protocol::{ApiError, Operation, Request, Response};
+use madang_protocol::operation::{ChangedHistory, OperationPlace, WrittenRequest};
+use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{CommandGuard, ListedRooms, ServiceError};
 use tokio::time::timeout;
@@ -89,12 +89,10 @@ impl Operations {
         if !self.service.has_cache() {
             return None;
         }
-        let room = match request.operation() {
-            Operation::Typing | Operation::MarkRead | Operation::MarkReceived => return None,
-            operation if operation.only_reads() => return None,
-            // Only the report says which room it is.
-            Operation::DeleteReported => None,
-            _ => Some(if let Request::Commit(commit) = request { commit.room } else { request.room()? }),
+        let room = match request.operation().changed_history() {
+            ChangedHistory::Unchanged => return None,
+            ChangedHistory::OfItsRoom => Some(request.room_in_path()?),
+            ChangedHistory::OfAnyRoom => None,
         };
         Some(self.service.note_command(user, room))
     }

@@ -1,5 +1,7 @@
 //! A server that is closed for a product, and the bots of a product.
 
+mod permissions;
+
 use std::sync::Arc;
 
 use jsonwebtoken::Algorithm;

@@ -1,240 +1,43 @@
 //! The types that are generated from the table of operations: operations, requests and answers.
 
-use madang_model::row::BotScope;
+use madang_model::id::RoomId;
 use serde::{Deserializer, Serialize, Serializer};
 use utoipa::ToSchema;
 use utoipa::openapi::{RefOr, Schema};
 
-use super::super::accounts::invitations::{
-    FirstAdmin, GetSignUpPolicy, InviteToSignUp, RevokeSignUpInvitation, SignUpInvitation, SignUpInvitations,
-    SignUpPolicyInfo,
-};
-use super::super::accounts::reset_links::{
-    ByAccountLink, CheckedResetLink, CreateResetLink, MyMail, NewResetLink, RequestReset, ResetPassword,
-    SetMail,
-};
-use super::super::accounts::second_factor::{
-    AuthenticatorSetup, BeginSecondFactor, ConfirmSecondFactor, PasswordAndCode, RecoveryCodes, SecondFactor,
-};
-use super::super::accounts::{
-    ChangePassword, Connect, Connected, DeleteAccount, Empty, GetProfile, LoggedIn, Login, Nodes, Profile,
-    RenewToken, Revoke, Sessions, SetProfile, SignUp, StreamTicket, TokenRenewed,
-};
-use super::super::bots::commands::{OfferedCommands, OwnCommands};
-use super::super::bots::{BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken};
-use super::super::custom::Custom;
-use super::super::error::ApiError;
-use super::super::fields::{Check, PageLimit};
-use super::super::files::{FileAddresses, GetFileAddresses};
-use super::super::json;
-use super::super::messages::annotations::{
-    AtMessage, Edit, Edits, Forward, MentionList, MentionsPage, Pin, Pins, PinsPage, React, Reactions,
-    ReactionsPage, ThreadPage,
-};
-use super::super::messages::buttons::PressButton;
-use super::super::messages::live::{AppendPart, FinishMessage, PartAppended, TextSoFar};
-use super::super::messages::polls::{CastVote, PollVotes, PollVotesPage};
-use super::super::messages::reading::{FollowedThreads, FollowedThreadsPage, MarkRead, ReadMark};
-use super::super::messages::saved::{MessageSaved, SavedMessages, SavedMessagesPage};
-use super::super::messages::{History, Page, Send, Sent};
-use super::super::people::notifications::{
-    Inbox, InboxPage, InboxUnread, NotificationSettings, NotificationShown, ReadInbox, SetFocus,
-    SetNotifications, Subscribe,
-};
-use super::super::people::presence::{GetPresence, MyPresence, Presences, SetPresence, SetTyping};
-use super::super::people::{
-    Blocks, Contact, Contacts, FindUsers, Invitations, ListPeople, MarkReceived, OfUser, People, PeoplePage,
-    Privacy, Receipts, ReceivedMark, SetPrivacy, Unread,
-};
-use super::super::rooms::moderation::{
-    Ban, Bans, BansPage, ByCode, CreateLink, LinkCard, LinkInfo, Links, Mute, OpenRoomsPage, Preview,
-    RevokeLink, SetMyRoom, SetRoom,
-};
-use super::super::rooms::sections::{Sections, SetSections};
-use super::super::rooms::{
-    CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, SetRole, UserInRoom,
-};
-use super::super::search::{FoundMessages, SearchMessages};
-use super::super::secret::{
-    AtCommit, ClaimKeyPackages, ClaimedKeyPackages, LoggedCommit, OwnSecretDevice, PublishKeyPackages,
-    SecretRoomState, SendSecret, SubmitCommit,
-};
-use super::super::server::{
-    AddServerMember, MakeServerRoom, OfServerKey, PutServerUser, ServerKeys, ServerRoomsPage, ServerSend,
-    SetServerRoom,
-};
-use super::super::staff::accounts::{
-    AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
-};
-use super::super::staff::audit::AuditPage;
-use super::super::staff::community::{ConfiguredSettings, SetCommunity};
-use super::super::staff::rooms::{
-    AllRooms, DefaultRooms, FindAllRooms, InspectRoom, InspectedRoom, SetDefaultRoom,
-};
-use super::super::staff::suspension::{Suspend, Suspensions, SuspensionsPage};
-use super::super::staff::tunables::{TuneSetting, TunedSettings};
-use super::super::staff::{
-    Appoint, Audit, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage, Staff,
-};
-use super::super::web_previews::{GetWebPreview, WebPreview};
-use super::super::webhooks::{
-    CreateWebhook, MyWebhook, NewWebhook, OfWebhook, RoomListeners, SetMyWebhook, Webhooks,
-};
 use super::for_each_operation;
+use super::marks::{AnswerSize, OperationPlace};
 use super::written::WrittenResponse;
-
-/// Who may use an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Access {
-    /// Anybody, without a session.
-    Public,
-    /// A session, proven by its token.
-    Session,
-    /// A session. Its requests to one room are carried out in the order in which they arrived.
-    Ordered,
-}
-
-/// What a bot's token or a server key needs for an operation. Keys can use what names something for them, and what
-/// [`KeyRule`] allows.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum BotAccess {
-    /// Any token will do.
-    Any,
-    /// The scope [`BotScope::Read`].
-    Read,
-    /// The scope [`BotScope::Send`].
-    Send,
-    /// The scope [`BotScope::Rooms`].
-    Rooms,
-    /// It is for people only.
-    Never,
-    /// It is for server keys only.
-    OnlyKeys,
-    /// Any server key will do.
-    AnyKey,
-    /// A server key needs the scope `users`.
-    KeyUsers,
-    /// A server key needs the scope `rooms`.
-    KeyRooms,
-    /// A server key needs the scope `send`.
-    KeySend,
-    /// A server key needs the scope `webhook`.
-    KeyWebhook,
-    /// A server key needs the scope `read`.
-    KeyRead,
-    /// A server key needs the scope `accounts`.
-    KeyAccounts,
-    /// A server key needs the scope `bots`.
-    KeyBots,
-    /// It is about the caller's own session or account, so a server key cannot run it for another.
-    OwnToken,
-    /// It needs a real member, so a server key cannot run it as the room's owner.
-    AsUser,
-}
-
-/// As whom a server key can run an ordinary operation. It needs [`BotScope::for_keys`] of each scope that a bot needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum KeyRule {
-    /// As nobody.
-    Refused,
-    /// As the user whom the request names in the header `Madang-User`.
-    AsUser,
-    /// The same, or without the header as the owner of a room that a key has made.
-    AsUserOrOwner,
-}
-
-impl KeyRule {
-    /// The rule for a route: `needed` is what a bot needs, and `path` the route's pattern.
-    pub fn of(needed: &[BotAccess], path: &str) -> Self {
-        if needed.contains(&BotAccess::OwnToken) || needed.iter().all(|access| access.scope().is_none()) {
-            Self::Refused
-        } else if path.contains("{room}") && !needed.contains(&BotAccess::AsUser) {
-            Self::AsUserOrOwner
-        } else {
-            Self::AsUser
-        }
-    }
-}
-
-impl BotAccess {
-    /// The scope of a bot, if a scope helps.
-    pub const fn scope(self) -> Option<BotScope> {
-        match self {
-            Self::Read => Some(BotScope::Read),
-            Self::Send => Some(BotScope::Send),
-            Self::Rooms => Some(BotScope::Rooms),
-            _ => None,
-        }
-    }
-
-    /// The scope of a server key, if it needs one.
-    pub const fn key_scope(self) -> Option<BotScope> {
-        match self {
-            Self::KeyUsers => Some(BotScope::Users),
-            Self::KeyRooms => Some(BotScope::Rooms),
-            Self::KeySend => Some(BotScope::Send),
-            Self::KeyWebhook => Some(BotScope::Webhook),
-            Self::KeyRead => Some(BotScope::Read),
-            Self::KeyAccounts => Some(BotScope::Accounts),
-            Self::KeyBots => Some(BotScope::Bots),
-            _ => None,
-        }
-    }
-
-    /// Whether it lets server keys in.
-    pub const fn admits_keys(self) -> bool {
-        matches!(self, Self::AnyKey) || self.key_scope().is_some()
-    }
-}
-
-/// Which rate limit by user counts an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pace {
-    /// `limits.commands_per_second`.
-    Commands,
-    /// `limits.parts_per_second`, which the service counts.
-    Parts,
-    /// `limits.searches_per_minute`.
-    Searches,
-    /// `limits.searches_per_minute` too, in a count of its own: who scrolls must still be able to search.
-    WebPreviews,
-    /// `limits.requests_per_minute`: operations that send invitations or requests to other people.
-    Requests,
-    /// `limits.reports_per_minute`.
-    Reports,
-    /// `limits.password_changes_per_minute`: a change costs as much as a login, and its answer tells as much
-    /// about the password.
-    Passwords,
-}
-
-/// How large an answer may be.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AnswerSize {
-    /// A few hundred bytes.
-    Small,
-    /// As large as a page, but never divided into pages.
-    Large,
-    /// A page of a list, with this many items if the client names no number.
-    Pages(u32),
-}
+use crate::accounts::{invitations::*, passwords::*, reset_links::*, second_factor::*, *};
+use crate::bots::{commands::*, *};
+use crate::custom::Custom;
+use crate::error::ApiError;
+use crate::fields::{Check, PageLimit};
+use crate::files::*;
+use crate::json;
+use crate::messages::{annotations::*, buttons::*, live::*, polls::*, reading::*, saved::*, *};
+use crate::people::{notifications::*, presence::*, *};
+use crate::rooms::{moderation::*, sections::*, *};
+use crate::search::*;
+use crate::secret::*;
+use crate::server::*;
+use crate::staff::{accounts::*, audit::*, community::*, rooms::*, suspension::*, tunables::*, *};
+use crate::web_previews::*;
+use crate::webhooks::*;
 
 /// Named schemas that others refer to.
 pub type Schemas = Vec<(String, RefOr<Schema>)>;
 
-macro_rules! is_get {
-    ([GET $($rest:tt)*]) => {
-        true
-    };
-    ($other:tt) => {
-        false
-    };
+macro_rules! room {
+    ([in_room $($rest:tt)*] $request:ident) => { Some($request.room) };
+    ([$other:tt $($rest:tt)*] $request:ident) => { room!([$($rest)*] $request) };
+    ([] $request:ident) => { None };
 }
 
 macro_rules! define {
     ($( $chapter:literal { $(
         $(#[doc = $doc:literal])*
-        $op:ident $name:literal $route:tt ($request:ty => $response:ty)
-            ($access:ident, $bots:ident $(+ $also:ident)*, $pace:ident, $size:ident $(($items:literal))?, $words:ident, $handler:path);
+        $op:ident $name:literal $route:tt ($request:ty => $response:ty) $handler:path { $($marks:tt)* };
     )* } )*) => {
         /// The operations of the protocol.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -270,45 +73,9 @@ macro_rules! define {
                 match name { $($( $name => Some(Self::$op), )*)* _ => None }
             }
 
-            /// Who may use it.
-            pub const fn access(self) -> Access {
-                match self { $($( Self::$op => Access::$access, )*)* }
-            }
-
-            /// What a bot's token or a server key needs for it: all of these.
-            pub const fn bots(self) -> &'static [BotAccess] {
-                match self { $($( Self::$op => &[BotAccess::$bots $(, BotAccess::$also)*], )*)* }
-            }
-
-            /// As whom a server key can run it.
-            pub fn key_rule(self) -> KeyRule {
-                KeyRule::of(self.bots(), match self { $($( Self::$op => stringify!($route), )*)* })
-            }
-
-            /// Which rate limit counts it.
-            pub const fn pace(self) -> Pace {
-                match self { $($( Self::$op => Pace::$pace, )*)* }
-            }
-
-            /// How large its answer may be.
-            pub const fn answer_size(self) -> AnswerSize {
-                match self { $($( Self::$op => AnswerSize::$size$(($items))?, )*)* }
-            }
-
             /// The title of the page in `docs/api` that describes it.
             pub const fn chapter(self) -> &'static str {
                 match self { $($( Self::$op => $chapter, )*)* }
-            }
-
-            /// Whether it changes nothing that is stored, and tells nobody else anything.
-            pub const fn only_reads(self) -> bool {
-                matches!(self, Self::RenewToken | Self::StreamTicket | Self::FileAddresses | Self::Presence)
-                    || match self { $($( Self::$op => is_get!($route), )*)* }
-            }
-
-            /// Whether the content filter checks its request.
-            pub fn is_filtered(self) -> bool {
-                match self { $($( Self::$op => stringify!($words) == "Shown", )*)* }
             }
 
             /// The comment of its row, from which the API reference is made.
@@ -346,6 +113,11 @@ macro_rules! define {
             /// The operation that this requests.
             pub const fn operation(&self) -> Operation {
                 match self { $($( Self::$op(_) => Operation::$op, )*)* }
+            }
+
+            /// The room in its path.
+            pub const fn room_in_path(&self) -> Option<RoomId> {
+                match self { $($( Self::$op(_request) => room!([$($marks)*] _request), )*)* }
             }
 
             /// Private, so that its copy for each deserializer is compiled here, and not again with each caller.
@@ -427,6 +199,13 @@ impl Operation {
             AnswerSize::Small | AnswerSize::Large => 1,
         };
         usize::try_from(limit.map_or(default, PageLimit::get)).unwrap_or(usize::MAX)
+    }
+}
+
+impl Request {
+    /// The room that it is about, unless it runs at the [entry](OperationPlace::Entry).
+    pub fn room(&self) -> Option<RoomId> {
+        self.room_in_path().filter(|_| self.operation().place() != OperationPlace::Entry)
     }
 }
 

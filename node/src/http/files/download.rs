@@ -18,6 +18,7 @@ use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};
+use crate::http::PlainRoute;
 use crate::http::handle::caller;
 use crate::http::problem;
 use crate::http::state::HttpState;
@@ -100,7 +101,7 @@ async fn who(
     if asked.sign.is_empty() {
         return match connected_person(request, state).await {
             Some(person) => Ok(person),
-            None => session(state, request, BotAccess::Read).await,
+            None => session(state, request, PlainRoute::DownloadFile, BotAccess::Read).await,
         };
     }
     let wrong =

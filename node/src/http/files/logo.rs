@@ -11,6 +11,7 @@ use super::download::POLICY;
 use super::pictures::{FOR_GOOD, declared_bytes, not_set};
 use super::upload_body::read_whole;
 use super::{answer, operations, session};
+use crate::http::PlainRoute;
 use crate::http::state::HttpState;
 use crate::operations::file_error;
 
@@ -20,7 +21,8 @@ pub(super) async fn set(
     state: web::Data<HttpState>,
 ) -> HttpResponse {
     answer(async {
-        let (caller, operations) = (session(&state, &request, BotAccess::Never).await?, operations(&state)?);
+        let (caller, operations) =
+            (session(&state, &request, PlainRoute::SetLogo, BotAccess::Never).await?, operations(&state)?);
         let bytes = declared_bytes(&request)?;
         operations.begin_logo(&caller, bytes).await?;
         let silence = Duration::from_millis(state.config.get().http.request_ms);

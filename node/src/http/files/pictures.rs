@@ -19,6 +19,7 @@ use tokio::runtime::Handle;
 use super::download::{POLICY, parts};
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, session};
+use crate::http::PlainRoute;
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::file_error;
@@ -32,7 +33,8 @@ pub(super) async fn set(
     state: web::Data<HttpState>,
 ) -> HttpResponse {
     answer(async {
-        let (caller, operations) = (session(&state, &request, BotAccess::Send).await?, operations(&state)?);
+        let (caller, operations) =
+            (session(&state, &request, PlainRoute::SetPicture, BotAccess::Send).await?, operations(&state)?);
         let picture = take(&request, body, &state, &caller).await?;
         let profile =
             operations.service().set_picture(&caller, picture).await.map_err(|error| not_set(&error))?;
@@ -48,7 +50,10 @@ pub(super) async fn set_of_room(
     state: web::Data<HttpState>,
 ) -> HttpResponse {
     answer(async {
-        let (caller, room) = (session(&state, &request, BotAccess::Rooms).await?, super::room(&path)?);
+        let (caller, room) = (
+            session(&state, &request, PlainRoute::SetRoomPicture, BotAccess::Rooms).await?,
+            super::room(&path)?,
+        );
         let service = operations(&state)?.service();
         service.check_room_picture(&caller, room).await.map_err(|error| file_error(&error))?;
         let picture = take(&request, body, &state, &caller).await?;

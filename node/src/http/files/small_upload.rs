@@ -10,6 +10,7 @@ use madang_service::service::{NewUpload, UploadState};
 
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, room, session};
+use crate::http::PlainRoute;
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::{file_error, uploaded};
@@ -24,8 +25,11 @@ pub(super) async fn upload(
 }
 
 async fn take(request: &HttpRequest, path: &str, body: web::Payload, state: &HttpState) -> FileResponse {
-    let (caller, operations, room) =
-        (session(state, request, BotAccess::Send).await?, operations(state)?, room(path)?);
+    let (caller, operations, room) = (
+        session(state, request, PlainRoute::UploadFile, BotAccess::Send).await?,
+        operations(state)?,
+        room(path)?,
+    );
     // Quota and size are checked before the first byte: a refusal in the middle looks like a broken line.
     let bytes = headers::number(request, "Content-Length").map_err(|_| {
         let message = "the size must be known before: send `Content-Length`, or use tus (docs/operations.md)";

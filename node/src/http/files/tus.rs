@@ -19,7 +19,8 @@ use sha2::{Digest, Sha256};
 use tokio::sync::Semaphore;
 
 use super::upload_body::{BodyEnd, read_whole, write};
-use super::{FileResponse, answer, headers, operations, room, room_and_file, session_for};
+use super::{FileResponse, answer, headers, operations, room, room_and_file, session};
+use crate::http::PlainRoute;
 use crate::http::problem::{self, HttpRefusal};
 use crate::http::state::HttpState;
 use crate::operations::{Operations, file_error, uploaded};
@@ -100,7 +101,8 @@ fn describe(state: &HttpState) -> HttpResponse {
 }
 
 async fn begin(request: &HttpRequest, path: &str, state: &HttpState) -> FileResponse {
-    let (caller, room) = (session_for(state, request, &Method::POST, BotAccess::Send).await?, room(path)?);
+    let (caller, room) =
+        (session(state, request, PlainRoute::BeginUpload, BotAccess::Send).await?, room(path)?);
     let bytes = headers::number(request, "Upload-Length")?;
     let metadata = headers::text(request, "Upload-Metadata").unwrap_or_default().to_owned();
     let entries = headers::metadata(&metadata)?;
@@ -133,7 +135,12 @@ async fn go_on(
     state: &HttpState,
 ) -> FileResponse {
     let (method, (room, file)) = (method(request), room_and_file(path)?);
-    let caller = session_for(state, request, &method, BotAccess::Send).await.map_err(locked)?;
+    let route = match method {
+        Method::PATCH => PlainRoute::ContinueUpload,
+        Method::DELETE => PlainRoute::RemoveUpload,
+        _ => PlainRoute::UploadOffset,
+    };
+    let caller = session(state, request, route, BotAccess::Send).await.map_err(locked)?;
     let operations = operations(state)?;
     let found = find(operations, &caller, room, file).await?;
     let upload = OneUpload { request, state, operations, caller, room, file };

@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use madang_protocol::ErrorKind;
+use madang_protocol::operation::Repeatable;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
+use super::row_comment::on_closed_servers;
 use super::schema::{binary, named, text, unmarked, with};
+use crate::http::{PlainRoute, Route};
 
 /// The name of the bearer token in the document.
 pub(super) const TOKEN: &str = "token";
@@ -44,11 +47,32 @@ pub(super) struct Endpoint {
     responses: BTreeMap<String, Value>,
     #[serde(rename = "x-websocket", skip_serializing_if = "std::ops::Not::not")]
     is_command: bool,
+    /// `true`, or the field with which a request is safe to retry.
+    #[serde(rename = "x-repeatable", skip_serializing_if = "Option::is_none")]
+    repeatable: Option<Value>,
 }
 
 impl Endpoint {
+    pub(super) fn of_operation(route: &'static Route) -> Self {
+        let repeatable = match route.operation.repeatable() {
+            Repeatable::No => None,
+            Repeatable::Yes => Some(json!(true)),
+            Repeatable::With(field) => Some(json!(field)),
+        };
+        Self {
+            is_command: true,
+            repeatable,
+            ..Self::new(route.method.as_str(), route.path, route.operation.name())
+        }
+    }
+
+    pub(super) fn plain(route: PlainRoute) -> Self {
+        Self::new(route.method(), route.path(), route.name())
+            .described(on_closed_servers(route.closed_rule()).unwrap_or_default())
+    }
+
     /// A route of the node. It needs a token, and fails with a problem document. The fields in its path are texts.
-    pub(super) fn new(method: &'static str, path: &'static str, operation_id: &'static str) -> Self {
+    fn new(method: &'static str, path: &'static str, operation_id: &'static str) -> Self {
         let security = vec![json!({ TOKEN: [] })];
         let endpoint = Self { method, path, operation_id, security, ..Self::default() };
         let names = path.split(['{', '}']).skip(1).step_by(2);
@@ -71,10 +95,6 @@ impl Endpoint {
 
     pub(super) fn described(self, description: String) -> Self {
         Self { description, ..self }
-    }
-
-    pub(super) fn also_by_websocket(self) -> Self {
-        Self { is_command: true, ..self }
     }
 
     pub(super) fn public(self) -> Self {

@@ -4,42 +4,49 @@ use serde_json::{Value, json};
 
 use super::endpoint::{Endpoint, JSON, PROBLEM, TEXT};
 use super::schema::{flag, list, named, number, object, partial, text, word};
+use crate::http::PlainRoute;
 
 pub(super) const CHAPTER: &str = "Operators";
 /// The name of the cluster's secret in the document.
 pub(super) const SECRET: &str = "secret";
 
 pub(super) fn endpoints() -> Vec<Endpoint> {
-    let open = |path, id, summary| Endpoint::new("GET", path, id).about(CHAPTER, summary).public();
+    let open = |route, summary| Endpoint::plain(route).about(CHAPTER, summary).public();
     // A cluster without a secret responds on the node's own machine.
-    let guarded = |path, id, summary| open(path, id, summary).needs(SECRET).or_without_bearer();
+    let guarded = |route, summary| open(route, summary).needs(SECRET).or_without_bearer();
     let metrics = [(TEXT, text("")), ("application/openmetrics-text", text(""))];
     let changes = json!({ "type": "object", "additionalProperties": number("") });
     vec![
-        open("/livez", "livez", "Whether the process responds.").returns(
+        open(PlainRoute::Livez, "Whether the process responds.").returns(
             200,
             "yes",
             [(JSON, named("Health"))],
         ),
-        open("/readyz", "readyz", "Whether to send clients here.")
+        open(PlainRoute::Readyz, "Whether to send clients here.")
             .query("verbose?", text("With any value or none: respond with text, shard by shard."))
             .query("replicas?", text("With any value or none: for rolling updates, also count the replicas."))
             .returns(200, "yes", [(JSON, named("Health")), (TEXT, text(""))])
             .returns(503, "no", [(PROBLEM, named("Problem")), (TEXT, text(""))]),
-        open("/metrics", "metrics", "The metrics, for Prometheus.").returns(200, "done", metrics),
-        open("/v1/openapi.json", "openapi", "This document.").returns(
+        open(PlainRoute::Metrics, "The metrics, for Prometheus.").returns(200, "done", metrics),
+        open(PlainRoute::Openapi, "This document.").returns(
             200,
             "done",
             [(JSON, json!({ "type": "object", "additionalProperties": true }))],
         ),
-        guarded("/v1/cluster", "cluster", "The cluster as this node sees it, also without a quorum.")
-            .returns(200, "done", [(JSON, named("ClusterReport"))]),
-        guarded("/v1/cluster/rooms", "cluster_rooms", "The busiest rooms, hot ones first.")
+        guarded(PlainRoute::Cluster, "The cluster as this node sees it, also without a quorum.").returns(
+            200,
+            "done",
+            [(JSON, named("ClusterReport"))],
+        ),
+        guarded(PlainRoute::ClusterRooms, "The busiest rooms, hot ones first.")
             .query("limit?", number("How many, 1 to 100; 20 if absent."))
             .returns(200, "done", [(JSON, named("RoomsReport"))]),
-        guarded("/v1/cluster/tunables", "cluster_tunables", "The settings that can change at runtime.")
-            .returns(200, "done", [(JSON, named("TunablesReport"))]),
-        Endpoint::new("PATCH", "/v1/cluster/tunables", "tune_cluster")
+        guarded(PlainRoute::ClusterTunables, "The settings that can change at runtime.").returns(
+            200,
+            "done",
+            [(JSON, named("TunablesReport"))],
+        ),
+        Endpoint::plain(PlainRoute::TuneCluster)
             .about(CHAPTER, "Gives settings new values by their names, all or none, on all nodes.")
             .needs(SECRET)
             .takes([(JSON, changes)])

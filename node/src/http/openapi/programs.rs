@@ -5,12 +5,13 @@ use serde_json::{Value, json};
 
 use super::endpoint::{Endpoint, JSON, TEXT};
 use super::schema::{flag, list, named, number, object, partial, text, word};
+use crate::http::PlainRoute;
 
 const WEBHOOKS: &str = Operation::CreateWebhook.chapter();
 
 pub(super) fn endpoints() -> Vec<Endpoint> {
     vec![
-        Endpoint::new("POST", "/v1/hooks/{code}", "post_by_webhook")
+        Endpoint::plain(PlainRoute::PostByWebhook)
             .about(WEBHOOKS, "Posts a message into a room. `create_webhook` returns the path.")
             .public()
             .header("Idempotency-Key?", text("Repeats with the same key post once."))

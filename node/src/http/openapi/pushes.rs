@@ -5,12 +5,13 @@ use serde_json::{Value, json};
 
 use super::endpoint::{Endpoint, JSON};
 use super::schema::{closed, flag, named, number, object, text};
+use crate::http::PlainRoute;
 
 const CONNECTING: &str = Operation::Connect.chapter();
 
 pub(super) fn endpoints() -> Vec<Endpoint> {
     let mut endpoints = vec![
-        Endpoint::new("GET", "/v1/poll", "poll")
+        Endpoint::plain(PlainRoute::Poll)
             .about(CONNECTING, "What was pushed since a cursor, as soon as there is something.")
             .query(
                 "cursor?",
@@ -18,14 +19,14 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             )
             .query("wait_ms?", number("How long to wait for a push, up to 50,000; 25,000 if absent."))
             .returns(200, "done", [(JSON, named("Polled"))]),
-        Endpoint::new("GET", "/v1/stream", "stream")
+        Endpoint::plain(PlainRoute::Stream)
             .about(CONNECTING, "The pushes as server-sent events.")
             .or_without_bearer()
             .query("ticket?", text("From `stream_ticket`, instead of a token."))
             .query("cursor?", text("Where to begin."))
             .header("Last-Event-ID?", text("Where the last stream ended; it takes precedence over `cursor`."))
             .returns(200, "the `data` of each event is a `StreamData`", [("text/event-stream", text(""))]),
-        Endpoint::new("GET", "/v1/ws", "websocket")
+        Endpoint::plain(PlainRoute::Websocket)
             .about(CONNECTING, "Opens a WebSocket (`madang.v1+json`). Its first command is a `Connect`.")
             .public()
             .returns(
@@ -33,7 +34,7 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
                 "frames have each `Push`, and responses or a `CommandError` with the command's `id`",
                 [],
             ),
-        Endpoint::new("GET", "/v1/stomp", "stomp")
+        Endpoint::plain(PlainRoute::Stomp)
             .about(CONNECTING, "Opens a WebSocket that speaks STOMP.")
             .public()
             .returns(101, "done", []),
@@ -42,28 +43,35 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
     endpoints
 }
 
-fn openid() -> [Endpoint; 3] {
+fn openid() -> [Endpoint; 4] {
     let session = closed(object("", [("device?", json!({ "type": ["string", "null"], "maxLength": 64 }))]));
     [
-        Endpoint::new("GET", "/v1/openid/login", "begin_openid_login")
+        Endpoint::plain(PlainRoute::BeginOpenidLogin)
             .about(
                 CONNECTING,
                 "Sends a browser to the OpenID Connect provider, with a cookie for this login.",
             )
             .public()
+            .query("again?", flag("Has the provider ask who the user is, for `openid_reauthenticate`."))
             .returns(302, "to the provider, or after a failure to the chat page", []),
-        Endpoint::new("GET", "/v1/openid/callback", "finish_openid_login")
+        Endpoint::plain(PlainRoute::FinishOpenidLogin)
             .about(CONNECTING, "Where the provider sends the browser back to.")
             .public()
             .query("state?", text("From the provider."))
             .query("code?", text("From the provider."))
             .query("error?", text("From the provider."))
             .returns(302, "to the chat page", []),
-        Endpoint::new("POST", "/v1/openid/session", "openid_session")
+        Endpoint::plain(PlainRoute::OpenidSession)
             .about(CONNECTING, "Logs in with the cookie of a login that the provider has confirmed.")
             .public()
             .may_take([(JSON, session)])
             .returns(200, "done", [(JSON, named("LoggedIn"))]),
+        Endpoint::plain(PlainRoute::OpenidReauthenticate)
+            .about(
+                CONNECTING,
+                "Makes a login that began with `again` the fresh proof of the caller's session.",
+            )
+            .returns(204, "done", []),
     ]
 }
 

@@ -1,7 +1,7 @@
 //! The comment of a row in the table of operations, split into what the document says about the operation.
 
 use madang_model::row::BotScope;
-use madang_protocol::operation::{Access, BotAccess, KeyRule};
+use madang_protocol::operation::{Access, BotAccess, ClosedRule, KeyRule, WayIn};
 use madang_protocol::{ErrorKind, Operation};
 
 /// The errors that every operation can return. A row lists one only to say when it occurs.
@@ -19,6 +19,8 @@ pub(super) const COMMON_ERRORS: [ErrorKind; 11] = [
     ErrorKind::SecondFactorRequired,
 ];
 
+const FRESH_PROOF: &str = "A user needs a fresh proof: a recent login or `reauthenticate`.";
+
 pub(super) struct RowComment {
     pub(super) summary: String,
     /// The further paragraphs, and who may call the operation.
@@ -34,10 +36,19 @@ impl RowComment {
         let mut paragraphs = text.trim().split("\n\n").map(one_line);
         let summary = paragraphs.next().unwrap_or_default();
         let callers = format!("**Who may call it:** {}", callers(operation, &one_line(users)));
+        let needs_proof =
+            operation.way_in() == WayIn::Fresh && !operation.bots().contains(&BotAccess::OnlyKeys);
+        let needs = [
+            Some(callers),
+            on_closed_servers(operation.closed_rule()),
+            needs_proof.then(|| FRESH_PROOF.to_owned()),
+        ];
+        let callers = needs.into_iter().flatten().collect::<Vec<_>>().join(" ");
         let description = paragraphs.chain([callers]).collect::<Vec<_>>().join("\n\n");
         let errors = one_line(errors);
         let errors = errors.trim_end_matches('.').split_terminator("; ");
         let errors = errors.chain(operation.is_filtered().then_some("`content_refused`"));
+        let errors = errors.chain(needs_proof.then_some("`reauthentication_required` without a fresh proof"));
         Self { summary, description, errors: errors.map(str::to_owned).collect() }
     }
 
@@ -53,7 +64,17 @@ impl RowComment {
     }
 }
 
-/// Adds to what the comment says about `users` what the row's columns say about bots and server keys.
+/// The sentence about the permission that a rule needs.
+pub(super) fn on_closed_servers(rule: ClosedRule) -> Option<String> {
+    let what = match rule {
+        ClosedRule::SetsStatus => "setting a status",
+        ClosedRule::DeletesMessage => "deleting one's own message",
+        _ => "it",
+    };
+    Some(format!("On a closed server, {what} needs the permission `{}`.", rule.permission()?.name()))
+}
+
+/// Adds to what the comment says about `users` what the row's marks say about bots and server keys.
 fn callers(operation: Operation, users: &str) -> String {
     let access = operation.bots();
     if operation.access() == Access::Public {

@@ -53,6 +53,24 @@ pub enum UserPermit {
     /// Create bots and webhooks.
     #[serde(rename = "5")]
     CreateBots,
+    /// Delete the own account. From format 13 on.
+    #[serde(rename = "6")]
+    DeleteAccount,
+    /// Set and remove the own picture. From format 13 on.
+    #[serde(rename = "7")]
+    SetPicture,
+    /// Set a status. From format 13 on.
+    #[serde(rename = "8")]
+    SetStatus,
+    /// Edit the own messages. From format 13 on.
+    #[serde(rename = "9")]
+    EditMessages,
+    /// Delete the own messages. From format 13 on.
+    #[serde(rename = "10")]
+    DeleteMessages,
+    /// Upload files, and pictures of rooms. From format 13 on.
+    #[serde(rename = "11")]
+    UploadFiles,
 }
 
 /// The audited acts of and on server keys. The serde name is the number on disk.

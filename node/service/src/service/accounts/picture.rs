@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The largest picture that is taken in, in bytes. Phones make up to about 15 MB; little of it is kept.
 const PICTURE_BYTES_MAX: u64 = 20_000_000;
@@ -39,13 +39,21 @@ impl Service {
             .complete_picture(&caller.user, picture, self.0.cluster.slots().of_user(&caller.user))
             .await?;
         self.change_user(&caller.user, AccountOp::SetPicture(Some(row))).await?;
-        self.me(caller, Empty {}).await
+        self.changed_profile(caller).await
     }
 
     /// Shows no picture any more.
     pub async fn remove_picture(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
         self.change_user(&caller.user, AccountOp::SetPicture(None)).await?;
+        self.changed_profile(caller).await
+    }
+
+    /// A key that acts as the user gets only what other users see.
+    async fn changed_profile(&self, caller: &Caller) -> Result<Profile, ServiceError> {
+        if caller.is_key() {
+            return Ok(responses::profile(self.readers().profile(&caller.user).await?));
+        }
         self.me(caller, Empty {}).await
     }
 

@@ -8,6 +8,11 @@ use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Relation, RoomKind};
 use madang_protocol::Request;
+use madang_protocol::accounts::Profile;
+use madang_protocol::messages::annotations::AtMessage;
+use madang_protocol::operation::for_each_operation;
+use madang_protocol::people::presence::SetPresence;
+use madang_protocol::rooms::CreateRoom;
 use madang_protocol::server::Permission;
 use madang_rules::command::Refusal;
 
@@ -30,26 +35,77 @@ enum ClosedNeed<'r> {
     Finds(RoomId),
     /// The caller is only invited to this room, or may leave rooms.
     Leaves(RoomId),
+    /// The message is somebody else's, or the caller may delete the own ones.
+    Deletes(AtMessage),
     Staff,
+}
+
+/// What a user of a closed server may do, as a [`Profile`] shows it.
+struct UserPermissions {
+    may: Vec<Permission>,
+    may_not: Vec<Permission>,
+}
+
+impl UserPermissions {
+    fn has(&self, permission: Permission) -> bool {
+        self.may.contains(&permission)
+            || !(Permission::OPT_IN.contains(&permission) || self.may_not.contains(&permission))
+    }
+
+    fn check(&self, needed: Permission) -> Result<(), ServiceError> {
+        let refused = ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why: needed.refusal() };
+        if self.has(needed) { Ok(()) } else { Err(refused) }
+    }
 }
 
 impl Service {
     /// Refuses a request that a closed server does not allow the caller.
     pub async fn check_closed(&self, caller: &Caller, request: &Request) -> Result<(), ServiceError> {
-        let needs = needs_of(request);
+        if request.operation().closed_rule().permission().is_some_and(|it| self.nobody_lacks(it)) {
+            return Ok(());
+        }
+        self.check_needs(caller, needs_of(request)).await
+    }
+
+    /// The same for a route that is no operation.
+    pub async fn check_permission(&self, caller: &Caller, needed: Permission) -> Result<(), ServiceError> {
+        if self.nobody_lacks(needed) {
+            return Ok(());
+        }
+        self.check_needs(caller, vec![ClosedNeed::Permitted(needed)]).await
+    }
+
+    /// Then an edit or an upload need not wait for the shard of its user.
+    fn nobody_lacks(&self, permission: Permission) -> bool {
+        !Permission::OPT_IN.contains(&permission)
+            && permission != Permission::DeleteAccount
+            && !self.users_may_not().contains(&permission)
+    }
+
+    async fn check_needs(&self, caller: &Caller, needs: Vec<ClosedNeed<'_>>) -> Result<(), ServiceError> {
         if needs.is_empty() || caller.is_key() {
             return Ok(());
         }
         let Some(may) = self.permissions(&caller.user).await? else { return Ok(()) };
         let (readers, me) = (self.readers(), &caller.user);
-        let finds = may.contains(&Permission::FindPeople);
+        let finds = may.has(Permission::FindPeople);
         for need in needs {
             match need {
-                ClosedNeed::Permitted(needed) => check_permitted(&may, needed)?,
+                ClosedNeed::Permitted(needed) => may.check(needed)?,
                 ClosedNeed::Staff => self.check_staff(caller).await?,
                 ClosedNeed::Leaves(room) => {
                     if readers.member_row(me, &room).await?.state == MemberState::Joined {
-                        check_permitted(&may, Permission::LeaveRooms)?;
+                        may.check(Permission::LeaveRooms)?;
+                    }
+                }
+                ClosedNeed::Deletes(AtMessage { room, seq }) => {
+                    if let Err(lacking) = may.check(Permission::DeleteMessages) {
+                        readers.joined(me, &room).await?;
+                        let event = readers.of_room(&room).await?.event(&room, seq).await?;
+                        // A replica that is behind may lack the message.
+                        if event.is_none_or(|event| event.row.user == *me) {
+                            return Err(lacking);
+                        }
                     }
                 }
                 _ if finds => {}
@@ -68,31 +124,36 @@ impl Service {
         Ok(())
     }
 
-    /// What a user may do; `None`: the server is not closed. A person's bot may do what its owner may.
-    pub(in crate::service) async fn permissions(
+    /// Adds to a profile what its user may do, if the server is closed.
+    pub(in crate::service) async fn with_permissions(
         &self,
-        user: &UserId,
-    ) -> Result<Option<Vec<Permission>>, ServiceError> {
+        profile: Profile,
+    ) -> Result<Profile, ServiceError> {
+        let (may, may_not) = self.permissions(&profile.user).await?.map(|it| (it.may, it.may_not)).unzip();
+        Ok(Profile { may, may_not, ..profile })
+    }
+
+    /// What a user may do; `None`: the server is not closed. A person's bot may do what its owner may.
+    async fn permissions(&self, user: &UserId) -> Result<Option<UserPermissions>, ServiceError> {
         let Some(of_all) = &self.options().closed else { return Ok(None) };
         let readers = self.readers();
         let owner = readers.profile(user).await?.bot_owner;
         let person = owner.as_ref().unwrap_or(user);
         if person.is_server() || self.is_of_staff(&readers, user).await? {
-            return Ok(Some(Permission::ALL.to_vec()));
+            return Ok(Some(UserPermissions { may: Permission::OPT_IN.to_vec(), may_not: Vec::new() }));
         }
-        let own = readers
-            .of_user(person)
-            .await?
-            .account_identity(person)
-            .await?
-            .map(|row| row.permits)
-            .unwrap_or_default();
-        Ok(Some(
-            Permission::ALL
-                .into_iter()
-                .filter(|it| of_all.contains(it) || own.contains(&it.stored()))
-                .collect(),
-        ))
+        let identity = readers.of_user(person).await?.account_identity(person).await?;
+        let withheld = self.users_may_not();
+        let (may, mut may_not): (Vec<_>, Vec<_>) = Permission::ALL.into_iter().partition(|it| {
+            (of_all.contains(it) && !withheld.contains(it))
+                || identity.as_ref().is_some_and(|row| row.permits.contains(&it.stored()))
+        });
+        may_not.retain(|it| match it {
+            // The next token of the identity would open a new account, without the bans of this one.
+            Permission::DeleteAccount if identity.is_some() => true,
+            _ => withheld.contains(it) && !Permission::OPT_IN.contains(it),
+        });
+        Ok(Some(UserPermissions { may, may_not }))
     }
 
     /// Whether the caller sees only those who share a room.
@@ -100,7 +161,7 @@ impl Service {
         if caller.is_key() {
             return Ok(false);
         }
-        Ok(self.permissions(&caller.user).await?.is_some_and(|may| !may.contains(&Permission::FindPeople)))
+        Ok(self.permissions(&caller.user).await?.is_some_and(|may| !may.has(Permission::FindPeople)))
     }
 
     /// While the staff's shard is unavailable only the admins in the settings count, so that all others can go on.
@@ -176,68 +237,66 @@ impl ShardReaders {
     }
 }
 
-/// What a request needs. The others name no user, or only one who must be in the room. `presence` and `members` leave
-/// strangers out themselves. `node/tests/server/closed.rs` tries every operation.
-fn needs_of(request: &Request) -> Vec<ClosedNeed<'_>> {
-    use ClosedNeed::{Finds, Leaves, Permitted, Sees, SeesOrHasContact, Staff};
-    match request {
-        // A contact outlives the room that two users share.
-        Request::FindUsers(_)
-        | Request::People(_)
-        | Request::OpenRooms(_)
-        | Request::RequestContact(_)
-        | Request::AcceptContact(_) => {
-            vec![Permitted(Permission::FindPeople)]
-        }
-        Request::SetProfile(_) => vec![Permitted(Permission::Rename)],
-        Request::CreateBot(_) | Request::CreateWebhook(_) => vec![Permitted(Permission::CreateBots)],
-        Request::CreateRoom(asked) => {
-            let open =
-                (RoomKind::from(asked.kind) == RoomKind::Open).then_some(Permitted(Permission::FindPeople));
-            let people = asked.with.iter().chain(&asked.members).map(Sees);
-            [Permitted(Permission::CreateRooms)].into_iter().chain(open).chain(people).collect()
-        }
-        Request::Leave(asked) => vec![Leaves(asked.room)],
-        Request::Room(asked) | Request::Join(asked) => vec![Finds(asked.room)],
-        Request::Profile(asked) => vec![Sees(&asked.user)],
-        Request::Invite(asked) => vec![Sees(&asked.user)],
-        Request::Ban(asked) => vec![Sees(&asked.user)],
-        Request::Report(asked) => asked.user.iter().map(Sees).collect(),
-        Request::DeclineContact(asked) | Request::RemoveContact(asked) | Request::Block(asked) => {
-            vec![SeesOrHasContact(&asked.user)]
-        }
-        Request::Appoint(_)
-        | Request::Suspend(_)
-        | Request::Restore(_)
-        | Request::Account(_)
-        | Request::RemoveSecondFactor(_)
-        | Request::EndSession(_)
-        | Request::RenewPassword(_)
-        | Request::Readmit(_) => vec![Staff],
-        _ => Vec::new(),
-    }
+/// What each [`ClosedRule`](madang_protocol::operation::ClosedRule) needs of a request.
+macro_rules! needs {
+    (Nothing, $asked:ident) => {
+        Vec::new()
+    };
+    (Staff, $asked:ident) => {
+        vec![ClosedNeed::Staff]
+    };
+    (May $permission:ident, $asked:ident) => {
+        vec![ClosedNeed::Permitted(Permission::$permission)]
+    };
+    (SeesUser, $asked:ident) => {
+        Option::<&UserId>::from(&$asked.user).into_iter().map(ClosedNeed::Sees).collect()
+    };
+    (KnowsUser, $asked:ident) => {
+        vec![ClosedNeed::SeesOrHasContact(&$asked.user)]
+    };
+    (FindsRoom, $asked:ident) => {
+        vec![ClosedNeed::Finds($asked.room)]
+    };
+    (CreatesRoom, $asked:ident) => {
+        needs_to_create($asked)
+    };
+    (LeavesRoom, $asked:ident) => {
+        vec![ClosedNeed::Leaves($asked.room)]
+    };
+    (SetsStatus, $asked:ident) => {
+        needs_to_show($asked)
+    };
+    (DeletesMessage, $asked:ident) => {
+        vec![ClosedNeed::Deletes(*$asked)]
+    };
 }
 
-fn check_permitted(may: &[Permission], needed: Permission) -> Result<(), ServiceError> {
-    if may.contains(&needed) {
-        return Ok(());
-    }
-    let why = match needed {
-        Permission::FindPeople => {
-            "this needs `find_people`, which the product has not allowed you (`product.users_may`)"
-        }
-        Permission::CreateRooms => {
-            "this needs `create_rooms`, which the product has not allowed you (`product.users_may`)"
-        }
-        Permission::Rename => {
-            "this needs `rename`, which the product has not allowed you (`product.users_may`)"
-        }
-        Permission::LeaveRooms => {
-            "this needs `leave_rooms`, which the product has not allowed you (`product.users_may`)"
-        }
-        Permission::CreateBots => {
-            "this needs `create_bots`, which the product has not allowed you (`product.users_may`)"
+macro_rules! define {
+    ($( $chapter:literal { $(
+        $(#[doc = $doc:literal])*
+        $op:ident $name:literal $route:tt $types:tt $handler:path
+            { closed: $rule:ident $(($permission:ident))?, $($marks:tt)* };
+    )* } )*) => {
+        /// What a request needs, by its row. `node/tests/server/closed.rs` tries every operation.
+        fn needs_of(request: &Request) -> Vec<ClosedNeed<'_>> {
+            match request { $($( Request::$op(_asked) => needs!($rule $($permission)?, _asked), )*)* }
         }
     };
-    Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why })
+}
+
+for_each_operation!(define);
+
+fn needs_to_create(asked: &CreateRoom) -> Vec<ClosedNeed<'_>> {
+    let open = (RoomKind::from(asked.kind) == RoomKind::Open).then_some(Permission::FindPeople);
+    let people = asked.with.iter().chain(&asked.members).map(ClosedNeed::Sees);
+    [Permission::CreateRooms].into_iter().chain(open).map(ClosedNeed::Permitted).chain(people).collect()
+}
+
+/// Everybody may remove a status.
+fn needs_to_show(asked: &SetPresence) -> Vec<ClosedNeed<'_>> {
+    let shown = asked.status.iter().filter(|status| {
+        status.text.as_ref().is_some_and(|text| !text.as_str().is_empty())
+            || status.emoji.as_ref().is_some_and(|emoji| !emoji.as_str().is_empty())
+    });
+    shown.map(|_| ClosedNeed::Permitted(Permission::SetStatus)).collect()
 }

@@ -24,8 +24,9 @@ impl Service {
         may: Option<Vec<Permission>>,
     ) -> Result<Profile, ServiceError> {
         let key = self.key_name(caller, BotScope::Users).await?;
-        if may.is_some() {
-            self.check_format(Since::ClosedServers)?;
+        if let Some(may) = &may {
+            let is_finer = may.iter().any(|it| !Permission::OPT_IN.contains(it));
+            self.check_format(if is_finer { Since::FinerPermits } else { Since::ClosedServers })?;
         }
         let (user, is_new) = self.living_account(&key, identity).await?;
         let custom = custom.map(CustomData::from);
@@ -51,8 +52,7 @@ impl Service {
                 self.change_user(&user, AccountOp::Server(describe)).await?;
             }
         }
-        let may = self.permissions(&user).await?;
-        Ok(Profile { may, ..responses::profile(self.readers().profile(&user).await?) })
+        self.with_permissions(responses::profile(self.readers().profile(&user).await?)).await
     }
 
     /// Deletes the account of a user of the product. Can be repeated.
@@ -149,6 +149,10 @@ fn not_of_the_key(error: ServiceError) -> ServiceError {
         ServiceError::Unauthenticated(why) => {
             ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why }
         }
+        ServiceError::Refused(Refusal::Suspended { .. }) => ServiceError::RefusedBecause {
+            refusal: Refusal::Forbidden,
+            why: "the staff has suspended this subject's deleted account: it gets a new one when they restore that",
+        },
         other => other,
     }
 }
