@@ -43,7 +43,19 @@ export function pythonApi(document) {
   const lines = [...declared.values()];
   const isAlias = (line) => /^\w+: TypeAlias/.test(line);
   const types = [...lines.filter((line) => !isAlias(line)).sort(), '', ...lines.filter(isAlias)];
-  return `${[HEAD, ...types, CLASS, ...methods].join('\n')}\n`;
+  return `${[HEAD, ...types, repeatable(routes), CLASS, ...methods].join('\n')}\n`;
+}
+
+function repeatable(routes) {
+  const always = routes.filter((route) => route['x-repeatable'] === true).map((route) => `"${route.operationId}"`);
+  const withField = routes
+    .filter((route) => typeof route['x-repeatable'] === 'string')
+    .map((route) => `"${route.operationId}": "${route['x-repeatable']}"`);
+  return `
+REPEATABLE = frozenset({${always.join(', ')}})
+"""The operations that are safe to retry."""
+REPEATABLE_WITH = {${withField.join(', ')}}
+"""These are safe to retry if the request has that field."""`;
 }
 
 function declaration(name, schema, named) {

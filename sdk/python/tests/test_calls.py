@@ -7,7 +7,6 @@ from fake_node import problem, serving
 from standardwebhooks.webhooks import Webhook
 
 from madang import Madang, MadangError, verify_webhook
-from madang.client import REPEATABLE
 
 pytestmark = pytest.mark.anyio
 
@@ -69,10 +68,6 @@ async def test_what_was_not_done_is_repeated_while_patience_lasts() -> None:
         assert (refused.value.name, refused.value.retry_after_ms) == ("rate_limited", 60_000)
         with pytest.raises(MadangError, match="bad_response"):
             await chat.me()
-
-
-def test_each_repeatable_name_is_an_operation() -> None:
-    assert [name for name in REPEATABLE if not hasattr(Madang, name)] == []
 
 
 def test_a_changed_old_or_unsigned_request_of_a_webhook_is_refused() -> None:

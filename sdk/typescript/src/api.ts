@@ -4,11 +4,12 @@
 export interface About {
   /** When it happened. */
   at_ms: number;
+  change?: ChangeOfAccount;
   /** For a login: the device's name; empty if none was given. */
   device?: string;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests, reports and logins. */
+  /** The room; absent for contact requests, reports, logins and changes of the account. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
@@ -456,6 +457,9 @@ export interface Button {
 /** How a button is highlighted: `primary` for the usual choice, `danger` for an action that is hard to undo. */
 export type ButtonStyle = 'primary' | 'danger';
 
+/** What has happened to the ways into an account. */
+export type ChangeOfAccount = 'password_changed' | 'password_reset' | 'password_given' | 'reset_link_made' | 'mail_set' | 'mail_confirmed' | 'mail_removed' | 'factor_added' | 'factor_removed' | 'recovery_codes_renewed' | 'wrong_codes' | 'wrong_passwords' | 'session_ended' | 'role_changed' | 'suspended' | 'restored' | 'bot_token_made' | 'bot_deleted' | 'deleted' | 'bot_token_revoked';
+
 /** The changes of a room's profile and settings. Only changed fields are present. */
 export interface Changed {
   custom?: Custom;
@@ -474,6 +478,11 @@ export interface Changed {
   title?: string;
   /** The new topic. */
   topic?: string;
+}
+
+/** What is wrong with a password. */
+export interface CheckedPassword {
+  weakness?: PasswordWeakness;
 }
 
 /** A reset link that is valid. */
@@ -547,7 +556,7 @@ export interface CommandError {
 export interface ConfiguredSettings {
   /** `files.file_bytes_max`: the largest file; 0: no uploads. */
   file_bytes_max: number;
-  /** The fields that the node's own settings decide, whatever `set_community` has stored. */
+  /** The fields that the operator's settings decide, whatever `set_community` has stored. */
   fixed?: Array<string>;
   /** `push.contact`: whom the browsers' push services can contact; empty: no Web Push. */
   push_contact?: string;
@@ -555,6 +564,8 @@ export interface ConfiguredSettings {
   second_factor?: SecondFactorPolicy;
   /** `auth.sign_up`: who may create an account. */
   sign_up: SignUpBy;
+  /** `auth.strong_passwords`: whether weak new passwords are refused. */
+  strong_passwords?: boolean;
   /** The path of the team's logo. Absent if there is none. */
   team_logo?: string;
   /** The team's name; empty: none. */
@@ -805,12 +816,13 @@ export type Empty = Record<string, never>;
 export interface Entry {
   /** When it happened. */
   at_ms: number;
+  change?: ChangeOfAccount;
   /** For a login: the device's name; empty if none was given. */
   device?: string;
   message?: Event;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests, reports and logins. */
+  /** The room; absent for contact requests, reports, logins and changes of the account. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
@@ -1626,6 +1638,8 @@ export interface LoggedCommit {
 
 /** The new session. */
 export interface LoggedIn {
+  /** Keep it, also after a logout, and send it with the next `login`. It opens nothing, and ends with the password. */
+  device_key?: string;
   /** Nodes to connect to, the best first. Empty: keep using the current address. */
   nodes: Array<string>;
   /** The session. */
@@ -1810,6 +1824,8 @@ export interface MyMail {
   address?: string;
   /** Whether it is confirmed. Only then does it get reset links. */
   confirmed: boolean;
+  /** The address that replaces the confirmed one as soon as it is confirmed itself. */
+  pending?: string;
 }
 
 /** The caller's own presence settings. */
@@ -1876,6 +1892,7 @@ export interface Notification {
   at_ms: number;
   /** How many entries of the inbox are unread. */
   badge: number;
+  change?: ChangeOfAccount;
   /** Only in `notification_changed`: the notification has ended, and has no text. */
   closed?: boolean;
   /** For a login: the device's name; empty if none was given. */
@@ -1884,7 +1901,7 @@ export interface Notification {
   id: string;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests, reports and logins. */
+  /** The room; absent for contact requests, reports, logins and changes of the account. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
@@ -1943,7 +1960,7 @@ export interface NotificationPostData {
 }
 
 /** Why something concerns the user. */
-export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody' | 'reply' | 'mention' | 'direct' | 'invitation' | 'contact_request' | 'report' | 'login';
+export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody' | 'reply' | 'mention' | 'direct' | 'invitation' | 'contact_request' | 'report' | 'login' | 'account';
 
 /** The caller's settings for notifications. */
 export interface NotificationSettings {
@@ -2007,6 +2024,9 @@ export interface Page {
   stale?: boolean;
 }
 
+/** Why a password is easy to guess. */
+export type PasswordWeakness = 'short' | 'common' | 'name';
+
 /** A page of search results. */
 export interface People {
   /** Where the next page starts, if there is one. */
@@ -2020,7 +2040,7 @@ export interface People {
 }
 
 /** Something that the product can allow the users of a closed server. */
-export type Permission = 'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots';
+export type Permission = 'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots' | 'delete_account' | 'set_picture' | 'set_status' | 'edit_messages' | 'delete_messages' | 'upload_files';
 
 /** A user found by a search. */
 export interface Person {
@@ -2195,6 +2215,10 @@ export interface Profile {
   display_name: string;
   /** Only in the responses to `me` and `server_user`, on a closed server: what the user may do. */
   may?: Array<Permission>;
+  /** Beside `may`: which of `delete_account`, `set_picture`, `set_status`, `edit_messages`, `delete_messages` and `upload_files` the user lacks. */
+  may_not?: Array<Permission>;
+  /** Only in the response to `me`: present and true if an admin or the operator has handed the password out. Have the user choose another. */
+  must_change_password?: boolean;
   /** The user who owns the bot. */
   owner?: string;
   /** The path of the user's picture, if there is one. It needs no token. */
@@ -3525,6 +3549,18 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Says whether a password is too weak to be chosen. */
+  check_password: {
+    request: {
+      /** The display name of that account. */
+      display_name?: string;
+      /** The password. */
+      password: string;
+      /** The login name of its account, which need not exist. */
+      user?: string;
+    };
+    answer: CheckedPassword;
+  };
   /** Checks a reset link without using it. */
   check_reset_link: {
     request: {
@@ -3853,7 +3889,7 @@ export interface Operations {
       /** Up to 10 buttons below the message, from bots and server keys. If absent, those of the `send` stay; `[]` removes them. */
       buttons?: Array<Button>;
       custom?: Custom;
-      /** True ends the message as `failed`. Its text may then be empty. */
+      /** True ends the message as `failed`. So does an end with neither text nor buttons. */
       failed?: boolean;
       /** The length of the whole text before the last part, in UTF-8 bytes. */
       offset: number;
@@ -3912,6 +3948,8 @@ export interface Operations {
   /** Lists the entries of the caller's inbox, newest first. */
   inbox: {
     request: {
+      /** Whether to list the changes of the account too, the newest of each kind. They never count in `unread`. */
+      account?: boolean;
       /** Entries on the page, 1 to 100; 50 if absent. */
       limit?: number;
       /** Whether to list the last five logins too, except that of the caller's own session. They never count in `unread`. */
@@ -4033,6 +4071,8 @@ export interface Operations {
       code?: string;
       /** A name for this device. */
       device?: string;
+      /** The `device_key` of this device's last login to this account. With it, wrong passwords from other devices do not make this one wait. An invalid one is ignored. */
+      device_key?: string;
       /** The password. */
       password: string;
       /** The login name. */
@@ -4320,6 +4360,16 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Proves again that the caller owns the account, for the operations that need a fresh proof. */
+  reauthenticate: {
+    request: {
+      /** If the account has a second factor: a code of the app, or a recovery code. */
+      code?: string;
+      /** The password. */
+      password: string;
+    };
+    answer: Empty;
+  };
   /** Returns how far each member of a room has read and received its messages. */
   receipts: {
     request: {
@@ -4437,7 +4487,7 @@ export interface Operations {
     };
     answer: LoggedIn;
   };
-  /** Lifts a user's suspension; a server key only one by a key. The request is safe to retry. */
+  /** Lifts a user's suspension; a server key only one by a key. */
   restore: {
     request: {
       /** The user. */
@@ -4483,7 +4533,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Revokes a server key. */
+  /** Revokes a server key, and the bot tokens that it has made. */
   revoke_server_key: {
     request: {
       /** The id of the key. */
@@ -4630,7 +4680,7 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may. */
+      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may, or every member if it has neither `reply` nor `thread`. */
       stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes. It may be empty with media or opaque content, or with `live`. */
       text: string;
@@ -4639,7 +4689,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** Adds a user to a room without an invitation, or changes a member's role. The request is safe to retry. */
+  /** Adds a user to a room without an invitation, or changes a member's role. */
   server_add_member: {
     request: {
       /** The room. */
@@ -4652,7 +4702,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Deletes the account of a user of the product permanently. The request is safe to retry. */
+  /** Deletes the account of a user of the product permanently. */
   server_delete_user: {
     request: {
       /** The user. */
@@ -4665,7 +4715,7 @@ export interface Operations {
     request: Record<string, never>;
     answer: ServerKeys;
   };
-  /** Removes a member from a room, with the same effects as a kick. The request is safe to retry. */
+  /** Removes a member from a room, with the same effects as a kick. */
   server_remove_member: {
     request: {
       /** The room. */
@@ -4723,7 +4773,7 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may. */
+      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may, or every member if it has neither `reply` nor `thread`. */
       stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes; may be empty with `live`. */
       text: string;
@@ -4753,7 +4803,7 @@ export interface Operations {
       custom?: Custom;
       /** `iss` in these tokens. Needed only if two issuers are configured. */
       issuer?: string;
-      /** Replaces what this user may do on a closed server, in addition to `product.users_may`. */
+      /** Replaces what this user may do on a closed server, in addition to `product.users_may` and in spite of `product.users_may_not`. */
       may?: Array<Permission>;
       /** The name shown to other users. */
       name?: string;
@@ -4786,6 +4836,8 @@ export interface Operations {
       push_contact?: string;
       second_factor?: SecondFactorPolicy;
       sign_up?: SignUpBy;
+      /** Whether weak new passwords are refused. */
+      strong_passwords?: boolean;
       /** The team's name, up to 64 characters. Everybody who can reach the server sees it. Empty: none. */
       team_name?: string;
       /** The total size of one user's files, up to 1 PiB; 0: no limit. */
@@ -5100,7 +5152,7 @@ export interface Operations {
     request: Record<string, never>;
     answer: Unread;
   };
-  /** Removes a message from the caller's saved messages. The request is safe to retry. */
+  /** Removes a message from the caller's saved messages. */
   unsave_message: {
     request: {
       /** The room. */
@@ -5199,67 +5251,107 @@ export interface Pushes {
   drain: PushDrainData;
 }
 
-/** Operations that change nothing. */
-export const READS: readonly OperationName[] = [
-  'account',
-  'accounts',
-  'all_rooms',
-  'audit',
-  'bans',
-  'blocks',
-  'bot_tokens',
-  'bots',
-  'commands',
-  'contacts',
-  'default_rooms',
-  'edits',
-  'find_users',
-  'first_admin',
-  'history',
-  'inbox',
-  'inspect_room',
-  'invitations',
-  'link_card',
-  'links',
-  'listeners',
-  'live_text',
-  'mail',
-  'me',
-  'members',
-  'mentions',
-  'my_webhook',
-  'nodes',
-  'notification_settings',
-  'open_rooms',
-  'people',
-  'pins',
-  'poll_votes',
-  'preview_link',
-  'privacy',
-  'profile',
-  'reactions',
-  'receipts',
-  'reports',
-  'room',
-  'rooms',
-  'saved_messages',
-  'search',
-  'second_factor',
-  'secret_commit',
-  'secret_device',
-  'secret_room',
-  'sections',
-  'server_keys',
-  'server_rooms',
-  'sessions',
-  'sign_up_invitations',
-  'sign_up_policy',
-  'staff',
-  'suspensions',
-  'thread',
-  'threads',
-  'tunables',
-  'unread',
-  'web_preview',
-  'webhooks',
-];
+/** The operations that are safe to retry: always, or if the request has this field. */
+export const REPEATABLE: Readonly<Record<string, true | string>> = {
+  account: true,
+  accounts: true,
+  all_rooms: true,
+  append: true,
+  archive: true,
+  ask_to_stop: true,
+  audit: true,
+  bans: true,
+  blocks: true,
+  bot_tokens: true,
+  bots: true,
+  check_password: true,
+  commands: true,
+  commit: true,
+  contacts: true,
+  default_rooms: true,
+  delete: true,
+  delete_my_webhook: true,
+  edit: 'cid',
+  edits: true,
+  end_poll: true,
+  file_addresses: true,
+  find_users: true,
+  finish: true,
+  first_admin: true,
+  focus: true,
+  forward: true,
+  history: true,
+  inbox: true,
+  inspect_room: true,
+  invitations: true,
+  link_card: true,
+  links: true,
+  listeners: true,
+  live_text: true,
+  mail: true,
+  mark_read: true,
+  mark_received: true,
+  mark_unread: true,
+  me: true,
+  members: true,
+  mentions: true,
+  my_webhook: true,
+  nodes: true,
+  notification_settings: true,
+  notification_shown: true,
+  open_rooms: true,
+  people: true,
+  pin: true,
+  pins: true,
+  poll_votes: true,
+  presence: true,
+  press: true,
+  preview_link: true,
+  privacy: true,
+  profile: true,
+  publish_key_packages: true,
+  react: true,
+  reactions: true,
+  read_inbox: true,
+  receipts: true,
+  reports: true,
+  restore: true,
+  room: true,
+  rooms: true,
+  save_message: true,
+  saved_messages: true,
+  search: true,
+  second_factor: true,
+  secret_commit: true,
+  secret_device: true,
+  secret_room: true,
+  secret_send: true,
+  sections: true,
+  send: true,
+  server_add_member: true,
+  server_delete_user: true,
+  server_keys: true,
+  server_remove_member: true,
+  server_room: 'key',
+  server_rooms: true,
+  server_send: true,
+  server_set_room: true,
+  server_user: true,
+  sessions: true,
+  set_commands: true,
+  set_sections: true,
+  sign_up_invitations: true,
+  sign_up_policy: true,
+  staff: true,
+  stream_ticket: true,
+  suspensions: true,
+  thread: true,
+  threads: true,
+  tunables: true,
+  unarchive: true,
+  unread: true,
+  unsave_message: true,
+  vote: true,
+  web_preview: true,
+  webhooks: true,
+};

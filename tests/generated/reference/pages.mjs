@@ -68,12 +68,19 @@ function entry(route, example, schemas, isShared) {
     `### \`${route.operationId}\``,
     route.summary,
     route.description,
+    retryNote(route),
     exchange(route, example, status),
     canBeRetry && 'A retry returns the status 200. The header `Idempotency-Key` can take the place of `cid`.',
     hasFields(request) && `**Request:**\n\n${schemas.fields(request)}`,
     hasFields(response) && `**Response:**${responseFields()}`,
     errors.length > 0 && `**Errors:**\n\n${errors.join('\n')}`,
   ].filter(Boolean);
+}
+
+/** The rules for all operations say it of every `GET`. */
+function retryNote({ method, 'x-repeatable': repeatable }) {
+  if (!repeatable || method === 'GET') return null;
+  return `It is safe to retry${repeatable === true ? '' : ` if it has a \`${repeatable}\``}.`;
 }
 
 /** All fields of a request as one object, as WebSocket has them. */

@@ -51,6 +51,8 @@ async function accounts(story) {
   await show(minji, 'set_profile', { display_name: 'Minji Kim' });
   await show(minji, 'remove_picture');
   await show(minji, 'profile', { user: 'jun' });
+  await show(minji, 'reauthenticate', { password: PASSWORD });
+  await show(null, 'check_password', { password: '12345678', user: 'minji' });
   await show(minji, 'change_password', { old_password: PASSWORD, new_password: 'battery staple' });
 }
 
@@ -58,10 +60,12 @@ async function resetLinks({ call, show, mailbox }) {
   const address = 'sol@example.org';
   const sol = await call(null, 'sign_up', { user: 'sol', password: PASSWORD, display_name: 'Sol' });
   await show(sol, 'set_mail', { address, password: PASSWORD, language: 'ko' });
-  await show(null, 'confirm_mail', { link: (await mailbox.next(address)).match(/#confirm-mail\/([\w-]+)/)[1] });
+  await show(null, 'confirm_mail', {
+    link: (await mailbox.next(address, /#confirm-mail/)).match(/#confirm-mail\/([\w-]+)/)[1],
+  });
   await show(sol, 'mail');
   await show(null, 'request_reset', { address });
-  await mailbox.next(address);
+  await mailbox.next(address, /#reset/);
   await show(sol, 'remove_mail');
   const { link } = await show(sol, 'create_reset_link');
   await show(null, 'check_reset_link', { link });

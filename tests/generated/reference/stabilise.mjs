@@ -11,11 +11,11 @@ const NOW_MS = 1_763_784_000_000;
 const ITEMS_MAX = 5;
 const REPLACEMENTS = [
   [/"(md1\.|whsec_)[^"]+"/g, '"$1…"'],
-  [/"(ticket|next)":"[^"]+"/g, '"$1":"…"'],
+  [/"(ticket|next|device_key)":"[^"]+"/g, '"$1":"…"'],
   [/"password":"(\w{4}-)+\w{4}"/g, '"password":"…"'],
   [/("secret":"|secret=)[A-Z2-7]{32}/g, '$1…'],
   [/"(qr|recovery_codes)":\[[^\]]+\]/g, '"$1":["…"]'],
-  [/"code":"(\d{6}|(\w{4}-){3}\w{4})"/g, '"code":"123456"'],
+  [/"code":"(\d{6}|(\w{4}-){5}\w{4})"/g, '"code":"123456"'],
   [/"(AAEA[\w+/]{4})[\w+/=]+"/g, '"$1…"'],
   [/"group":"[\w+/]{56}"/g, '"group":"MDFLQ…"'],
   [/&(until|sign)=[\w-]+/g, '&$1=…'],

@@ -37,11 +37,12 @@ BotToken = TypedDict("BotToken", {"created_ms": int, "name": str, "online": bool
 BotTokens = TypedDict("BotTokens", {"tokens": "list[BotToken]"})
 Bots = TypedDict("Bots", {"bots": "list[Profile]"})
 Button = TypedDict("Button", {"id": str, "label": str, "once": NotRequired[bool], "style": NotRequired["ButtonStyle"]})
+CheckedPassword = TypedDict("CheckedPassword", {"weakness": NotRequired["PasswordWeakness"]})
 CheckedResetLink = TypedDict("CheckedResetLink", {"second_factor": bool, "user": str})
 ClaimedKeyPackage = TypedDict("ClaimedKeyPackage", {"key": str, "package": str, "user": str})
 ClaimedKeyPackages = TypedDict("ClaimedKeyPackages", {"packages": "list[ClaimedKeyPackage]"})
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
-ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
+ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "strong_passwords": NotRequired[bool], "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
 Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "secret_rooms": NotRequired[bool], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
 Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -57,7 +58,7 @@ DeleteMark = TypedDict("DeleteMark", {"at_ms": int, "user": str})
 DroppedReply = TypedDict("DroppedReply", {"at_ms": int, "room": str, "why": str})
 EditMark = TypedDict("EditMark", {"at_ms": int, "count": int})
 Edits = TypedDict("Edits", {"versions": "list[Version]"})
-Entry = TypedDict("Entry", {"at_ms": int, "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
+Entry = TypedDict("Entry", {"at_ms": int, "change": NotRequired["ChangeOfAccount"], "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
 EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
 EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
@@ -105,7 +106,7 @@ LinkInfo = TypedDict("LinkInfo", {"by": str, "code": str, "created_ms": int, "li
 Links = TypedDict("Links", {"links": "list[LinkInfo]"})
 LiveText = TypedDict("LiveText", {"length": int, "live": "LiveState", "text": str})
 LoggedCommit = TypedDict("LoggedCommit", {"commit": NotRequired[str], "roster": dict[str, list[str]], "welcome": NotRequired[str]})
-LoggedIn = TypedDict("LoggedIn", {"nodes": list[str], "session": str, "token": str, "user": str})
+LoggedIn = TypedDict("LoggedIn", {"device_key": NotRequired[str], "nodes": list[str], "session": str, "token": str, "user": str})
 LoginProvider = TypedDict("LoginProvider", {"label": str, "url": str})
 Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
 Members = TypedDict("Members", {"members": "list[Member]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -113,7 +114,7 @@ MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str |
 Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequired[list[str]]})
 MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]})
 My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
-MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool})
+MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool, "pending": NotRequired[str]})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
 MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
 NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
@@ -137,7 +138,7 @@ Presence = TypedDict("Presence", {"last_active_ms": NotRequired[int], "state": "
 Presences = TypedDict("Presences", {"partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Presence]"})
 Preview = TypedDict("Preview", {"joined": bool, "kind": "RoomKind", "members": int, "picture": str, "picture_path": NotRequired[str], "room": str, "secret": NotRequired[bool], "title": str, "topic": str})
 Privacy = TypedDict("Privacy", {"findable": bool, "private_reading": bool})
-Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
+Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "may_not": NotRequired["list[Permission]"], "must_change_password": NotRequired[bool], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
 QuietHoursAsked = TypedDict("QuietHoursAsked", {"from": NotRequired[str], "time_zone": NotRequired[str], "to": NotRequired[str]})
 QuietTimes = TypedDict("QuietTimes", {"from": str, "time_zone": str, "to": str})
 QuotedMessage = TypedDict("QuotedMessage", {"at_ms": int, "seq": int, "text": str, "user": str})
@@ -213,15 +214,17 @@ Role: TypeAlias = Literal['owner', 'admin', 'moderator', 'member']
 Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
 RoomNotify: TypeAlias = Literal['all', 'mentions', 'nothing']
 MemberState: TypeAlias = Literal['joined', 'invited']
-Permission: TypeAlias = Literal['find_people', 'create_rooms', 'rename', 'leave_rooms', 'create_bots']
+Permission: TypeAlias = Literal['find_people', 'create_rooms', 'rename', 'leave_rooms', 'create_bots', 'delete_account', 'set_picture', 'set_status', 'edit_messages', 'delete_messages', 'upload_files']
 AuditActor: TypeAlias = Literal['staff', 'keys']
 ReportState: TypeAlias = Literal['open', 'taken', 'resolved', 'dismissed']
 RoomDeed: TypeAlias = Literal['kicked', 'role', 'banned', 'unbanned', 'muted', 'unmuted', 'archived', 'unarchived', 'deleted', 'message_deleted', 'configured', 'link_revoked', 'webhook_added', 'webhook_removed', 'default_set', 'default_unset', 'sign_up_link_made']
 KeyDeed: TypeAlias = Literal['user_set', 'room_made', 'room_set', 'member_added', 'role_set', 'member_removed', 'sent', 'finished', 'webhook_set', 'webhook_deleted', 'message_changed', 'message_deleted', 'room_deleted', 'member_banned', 'member_unbanned', 'member_muted', 'member_unmuted', 'room_archived', 'room_unarchived', 'token_made', 'token_revoked', 'user_suspended', 'user_restored', 'user_deleted']
 AuditEntry: TypeAlias = AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySecondFactorRemoved | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryResetLinkMade | AuditEntryCommunitySet | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer
 Scope: TypeAlias = Literal['read', 'send', 'rooms']
+PasswordWeakness: TypeAlias = Literal['short', 'common', 'name']
 DefaultRoomPause: TypeAlias = Literal['full', 'archived', 'lapsed']
-NotificationReason: TypeAlias = Literal['message', 'reaction', 'thread', 'everybody', 'reply', 'mention', 'direct', 'invitation', 'contact_request', 'report', 'login']
+ChangeOfAccount: TypeAlias = Literal['password_changed', 'password_reset', 'password_given', 'reset_link_made', 'mail_set', 'mail_confirmed', 'mail_removed', 'factor_added', 'factor_removed', 'recovery_codes_renewed', 'wrong_codes', 'wrong_passwords', 'session_ended', 'role_changed', 'suspended', 'restored', 'bot_token_made', 'bot_deleted', 'deleted', 'bot_token_revoked']
+NotificationReason: TypeAlias = Literal['message', 'reaction', 'thread', 'everybody', 'reply', 'mention', 'direct', 'invitation', 'contact_request', 'report', 'login', 'account']
 ReadScope: TypeAlias = Literal['all', 'room']
 State: TypeAlias = Literal['online', 'idle', 'offline']
 ReportReason: TypeAlias = Literal['spam', 'harassment', 'hate', 'violence', 'sexual', 'other']
@@ -237,6 +240,11 @@ KeyScope: TypeAlias = Literal['users', 'rooms', 'send', 'webhook', 'read', 'writ
 StateAsked: TypeAlias = Literal['online', 'idle', 'invisible']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
+
+REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
+"""The operations that are safe to retry."""
+REPEATABLE_WITH = {"edit": "cid", "server_room": "key"}
+"""These are safe to retry if the request has that field."""
 
 
 class Calls(ABC):
@@ -316,6 +324,10 @@ class Calls(ABC):
     async def change_password(self, *, new_password: str, old_password: str) -> Empty:
         """Changes the caller's password and ends all other sessions."""
         return await self._call("change_password", "POST", "/v1/me/password", locals())
+
+    async def check_password(self, *, password: str, display_name: str | None = None, user: str | None = None) -> CheckedPassword:
+        """Says whether a password is too weak to be chosen."""
+        return await self._call("check_password", "POST", "/v1/passwords/check", locals())
 
     async def check_reset_link(self, *, link: str) -> CheckedResetLink:
         """Checks a reset link without using it."""
@@ -461,7 +473,7 @@ class Calls(ABC):
         """Returns a page of a room's events, oldest first."""
         return await self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
-    async def inbox(self, *, limit: int | None = None, logins: bool | None = None, next: str | None = None) -> Inbox:
+    async def inbox(self, *, account: bool | None = None, limit: int | None = None, logins: bool | None = None, next: str | None = None) -> Inbox:
         """Lists the entries of the caller's inbox, newest first."""
         return await self._call("inbox", "GET", "/v1/me/inbox", locals())
 
@@ -513,7 +525,7 @@ class Calls(ABC):
         """Returns the text that a live message has so far."""
         return await self._call("live_text", "GET", "/v1/rooms/{room}/messages/{seq}/live", locals())
 
-    async def login(self, *, password: str, user: str, code: str | None = None, device: str | None = None) -> LoggedIn:
+    async def login(self, *, password: str, user: str, code: str | None = None, device: str | None = None, device_key: str | None = None) -> LoggedIn:
         """Logs in, which creates a session with its own token."""
         return await self._call("login", "POST", "/v1/login", locals())
 
@@ -633,6 +645,10 @@ class Calls(ABC):
         """Allows a single sign-on user to get a new account, after an operator has deleted the old one."""
         return await self._call("readmit", "POST", "/v1/accounts/{user}/readmit", locals())
 
+    async def reauthenticate(self, *, password: str, code: str | None = None) -> Empty:
+        """Proves again that the caller owns the account, for the operations that need a fresh proof."""
+        return await self._call("reauthenticate", "POST", "/v1/me/reauthenticate", locals())
+
     async def receipts(self, room: str) -> Receipts:
         """Returns how far each member of a room has read and received its messages."""
         return await self._call("receipts", "GET", "/v1/rooms/{room}/receipts", locals())
@@ -686,7 +702,7 @@ class Calls(ABC):
         return await self._call("reset_password", "POST", "/v1/reset-links/use", locals())
 
     async def restore(self, user: str) -> Empty:
-        """Lifts a user's suspension; a server key only one by a key. The request is safe to retry."""
+        """Lifts a user's suspension; a server key only one by a key."""
         return await self._call("restore", "DELETE", "/v1/suspensions/{user}", locals())
 
     async def resume_webhook(self, room: str, webhook: str) -> Empty:
@@ -706,7 +722,7 @@ class Calls(ABC):
         return await self._call("revoke_link", "DELETE", "/v1/rooms/{room}/links/{link}", locals())
 
     async def revoke_server_key(self, id: str) -> Empty:
-        """Revokes a server key."""
+        """Revokes a server key, and the bot tokens that it has made."""
         return await self._call("revoke_server_key", "DELETE", "/v1/server-keys/{id}", locals())
 
     async def revoke_sign_up_invitation(self, link: str) -> Empty:
@@ -762,11 +778,11 @@ class Calls(ABC):
         return await self._call("send", "POST", "/v1/rooms/{room}/messages", locals())
 
     async def server_add_member(self, room: str, user: str, *, notify: bool | None = None, role: Role | None = None) -> Empty:
-        """Adds a user to a room without an invitation, or changes a member's role. The request is safe to retry."""
+        """Adds a user to a room without an invitation, or changes a member's role."""
         return await self._call("server_add_member", "POST", "/v1/server/rooms/{room}/members/{user}", locals())
 
     async def server_delete_user(self, user: str) -> Empty:
-        """Deletes the account of a user of the product permanently. The request is safe to retry."""
+        """Deletes the account of a user of the product permanently."""
         return await self._call("server_delete_user", "DELETE", "/v1/server/users/{user}", locals())
 
     async def server_keys(self) -> ServerKeys:
@@ -774,7 +790,7 @@ class Calls(ABC):
         return await self._call("server_keys", "GET", "/v1/server-keys", locals())
 
     async def server_remove_member(self, room: str, user: str) -> Empty:
-        """Removes a member from a room, with the same effects as a kick. The request is safe to retry."""
+        """Removes a member from a room, with the same effects as a kick."""
         return await self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
 
     async def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
@@ -805,7 +821,7 @@ class Calls(ABC):
         """Sets the commands of the calling bot, replacing its earlier ones."""
         return await self._call("set_commands", "POST", "/v1/me/commands", locals())
 
-    async def set_community(self, *, file_bytes_max: int | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
+    async def set_community(self, *, file_bytes_max: int | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, strong_passwords: bool | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
         """Changes the team's name and the settings of the community, on all nodes and without a restart."""
         return await self._call("set_community", "PATCH", "/v1/community", locals())
 
@@ -930,7 +946,7 @@ class Calls(ABC):
         return await self._call("unread", "GET", "/v1/me/unread", locals())
 
     async def unsave_message(self, room: str, seq: int) -> Empty:
-        """Removes a message from the caller's saved messages. The request is safe to retry."""
+        """Removes a message from the caller's saved messages."""
         return await self._call("unsave_message", "DELETE", "/v1/me/saved/{room}/{seq}", locals())
 
     async def unsubscribe(self) -> Empty:

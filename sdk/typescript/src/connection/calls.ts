@@ -1,7 +1,7 @@
 // Carries out operations. One that a break or a busy server prevents is repeated until its time is over, if a repeat
 // is harmless. It ends with the session in which it was asked for.
 
-import { type OperationName, type Operations, READS } from '../api.js';
+import { type OperationName, type Operations, REPEATABLE } from '../api.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { MadangError, NotSent, offline } from '../errors.js';
 import type { ClientConnection, ConnectionState } from './connection.js';
@@ -18,43 +18,11 @@ export type Call = <Name extends OperationName>(
   options?: CallOptions,
 ) => Promise<Operations[Name]['answer']>;
 
-/** These change something, and say or do the same when they are repeated (docs/operations.md). */
-const REPEATABLE: ReadonlySet<string> = new Set([
-  ...READS,
-  'append',
-  'ask_to_stop',
-  'commit',
-  'delete',
-  'delete_my_webhook',
-  'end_poll',
-  'file_addresses',
-  'finish',
-  'focus',
-  'mark_read',
-  'mark_received',
-  'mark_unread',
-  'notification_shown',
-  'pin',
-  'presence',
-  'press',
-  'publish_key_packages',
-  'react',
-  'read_inbox',
-  'vote',
-  'save_message',
-  'secret_send',
-  'server_add_member',
-  'server_remove_member',
-  'server_send',
-  'server_set_room',
-  'server_user',
-  'set_commands',
-  'set_sections',
-  'unsave_message',
-]);
-/** Without a key each `server_room` makes another room. */
-const isRepeatable = (operation: string, request: unknown) =>
-  operation === 'server_room' ? typeof (request as { key?: unknown }).key === 'string' : REPEATABLE.has(operation);
+function isRepeatable(operation: string, request: unknown): boolean {
+  const field = REPEATABLE[operation];
+  return typeof field === 'string' ? typeof (request as Record<string, unknown>)[field] === 'string' : field === true;
+}
+
 /** With these errors the server has done nothing. */
 const NOTHING_DONE = new Set(['rate_limited', 'overloaded', 'slow_mode']);
 
