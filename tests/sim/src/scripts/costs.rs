@@ -5,6 +5,7 @@
 //! background work that a request causes. In simulated time that work gives the same count on every machine.
 
 mod caller;
+mod repeats;
 mod table;
 
 use std::net::TcpListener;
@@ -24,7 +25,7 @@ use crate::node::MAILED;
 use crate::script::{Script, SimCluster, millis};
 use crate::timeline::{complain, note_measured};
 
-scripts![no_operation_costs_more_rows_than_its_line_allows];
+scripts![no_operation_costs_more_rows_than_its_line_allows, a_repeat_of_what_is_safe_to_retry_changes_no_row];
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/costs.txt");
 /// In the folder of the run. The table names it in a setting.
@@ -54,9 +55,19 @@ struct Round<'a> {
     size: usize,
     /// The responses that lines have named, and the other values of placeholders.
     saved: Value,
+    /// Webhooks need an address. Nothing is posted to it, because they are deleted before any event.
+    _receiver: TcpListener,
 }
 
 fn no_operation_costs_more_rows_than_its_line_allows() -> Script {
+    with_table(check_costs)
+}
+
+fn a_repeat_of_what_is_safe_to_retry_changes_no_row() -> Script {
+    with_table(repeats::check)
+}
+
+fn with_table(check: impl AsyncFn(SimCluster, &Table) + Send + Sync + 'static) -> Script {
     let table = Table::parse(std::fs::read_to_string(TABLE).expect(TABLE).leak());
     let write_secret = |_: SimCluster| {
         std::fs::write(JWT_SECRET_FILE, "the secret of the tokens of a product").expect("a file");
@@ -65,7 +76,7 @@ fn no_operation_costs_more_rows_than_its_line_allows() -> Script {
     for &(key, value) in &table.settings {
         setup = setup.set(key, value);
     }
-    setup.run(async move |cluster| check_costs(cluster, &table).await)
+    setup.run(async move |cluster| check(cluster, &table).await)
 }
 
 async fn check_costs(cluster: SimCluster, table: &Table) {
@@ -74,23 +85,10 @@ async fn check_costs(cluster: SimCluster, table: &Table) {
             complain(format!("`{name}` needs a line with its allowed growth in tests/sim/costs.txt"));
         }
     }
-    // Webhooks need an address. Nothing is posted to it, because they are deleted before any event.
-    let receiver = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let site = format!("http://{}", receiver.local_addr().expect("an address"));
     let caller = Caller::new(cluster.any().url()).await;
     let mut counts = Vec::new();
     for (world, size) in [("a", table.size), ("b", TIMES * table.size)] {
-        let (operator, scopes) = (
-            cluster.operator(),
-            BotScope::OF_KEYS
-                .into_iter()
-                .chain([BotScope::Read, BotScope::Accounts, BotScope::Bots])
-                .collect(),
-        );
-        let key = create_key(&operator, format!("shop-{world}"), scopes).await.unwrap().unwrap();
-        let saved = json!({ "w": world, "site": site, "shop": { "token": key.token } });
-        let mut round = Round { cluster, caller: &caller, size, saved };
-        counts.push(round.run(&table.lines).await);
+        counts.push(Round::new(cluster, &caller, world, size).await.run(&table.lines).await);
     }
     compare(table, &counts[0], &counts[1]);
 }
@@ -119,7 +117,19 @@ fn compare(table: &Table, small: &[Rows], large: &[Rows]) {
     }
 }
 
-impl Round<'_> {
+impl<'a> Round<'a> {
+    async fn new(cluster: SimCluster, caller: &'a Caller, world: &str, size: usize) -> Self {
+        let receiver = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let site = format!("http://{}", receiver.local_addr().expect("an address"));
+        let scopes = BotScope::OF_KEYS
+            .into_iter()
+            .chain([BotScope::Read, BotScope::Accounts, BotScope::Bots])
+            .collect();
+        let key = create_key(&cluster.operator(), format!("shop-{world}"), scopes).await.unwrap().unwrap();
+        let saved = json!({ "w": world, "site": site, "shop": { "token": key.token } });
+        Self { cluster, caller, size, saved, _receiver: receiver }
+    }
+
     /// Returns the rows of each line. Those of a `wait` are added to the line before it too.
     async fn run(&mut self, lines: &[Line]) -> Vec<Rows> {
         let mut counts: Vec<Rows> = Vec::new();
