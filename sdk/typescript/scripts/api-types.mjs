@@ -17,6 +17,7 @@ export function apiTypes(document) {
   const { schemas } = document.components;
   const operations = [...operationsOf(document)].sort((one, other) => (one.name < other.name ? -1 : 1));
   const table = object(Object.fromEntries(operations.map(({ name, schema }) => [name, schema])));
+  const reads = operations.filter(({ method }) => method === 'get').map(({ name }) => `  '${name}',`);
   const repeatable = operations
     .filter(({ repeatable }) => repeatable)
     .map(({ name, repeatable }) => `  ${name}: ${repeatable === true ? true : `'${repeatable}'`},`);
@@ -27,6 +28,7 @@ export function apiTypes(document) {
     declaration('Operations', { description: 'What a client can ask for, and the answers.', ...table }),
     'export type OperationName = keyof Operations;',
     declaration('Pushes', { description: 'What the server sends on its own.', ...pushes(schemas) }),
+    `/** Operations that change nothing. */\nexport const READS: readonly OperationName[] = [\n${reads.join('\n')}\n];`,
     `/** The operations that are safe to retry: always, or if the request has this field. */
 export const REPEATABLE: Readonly<Record<string, true | string>> = {\n${repeatable.join('\n')}\n};`,
   ]
@@ -38,13 +40,13 @@ const object = (properties, required = Object.keys(properties)) => ({ type: 'obj
 
 /** The operations that exist over WebSocket. */
 function* operationsOf({ paths }) {
-  for (const operation of Object.values(paths).flatMap((methods) => Object.values(methods))) {
+  for (const [method, operation] of Object.values(paths).flatMap((methods) => Object.entries(methods))) {
     if (!operation['x-websocket']) continue;
     const [success] = Object.values(operation.responses);
     const answer = success.content['application/json'].schema;
     const request = requestOf(operation.parameters ?? [], operation.requestBody?.content['application/json'].schema);
     const schema = { description: operation.summary, ...object({ request, answer }) };
-    yield { name: operation.operationId, repeatable: operation['x-repeatable'], schema };
+    yield { name: operation.operationId, method, repeatable: operation['x-repeatable'], schema };
   }
 }
 
