@@ -154,6 +154,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         has_automatic_shards: false,
         community: CommunityValues::default(),
         lead_region: String::new(),
+        replaced: None,
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {

@@ -85,6 +85,7 @@ mod tests {
             has_automatic_shards: false,
             community: Default::default(),
             lead_region: String::new(),
+            replaced: None,
         }
     }
 

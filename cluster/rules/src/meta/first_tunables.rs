@@ -49,7 +49,13 @@ pub(super) fn formed_by(protocol: u32) -> Tunables {
         },
         shed: if protocol < LATER_SHED_SINCE_FORMAT { FIRST_SHED } else { LATER_SHED },
         joins: JoinLimits { per_s: 200, burst: 50 },
-        retention: RetentionLimits { days: 0, messages: 0, longer: 0, every_ms: 3_600_000 },
+        retention: RetentionLimits {
+            days: 0,
+            messages: 0,
+            longer: 0,
+            every_ms: 3_600_000,
+            audit_sends_days: 0,
+        },
     }
 }
 

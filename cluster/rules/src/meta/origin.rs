@@ -12,7 +12,7 @@ const PREDECESSORS_MAX: usize = 16;
 /// The id of a cluster from which some data came.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct ClusterOrigin(#[serde(with = "serde_id")] [u8; 16]);
+pub struct ClusterOrigin(#[serde(with = "serde_id")] pub [u8; 16]);
 
 impl MetaRow {
     /// The cluster with which the data began: this one, unless it was restored.

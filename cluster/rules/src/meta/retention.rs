@@ -15,6 +15,13 @@ pub struct RetentionLimits {
     pub longer: u8,
     /// How often rooms are looked at, in milliseconds.
     pub every_ms: u64,
+    /// The audit log forgets the sends of server keys once they are so many days old; 0: never. From format 13 on.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub audit_sends_days: u32,
+}
+
+fn is_zero<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 impl RetentionLimits {
@@ -33,6 +40,6 @@ impl RetentionLimits {
 /// What a row or a command without these limits means, so it never changes.
 impl Default for RetentionLimits {
     fn default() -> Self {
-        Self { days: 0, messages: 0, longer: 0, every_ms: 3_600_000 }
+        Self { days: 0, messages: 0, longer: 0, every_ms: 3_600_000, audit_sends_days: 0 }
     }
 }

@@ -81,6 +81,9 @@ pub struct MetaRow {
     /// The region in which shards are led; empty: anywhere. From format 12 on.
     #[serde(default)]
     pub lead_region: String,
+    /// The cluster that the operator has ended with `--replaces`. From format 13 on.
+    #[serde(default)]
+    pub replaced: Option<ClusterOrigin>,
 }
 
 serialize_row! { MetaRow {
@@ -98,6 +101,7 @@ serialize_row! { MetaRow {
     has_automatic_shards if *has_automatic_shards,
     community if *community != CommunityValues::default(),
     lead_region if !lead_region.is_empty(),
+    replaced if replaced.is_some(),
 } }
 
 /// Writes the id of the cluster as one binary value.

@@ -99,6 +99,7 @@ pub const TUNABLES: &[Tunable] = tunables! {
     "retention.messages": retention.messages, 0, 1_000_000_000, "how many of its newest messages each room keeps; 0: all";
     "retention.longer": retention.longer, 0, 1, "1: rooms may set higher limits than these two; 0: only lower ones";
     "retention.every_ms": retention.every_ms, 1_000, RETENTION_EVERY_MS_MAX, "how often retention looks for messages to remove";
+    "retention.audit_sends_days": retention.audit_sends_days, 0, RETENTION_DAYS_MAX, "days after which the entries `sent` and `finished` of server keys are removed from the audit log; 0: never";
 };
 
 impl Tunable {

@@ -24,7 +24,7 @@ fn upgrade(meta: &mut Meta) {
 fn form_gives_the_settings_of_the_release_that_logged_it() {
     let with = |shed: [u64; 6]| {
         let before = [4, 64 << 20, 256, 600_000, 50, 200, 20, 3_000, 50, 10_000];
-        [&before[..], &shed, &[500, 70, 5_000, 1_000, 200, 50, 0, 0, 0, 3_600_000]].concat()
+        [&before[..], &shed, &[500, 70, 5_000, 1_000, 200, 50, 0, 0, 0, 3_600_000, 0]].concat()
     };
     for protocol in 1..=4 {
         assert_eq!(values(&formed_by(protocol)), with([2_000, 3_000, 5_000, 10_000, 20_000, 1_000_000]));
@@ -70,7 +70,7 @@ fn the_bounds_by_which_tune_is_applied_never_change() {
          shed.reactions 0-1000000000, shed.coalesced 0-1000000000, shed.heads 0-1000000000, shed.step_up_ms 0-600000, \
          shed.cool_percent 0-90, shed.step_down_ms 0-600000, shed.pages_per_s 1-1000000, joins.per_s 0-1000000, \
          joins.burst 1-1000000, retention.days 0-36500, retention.messages 0-1000000000, retention.longer 0-1, \
-         retention.every_ms 1000-604800000"
+         retention.every_ms 1000-604800000, retention.audit_sends_days 0-36500"
     );
     assert_eq!((NODES_MAX, GONE_MAX), (64, 256));
 }
