@@ -76,7 +76,7 @@ use madang_model::id::{SessionId, ShardId, UserId};
 use parking_lot::Mutex;
 
 use crate::cluster_port::ClusterPort;
-use crate::options::PresenceOptions;
+use crate::options::{OnOff, PresenceOptions};
 use crate::presence::handle_state::PresenceShared;
 use actor::start_registry;
 use connected_users::PresenceChanged;
@@ -127,6 +127,13 @@ impl PresenceHandle {
         ];
         *inner.tasks.lock() = tasks;
         Ok(Self { connected_users, inner: Some(inner) })
+    }
+
+    /// Changes [`PresenceOptions::to_contacts`].
+    pub fn set_to_contacts(&self, switch: OnOff) {
+        if let Some(inner) = &self.inner {
+            *inner.core.to_contacts.lock() = switch;
+        }
     }
 
     /// Stops the exchange with other nodes.

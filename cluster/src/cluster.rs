@@ -6,6 +6,7 @@
 
 mod gateways;
 mod live_key;
+mod settings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
@@ -204,14 +205,6 @@ impl Cluster {
         self.parts.router.check_space(shard)
     }
 
-    /// The longest text of a message that every node accepts, in bytes, as far as their settings are known. A
-    /// message that one node accepts is replicated to others, so they must accept it too.
-    pub fn text_bytes_max(&self) -> usize {
-        let (router, meta) = (&self.parts.router, self.parts.router.meta.now());
-        let own = router.groups.options().text_bytes_max;
-        router.peers.settings().text_bytes_max(own, |node| meta.is_alive(node))
-    }
-
     /// The leader of a shard, and its changes.
     pub fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
         Ok(self.parts.router.groups.shard(shard)?.leader())
@@ -326,6 +319,11 @@ impl Cluster {
     /// Whether this node holds a replica of a shard.
     pub fn holds(&self, shard: ShardId) -> bool {
         self.parts.router.groups.shard(shard).is_ok_and(|handle| handle.replica().is_some())
+    }
+
+    /// The rows of this node's replicas, for tests that compare them. Nothing may be written there.
+    pub fn state_store(&self) -> &StateStore {
+        self.parts.router.groups.state()
     }
 
     /// Whether splits have left rows on this node that none of its replicas has. They are deleted by and by.

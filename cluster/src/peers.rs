@@ -68,6 +68,8 @@ pub(crate) struct Peers {
     disks: NodeDisks,
     /// What this node reports to the others about its uploaded files.
     pub(crate) file_reporter: OnceLock<FileReporter>,
+    /// What the layer above reports of the cluster's settings.
+    pub(crate) settings_view: RwLock<Option<overview::SettingsView>>,
     shards: KnownShards,
     /// How long a node may take to answer.
     timeout: Duration,
@@ -90,6 +92,7 @@ impl Peers {
             settings,
             disks: NodeDisks::default(),
             file_reporter: OnceLock::new(),
+            settings_view: RwLock::default(),
             shards,
             timeout,
         }

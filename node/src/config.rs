@@ -17,6 +17,7 @@ mod live;
 mod load;
 pub(crate) mod path;
 mod print;
+mod public_url;
 mod secret;
 mod section;
 mod setting;
@@ -36,7 +37,7 @@ pub use section::{
     Auth, Config, Drain, Files, GatewaySettings, Http, Jwt, Limits, Log, MailSettings, Node, Openid, Peer,
     ProductSettings, PushSettings, Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
 };
-pub use setting::{Applies, Prominence, Section, SettingInfo, ValueShape};
+pub use setting::{Applies, Prominence, Section, SettingInfo, SettingScope, Strictest, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
 pub use warnings::{automatic_despite, setting_warnings, unused_shards};
 

@@ -14,10 +14,13 @@ pub mod shown_text;
 mod waiting_order;
 mod webhook;
 
+use std::error::Error;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_protocol::{ApiError, ErrorKind};
+use madang_service::replaceable::{Replaceable, SettingsDigest};
 
 use crate::config::{HookDown, Safety};
 use rules::Rules;
@@ -35,33 +38,47 @@ const RETRY_AFTER_MS: u64 = 1_000;
 pub struct ContentFilter(Arc<FilterShared>);
 
 struct FilterShared {
+    checks: Replaceable<FilterChecks>,
+    had_hook: AtomicBool,
+    line: WaitingLine<(SessionId, RoomId)>,
+}
+
+struct FilterChecks {
     rules: Rules,
     hook: Option<Webhook>,
     down: HookDown,
-    line: WaitingLine<(SessionId, RoomId)>,
+}
+
+impl FilterChecks {
+    fn new(settings: &Safety) -> Result<Self, WebhookError> {
+        let hook = if settings.hook_url.is_empty() { None } else { Some(Webhook::new(settings)?) };
+        Ok(Self { rules: Rules::new(settings), hook, down: settings.hook_down })
+    }
 }
 
 impl ContentFilter {
     /// Creates the filter from the settings. Errors: the webhook's address is invalid.
     pub fn new(settings: &Safety) -> Result<Self, WebhookError> {
-        let hook = if settings.hook_url.is_empty() { None } else { Some(Webhook::new(settings)?) };
-        let rules = Rules::new(settings);
-        Ok(Self(Arc::new(FilterShared {
-            rules,
-            hook,
-            down: settings.hook_down,
-            line: WaitingLine::default(),
-        })))
+        let checks = Replaceable::new(FilterChecks::new(settings)?);
+        let had_hook = AtomicBool::new(checks.hook.is_some());
+        Ok(Self(Arc::new(FilterShared { checks, had_hook, line: WaitingLine::default() })))
     }
 
-    /// Whether a webhook is configured.
+    /// Uses other settings from now on.
+    pub(crate) fn replace(&self, digest: SettingsDigest, settings: &Safety) -> Result<(), Box<dyn Error>> {
+        let checks = FilterChecks::new(settings)?;
+        self.0.had_hook.fetch_or(checks.hook.is_some(), Ordering::Relaxed);
+        Ok(self.0.checks.replace(digest, checks)?)
+    }
+
+    /// Whether a webhook is or was configured: no message may overtake one that still waits for a removed webhook.
     pub fn has_webhook(&self) -> bool {
-        self.0.hook.is_some()
+        self.0.had_hook.load(Ordering::Relaxed)
     }
 
     /// Checks texts by the rules for words and links. Errors: `content_refused` with the reason.
     pub fn check_rules(&self, words: &ShownText<'_>) -> Result<(), ApiError> {
-        words.texts.iter().try_for_each(|text| self.0.rules.check(text)).map_err(refused)
+        words.texts.iter().try_for_each(|text| self.0.checks.rules.check(text)).map_err(refused)
     }
 
     /// Reserves the position after all messages that the session has sent to the room so far.
@@ -78,7 +95,7 @@ impl ContentFilter {
     /// Asks the webhook about texts, if one is configured. Errors: `content_refused`, or `unavailable` if it
     /// did not answer and `safety.hook_down` is `closed`.
     pub async fn ask_webhook(&self, user: &UserId, words: &ShownText<'_>) -> Result<(), ApiError> {
-        let Some(hook) = &self.0.hook else { return Ok(()) };
+        let Some(hook) = &self.0.checks.hook else { return Ok(()) };
         if !words.is_for_webhook() {
             return Ok(());
         }
@@ -87,8 +104,8 @@ impl ContentFilter {
             Ok(webhook::HookVerdict::Allow) => Ok(()),
             Ok(webhook::HookVerdict::Refuse { reason }) => Err(refused(reason)),
             Err(error) => {
-                tracing::warn!(%error, down = ?self.0.down, "the safety hook did not answer");
-                match self.0.down {
+                tracing::warn!(%error, down = ?self.0.checks.down, "the safety hook did not answer");
+                match self.0.checks.down {
                     HookDown::Open => Ok(()),
                     HookDown::Closed => {
                         let what = "what is said cannot be checked now";

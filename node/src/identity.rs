@@ -20,7 +20,11 @@ mod sealed;
 mod tests;
 mod tokens;
 
+use std::error::Error;
+use std::ops::Deref;
 use std::sync::Arc;
+
+use madang_service::replaceable::{Replaceable, SettingsDigest};
 
 use crate::config::Config;
 
@@ -28,11 +32,40 @@ pub use http::ProviderError;
 pub use jwt::JwtError;
 pub use keys::KeysError;
 pub use openid::{CALLBACK_PATH, CallbackQuery, LOGIN_PATH, LoginError, LoginStep, OpenIdLogin, SharedKey};
+pub(crate) use sealed::Seal;
 pub use tokens::{DeviceTokens, IdentityError, IdentitySettingsError};
 
-/// The issuers that the settings name.
-#[derive(Clone, Default)]
-pub struct Issuers {
+/// The issuers that the cluster's settings name now. Clones share them.
+#[derive(Clone)]
+pub struct Issuers(Arc<Replaceable<IssuerSet>>);
+
+impl Issuers {
+    /// Reads the files with keys and secrets.
+    pub fn new(config: &Config, shared_key: SharedKey) -> Result<Self, IdentitySettingsError> {
+        Ok(Self(Arc::new(Replaceable::new(IssuerSet::new(config, shared_key)?))))
+    }
+
+    /// Uses other settings from now on.
+    pub(crate) fn replace(
+        &self,
+        digest: SettingsDigest,
+        config: &Config,
+        shared_key: SharedKey,
+    ) -> Result<(), Box<dyn Error>> {
+        Ok(self.0.replace(digest, IssuerSet::new(config, shared_key)?)?)
+    }
+}
+
+impl Deref for Issuers {
+    type Target = IssuerSet;
+
+    fn deref(&self) -> &IssuerSet {
+        &self.0
+    }
+}
+
+/// The issuers of one state of the settings.
+pub struct IssuerSet {
     /// Checks the tokens of a product with accounts of its own.
     pub tokens: Option<Arc<DeviceTokens>>,
     /// Logs people in on the chat page.
@@ -41,9 +74,8 @@ pub struct Issuers {
     names: Arc<[String]>,
 }
 
-impl Issuers {
-    /// Reads the files with keys and secrets.
-    pub fn new(config: &Config, shared_key: SharedKey) -> Result<Self, IdentitySettingsError> {
+impl IssuerSet {
+    fn new(config: &Config, shared_key: SharedKey) -> Result<Self, IdentitySettingsError> {
         let tokens = DeviceTokens::new(&config.jwt)?.map(Arc::new);
         let openid = OpenIdLogin::new(&config.openid, shared_key)?.map(Arc::new);
         let mut names = vec![config.jwt.issuer.clone(), config.openid.issuer.clone()];

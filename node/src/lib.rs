@@ -12,6 +12,7 @@ pub mod acme;
 mod answer_body;
 pub mod cli;
 pub mod client;
+mod cluster_settings;
 pub mod command_line;
 pub mod config;
 pub mod content_filter;

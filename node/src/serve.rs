@@ -23,6 +23,7 @@ mod options;
 mod overrides;
 mod process;
 mod renewal;
+mod rules;
 mod secret;
 mod service_manager;
 mod stopped_node;

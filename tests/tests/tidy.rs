@@ -63,7 +63,7 @@ const ACTOR_MODULES: &str = "
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "
-    shares auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
+    replaceable shares auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
     live notifications webhooks service lib";
 
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.

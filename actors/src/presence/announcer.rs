@@ -201,7 +201,7 @@ impl Announcer {
     ) -> Result<(Vec<RoomId>, Observers), ClusterError> {
         let of_user = core.cluster.reader_now(core.shard_of(user))?;
         let mut observers = of_user.circle(user).await?;
-        if core.options.to_contacts == OnOff::Off {
+        if *core.to_contacts.lock() == OnOff::Off {
             observers.contacts.clear();
         }
         for blocked in observers.blocked.clone() {

@@ -24,7 +24,7 @@ use super::node_exchange::Exchange;
 use super::outgoing_updates::Topic;
 use super::pending_notices::PendingNotices;
 use crate::cluster_port::ClusterPort;
-use crate::options::PresenceOptions;
+use crate::options::{OnOff, PresenceOptions};
 use crate::views::{Attention, Availability, VisiblePresence};
 
 /// How often a reader checks whether a board is complete.
@@ -37,6 +37,8 @@ pub(crate) struct PresenceCore {
     pub(super) cluster: Arc<dyn ClusterPort>,
     pub(super) connected_users: ConnectedUsers,
     pub(super) options: PresenceOptions,
+    /// [`PresenceOptions::to_contacts`] as it is now.
+    pub(super) to_contacts: Mutex<OnOff>,
     pub(super) exchange: Exchange,
     /// What the boards have for the listeners here.
     pub(super) pending_notices: PendingNotices,
@@ -71,6 +73,7 @@ impl PresenceCore {
             cluster,
             connected_users,
             options,
+            to_contacts: Mutex::new(options.to_contacts),
             exchange: Exchange::default(),
             pending_notices: PendingNotices::default(),
             boardless: BoardlessChanges::default(),

@@ -80,6 +80,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         regions,
         round_trip: round_trip.filter(|_| !is_gateway(me)),
         lead_region: Some(row.lead_region.clone()).filter(|region| !region.is_empty()),
+        settings: router.peers.settings_view.read().clone(),
     }
 }
 

@@ -13,9 +13,9 @@ use super::overview::overview;
 use super::{clocks, gateways, growth, lead_region};
 use crate::backup::begin;
 use crate::error::ClusterError;
-use crate::membership::format_version;
+use crate::membership::{format_version, newcomer, successor};
 use crate::node_parts::NodeParts;
-use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, encode_named};
+use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, Succession, encode_named};
 use crate::peers::overview::Overview;
 use crate::peers::release::NodeRelease;
 use crate::peers::service::ServiceId;
@@ -81,12 +81,19 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             response.map_or_else(failed, OperatorAnswer::Backup)
         }
         OperatorRequest::CheckFolder { node, stamp } => {
-            checked(row.is_old_copy(node, stamp).then_some(MetaRefusal::OldCopy { node }))
+            // Only a node of another cluster asks with this node's own id.
+            let is_old = node != parts.router.identity.node && row.is_old_copy(node, stamp);
+            checked(is_old.then_some(MetaRefusal::OldCopy { node }))
         }
         OperatorRequest::CheckRemoved { node } => {
             checked((row.state_of(node) == Some(NodeState::Gone)).then_some(MetaRefusal::NodeGone { node }))
         }
-        OperatorRequest::CheckReplaced { cluster_id } => OperatorAnswer::Replaced(row.replaces(cluster_id)),
+        OperatorRequest::CheckReplaced { cluster_id } => {
+            OperatorAnswer::Replaced(succession(parts, cluster_id, Vec::new()) == Succession::Named)
+        }
+        OperatorRequest::CheckSuccession { cluster_id, members } => {
+            OperatorAnswer::Succession(succession(parts, cluster_id, members))
+        }
         OperatorRequest::Clocks => OperatorAnswer::Clocks(parts.router.clock.report()),
         OperatorRequest::CountExpiring { default, agreed } => {
             clocks::count(&parts.router, default, agreed).await
@@ -96,6 +103,13 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::Release => OperatorAnswer::Release(NodeRelease::own()),
         OperatorRequest::Gateway { protocol } => gateways::welcome(parts, protocol),
     }
+}
+
+fn succession(parts: &NodeParts, cluster_id: [u8; 16], members: Vec<String>) -> Succession {
+    if cluster_id != parts.router.identity.cluster_id {
+        newcomer::note_rival(&parts.membership, parts.beginning, members);
+    }
+    successor::succession(&parts.router.meta.now(), cluster_id)
 }
 
 /// Why this node cannot respond to a request.
@@ -122,7 +136,7 @@ fn is_from_node(request: &OperatorRequest) -> bool {
 /// The overview without the fields that the program which sent `request` cannot read.
 fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> OperatorAnswer {
     use OperatorRequest::{OverviewWithGrowth, OverviewWithHealth};
-    overview.automatic_shards = None;
+    (overview.automatic_shards, overview.settings) = (None, None);
     (overview.gateways, overview.regions, overview.round_trip, overview.lead_region) = Default::default();
     overview.growth.take_if(|_| *request != OverviewWithGrowth);
     overview.health.take_if(|_| *request == OperatorRequest::Overview);

@@ -49,6 +49,21 @@ pub struct Overview {
     /// The region in which shards are led; `None`: anywhere.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lead_region: Option<String>,
+    /// `None`: the node is starting, or of an older release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings: Option<SettingsView>,
+}
+
+/// What operators must know of the cluster's settings. It has no secret.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SettingsView {
+    /// Where people open the chat page; empty: no setting says so.
+    pub public_url: String,
+    /// The settings that only some nodes name, with those nodes.
+    pub named_only_by: BTreeMap<String, Vec<u64>>,
+    /// The settings on which the machines do not agree.
+    pub warnings: Vec<String>,
 }
 
 /// The state of a cluster that chooses its number of shards.
@@ -128,6 +143,7 @@ impl Overview {
             .chain(self.too_few_shards())
             .chain(self.led_elsewhere())
             .chain(self.round_trip.and_then(RoundTrip::warning))
+            .chain(self.settings.iter().flat_map(|settings| settings.warnings.clone()))
             .collect()
     }
 

@@ -18,6 +18,7 @@ pub mod files;
 pub mod live;
 pub mod notifications;
 mod readers;
+pub mod replaceable;
 mod room_summary;
 pub mod search;
 pub mod service;

@@ -20,7 +20,7 @@ const HISTORY_PAGE_BYTES: usize = 256 * 1024;
 /// # Errors
 /// One sentence per violated rule; it names the settings.
 pub fn check(config: &Config) -> Result<(), Vec<String>> {
-    let Config { safety, http, limits, auth, raft, rooms, log, peer, files, jwt, openid, .. } = config;
+    let Config { safety, http, limits, auth, raft, rooms, log, peer, files, jwt, .. } = config;
     let page = HISTORY_PAGE_BYTES + limits.text_bytes_max;
     let rules = [
         (
@@ -61,7 +61,8 @@ pub fn check(config: &Config) -> Result<(), Vec<String>> {
     wrong.extend(peer::errors(peer));
     wrong.extend(peer::gateway_error(&config.gateway, peer));
     wrong.extend(files::errors(files));
-    wrong.extend(identity::errors(jwt, openid));
+    wrong.extend(identity::errors(jwt, &config.with_page_addresses().openid));
+    wrong.extend(identity::url_error("http.public_url", &http.public_url));
     for name in &safety.admins {
         if let Err(error) = UserId::typed(name) {
             wrong.push(format!("safety.admins: `{name}` is not a user id: {error}"));

@@ -85,7 +85,7 @@ fn merge(old: &Config, new: &Config) -> (Config, Vec<&'static str>) {
     let wanted = serde_json::to_value(new).unwrap_or_default();
     let mut waiting = Vec::new();
     for setting in Config::settings() {
-        let pointer = format!("/{}", setting.key.replace('.', "/"));
+        let pointer = setting.pointer();
         let (Some(slot), Some(value)) = (merged.pointer_mut(&pointer), wanted.pointer(&pointer)) else {
             continue;
         };

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::load::Loaded;
 use super::section::Config;
-use super::setting::{Applies, OF_COMMUNITY, Prominence, SettingInfo, ValueShape};
+use super::setting::{Applies, OF_COMMUNITY, Prominence, SettingInfo, SettingScope, ValueShape};
 
 /// The maximum line width of comments.
 const WIDTH: usize = 100;
@@ -42,7 +42,9 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
          # Environment variables override this file (MADANG_HTTP__LISTEN for http.listen; an empty one\n\
          # counts as not set), and flags override both (--http-listen). In both, write a list as a,b\n\
          # or as [\"a\", \"b\"]. `madang config check` checks a file, and the files that it refers to.\n\
-         # A setting marked \"reload\" takes effect on SIGHUP, one marked \"restart\" at the next start.\n",
+         # A setting marked \"reload\" takes effect on SIGHUP, one marked \"restart\" at the next start.\n\
+         # One marked \"machine\" is each machine's own. In one marked \"cluster\" or \"rule\", a machine that\n\
+         # names no value follows the nodes that do. Of a \"rule\", the strictest value holds everywhere.\n",
     );
     let values = serde_json::to_value(config).unwrap_or_default();
     let defaults = serde_json::to_value(Config::default()).unwrap_or_default();
@@ -57,7 +59,7 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
                 comment(&mut out, section.doc);
             }
             for setting in settings {
-                let pointer = format!("/{}", setting.key.replace('.', "/"));
+                let pointer = setting.pointer();
                 let value = values.pointer(&pointer).unwrap_or(&Value::Null);
                 let default = defaults.pointer(&pointer).unwrap_or(&Value::Null);
                 out.push('\n');
@@ -66,10 +68,14 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
                 let origin = origin(setting);
                 if OF_COMMUNITY.contains(&setting.key) {
                     comment(&mut out, &["Admins can change it on the staff page, unless you set it."]);
-                    // A copy of this text must not fix what nobody has chosen.
-                    if origin.as_deref().is_none_or(|origin| origin == DEFAULT_ORIGIN) {
-                        out.push_str("# ");
-                    }
+                }
+                // A copy of this text must not name for the cluster what nobody has chosen.
+                let is_left_open = match origin.as_deref() {
+                    None => setting.scope != SettingScope::Machine,
+                    Some(origin) => origin == DEFAULT_ORIGIN && OF_COMMUNITY.contains(&setting.key),
+                };
+                if is_left_open {
+                    out.push_str("# ");
                 }
                 line(&mut out, setting, value, origin);
             }
@@ -127,7 +133,13 @@ fn facts(setting: &SettingInfo, default: &Value) -> String {
         Applies::Restart => "restart",
         Applies::Reload => "reload",
     };
-    format!("({shape}; default {}; {applies})", literal(default))
+    let scope = match setting.scope {
+        SettingScope::Machine => "machine".to_owned(),
+        SettingScope::Cluster => "cluster".to_owned(),
+        SettingScope::With(key) => format!("cluster, with {key}"),
+        SettingScope::Rule(_) => "rule".to_owned(),
+    };
+    format!("({shape}; default {}; {applies}; {scope})", literal(default))
 }
 
 /// A value as TOML. Settings only hold texts, numbers, flags and lists of them. Their JSON form is valid TOML,

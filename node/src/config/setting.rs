@@ -2,9 +2,10 @@
 //! and table from one list.
 
 /// The settings that admins can change on the staff page, unless the operator names them.
-pub(super) const OF_COMMUNITY: [&str; 6] = [
+pub(super) const OF_COMMUNITY: [&str; 7] = [
     "auth.sign_up",
     "auth.second_factor",
+    "auth.strong_passwords",
     "safety.web_previews",
     "push.contact",
     "files.file_bytes_max",
@@ -18,6 +19,39 @@ pub enum Applies {
     Restart,
     /// On SIGHUP.
     Reload,
+}
+
+/// Whose setting it is. There is no default.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SettingScope {
+    /// Each machine has its own: an address, a size, or something that is needed before the cluster is reached.
+    Machine,
+    /// The cluster's. A machine that does not name it takes the value of the first node that does.
+    Cluster,
+    /// The cluster's, and taken from the same machine as this other setting.
+    With(&'static str),
+    /// The cluster's, and the strictest value holds on all machines at once. Nodes store it, so it must be no secret and no
+    /// file. Its readers must be among those that `serve::rules` updates.
+    Rule(Strictest),
+}
+
+/// How the strictest value of a rule is found.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Strictest {
+    /// The lowest number, or `false`.
+    Lowest,
+    /// The lowest number but 0, which is no limit.
+    LowestLimit,
+    /// `true`, or the word that is listed last.
+    Highest,
+    /// What any list has.
+    Union,
+    /// What all lists have.
+    Intersection,
+    /// The claims of any list, with the values that all of those allow.
+    Claims,
+    /// Any text is stricter than none. A machine prefers its own.
+    Given,
 }
 
 /// Where a setting is printed.
@@ -71,6 +105,8 @@ pub struct SettingInfo {
     pub shape: ValueShape,
     /// When a change takes effect.
     pub applies: Applies,
+    /// Whose setting it is.
+    pub scope: SettingScope,
     /// Where it is printed.
     pub prominence: Prominence,
 }
@@ -79,6 +115,21 @@ impl SettingInfo {
     /// The name inside its section.
     pub fn name(&self) -> &'static str {
         self.key.split_once('.').map_or(self.key, |(_, name)| name)
+    }
+
+    /// Where it is in the settings as JSON.
+    pub fn pointer(&self) -> String {
+        format!("/{}", self.key.replace('.', "/"))
+    }
+
+    /// Whether a running machine follows the cluster in it: rules and single sign-on. It takes the others when it starts.
+    pub fn is_followed_at_once(&self) -> bool {
+        matches!(self.scope, SettingScope::Rule(_)) || self.is_of_issuer()
+    }
+
+    /// Whether it is a setting of single sign-on.
+    pub fn is_of_issuer(&self) -> bool {
+        self.key.starts_with("jwt.") || self.key.starts_with("openid.")
     }
 
     /// The environment variable that sets it.
@@ -106,6 +157,8 @@ pub(super) const fn number(unit: &'static str, min: u64, max: u64) -> ValueShape
 /// Defines a section's struct, its `Default` and its [`Section`] table. A setting that many operators change ends with
 /// `, Common`.
 macro_rules! section {
+    (@argument $key:literal) => { $key };
+    (@argument $order:ident) => { crate::config::setting::Strictest::$order };
     (@prominence) => { crate::config::setting::Prominence::Advanced };
     (@prominence $prominence:ident) => { crate::config::setting::Prominence::$prominence };
     (
@@ -113,7 +166,8 @@ macro_rules! section {
         $name:ident = $table:literal {
             $(
                 $(#[doc = $doc:literal])*
-                $field:ident: $type:ty = $default:expr, $shape:expr, $applies:ident $(, $prominence:ident)?;
+                $field:ident: $type:ty = $default:expr, $shape:expr, $applies:ident,
+                    $scope:ident $(($argument:tt))? $(, $prominence:ident)?;
             )*
         }
     ) => {
@@ -141,6 +195,8 @@ macro_rules! section {
                         doc: &[$($doc),*],
                         shape: $shape,
                         applies: crate::config::setting::Applies::$applies,
+                        scope: crate::config::setting::SettingScope::$scope
+                            $((crate::config::setting::section!(@argument $argument)))?,
                         prominence: crate::config::setting::section!(@prominence $($prominence)?),
                     },
                 )*],

@@ -66,14 +66,16 @@ fn every_setting_can_be_given_by_its_variable() {
             }
             serde_json::Value::String(text) if text.is_empty() => match setting.name() {
                 "advertise" => "a:7400".to_owned(),
-                "hook_url" => "http://127.0.0.1:1/".to_owned(),
+                "hook_url" | "public_url" => "http://127.0.0.1:1/".to_owned(),
                 _ => "x".to_owned(),
             },
             serde_json::Value::String(text) => text.clone(),
             serde_json::Value::Array(_) if setting.key == "peer.seeds" => "a:7400,b:7400".to_owned(),
             serde_json::Value::Array(_) if setting.name() == "required_claims" => "hd=a,hd=b".to_owned(),
             serde_json::Value::Array(_) if setting.key == "safety.admins" => "minji,jun".to_owned(),
-            serde_json::Value::Array(_) if setting.name() == "users_may" => "rename,leave_rooms".to_owned(),
+            serde_json::Value::Array(_) if setting.name().starts_with("users_may") => {
+                "rename,leave_rooms".to_owned()
+            }
             serde_json::Value::Array(_) if setting.key == "http.acme_names" => {
                 "a.example,b.example".to_owned()
             }
@@ -301,9 +303,10 @@ fn what_is_printed_can_be_loaded_again() {
     let (_dir, path) = file(&defaults_toml());
     let loaded = layers(Some(path), &[], &[]).load().unwrap();
     assert_eq!(loaded.config, Config::default());
-    let left_to_admins = super::setting::OF_COMMUNITY;
-    assert_eq!(loaded.origins.len() + left_to_admins.len(), Config::settings().count());
-    assert!(left_to_admins.iter().all(|key| !loaded.origins.contains_key(key)));
+    for setting in Config::settings() {
+        let is_own = setting.scope == super::SettingScope::Machine;
+        assert_eq!(loaded.origins.contains_key(setting.key), is_own, "{}", setting.key);
+    }
 }
 
 #[test]
@@ -340,7 +343,8 @@ fn a_printed_line_that_is_copied_below_a_header_is_refused_with_where_it_belongs
 
 #[test]
 fn every_default_is_within_its_own_range() {
-    let (_dir, path) = file(&defaults_toml());
+    let named = |text: String, key: &str| text.replace(&format!("\n# {key} = "), &format!("\n{key} = "));
+    let (_dir, path) = file(&Config::settings().map(|setting| setting.key).fold(defaults_toml(), named));
     layers(Some(path), &[], &[]).load().unwrap();
     check(&Config::default()).unwrap();
 }

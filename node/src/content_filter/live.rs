@@ -12,15 +12,15 @@ use super::shown_text::ShownText;
 
 impl LiveFilter for ContentFilter {
     fn checks(&self) -> LiveChecks {
-        match &self.0.rules {
-            _ if self.has_webhook() => LiveChecks::AtEnd,
+        match &self.0.checks.rules {
+            _ if self.0.checks.hook.is_some() => LiveChecks::AtEnd,
             rules if rules.allows_all() => LiveChecks::None,
             rules => LiveChecks::Rules { spaces: rules.spaces_max() },
         }
     }
 
     fn check(&self, text: &str) -> Result<(), &'static str> {
-        self.0.rules.check(text)
+        self.0.checks.rules.check(text)
     }
 
     fn ask_hook(

@@ -12,28 +12,37 @@ use serde::de::DeserializeOwned;
 const SEALED_BYTES_MAX: usize = 4_000;
 
 /// Seals values for one purpose, with a key that is made from the cluster's.
-pub(super) struct Seal {
+pub(crate) struct Seal {
     key: RandomizedNonceKey,
     purpose: &'static str,
 }
 
 impl Seal {
-    pub(super) fn new(cluster_key: &[u8; 32], purpose: &'static str) -> Option<Self> {
+    pub(crate) fn new(cluster_key: &[u8; 32], purpose: &'static str) -> Option<Self> {
         let own = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, cluster_key), purpose.as_bytes());
         Some(Self { key: RandomizedNonceKey::new(&AES_256_GCM, own.as_ref()).ok()?, purpose })
     }
 
     /// The value as a text for a cookie. `None`: it is too long.
     pub(super) fn seal(&self, value: &impl Serialize) -> Option<String> {
-        let mut bytes = serde_json::to_vec(value).ok()?;
-        let nonce = self.key.seal_in_place_append_tag(Aad::from(self.purpose), &mut bytes).ok()?;
-        let sealed = URL_SAFE_NO_PAD.encode([nonce.as_ref().as_slice(), &bytes].concat());
+        let sealed = URL_SAFE_NO_PAD.encode(self.seal_bytes(value)?);
         (sealed.len() <= SEALED_BYTES_MAX).then_some(sealed)
     }
 
     /// The value behind a text. `None`: this cluster did not seal it for this purpose.
     pub(super) fn open<T: DeserializeOwned>(&self, sealed: &str) -> Option<T> {
-        let bytes = URL_SAFE_NO_PAD.decode(sealed).ok()?;
+        self.open_bytes(&URL_SAFE_NO_PAD.decode(sealed).ok()?)
+    }
+
+    /// The value as bytes of any length.
+    pub(crate) fn seal_bytes(&self, value: &impl Serialize) -> Option<Vec<u8>> {
+        let mut bytes = serde_json::to_vec(value).ok()?;
+        let nonce = self.key.seal_in_place_append_tag(Aad::from(self.purpose), &mut bytes).ok()?;
+        Some([nonce.as_ref().as_slice(), &bytes].concat())
+    }
+
+    /// The value behind such bytes.
+    pub(crate) fn open_bytes<T: DeserializeOwned>(&self, bytes: &[u8]) -> Option<T> {
         let (nonce, rest) = bytes.split_at_checked(NONCE_LEN)?;
         let (nonce, mut rest) = (Nonce::try_assume_unique_for_key(nonce).ok()?, rest.to_vec());
         let value = self.key.open_in_place(nonce, Aad::from(self.purpose), &mut rest).ok()?;

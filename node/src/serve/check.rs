@@ -19,6 +19,7 @@ use crate::push_services::PushServices;
 /// # Errors
 /// All errors, each as a sentence that names the file or the setting.
 pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
+    let config = &config.with_page_addresses();
     let mut wrong = Vec::new();
     let mut note = |what: Result<(), String>| wrong.extend(what.err());
     note(options::client_tls(config).map(drop).map_err(|error| error.to_string()));
@@ -29,7 +30,11 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
     note(Passwords::new(options::passwords(config)).map(drop).map_err(|error| format!("auth: {error}")));
     note(PushServices::new(config, || None).map(drop).map_err(|error| error.to_string()));
     note(Issuers::new(config, Arc::new(|| None)).map(drop).map_err(|error| error.to_string()));
-    note(Mailer::new(config, None).map(drop).map_err(|error| error.to_string()));
+    note(
+        config
+            .check_mail_address()
+            .and_then(|()| Mailer::new(config, None).map(drop).map_err(|error| error.to_string())),
+    );
     note(data_dir(config));
     for (key, address) in [("http.listen", config.http.listen), ("peer.listen", config.peer.listen)] {
         note(is_here(address).map_err(|error| format!("{key} {address}: {error}")));

@@ -43,6 +43,9 @@ pub enum NodeError {
     /// Users who log in elsewhere.
     #[error(transparent)]
     Identity(#[from] IdentitySettingsError),
+    /// Settings that do not fit together.
+    #[error("{0}")]
+    Settings(String),
     /// The settings of mail.
     #[error(transparent)]
     Mail(#[from] MailSettingsError),

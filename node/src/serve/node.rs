@@ -11,8 +11,7 @@ use madang_actors::audience::Audiences;
 use madang_actors::feed_position::Cursors;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hub::Hubs;
-use madang_bucket::BucketOptions;
-use madang_cluster::{Beginning, Cluster, ClusterError, ClusterOptions};
+use madang_cluster::{Beginning, Cluster, ClusterError};
 use madang_protocol::accounts::invitations::SignUpBy;
 use madang_search::{IndexOptions, SearchIndex};
 use madang_service::auth::Passwords;
@@ -22,7 +21,7 @@ use madang_service::notifications::{NotificationParts, Notifications, PushGatewa
 use madang_service::search::ClusterSearch;
 use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
 use madang_service::webhooks::WebhookDelivery;
-use madang_storage::{FileStore, LogStore, StateStore};
+use madang_storage::FileStore;
 use madang_supervision::TaskSupervisor;
 
 use super::background::BackgroundTasks;
@@ -32,14 +31,14 @@ use super::drain::ClientDrain;
 use super::error::NodeError;
 use super::open_files::SocketLimits;
 use super::overrides::{NoOverrides, Overrides};
+use super::rules::{self, RuleReaders};
 use super::secret::SecretForms;
 use super::{advertise, bucket, certificate, gateway_folder, options, renewal, stores};
+use crate::cluster_settings::{SettingsExchange, SettingsInForce};
 use crate::command_line::OperatorCommandLine;
-use crate::config::{Config, LiveConfig, SecretText, setting_warnings};
+use crate::config::{Config, LiveConfig, SecretText};
 use crate::content_filter::ContentFilter;
-use crate::edge::{
-    EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, Tls, WebSocketProtocol, answer_while_waiting,
-};
+use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, WebSocketProtocol};
 use crate::forwarding::{self, Forwarder};
 use crate::http::state::HttpState;
 use crate::http::{ClusterAccess, LiveClusterSource, app};
@@ -74,6 +73,7 @@ pub struct RunningNode {
     cluster: Cluster,
     readiness: Readiness,
     metrics: Arc<Metrics>,
+    config: Box<Config>,
     /// Background tasks: the canary, and those that follow META and report the load.
     background: BackgroundTasks,
     /// Keeps other gateways out of the folder of this one.
@@ -99,29 +99,27 @@ impl RunningNode {
         let tls = options::client_tls(&config)?;
         // Read only once, because it may be a pipe.
         let spellings = SecretForms::read(&config)?;
-        let bucket = bucket::options(&config.files)?;
-        warn_of_settings(&config);
+        let own = rules::read_own(&live)?;
         let room = SocketLimits::make(config.http.connections_max);
         let memory = options::memory(&config);
         let (log, state, lock) = stores::open_watched(&config, &memory, disk, overrides).await?;
-        let rows = state.row_counts();
-        let secret = spellings.clone().choose_accepted(&config).await;
+        let (rows, secret) = (state.row_counts(), spellings.clone().choose_accepted(&config).await);
         let mut options = options::cluster(&config, secret.as_ref())?;
         overrides.cluster(&mut options);
         let supervisor = options.supervisor().clone();
-        let edge =
-            EdgeConfig { tls: tls.clone(), supervisor: supervisor.clone(), ..options::edge(&config, room) };
         renewal::find_others(&gateway_folder::of(&config), &mut options.peers);
-        let cluster = start_cluster(&config, tls.clone(), options, (log.clone(), state)).await?;
-        renewal::finish(&gateway_folder::of(&config));
-        let (readiness, mut beside) = (Readiness::starting(), BackgroundTasks::new(supervisor));
+        let (readiness, mut beside) = (Readiness::starting(), BackgroundTasks::new(supervisor.clone()));
+        let (cluster, exchange, settings) =
+            rules::join((own, secret), tls.clone(), options, (log.clone(), state), &mut beside).await?;
+        let (config, files) = (&settings.config, rules::write_files(&settings)?);
+        let edge = EdgeConfig { tls: tls.clone(), supervisor, ..options::edge(config, room) };
         if let Some(tls) = &tls {
             // Before the first client comes.
             certificate::keep_current(live.clone(), tls, &cluster, &mut beside)?;
         }
 
-        let (actors, hubs, encoder) = start_actors(&config, &cluster, overrides).await?;
-        let (directory, push) = (Directory::new(cluster.clone()), push_services(&live, &cluster)?);
+        let (actors, hubs, encoder) = start_actors(config, &cluster, overrides).await?;
+        let (directory, push) = (Directory::new(cluster.clone()), push_services(&settings, &cluster)?);
         let below = BelowService {
             cluster: &cluster,
             actors: &actors,
@@ -129,12 +127,12 @@ impl RunningNode {
             encoder,
             directory: directory.clone(),
             push: overrides.push_gateway(Arc::new(push.clone())),
-            bucket,
             files_removed_after: overrides.files_removed_after(),
-            mailer: Mailer::new(&config, overrides.mail_sink())?,
+            mailer: Mailer::new(config, overrides.mail_sink())?,
             disk,
         };
-        let operations = operations(&live, below).await?;
+        let (operations, readers) = operations(&settings, below).await?;
+        drop(files);
         let (service, this_edge) = (operations.service().clone(), Arc::new(OnceLock::new()));
         let measured = MeasuredParts {
             memory,
@@ -146,24 +144,26 @@ impl RunningNode {
             tls: tls.clone(),
             service: service.clone(),
         };
-        beside.start_services(&config, &cluster, &operations)?;
-        let metrics = metrics(&push, &operations, measured);
+        beside.start_services(config, &cluster, &operations)?;
+        let metrics = metrics(&push, &operations, measured, (&exchange, &readers.issuers));
+        beside.start("rules", (exchange, readers), rules::follow);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
-        let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
+        let edge = Arc::new(start_edge(config, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
         let bound = edge.addrs().first().copied().unwrap_or(config.http.listen);
-        cluster.serves_clients_at(&advertise::for_clients_of(&config, bound));
+        cluster.serves_clients_at(&advertise::for_clients_of(config, bound));
         // Nothing else sets it.
         let _ = this_edge.set(Arc::downgrade(&edge));
-        let farewell = ClientDrain::new(edge.clone(), directory, &config.drain);
-        beside.follow(&cluster, &edge, &farewell, &readiness, started_ms);
+        let client_drain = ClientDrain::new(edge.clone(), directory, &config.drain);
+        beside.follow(&cluster, &edge, &client_drain, &readiness, started_ms);
         Ok(Self {
             edge,
-            client_drain: farewell,
+            client_drain,
             service,
             actors,
             cluster,
             readiness,
             metrics,
+            config: Box::new(settings.config),
             background: beside,
             _lock: lock,
         })
@@ -207,6 +207,16 @@ impl RunningNode {
     /// Warns if a product's users are open to strangers. It gives up if the keys cannot be read soon.
     pub async fn warn_of_open_sign_up(&self) {
         let _ = tokio::time::timeout(STAFF_READ_TIMEOUT, self.service.warn_of_open_sign_up()).await;
+    }
+
+    /// The settings from which its parts were built: its own, and the cluster's at its start.
+    pub fn config(&self) -> &Config {
+        &self.config
+    }
+
+    /// Its operations.
+    pub fn service(&self) -> &Service {
+        &self.service
     }
 
     /// Its view of the cluster.
@@ -271,36 +281,26 @@ fn wall_ms() -> u64 {
 }
 
 /// Web Push follows the secret and the contact in META.
-fn push_services(live: &LiveConfig, cluster: &Cluster) -> Result<PushServices, NodeError> {
-    let (own, meta, keys) = (options::community(live).push_contact, cluster.meta(), cluster.meta());
+fn push_services(settings: &SettingsInForce, cluster: &Cluster) -> Result<PushServices, NodeError> {
+    let (own, meta, keys) = (options::community(settings).push_contact, cluster.meta(), cluster.meta());
     let contact = move || own.in_force(meta.borrow().community.push_contact.clone());
-    Ok(PushServices::following(&live.get(), move || keys.borrow().key.clone(), contact)?)
+    Ok(PushServices::following(&settings.config, move || keys.borrow().key.clone(), contact)?)
 }
 
-fn metrics(push: &PushServices, operations: &Operations, measured: MeasuredParts) -> Arc<Metrics> {
+fn metrics(
+    push: &PushServices,
+    operations: &Operations,
+    measured: MeasuredParts,
+    (exchange, issuers): (&SettingsExchange, &Issuers),
+) -> Arc<Metrics> {
     Arc::new(Metrics::new(|registry| {
         push.metrics().register(registry);
         operations.times().register(registry);
         operations.mailer().register(registry);
         operations.forwarder().register(registry);
-        measured.register(registry, operations.openid().cloned());
+        exchange.register(registry);
+        measured.register(registry, issuers.clone());
     }))
-}
-
-/// Clients are told meanwhile what the node waits for.
-async fn start_cluster(
-    config: &Config,
-    tls: Option<Arc<Tls>>,
-    options: ClusterOptions,
-    (log, state): (LogStore, StateStore),
-) -> Result<Cluster, NodeError> {
-    let waits = answer_while_waiting(config.http.listen, tls, options.peers.waits_for.subscribe());
-    let supervisor = options.supervisor().clone();
-    tokio::select! {
-        cluster = Cluster::start(options, log, state) => Ok(cluster?),
-        failed = supervisor.failed() => Err(failed.into()),
-        never = waits => match never {},
-    }
 }
 
 async fn start_actors(
@@ -333,15 +333,9 @@ struct BelowService<'a> {
     encoder: Arc<dyn FrameEncoder>,
     directory: Directory,
     push: Arc<dyn PushGateway>,
-    bucket: Option<BucketOptions>,
     files_removed_after: Duration,
     mailer: Mailer,
     disk: &'a DiskWatch,
-}
-
-fn warn_of_settings(config: &Config) {
-    setting_warnings(config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
-    crate::outgoing_http::warn_without_authorities();
 }
 
 /// Runs a step of the start that blocks.
@@ -353,17 +347,19 @@ pub(super) async fn blocking<T: Send + 'static>(
     madang_system::blocking(step).await.map_err(failed)
 }
 
-async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operations, NodeError> {
-    let (settings, community) = (live.get(), options::community(live));
-    let config = &*settings;
-    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk, .. } = below;
+async fn operations(
+    settings: &SettingsInForce,
+    below: BelowService<'_>,
+) -> Result<(Operations, RuleReaders), NodeError> {
+    let config = &settings.config;
+    let BelowService { cluster, actors, hubs, encoder, directory, push, disk, .. } = below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
     let (folder, data_disk) = (gateway_folder::of(config).join("files"), stores::data_disk(config));
     let files =
         blocking("opening the folder for files", move || FileStore::open(&folder, data_disk)).await??;
     files.on_fence(disk.listener());
-    let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
+    let bucket = bucket::open(&config.files, bucket::options(&config.files)?, cluster.cluster_id())?;
     let files = ClusterFiles::start(cluster.clone(), files, bucket, below.files_removed_after);
     let folder = gateway_folder::of(config).join("search");
     let index = blocking("opening the search index", move || {
@@ -399,14 +395,10 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         webhooks,
         live,
     };
-    let service = Service::new(parts, options::service(config, community));
+    let service = Service::new(parts, options::service(settings));
     let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
-    let keys = cluster.clone();
-    let issuers = Issuers::new(config, Arc::new(move || keys.agreed_key()))?;
-    if let Some(tokens) = &issuers.tokens {
-        tokens.fetch_keys();
-    }
-    Ok(Operations::new(OperationParts {
+    let readers = RuleReaders::new(settings, cluster, (&service, &filter, actors.presence()))?;
+    let parts = OperationParts {
         service,
         directory,
         public_url: page_address(&config.push.page_url, &config.http),
@@ -415,11 +407,12 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         paces: UserRateLimits::new(&config.limits),
         webhook_pace: WebhookPace::new(config.webhooks.messages_per_minute),
         limits: options::client_limits(config),
-        issuers,
+        issuers: readers.issuers.clone(),
         mailer: below.mailer,
         forwarder: Forwarder::new(cluster.clone(), &config.peer),
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
-    }))
+    };
+    Ok((Operations::new(parts), readers))
 }
 
 /// What the edge serves to clients and operators.
@@ -431,14 +424,13 @@ struct Served {
 }
 
 fn start_edge(
-    live: &LiveConfig,
+    config: &Config,
     cluster: &Cluster,
     actors: &Actors,
     hubs: &Hubs,
     served: Served,
     (edge, readiness): (EdgeConfig, Readiness),
 ) -> Result<EdgeHandle, NodeError> {
-    let config = live.get();
     let Served { operations, metrics, secret } = served;
     let (directory, files) = (operations.directory().clone(), Some(operations.clone()));
     let dispatch = Arc::new(LoginRate::new(operations.clone(), &config.limits));
@@ -447,7 +439,7 @@ fn start_edge(
         public: dispatch.clone(),
         hubs: hubs.clone(),
         presence: actors.presence().clone(),
-        options: options::sessions(&config, cluster.node_id()),
+        options: options::sessions(config, cluster.node_id()),
     });
     forwarding::serve(cluster, &sessions);
     let listening = Some(Arc::clone(&sessions));
@@ -462,7 +454,7 @@ fn start_edge(
     let nodes = directory.clone();
     let http = HttpState {
         dispatch,
-        config: live.clone(),
+        config: LiveConfig::fixed(config.clone()),
         trusted_proxies: edge.trusted_proxies.clone(),
         cluster: door,
         readiness,

@@ -16,7 +16,9 @@ use madang_rules::fault_switch::FaultSwitch;
 use madang_service::auth::PasswordOptions;
 use madang_service::live::LiveOptions;
 use madang_service::notifications::NotificationOptions;
-use madang_service::service::{CommunityOptions, NodeSetting, RoomOrderOptions, SeenOptions, ServiceOptions};
+use madang_service::service::{
+    AccountPolicy, ClusterRules, CommunityOptions, NodeSetting, RoomOrderOptions, SeenOptions, ServiceOptions,
+};
 use madang_service::webhooks::WebhookOptions;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
@@ -24,7 +26,8 @@ use super::advertise;
 use super::error::NodeError;
 use super::open_files::SocketLimits;
 use crate::client::TrustedProxies;
-use crate::config::{Config, LiveConfig, SecretText, SignUpRule, Webhooks};
+use crate::cluster_settings::SettingsInForce;
+use crate::config::{Config, SecretText, SignUpRule, Webhooks};
 use crate::edge::{CertificateSource, ConnectionAdmission, EdgeConfig, Tls, TlsError, TlsOptions};
 use crate::session::SessionOptions;
 
@@ -228,7 +231,7 @@ pub(super) fn actors(config: &Config) -> ActorOptions {
     }
 }
 
-fn presence(config: &Config) -> PresenceOptions {
+pub(super) fn presence(config: &Config) -> PresenceOptions {
     let presence = &config.presence;
     PresenceOptions {
         switch: if presence.enabled { OnOff::On } else { OnOff::Off },
@@ -266,15 +269,13 @@ pub(super) fn passwords(config: &Config) -> PasswordOptions {
 }
 
 /// The settings that admins can change too. On a closed server nobody may sign up.
-pub(super) fn community(live: &LiveConfig) -> CommunityOptions {
-    let (config, usual) = (live.get(), Config::default());
-    // Settings that were built in code have no layers, so another value than the default counts as named.
+pub(super) fn community(settings: &SettingsInForce) -> CommunityOptions {
+    let config = &settings.config;
     macro_rules! setting {
         ($section:ident.$name:ident) => {
             NodeSetting {
                 value: Clone::clone(&config.$section.$name),
-                is_fixed: live.names(concat!(stringify!($section), ".", stringify!($name)))
-                    || config.$section.$name != usual.$section.$name,
+                is_fixed: settings.values.contains_key(concat!(stringify!($section), ".", stringify!($name))),
             }
         };
     }
@@ -291,10 +292,30 @@ pub(super) fn community(live: &LiveConfig) -> CommunityOptions {
         file_bytes_max: setting!(files.file_bytes_max),
         user_bytes_max: setting!(files.user_bytes_max),
         second_factor: setting!(auth.second_factor),
+        strong_passwords: setting!(auth.strong_passwords),
     }
 }
 
-pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOptions {
+fn rules(config: &Config) -> ClusterRules {
+    let auth = &config.auth;
+    ClusterRules {
+        accounts: AccountPolicy {
+            strong_passwords: auth.strong_passwords,
+            reauthenticate_after_ms: auth.reauthenticate_after_ms,
+            session_idle_ms: auth.session_idle_ms,
+            session_age_ms: auth.session_age_ms,
+            staff_session_idle_ms: auth.staff_session_idle_ms,
+            staff_session_age_ms: auth.staff_session_age_ms,
+        },
+        public_url: config.public_url(),
+        quiet_default_rooms: auth.quiet_default_rooms,
+        protect_sent: config.product.protect_sent,
+        users_may_not: config.product.users_may_not.clone(),
+    }
+}
+
+pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
+    let config = &settings.config;
     let limits = &config.limits;
     ServiceOptions {
         text_bytes_max: limits.text_bytes_max,
@@ -304,7 +325,8 @@ pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOp
         secret_rooms: config.safety.secret_rooms,
         closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),
-        community,
+        community: community(settings),
+        rules: rules(config),
         sessions_max: u16::try_from(limits.sessions_per_user_max).unwrap_or(u16::MAX),
         bots_per_user_max: limits.bots_per_user_max,
         tokens_per_bot_max: limits.tokens_per_bot_max,

@@ -105,7 +105,9 @@ async fn run(serve: Serve) -> anyhow::Result<()> {
 /// Whether the data folder may be the cause. That of a gateway does not tie it to a cluster.
 fn is_of_folder(error: &anyhow::Error, is_gateway: bool) -> bool {
     match error.downcast_ref::<NodeError>() {
-        Some(NodeError::Address(_) | NodeError::Listen { .. } | NodeError::Task(_)) => false,
+        Some(
+            NodeError::Address(_) | NodeError::Listen { .. } | NodeError::Task(_) | NodeError::Settings(_),
+        ) => false,
         Some(
             NodeError::Storage(_)
             | NodeError::Search(_)

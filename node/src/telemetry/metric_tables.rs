@@ -25,7 +25,7 @@ use super::backlog_metric::BacklogMetric;
 use super::collector::{MetricRow, MetricSource, MetricTable, Spread};
 use super::log::lines_dropped;
 use crate::edge::{EdgeHandle, Tls, TlsMeters};
-use crate::identity::OpenIdLogin;
+use crate::identity::Issuers;
 
 /// The parts of the node that provide metrics.
 pub struct MeasuredParts {
@@ -48,8 +48,8 @@ pub struct MeasuredParts {
 }
 
 impl MeasuredParts {
-    /// Registers all tables. `openid`: the login at a provider, if it is configured.
-    pub fn register(self, registry: &mut Registry, openid: Option<Arc<OpenIdLogin>>) {
+    /// Registers all tables.
+    pub fn register(self, registry: &mut Registry, issuers: Issuers) {
         let Self { memory, log, rows, cluster, actors, edge, tls, service } = self;
         registry.register_collector(MetricTable::new(MEMORY, move || memory.clone()));
         let disk = log.disk().clone();
@@ -88,7 +88,7 @@ impl MeasuredParts {
         let lists = service.clone();
         registry.register_collector(MetricTable::new(ROOM_LISTS, move || lists.room_order_metrics()));
         registry.register_collector(MetricTable::new(SEEN, move || service.seen_metrics()));
-        let failures = move || openid.as_ref().map_or(0, |openid| openid.failures());
+        let failures = move || issuers.openid.as_ref().map_or(0, |openid| openid.failures());
         registry.register_collector(MetricTable::new(OPENID, failures));
         if let Some(tls) = tls {
             registry.register_collector(MetricTable::new(TLS, move || tls.meters()));

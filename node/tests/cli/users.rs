@@ -108,6 +108,23 @@ fn a_new_password_is_the_only_output_and_ends_all_sessions() {
 }
 
 #[test]
+fn printed_links_begin_with_the_servers_address_whichever_setting_names_it() {
+    for setting in ["mail.page_url", "http.public_url"] {
+        let node = Accounts(Serving::start(&[
+            "--set",
+            "auth.argon2_memory_kib=64",
+            "--set",
+            &format!("{setting}=https://chat.example/"),
+        ]));
+        node.sign_up("minji", "Minji");
+        for command in [&["reset-link", "minji"][..], &["invite"]] {
+            let link = node.done(command);
+            assert!(link.starts_with("https://chat.example/#"), "{setting}: {link}");
+        }
+    }
+}
+
+#[test]
 fn a_reset_link_is_the_only_output_and_lets_its_user_choose_a_password() {
     let node = Accounts::start();
     node.sign_up("minji", "Minji");

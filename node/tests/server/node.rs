@@ -29,7 +29,7 @@ pub(crate) const PASSWORD: &str = "correct horse";
 /// A running node and its folder.
 pub(crate) struct TestNode {
     folder: Arc<TempDir>,
-    node: RunningNode,
+    pub(crate) node: RunningNode,
     pub(crate) host: String,
 }
 

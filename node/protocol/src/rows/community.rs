@@ -21,6 +21,7 @@ impl From<SetCommunity> for CommunityValues {
             push_contact: request.push_contact,
             file_bytes_max: request.file_bytes_max,
             user_bytes_max: request.user_bytes_max,
+            strong_passwords: request.strong_passwords,
             second_factor: request.second_factor.map(Into::into),
         }
     }

@@ -44,6 +44,8 @@ pub struct SetCommunity {
     pub user_bytes_max: Option<u64>,
     /// Who must use a second factor.
     pub second_factor: Option<SecondFactorPolicy>,
+    /// Whether weak new passwords are refused.
+    pub strong_passwords: Option<bool>,
 }
 
 impl Check for SetCommunity {
@@ -88,7 +90,10 @@ pub struct ConfiguredSettings {
     /// `auth.second_factor`: who must use a second factor.
     #[schema(required = false)]
     pub second_factor: SecondFactorPolicy,
-    /// The fields that the node's own settings decide, whatever `set_community` has stored.
+    /// `auth.strong_passwords`: whether weak new passwords are refused.
+    #[schema(required = false)]
+    pub strong_passwords: bool,
+    /// The fields that the operator's settings decide, whatever `set_community` has stored.
     #[schema(required = false)]
     pub fixed: Vec<String>,
 }

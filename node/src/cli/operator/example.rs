@@ -45,6 +45,7 @@ pub(super) fn three_nodes() -> Overview {
         regions: Default::default(),
         round_trip: None,
         lead_region: None,
+        settings: None,
     }
 }
 

@@ -1,6 +1,6 @@
 //! The texts of `madang status` and similar commands. Pure: formats what nodes report.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use madang_cluster::{AutomaticShards, ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
@@ -30,8 +30,13 @@ pub(super) fn status(overview: &Overview) -> String {
     let automatic =
         overview.automatic_shards.as_ref().map(|automatic| ("splits", splits(overview, automatic)));
     let leaders = overview.lead_region.as_ref().map(|region| ("leaders", format!("in {region}")));
-    for (name, value) in
-        lines.into_iter().chain(automatic).chain(places(overview)).chain(leaders).chain(health)
+    for (name, value) in lines
+        .into_iter()
+        .chain(automatic)
+        .chain(places(overview))
+        .chain(leaders)
+        .chain(health)
+        .chain(followed_settings(overview))
     {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
@@ -89,6 +94,18 @@ fn shards(overview: &Overview) -> String {
     let all = shards.len();
     let part = |n: usize| if n == all { "all".to_owned() } else { n.to_string() };
     format!("{all}; with a leader: {}; where they should be: {}", part(led), part(settled))
+}
+
+/// The settings in which some nodes follow others: a line for each set of nodes that name them.
+fn followed_settings(overview: &Overview) -> Vec<(&'static str, String)> {
+    let mut by_nodes = BTreeMap::<_, Vec<&str>>::new();
+    for (setting, nodes) in overview.settings.iter().flat_map(|settings| &settings.named_only_by) {
+        by_nodes.entry(join_ids(nodes)).or_default().push(setting);
+    }
+    by_nodes
+        .iter()
+        .map(|(nodes, settings)| ("follow", format!("only nodes {nodes} name {}", settings.join(", "))))
+        .collect()
 }
 
 /// The regions of the nodes, and the longest round trip.

@@ -57,14 +57,14 @@ fn openid_errors(openid: &Openid) -> Vec<String> {
     }
     if openid.address.parse::<WebOrigin>().is_err() {
         wrong.push(format!(
-            "openid.address: `{}` is not an origin, such as \"https://chat.example.org\"",
+            "openid.address: `{}` is not an origin, such as \"https://chat.example.org\": correct it, or set http.public_url instead",
             openid.address
         ));
     }
     wrong
 }
 
-fn url_error(setting: &str, address: &str) -> Option<String> {
+pub(super) fn url_error(setting: &str, address: &str) -> Option<String> {
     let is_http = Url::parse(address).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
     (!address.is_empty() && !is_http)
         .then(|| format!("{setting}: `{address}` is not an http or https address"))

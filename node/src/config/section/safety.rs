@@ -8,44 +8,44 @@ section! {
     Safety = "safety" {
         /// The ids of users who are admins for as long as they are listed here. They can appoint the rest of the staff.
         /// Make sure that they sign up before anybody else can take these names.
-        admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart, Common;
+        admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart, Rule(Intersection), Common;
         /// Whether users can list all people who allow themselves to be found. If not, they can only search for people
-        /// by name. Use the same value on all nodes.
-        people_list: bool = true, ValueShape::Flag, Restart;
+        /// by name.
+        people_list: bool = true, ValueShape::Flag, Restart, Rule(Lowest);
         /// Whether people can use secret rooms, which are encrypted end to end, so that neither the content filter nor the
-        /// staff can read them. If not, existing ones can still be read and deleted. Use the same value on all nodes.
-        secret_rooms: bool = true, ValueShape::Flag, Restart;
+        /// staff can read them. If not, existing ones can still be read and deleted.
+        secret_rooms: bool = true, ValueShape::Flag, Restart, Rule(Lowest);
         /// Words that are forbidden in messages, names, titles, topics, statuses and reactions. Matching ignores case,
         /// character width and Unicode composition. A word in Latin letters matches only as a whole word; other words
         /// also match inside longer ones.
-        words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Common;
+        words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Rule(Union), Common;
         /// Which links are allowed in content that other users can see, including links to media and pictures. `allow`:
         /// all links. `listed`: only links to `link_hosts`. `refuse`: none.
-        links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart;
+        links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart, Rule(Highest);
         /// The hosts to which links may point if `links` is `listed`, such as `example.org`. Subdomains are included.
         /// `https://example.org` and `*.example.org` mean the same.
-        link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart;
+        link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Rule(Intersection);
         /// The URL (http or https) of a moderation hook, which must approve each message, name, title, topic and
         /// status. See docs/api/staff.md#content-filter. Empty: no hook.
-        hook_url: String = String::new(), ValueShape::Text("address"), Restart;
+        hook_url: String = String::new(), ValueShape::Text("address"), Restart, Rule(Given);
         /// How long the moderation hook may take to respond.
-        hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart;
+        hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart, Cluster;
         /// The maximum number of concurrent requests to the moderation hook. Further ones wait for up to
         /// `hook_timeout_ms`. One user may have half of them.
-        hook_concurrency_max: usize = 64, number("requests", 1, 10_000), Restart;
+        hook_concurrency_max: usize = 64, number("requests", 1, 10_000), Restart, Machine;
         /// What happens to a message if the moderation hook does not respond. `open` accepts it, and `closed` refuses
         /// it as unavailable.
-        hook_down: HookDown = HookDown::Open, ValueShape::Word(&["open", "closed"]), Restart;
+        hook_down: HookDown = HookDown::Open, ValueShape::Word(&["open", "closed"]), Restart, Rule(Highest);
         /// Hosts in your own network (names or IP addresses) to which any user can make the node connect, for example
         /// by giving one as the URL of a webhook. These connections do not need TLS. `ci.internal:8080` allows one
         /// port, and `ci.internal` allows all ports. All other hosts that users give must be on the public internet.
-        private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Common;
+        private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Cluster, Common;
         /// Whether messages get link previews. The node then fetches URLs that users choose: see "Previews of links" in
         /// docs/operating/webhooks.md.
-        web_previews: bool = false, ValueShape::Flag, Restart, Common;
+        web_previews: bool = false, ValueShape::Flag, Restart, Rule(Lowest), Common;
         /// Whether pages on `private_hosts` get link previews too. Every user can then read the titles of those pages.
-        private_previews: bool = true, ValueShape::Flag, Restart;
+        private_previews: bool = true, ValueShape::Flag, Restart, Cluster;
         /// How long the staff can still open a reported file after the last report about it was closed.
-        reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart;
+        reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart, Cluster;
     }
 }

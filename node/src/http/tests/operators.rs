@@ -43,6 +43,7 @@ impl ClusterSource for OneNode {
             regions: Default::default(),
             round_trip: None,
             lead_region: None,
+            settings: None,
         };
         Box::pin(ready(overview))
     }

@@ -19,6 +19,9 @@ pub struct CommunityValues {
     pub file_bytes_max: Option<u64>,
     pub user_bytes_max: Option<u64>,
     pub second_factor: Option<SecondFactorDemand>,
+    /// From format 13 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub strong_passwords: Option<bool>,
 }
 
 impl CommunityValues {
@@ -34,6 +37,7 @@ impl CommunityValues {
             file_bytes_max: self.file_bytes_max.or(older.file_bytes_max),
             user_bytes_max: self.user_bytes_max.or(older.user_bytes_max),
             second_factor: self.second_factor.or(older.second_factor),
+            strong_passwords: self.strong_passwords.or(older.strong_passwords),
         }
     }
 
@@ -58,6 +62,7 @@ impl CommunityValues {
             ("file_bytes_max", self.file_bytes_max.map(|bytes| bytes.to_string())),
             ("user_bytes_max", self.user_bytes_max.map(|bytes| bytes.to_string())),
             ("second_factor", second_factor.map(str::to_owned)),
+            ("strong_passwords", self.strong_passwords.map(|on| on.to_string())),
         ];
         fields.into_iter().filter_map(|(field, text)| Some((field, text?))).collect()
     }
@@ -118,8 +123,11 @@ mod tests {
             file_bytes_max: Some(5),
             user_bytes_max: Some(6),
             second_factor: Some(SecondFactorDemand::Staff),
+            strong_passwords: None,
         };
         assert_eq!(rmp_serde::to_vec(&values).unwrap(), b"\x98\xa1a\xc0\xa13\xc3\xa0\x05\x06\xa12");
+        let newer = CommunityValues { strong_passwords: Some(true), ..values };
+        assert_eq!(rmp_serde::to_vec(&newer).unwrap(), b"\x99\xa1a\xc0\xa13\xc3\xa0\x05\x06\xa12\xc3");
         let logo = TeamLogo { id: "i".to_owned(), mime: "m".to_owned(), bytes: Bytes::from_static(b"x") };
         let row = CommunityRow { last_change: Some(7), logo: Some(logo) };
         let bytes = b"\x92\x07\x93\xa1i\xa1m\xc4\x01x";

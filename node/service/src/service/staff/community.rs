@@ -24,7 +24,7 @@ const LOGO_SIDE_MAX: u32 = 192;
 /// The largest stored logo, in bytes. Its pixels always fit, but a colour profile may not.
 const LOGO_BYTES_MAX: u64 = 200_000;
 
-/// One of this node's settings that admins can change too.
+/// One of the cluster's settings that admins can change too.
 #[derive(Debug, Clone)]
 pub struct NodeSetting<T> {
     /// The operator's value, or else the default.
@@ -49,6 +49,7 @@ pub struct CommunityOptions {
     pub file_bytes_max: NodeSetting<u64>,
     pub user_bytes_max: NodeSetting<u64>,
     pub second_factor: NodeSetting<SecondFactorPolicy>,
+    pub strong_passwords: NodeSetting<bool>,
 }
 
 impl<T: PartialEq> NodeSetting<T> {
@@ -66,6 +67,7 @@ impl CommunityOptions {
             ("file_bytes_max", self.file_bytes_max.is_fixed),
             ("user_bytes_max", self.user_bytes_max.is_fixed),
             ("second_factor", self.second_factor.is_fixed),
+            ("strong_passwords", self.strong_passwords.is_fixed),
         ];
         fields.into_iter().filter(|(_, is_fixed)| *is_fixed).map(|(field, _)| field.to_owned()).collect()
     }
@@ -86,6 +88,7 @@ impl Service {
             file_bytes_max: self.file_bytes_max(),
             user_bytes_max: self.user_bytes_max(),
             second_factor: self.second_factor_policy(),
+            strong_passwords: self.demands_strong_passwords(),
             fixed: own.fixed(),
         }
     }
@@ -96,6 +99,7 @@ impl Service {
         let settings = [
             ("auth.sign_up", own.sign_up.overrides(stored.sign_up.map(Into::into))),
             ("auth.second_factor", own.second_factor.overrides(stored.second_factor.map(Into::into))),
+            ("auth.strong_passwords", own.strong_passwords.overrides(stored.strong_passwords)),
             ("safety.web_previews", own.web_previews.overrides(stored.web_previews)),
             ("push.contact", own.push_contact.overrides(stored.push_contact)),
             ("files.file_bytes_max", own.file_bytes_max.overrides(stored.file_bytes_max)),
@@ -130,9 +134,16 @@ impl Service {
         self.0.options.community.second_factor.in_force(stored.map(Into::into))
     }
 
-    /// Changes values on all nodes, also those that this node's settings fix: other nodes may have other settings. Only
-    /// for admins.
+    /// Whether weak new passwords are refused now.
+    pub(crate) fn demands_strong_passwords(&self) -> bool {
+        self.0.options.community.strong_passwords.in_force(self.stored(|values| values.strong_passwords))
+    }
+
+    /// Changes the stored values, also those that the operator's settings fix for now. Only for admins.
     pub async fn set_community(&self, caller: &Caller, request: SetCommunity) -> Result<(), ServiceError> {
+        if request.strong_passwords.is_some() {
+            self.check_format(Since::ClusterSettings)?;
+        }
         if request.second_factor.is_some_and(|policy| policy != SecondFactorPolicy::Optional) {
             self.check_admin(caller).await?;
             self.check_format(Since::CommunitySettings)?;

@@ -82,8 +82,11 @@ pub(super) fn revoke(mut contact: OperatorContact, link: LinkId) -> anyhow::Resu
     said(&format!("nobody can sign up with invitation {link} now\n"))
 }
 
-/// Where clients reach the node that was asked, or else another one.
+/// The server's address. Without one, where clients reach the node that was asked, or else another one.
 pub(super) fn origin(overview: &Overview) -> Option<String> {
+    if let Some(settings) = overview.settings.as_ref().filter(|settings| !settings.public_url.is_empty()) {
+        return Some(settings.public_url.clone());
+    }
     let mut nodes: Vec<_> = overview.nodes.iter().filter(|node| !node.http.is_empty()).collect();
     nodes.sort_by_key(|node| node.node != overview.node);
     let http = &nodes.first()?.http;

@@ -1,0 +1,98 @@
+//! What `madang status`, the log and the metric say of the settings. They name settings and machines, and never a value.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use madang_link::is_gateway;
+use serde_json::Value;
+
+use super::machine::{BEFORE_RESTORE, SettingsMachine};
+use super::values::shared;
+use crate::config::{SettingScope, Strictest};
+
+/// How many machines a list names.
+const NAMED_MAX: usize = 8;
+
+/// A setting that needs an operator.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Disagreement {
+    pub(super) setting: &'static str,
+    pub(super) machines: String,
+    pub(super) sentence: String,
+}
+
+pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
+    let (deviations, mut found) = (machine.deviations(), Vec::new());
+    for setting in shared() {
+        let (key, naming) = (setting.key, machine.naming(setting));
+        let mut note = |machines: String, what: &str, advice: &str| {
+            if !machines.is_empty() {
+                found.push(Disagreement {
+                    setting: key,
+                    sentence: format!("`{key}` {what} {machines}: {advice}"),
+                    machines,
+                });
+            }
+        };
+        let mut sides = sides(&naming);
+        let gateways =
+            names(deviations.iter().filter(|(_, it)| it.named.contains_key(key)).map(|(id, _)| id));
+        if !gateways.is_empty() {
+            sides.extend(sides.is_empty().then(|| "the nodes".to_owned()).into_iter().chain([gateways]));
+        }
+        let advice = match setting.scope {
+            // Each machine may have credentials of its own for a store or a mail server.
+            SettingScope::With(_) if !setting.is_of_issuer() => None,
+            SettingScope::Rule(order) if order != Strictest::Given => {
+                Some("the strictest value holds on all; name one value, and only on nodes")
+            }
+            _ => Some("each uses its own value; name one value, and only on nodes"),
+        };
+        if let Some(advice) = advice.filter(|_| sides.len() > 1) {
+            note(sides.join(" and "), "differs between", advice);
+        }
+        let removed = naming.keys().filter(|node| machine.facts.is_removed(**node));
+        note(names(removed), "is left over from", "it holds until a node of the cluster names a value");
+        let outdated = deviations.iter().filter(|(_, it)| it.outdated.contains(key)).map(|(id, _)| id);
+        note(names(outdated), "has changed since the start of", "a restart takes the cluster's value");
+    }
+    found
+}
+
+/// The settings that some members name and others do not, with the former.
+pub(super) fn named_only_by(machine: &SettingsMachine) -> BTreeMap<String, Vec<u64>> {
+    let is_known = |node: &u64| machine.nodes.get(node).is_some_and(|it| it.others.is_some());
+    let members: BTreeSet<u64> = machine.facts.members.iter().copied().filter(is_known).collect();
+    let settings = shared().filter(|setting| !matches!(setting.scope, SettingScope::With(_)));
+    let naming =
+        settings.map(|setting| (setting.key.to_owned(), Vec::from_iter(machine.naming(setting).into_keys())));
+    naming
+        .filter(|(_, nodes)| {
+            nodes.iter().any(|it| members.contains(it)) && members.iter().any(|it| !nodes.contains(it))
+        })
+        .collect()
+}
+
+/// For each value, the nodes that name it.
+fn sides(naming: &BTreeMap<u64, &Value>) -> Vec<String> {
+    let mut sides: Vec<(&Value, Vec<u64>)> = Vec::new();
+    for (node, value) in naming {
+        match sides.iter_mut().find(|(known, _)| known == value) {
+            Some((_, nodes)) => nodes.push(*node),
+            None => sides.push((value, vec![*node])),
+        }
+    }
+    sides.iter().map(|(_, nodes)| names(nodes.iter())).collect()
+}
+
+fn names<'a>(mut machines: impl Iterator<Item = &'a u64>) -> String {
+    let name = |id: &u64| match *id {
+        BEFORE_RESTORE => "the cluster before the restore".to_owned(),
+        id if is_gateway(id) => format!("gateway {id}"),
+        id => format!("node {id}"),
+    };
+    let named = machines.by_ref().take(NAMED_MAX).map(name).collect::<Vec<_>>().join(" + ");
+    match machines.count() {
+        0 => named,
+        more => format!("{named} + {more} more"),
+    }
+}
