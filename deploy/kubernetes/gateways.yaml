@@ -61,7 +61,7 @@ spec:
       containers:
         - name: madang
           image: madang:0.4.0
-          # Give gateways the settings of the nodes: they log users in, check limits and send mail.
+          # Only what is this machine's own. Gateways take sign-up, single sign-on, limits and mail from the nodes.
           env:
             - { name: MADANG_GATEWAY__ENABLED, value: "true" }
             - name: MADANG_PEER__SEEDS

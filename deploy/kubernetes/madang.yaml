@@ -90,6 +90,7 @@ spec:
             - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
             # Where clients reach all nodes, and from where the proxy before them calls.
             - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
+            - { name: MADANG_HTTP__PUBLIC_URL, value: "https://chat.example.org" }
             - { name: MADANG_HTTP__TRUSTED_PROXIES, value: 10.0.0.0/8 }
             - { name: MADANG_LOG__FORMAT, value: json }
           ports:

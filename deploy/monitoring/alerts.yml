@@ -43,6 +43,11 @@ groups:
         for: 1h
         labels: { severity: info }
         annotations: { summary: "{{ $value }} seeds of {{ $labels.instance }} are no nodes of the cluster" }
+      - alert: MadangSettingsDiffer
+        expr: max by (job, setting, machines) (madang_setting_disagreements) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations: { summary: "the cluster does not agree on {{ $labels.setting }}: {{ $labels.machines }}" }
       - alert: MadangTwoClusters
         expr: madang_other_cluster_nodes > 0
         for: 1m
