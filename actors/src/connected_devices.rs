@@ -36,6 +36,11 @@ impl Devices {
         Self { cluster, connected_users }
     }
 
+    /// The users who are connected to this node.
+    pub fn users_here(&self) -> Vec<UserId> {
+        self.connected_users.names()
+    }
+
     /// The sessions of a user that are connected to this node.
     pub fn connected_here(&self, user: &UserId) -> Vec<SessionId> {
         self.connected_users.sessions_of(user)

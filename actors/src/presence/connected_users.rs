@@ -83,6 +83,16 @@ impl ConnectedUsers {
         if first { PresenceChanged::Yes } else { changed }
     }
 
+    /// Everybody who is connected, by name.
+    pub(crate) fn names(&self) -> Vec<UserId> {
+        let mut names = Vec::new();
+        for part in &self.0.parts {
+            names.extend(part.lock().keys().cloned());
+        }
+        names.sort();
+        names
+    }
+
     /// Removes a connection of a session.
     pub(crate) fn leave(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
         let mut part = self.part(user).lock();

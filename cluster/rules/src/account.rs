@@ -13,6 +13,7 @@ pub(super) mod deletion;
 mod deletion_tests;
 mod displaced;
 pub(super) mod files;
+pub mod guard;
 pub(super) mod identity;
 #[cfg(test)]
 mod identity_tests;
@@ -48,6 +49,9 @@ pub(super) mod suspension;
 mod suspension_tests;
 #[cfg(test)]
 mod tests;
+pub mod ways_in;
+#[cfg(test)]
+mod ways_in_tests;
 
 use madang_model::StorageError;
 use madang_model::id::{SessionId, UserId};
@@ -66,6 +70,9 @@ pub(super) fn decide(
     user: &UserId,
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
+    if let AccountOp::Guarded { session, op } = op {
+        return ways_in::decide(scope, (user, *session), op);
+    }
     let known = scope.rows.load(table::USER, user)?;
     if let AccountOp::Server(op) = op {
         return server::decide(scope, (user, known), op).map(|()| None);
@@ -149,7 +156,8 @@ fn change(
             search_names::rename(scope, user, names)?;
         }
         AccountOp::SecondFactor(op) => second_factor::decide(scope, (user, &mut row), op)?,
-        AccountOp::WithCode { .. } => return Err(Refusal::WrongGroup.into()),
+        AccountOp::Guard(op) => return guard::decide(scope, (user, &row), op).map(|()| None),
+        AccountOp::WithCode { .. } | AccountOp::Guarded { .. } => return Err(Refusal::WrongGroup.into()),
         AccountOp::SetPicture(picture) => picture::set(scope, (user, &mut row), picture.as_ref())?,
         AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms } => {
             let for_ms = *quiet_for_ms;

@@ -3,6 +3,7 @@
 //! fields come last, with `#[serde(default)]`. Golden bytes: `command/golden_tests.rs`.
 
 mod account;
+mod account_guard;
 mod account_link;
 mod bot;
 mod contacts;
@@ -56,6 +57,7 @@ use madang_model::row::{Effect, UnreadCounts};
 use serde::{Deserialize, Serialize};
 
 pub use account::AccountOp;
+pub use account_guard::{Announcement, GuardOp};
 pub use account_link::AccountLinkOp;
 pub use bot::BotOp;
 pub use contacts::ContactOp;
@@ -261,6 +263,9 @@ pub enum Reply {
     /// guess is stored. From format 12 on.
     #[serde(rename = "180")]
     WrongCode,
+    /// In place of `Done` or `WrongCode`, if the command has notified the user. From format 13 on.
+    #[serde(rename = "181")]
+    Announced(Box<Announcement>),
     /// One key package for each of the claimed devices that exists. From format 12 on.
     #[serde(rename = "250")]
     KeyPackages(Vec<(DeviceKey, bytes::Bytes)>),

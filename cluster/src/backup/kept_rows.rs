@@ -8,8 +8,8 @@ use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::row::table::TableKey;
 use madang_model::row::{
-    Effect, MailRow, NotificationSettingsRow, OutboxRow, PushDueRow, Row, SecretRoomRow, SecretUserRow,
-    UserRow, table,
+    AccountGuardRow, Effect, MailRow, NotificationSettingsRow, OutboxRow, PushDueRow, Row, SecretRoomRow,
+    SecretUserRow, UserRow, table,
 };
 use madang_rules::meta::{META_KEY, MetaRow};
 
@@ -31,6 +31,10 @@ pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageErr
             }
             _ => return Ok(Some(value)),
         },
+        Some(table::id::ACCOUNT_GUARD) => {
+            let AccountGuardRow { given_ms, mail_by, .. } = AccountGuardRow::decode(&value)?;
+            AccountGuardRow { given_ms, mail_by, ..AccountGuardRow::default() }.encode()?
+        }
         Some(table::id::MAIL) => MailRow { link: None, ..MailRow::decode(&value)? }.encode()?,
         Some(table::id::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
         Some(table::id::NOTIFICATION_SETTINGS) => {

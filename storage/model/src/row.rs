@@ -9,6 +9,7 @@ mod access;
 #[cfg(test)]
 mod access_tests;
 mod account;
+mod account_guard;
 mod account_link;
 mod annotations;
 mod bot;
@@ -63,6 +64,7 @@ use serde::de::DeserializeOwned;
 
 pub use access::{BanRow, DefaultRoomMark, DefaultRoomsRow, FormerMemberRow, LinksRow, RoomLink, SweepRow};
 pub use account::{AccountState, LeftRoomRow, LeftRoomsRow, SessionRow, UserRoomRow, UserRow};
+pub use account_guard::{AccountChange, AccountGuardRow, WrongPasswords};
 pub use account_link::{DisplacedSessionsRow, MailRow, OneTimeLink, ResetLinkMaker, ResetLinkRow};
 pub use annotations::{
     AnnotationsRow, EditMark, MentionNumberRow, MentionRow, MyReactionsRow, Pin, PinsRow, ReactionCount,

@@ -127,7 +127,7 @@ features! {
         /// Secret rooms, the devices of users and their key packages, and reports with unverified words.
         SecretRooms;
     13:
-        /// META stores the settings of the cluster that each machine names.
+        /// Admins can demand strong passwords.
         ClusterSettings,
         /// Sessions are reauthenticated, changes of an account are announced, and wrong passwords are counted.
         GuardedAccounts,

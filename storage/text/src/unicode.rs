@@ -53,6 +53,19 @@ pub fn opaque(password: &str) -> String {
     password.chars().map(|c| if is_space(c) { ' ' } else { c }).nfc().collect()
 }
 
+/// A code as it is compared: [`plain`], without spaces and dashes, and with the digits of every script as `0` to `9`.
+pub fn code(typed: &str) -> String {
+    let is_digit = |c: char| GeneralCategory::for_char(c) == GeneralCategory::DecimalNumber;
+    let groups =
+        |c: char| c.is_whitespace() || GeneralCategory::for_char(c) == GeneralCategory::DashPunctuation;
+    // Unicode has the digits of each script in a row, from zero to nine.
+    let usual = |c: char| {
+        let in_row = ('\0'..=c).rev().take_while(|c| is_digit(*c)).count();
+        in_row.checked_sub(1).and_then(|before| ('0'..='9').nth(before % 10)).unwrap_or(c)
+    };
+    plain(typed).chars().filter(|c| !groups(*c)).map(usual).collect()
+}
+
 /// Whether a text has a visible character.
 pub fn is_visible(text: &str) -> bool {
     visible(text).any(|c| !c.is_whitespace() && c != BRAILLE_BLANK)

@@ -38,6 +38,7 @@ pub(super) fn delete(
     search_names::forget(scope, user)?;
     super::saved::forget(scope, user)?;
     super::second_factor::forget(scope, user)?;
+    super::guard::forget(scope, user)?;
     super::key_packages::forget(scope, user)?;
     super::sections::forget(scope, user)?;
     super::displaced::forget(scope, user)?;

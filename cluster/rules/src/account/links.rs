@@ -67,12 +67,21 @@ pub(super) fn decide(
             let mail = scope.rows.load(table::MAIL, user)?;
             let mail = mail.filter(|mail| mail.link.is_some_and(|link| link.opens(hash, now_ms)));
             let MailRow { address, .. } = mail.ok_or(Refusal::LinkExpired)?;
-            scope.rows.mark(table::MAIL_ADDRESS, (address.to_ascii_lowercase().as_str(), user));
-            scope.rows.save(table::MAIL, user, &MailRow { address, is_confirmed: true, link: None })?;
+            confirm_mail(scope, user, address)?;
         }
         AccountLinkOp::RemoveMail => remove_mail(scope, user)?,
     }
     Ok(())
+}
+
+/// Stores a confirmed address for a user who has none.
+pub(super) fn confirm_mail(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    address: String,
+) -> Result<(), StorageError> {
+    scope.rows.mark(table::MAIL_ADDRESS, (address.to_ascii_lowercase().as_str(), user));
+    scope.rows.save(table::MAIL, user, &MailRow { address, is_confirmed: true, link: None })
 }
 
 fn make_reset(

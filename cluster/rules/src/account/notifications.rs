@@ -6,8 +6,8 @@ pub mod corrections;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
-    PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, Until, UserRow, table,
+    AccountChange, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject,
+    PushAddress, PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, Until, UserRow, table,
 };
 
 use crate::command::{
@@ -70,6 +70,51 @@ pub(super) fn remove_devices(
         return Ok(());
     }
     scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)
+}
+
+/// Notifies the user of a change of the account, on all devices but that of `session`. The inbox keeps the newest entry of
+/// each kind of change, whatever else arrives.
+pub(super) fn announce(
+    scope: &mut CommandScope<'_, '_>,
+    (user, session): (&UserId, Option<SessionId>),
+    change: AccountChange,
+    by: &UserId,
+) -> Result<(), StorageError> {
+    let (subject, reason) = (NotificationSubject::Account(change), NotificationReason::Account);
+    let mut inbox = load_inbox(scope, user)?;
+    // Pages of the inbox go by time, so two changes of one command must not have the same.
+    let mut at_ms = scope.at_ms;
+    while inbox.entries.iter().any(|entry| entry.at_ms == at_ms) && at_ms < u64::MAX {
+        at_ms += 1;
+    }
+    inbox.entries.retain(|entry| entry.subject != subject);
+    inbox.entries.push(InboxEntry {
+        subject: subject.clone(),
+        reason,
+        by: by.clone(),
+        seq: 0,
+        at_ms,
+        unread: Switch::On,
+    });
+    save_inbox(scope, user, &inbox, Vec::new())?;
+    if load(scope, user)?.devices.iter().all(|device| Some(device.session) == session) {
+        return Ok(());
+    }
+    forget(scope, user, &subject)?;
+    let (user, by, reached, unless_read) = (user.clone(), by.clone(), Vec::from_iter(session), Switch::Off);
+    let row = QueuedPushRow {
+        user,
+        subject,
+        reason,
+        by,
+        seq: 0,
+        at_ms,
+        unless_read,
+        tries: 0,
+        reached,
+        is_update: false,
+    };
+    save_queued(scope, scope.at_ms.max(1), &row)
 }
 
 fn load(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<NotificationSettingsRow, StorageError> {
@@ -156,7 +201,9 @@ fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
     let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
     let is_login = subject.login().is_some();
     inbox.entries.push(InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On });
-    let is_alike = |entry: &InboxEntry| entry.subject.login().is_some() == is_login;
+    let is_alike = |entry: &InboxEntry| {
+        entry.subject.account_change().is_none() && entry.subject.login().is_some() == is_login
+    };
     let alike = inbox.entries.iter().filter(|entry| is_alike(entry)).count();
     let mut excess = alike.saturating_sub(if is_login { LOGINS_MAX } else { INBOX_MAX });
     inbox.entries.retain(|entry| {
@@ -278,6 +325,8 @@ fn apply_read(
         }
     }
     let mut waiting = done.clone();
+    // Whoever has changed the account cannot keep the other devices from ringing.
+    waiting.retain(|subject| subject.account_change().is_none());
     if let ReadNotifications::Room(room, _) = read {
         // Messages that are in no inbox may wait too.
         waiting.push(NotificationSubject::Room(*room));

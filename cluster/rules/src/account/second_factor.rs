@@ -8,12 +8,13 @@ use madang_model::id::UserId;
 use madang_model::row::{AuditAction, SecondFactorRow, UserRow, table};
 
 use super::account_row::end;
-use crate::command::{AccountLinkOp, AccountOp, CodeProof, Refusal, Reply, SecondFactorOp};
+use super::guard::doubled_wait_ms;
+use crate::command::{AccountLinkOp, AccountOp, CodeProof, GuardOp, Refusal, Reply, SecondFactorOp};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::SessionEnd;
 
 /// After so many wrong codes in a row, the account must wait before each further code.
-const WRONG_CODES_FREE: u32 = 5;
+pub(super) const WRONG_CODES_FREE: u32 = 5;
 /// The first wait. Each wrong code doubles it.
 const CODE_WAIT_MS: u64 = 60_000;
 /// The longest wait. A year of guessing then finds a code with a probability below 1 %.
@@ -28,6 +29,7 @@ fn needs_code(op: &AccountOp) -> bool {
     matches!(
         op,
         AccountOp::OpenSession { .. }
+            | AccountOp::Guard(GuardOp::Prove { checked: Some(_), .. })
             | AccountOp::Link(AccountLinkOp::UseReset { .. })
             | AccountOp::SecondFactor(
                 SecondFactorOp::RenewRecovery(_) | SecondFactorOp::End | SecondFactorOp::Check
@@ -120,17 +122,17 @@ pub(super) fn forget(scope: &mut CommandScope<'_, '_>, user: &UserId) -> Result<
     Ok(())
 }
 
-fn enabled(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<Option<SecondFactorRow>, StorageError> {
+pub(super) fn enabled(
+    scope: &CommandScope<'_, '_>,
+    user: &UserId,
+) -> Result<Option<SecondFactorRow>, StorageError> {
     Ok(scope.rows.load(table::SECOND_FACTOR, user)?.filter(SecondFactorRow::is_enabled))
 }
 
 /// How long the account must still wait before the next code.
 fn wait_ms(factor: &SecondFactorRow, at_ms: u64) -> u64 {
-    let Some(doublings) = factor.wrong.checked_sub(WRONG_CODES_FREE) else { return 0 };
-    let whole_ms = CODE_WAIT_MS.saturating_mul(2_u64.saturating_pow(doublings)).min(CODE_WAIT_MAX_MS);
-    // A time that is further in the future than the wait is long comes from a clock that was ahead.
-    let is_ahead = factor.wrong_ms > at_ms.saturating_add(whole_ms);
-    if is_ahead { 0 } else { factor.wrong_ms.saturating_add(whole_ms).saturating_sub(at_ms) }
+    let doublings = factor.wrong.checked_sub(WRONG_CODES_FREE);
+    doubled_wait_ms(doublings, (CODE_WAIT_MS, CODE_WAIT_MAX_MS), factor.wrong_ms, at_ms)
 }
 
 fn accepts(factor: &SecondFactorRow, proof: CodeProof) -> bool {

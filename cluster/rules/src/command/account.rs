@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
 use super::second_factor::{CodeProof, SecondFactorOp};
-use super::{AccountLinkOp, BotOp, KeyPackageOp, NotificationOp, PresenceOp, ServerAccountOp};
+use super::{AccountLinkOp, BotOp, GuardOp, KeyPackageOp, NotificationOp, PresenceOp, ServerAccountOp};
 
 /// An operation on an account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,7 +35,7 @@ pub enum AccountOp {
         /// The most sessions that the user may have; the oldest ones are ended.
         sessions_max: u16,
         /// The hash that the password was checked against. If the password changed in the meantime, the login
-        /// is refused. `None` right after sign-up.
+        /// is refused. Earlier releases send `None` right after sign-up.
         #[serde(default)]
         checked: Option<String>,
     },
@@ -224,6 +224,28 @@ pub enum AccountOp {
     /// An operation on the key packages of the user's devices. From format 12 on.
     #[serde(rename = "250")]
     KeyPackages(KeyPackageOp),
+    /// An operation on what guards the account. From format 13 on.
+    #[serde(rename = "182")]
+    Guard(GuardOp),
+    /// An operation that may change the ways into the account. What it changes is announced in the same write. From format
+    /// 13 on.
+    #[serde(rename = "183")]
+    Guarded {
+        /// The user's own session that asks for it, if any.
+        session: Option<SessionId>,
+        /// The operation.
+        op: Box<AccountOp>,
+    },
+}
+
+impl AccountOp {
+    /// The operation itself, without its code and its guard.
+    pub fn bare(&self) -> &Self {
+        match self {
+            Self::WithCode { op, .. } | Self::Guarded { op, .. } => op.bare(),
+            op => op,
+        }
+    }
 }
 
 /// Serializes 32 bytes as one binary value.

@@ -25,7 +25,11 @@ pub(super) fn check(base: &MemoryBase) {
     assert!(pictures.is_empty(), "pictures of nobody: {pictures:?}");
     let accounts = rows(base, table::USER);
     let mails = rows(base, table::MAIL);
-    for key in mails.keys().chain(rows(base, table::RESET_LINK).keys()) {
+    for key in mails
+        .keys()
+        .chain(rows(base, table::RESET_LINK).keys())
+        .chain(rows(base, table::ACCOUNT_GUARD).keys())
+    {
         assert!(!accounts[key].is_deleted(), "a deleted account has an address or a link");
     }
     let confirmed = mails.values().filter(|mail| mail.is_confirmed).count();

@@ -107,6 +107,8 @@ kinds! {
     "end a session of another": Op::User { op: AccountOp::EndSession { .. }, .. },
     "give a password": Op::User { op: AccountOp::GivePassword { .. }, .. },
     "change the second factor": Op::User { op: AccountOp::SecondFactor(_), .. },
+    "change the guard": Op::User { op: AccountOp::Guard(_), .. },
+    "change a way in": Op::User { op: AccountOp::Guarded { .. }, .. },
     "give a code": Op::User { op: AccountOp::WithCode { .. }, .. },
     "log in by last use": Op::User { op: AccountOp::LogIn { .. }, .. },
     "change a reset link or a mail address": Op::User { op: AccountOp::Link(_), .. },

@@ -27,7 +27,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::Room { room, .. } => {
             of_room(room, table, key) || of_files(room, table, key) || table == table::id::AUDIT
         }
-        Op::User { user, op: AccountOp::WithCode { op, .. } } => {
+        Op::User { user, op: AccountOp::WithCode { op, .. } | AccountOp::Guarded { op, .. } } => {
             is_its_own(&Op::User { user: user.clone(), op: (**op).clone() }, table, key)
         }
         // What others do to an account is audited with it.
@@ -129,6 +129,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::PICTURE
         | table::id::SAVED
         | table::id::SECOND_FACTOR
+        | table::id::ACCOUNT_GUARD
         | table::id::SECTIONS
         | table::id::SECRET_USER
         | table::id::DISPLACED_SESSIONS

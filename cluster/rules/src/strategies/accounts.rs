@@ -2,15 +2,18 @@
 
 use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
 use madang_model::row::{
-    AuthenticatorKey, FileHash, PictureRow, RecoveryHash, ResetLinkMaker, SectionEntry, Status, StoredFile,
-    Visibility,
+    AccountChange, AuthenticatorKey, FileHash, PictureRow, RecoveryHash, ResetLinkMaker, SectionEntry,
+    Status, StoredFile, Visibility,
 };
 use proptest::prelude::*;
 
 use super::commands::{room, switch, user};
 use super::moderation::for_ms;
 use super::{bots, notifications, people};
-use crate::command::{AccountLinkOp, AccountOp, CodeProof, Op, PresenceOp, SecondFactorOp, StatusChange};
+use crate::account::ways_in;
+use crate::command::{
+    AccountLinkOp, AccountOp, CodeProof, GuardOp, Op, PresenceOp, SecondFactorOp, StatusChange,
+};
 
 pub(super) fn session() -> impl Strategy<Value = SessionId> {
     (0..6_u8).prop_map(|n| SessionId([n; 16]))
@@ -145,8 +148,29 @@ fn link() -> impl Strategy<Value = AccountLinkOp> {
     ]
 }
 
-/// An operation on an account.
+fn guard() -> impl Strategy<Value = GuardOp> {
+    prop_oneof![
+        (session(), prop::option::of(hash()))
+            .prop_map(|(session, checked)| GuardOp::Prove { session, checked }),
+        prop::option::of(session()).prop_map(GuardOp::WrongPassword),
+        prop::option::of(session()).prop_map(GuardOp::RightPassword),
+        Just(GuardOp::HandOut),
+        user().prop_map(|by| GuardOp::Announce { change: AccountChange::Restored, by }),
+    ]
+}
+
+/// An operation on an account. Half of those that can be guarded are.
 pub(super) fn op() -> impl Strategy<Value = AccountOp> {
+    (unguarded().boxed(), prop::option::of(session()), any::<bool>()).prop_map(|(op, session, is_guarded)| {
+        if is_guarded && ways_in::may_change(&op) {
+            AccountOp::Guarded { session, op: Box::new(op) }
+        } else {
+            op
+        }
+    })
+}
+
+fn unguarded() -> impl Strategy<Value = AccountOp> {
     let names = || prop::collection::vec("[xy]{1,2}", 0..2);
     let open =
         (session(), 1..4_u16, prop::option::of(hash())).prop_map(|(session, sessions_max, checked)| {
@@ -173,6 +197,7 @@ pub(super) fn op() -> impl Strategy<Value = AccountOp> {
         1 => user().prop_map(|by| AccountOp::Readmit { by }).boxed(),
         3 => open,
         3 => second_factor(),
+        2 => guard().prop_map(AccountOp::Guard).boxed(),
         2 => log_in().boxed(),
         4 => link().prop_map(AccountOp::Link).boxed(),
         1 => session().prop_map(AccountOp::CloseSession),

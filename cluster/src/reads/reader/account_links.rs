@@ -2,7 +2,7 @@
 
 use madang_model::id::UserId;
 use madang_model::row::table::TableKey;
-use madang_model::row::{DisplacedSessionsRow, MailRow, ResetLinkRow, table};
+use madang_model::row::{AccountGuardRow, DisplacedSessionsRow, MailRow, ResetLinkRow, table};
 
 use super::LocalReader;
 use super::local::text_id;
@@ -35,6 +35,12 @@ reads! {
         wire: "4" Displaced(user: UserId) => "4" Displaced,
         scope: of_user(user), many_rows: false,
         read: |local| local.load(table::DISPLACED_SESSIONS, user);
+
+    /// What guards an account. Only from format 13 on.
+    pub fn account_guard(user: &UserId) -> Option<AccountGuardRow>,
+        wire: "5" Guard(user: UserId) => "5" Guard,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.load(table::ACCOUNT_GUARD, user);
 }
 
 fn users_with_mail(local: &LocalReader, address: &str, limit: usize) -> Result<Vec<UserId>, ClusterError> {

@@ -71,6 +71,7 @@ fn reads_of_links_and_addresses_between_nodes() {
         (AccountLinksQuery::Mail(user()), "81a132a56d696e6a69"),
         (AccountLinksQuery::WithMail { address: "a".into(), limit: 5 }, "81a13392a16105"),
         (AccountLinksQuery::Displaced(user()), "81a134a56d696e6a69"),
+        (AccountLinksQuery::Guard(user()), "81a135a56d696e6a69"),
     ] {
         check(&Query::AccountLinks(query), &format!("81a3313430{golden}"));
     }
@@ -79,6 +80,7 @@ fn reads_of_links_and_addresses_between_nodes() {
         (AccountLinksResponse::Mail(None), "81a132c0"),
         (AccountLinksResponse::WithMail(vec![user()]), "81a13391a56d696e6a69"),
         (AccountLinksResponse::Displaced(None), "81a134c0"),
+        (AccountLinksResponse::Guard(None), "81a135c0"),
     ] {
         check(&QueryResponse::AccountLinks(response), &format!("81a3313430{golden}"));
     }

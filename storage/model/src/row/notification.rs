@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Row, Switch, Until};
+use super::{AccountChange, Row, Switch, Until};
 use crate::id::{RoomId, SessionId, UserId};
 
 /// How a user is called. Without a row the defaults apply, and nothing rings.
@@ -152,6 +152,9 @@ pub enum NotificationSubject {
     /// A login, with its session and the name of its device. From format 12 on.
     #[serde(rename = "7")]
     Login(SessionId, String),
+    /// A change of the ways into the account. From format 13 on.
+    #[serde(rename = "8")]
+    Account(AccountChange),
 }
 
 impl NotificationSubject {
@@ -166,6 +169,7 @@ impl NotificationSubject {
             Self::ContactRequest(user) => format!("contact-{user}"),
             Self::Reports => "reports".to_owned(),
             Self::Login(session, _) => format!("login-{session}"),
+            Self::Account(change) => format!("account-{}", change.name()),
         }
     }
 
@@ -180,6 +184,7 @@ impl NotificationSubject {
             Self::ContactRequest(user) => [&[5], user.as_str().as_bytes()].concat(),
             Self::Reports => vec![6],
             Self::Login(session, _) => [&[7], session.0.as_slice()].concat(),
+            Self::Account(change) => [&[8], change.name().as_bytes()].concat(),
         }
     }
 
@@ -190,7 +195,7 @@ impl NotificationSubject {
             Self::Room(room) | Self::Thread(room, _) | Self::Reactions(room, _) | Self::Invitation(room) => {
                 Some(room)
             }
-            Self::ContactRequest(_) | Self::Reports | Self::Login(..) => None,
+            Self::ContactRequest(_) | Self::Reports | Self::Login(..) | Self::Account(_) => None,
         }
     }
 
@@ -199,6 +204,15 @@ impl NotificationSubject {
     pub fn login(&self) -> Option<(SessionId, &str)> {
         match self {
             Self::Login(session, device) => Some((*session, device.as_str())),
+            _ => None,
+        }
+    }
+
+    /// The change, if it is about the ways into the account.
+    #[must_use]
+    pub fn account_change(&self) -> Option<AccountChange> {
+        match self {
+            Self::Account(change) => Some(*change),
             _ => None,
         }
     }
@@ -212,7 +226,8 @@ impl NotificationSubject {
             | Self::Invitation(_)
             | Self::ContactRequest(_)
             | Self::Reports
-            | Self::Login(..) => None,
+            | Self::Login(..)
+            | Self::Account(_) => None,
         }
     }
 }
@@ -253,6 +268,9 @@ pub enum NotificationReason {
     /// A login on another device. From format 12 on.
     #[serde(rename = "11")]
     Login,
+    /// A change of the ways into the account. From format 13 on.
+    #[serde(rename = "12")]
+    Account,
 }
 
 /// What concerned a user, oldest first; bounded. An entry that grows moves to the end.
@@ -312,10 +330,11 @@ pub struct InboxEntry {
 }
 
 impl InboxEntry {
-    /// Whether it adds to the user's badge. A login does not: clients that do not list logins could never clear it.
+    /// Whether it adds to the user's badge. Logins and changes of the account do not: clients that do not list them could
+    /// never clear it.
     #[must_use]
     pub fn counts_as_unread(&self) -> bool {
-        self.unread == Switch::On && self.subject.login().is_none()
+        self.unread == Switch::On && self.subject.login().is_none() && self.subject.account_change().is_none()
     }
 }
 

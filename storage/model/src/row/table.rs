@@ -117,6 +117,7 @@ tables! {
     OWNER_SUSPENDED = 111: &UserId => SuspendedRow, slot: User;
     SAVED = 129: &UserId => SavedRow, slot: User;
     SECOND_FACTOR = 180: &UserId => SecondFactorRow, slot: User;
+    ACCOUNT_GUARD = 181: &UserId => AccountGuardRow, slot: User;
     SECTIONS = 230: &UserId => SectionsRow, slot: User;
     DISPLACED_SESSIONS = 140: &UserId => DisplacedSessionsRow, slot: User;
     RESET_LINK = 141: &UserId => ResetLinkRow, slot: User;
