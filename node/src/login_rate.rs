@@ -222,6 +222,7 @@ mod tests {
 
     fn login() -> Request {
         Request::Login(Login {
+            device_key: None,
             user: "minji".parse_user(),
             password: Secret::new("password"),
             code: None,

@@ -1,4 +1,5 @@
-//! Sends the mails that confirm an address or bring a reset link. The only user of `lettre`.
+//! Sends the mails that confirm an address, bring a reset link, or tell of a change of an account.
+//! The only user of `lettre`.
 //!
 //! A request only puts a job into a bounded queue. The account of an address is looked up afterwards, so the response
 //! tells nothing about it. Absent on purpose: retries and a queue on disk. A mail holds a secret, and its user can ask again.
@@ -12,11 +13,12 @@ use std::sync::Arc;
 use futures_util::{StreamExt, stream};
 use governor::Quota;
 use madang_model::id::UserId;
+use madang_model::row::AccountChange;
 use madang_protocol::accounts::reset_links::{RequestReset, SetMail};
 use madang_protocol::people::notifications::Language;
 use madang_rules::command::Refusal;
 use madang_service::service::caller::Caller;
-use madang_service::service::{MailedLink, Service, ServiceError};
+use madang_service::service::{MailedNotice, Service, ServiceError};
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -28,14 +30,14 @@ use crate::config::Config;
 use crate::rate_limit::{OverLimit, RateLimit};
 pub use smtp::MailSettingsError;
 use smtp::SmtpServer;
-use text::MailKind;
+pub use text::OutgoingMail;
 
 /// Connections to the SMTP server at a time.
 const SENT_AT_ONCE: usize = 4;
 const OUTCOMES: [&str; 4] = ["sent", "failed", "limited", "overloaded"];
 
-/// Takes the links instead of the SMTP server, where there is no real network.
-pub type MailSink = Arc<dyn Fn(&MailedLink) + Send + Sync>;
+/// Takes the mails instead of the SMTP server, where there is no real network.
+pub type MailSink = Arc<dyn Fn(&OutgoingMail) + Send + Sync>;
 
 /// The mail of a node. Clones share everything.
 #[derive(Clone)]
@@ -53,7 +55,7 @@ struct MailerShared {
 }
 
 enum MailJob {
-    Confirm(MailedLink, Language),
+    Send(OutgoingMail),
     /// For an address that may be nobody's.
     Reset(String, Language),
 }
@@ -64,6 +66,8 @@ enum MailRateKey {
     ResetsTo(String),
     ConfirmationsTo(String),
     ConfirmationsBy(UserId),
+    /// So many notices of one kind do not hold back one of another.
+    Notices(UserId, String, AccountChange),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -119,12 +123,25 @@ impl Mailer {
             self.admit(&MailRateKey::ConfirmationsTo(request.address.as_str().to_ascii_lowercase()))
         };
         let link = service.set_mail(caller, request, admit).await?;
-        place.send(MailJob::Confirm(link, request.language.unwrap_or_default()));
+        place.send(MailJob::Send(OutgoingMail::Confirm(link, request.language.unwrap_or_default())));
         Ok(())
+    }
+
+    /// Queues a notice, unless this node sends no mail or a limit is reached. The inbox has it in any case.
+    fn notify(&self, notice: MailedNotice) {
+        let key =
+            MailRateKey::Notices(notice.user.clone(), notice.address.to_ascii_lowercase(), notice.change);
+        if let Ok(place) = self.place()
+            && self.admit(&key).is_ok()
+        {
+            place.send(MailJob::Send(OutgoingMail::Notice(notice)));
+        }
     }
 
     /// Works the queue off until `stop` is cancelled.
     pub async fn run(self, service: Service, stop: CancellationToken) {
+        let mailer = self.clone();
+        service.mail_notices_by(Box::new(move |notice| mailer.notify(notice)));
         let mut jobs = self.0.jobs.lock().await;
         let jobs = stream::poll_fn(|context| jobs.poll_recv(context));
         let work = jobs.for_each_concurrent(SENT_AT_ONCE, |job| self.carry_out(&service, job));
@@ -136,7 +153,7 @@ impl Mailer {
 
     async fn carry_out(&self, service: &Service, job: MailJob) {
         match job {
-            MailJob::Confirm(link, language) => self.send(MailKind::Confirm, &link, language).await,
+            MailJob::Send(mail) => self.send(&mail).await,
             MailJob::Reset(address, language) => {
                 if let Err(error) = self.send_resets(service, address, language).await {
                     self.count("failed");
@@ -159,26 +176,31 @@ impl Mailer {
         }
         for user in users {
             match service.reset_link_by_mail(user).await? {
-                Some(link) => self.send(MailKind::Reset, &link, language).await,
+                Some(link) => self.send(&OutgoingMail::Reset(link, language)).await,
                 None => self.count("limited"),
             }
         }
         Ok(())
     }
 
-    async fn send(&self, kind: MailKind, link: &MailedLink, language: Language) {
+    async fn send(&self, mail: &OutgoingMail) {
         if let Some(sink) = &self.0.sink {
             self.count("sent");
-            return sink(link);
+            return sink(mail);
         }
         let Some(server) = &self.0.server else { return };
-        match server.send(kind, link, language).await {
+        match server.send(mail).await {
             Ok(()) => self.count("sent"),
             Err(why) => {
                 self.count("failed");
                 // The server's reply may quote the mail.
-                let why = why.replace(&link.code, "…").replace(&link.address, "…");
-                tracing::warn!(user = %link.user, why, "a mail was not sent: check the settings `mail.*`");
+                let (user, address) = mail.recipient();
+                let why = mail
+                    .code()
+                    .into_iter()
+                    .chain([address])
+                    .fold(why, |why, secret| why.replace(secret, "…"));
+                tracing::warn!(%user, why, "a mail was not sent: check the settings `mail.*`");
             }
         }
     }

@@ -207,7 +207,7 @@ mod tests {
 
     fn user(name: &str) -> Caller {
         let (user, session) = (UserId::parse(name).unwrap(), SessionId([1; 16]));
-        Caller { user, session, scopes: None, token_until_ms: None, key: None }
+        Caller { user, session, scopes: None, token_until_ms: None, token_issued_ms: None, key: None }
     }
 
     fn ask(operation: Operation, fields: serde_json::Value) -> Request {

@@ -1,6 +1,7 @@
 //! Requests and responses of accounts and sessions.
 
 pub mod invitations;
+pub mod passwords;
 pub mod reset_links;
 pub mod second_factor;
 
@@ -182,6 +183,10 @@ pub struct Login {
     /// A name for this device.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub device: Option<DeviceName>,
+    /// The `device_key` of this device's last login to this account. With it, wrong passwords from other devices do not
+    /// make this one wait. An invalid one is ignored.
+    #[schema(value_type = Option<String>)]
+    pub device_key: Option<Secret>,
     /// Whether the session lasts only for one STOMP connection. The node sets it, never a client.
     #[serde(skip)]
     pub is_transient: bool,
@@ -198,6 +203,9 @@ pub struct LoggedIn {
     pub session: SessionId,
     /// The token of the session; it is secret.
     pub token: String,
+    /// Keep it, also after a logout, and send it with the next `login`. It opens nothing, and ends with the password.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub device_key: Option<String>,
     /// Nodes to connect to, the best first. Empty: keep using the current address.
     pub nodes: Vec<String>,
 }
@@ -319,6 +327,11 @@ pub struct Profile {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub without_password: bool,
+    /// Only in the response to `me`: present and true if an admin or the operator has handed the password out. Have the
+    /// user choose another.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub must_change_password: bool,
     /// Custom data about the user, set with a server key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
@@ -328,6 +341,10 @@ pub struct Profile {
     /// Only in the responses to `me` and `server_user`, on a closed server: what the user may do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub may: Option<Vec<Permission>>,
+    /// Beside `may`: which of `delete_account`, `set_picture`, `set_status`, `edit_messages`, `delete_messages` and
+    /// `upload_files` the user lacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub may_not: Option<Vec<Permission>>,
 }
 
 /// The service returns `()` where the response is empty.

@@ -84,6 +84,8 @@ errors! {
     WrongCode = 1017, "wrong_code", 403, false;
     /// The server demands a second factor of this account: set one up with `begin_second_factor`.
     SecondFactorRequired = 1018, "second_factor_required", 403, false;
+    /// This gives or takes a way into an account, and the login is too long ago: call `reauthenticate`, and repeat it.
+    ReauthenticationRequired = 1019, "reauthentication_required", 403, false;
     /// The message was deleted.
     Gone = 1020, "gone", 410, false;
     /// The member is muted in this room. `retry_after_ms` says when a temporary mute ends.

@@ -12,12 +12,13 @@ mod password;
 mod random_password;
 mod stream_ticket;
 mod token;
+pub(crate) mod weak_password;
 mod web_picture_address;
 
 pub use account_link::AccountLinkCode;
 pub use file_address::FileAddress;
 pub use password::{Checked, PasswordError, PasswordForm, PasswordOptions, Passwords};
-pub(crate) use random_password::random_password;
+pub(crate) use random_password::{random_password, random_recovery_code};
 pub use stream_ticket::{STREAM_TICKET_MS, SignedTicket};
 pub use token::{SessionToken, TokenError};
 pub use web_picture_address::WebPictureAddress;

@@ -23,6 +23,9 @@ pub struct Caller {
     pub token_until_ms: Option<u64>,
     /// Set if a server key runs an ordinary operation as `user`. Then `session` and `scopes` are those of the key.
     pub key: Option<Arc<ActingKey>>,
+    /// When another issuer made the token, milliseconds since the epoch. From format 13 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token_issued_ms: Option<u64>,
 }
 
 /// A server key that acts as a user, or as the owner of a room.

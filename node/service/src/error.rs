@@ -44,6 +44,21 @@ pub enum ServiceError {
     /// The code of a second factor is wrong or used.
     #[error("the code is wrong, or was used before: enter the next one that the app shows")]
     WrongCode,
+    /// What was typed as a code cannot be one.
+    #[error("that is no code: enter the six digits that the app shows, or a whole recovery code")]
+    NotACode,
+    /// The operation needs a fresh proof that the session is used by its owner.
+    #[error(
+        "this gives or takes a way into an account, and your login is too long ago (`auth.reauthenticate_after_ms`): call \
+         `reauthenticate` with your password, or log in again, or get a new token from your issuer. Then repeat the request"
+    )]
+    ReauthenticationRequired,
+    /// A known device has sent too many wrong passwords in a row.
+    #[error("too many wrong passwords came from this device: wait {retry_after_ms} ms")]
+    TooManyPasswords {
+        /// How long until its next password is looked at.
+        retry_after_ms: u64,
+    },
     /// The server demands a second factor of the caller, who has none.
     #[error("this server demands a second factor: set one up with `begin_second_factor`, over HTTP")]
     SecondFactorRequired,

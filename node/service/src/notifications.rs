@@ -15,6 +15,7 @@
 //! `gathered`, `skipped_homes`, `crowds`, `follower`, `home`, `pager`, `changes`, `focus`, `causes`, `review`,
 //! `queue_cursor`, `queue`, `due`, `delivery`, `text`, `peers`.
 
+mod account_text;
 pub(crate) mod addresses;
 mod causes;
 mod changes;
@@ -68,6 +69,7 @@ use queue::QueueSignals;
 use review::ReviewScope;
 use wire::{NotificationRequest, UserNotice, UserReview};
 
+pub use account_text::account_change_text;
 pub use causes::InboxCause;
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};

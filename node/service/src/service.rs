@@ -10,6 +10,7 @@
 
 pub(crate) mod accounts;
 pub mod backlogs;
+mod cluster_rules;
 mod command_line;
 pub(crate) mod files;
 #[doc(hidden)]
@@ -35,7 +36,7 @@ mod search_names;
 
 mod page_cursor;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use madang_actors::connected_devices::Devices;
@@ -46,8 +47,11 @@ use madang_actors::rooms::RoomActors;
 use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::AccountChange;
 use madang_protocol::server::Permission;
+use madang_rules::account::ways_in;
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
+use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
@@ -59,12 +63,14 @@ use crate::files::{ClusterFiles, FileMetrics};
 use crate::live::LiveMessages;
 use crate::notifications::Notifications;
 pub(crate) use crate::readers;
+use crate::replaceable::Replaceable;
 use crate::search::{ClusterSearch, SearchMetrics};
 use crate::splits;
 use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
 use accounts::identities::KnownIdentities;
 use accounts::last_seen::LastSeenWriter;
+use accounts::notices::NoticeMailer;
 use accounts::second_factor::MetDemands;
 use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
@@ -79,8 +85,10 @@ use search_names::Folding;
 pub use accounts::identities::{DeviceToken, VouchedIdentity};
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
 pub use accounts::mail::MailedLink;
+pub use accounts::notices::MailedNotice;
 pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
+pub use cluster_rules::{AccountPolicy, ClusterRules};
 pub use files::uploads::{NewUpload, UploadState};
 pub use gateway_cache::GatewayCacheMetrics;
 pub use messages::changes::Quote;
@@ -129,6 +137,8 @@ pub struct ServiceOptions {
     pub cluster_bytes_max: u64,
     /// This node's settings of what admins can change too.
     pub community: CommunityOptions,
+    /// Further rules for accounts and products.
+    pub rules: ClusterRules,
     /// Whether users get the list of all people.
     pub people_list: bool,
     /// Whether secret rooms can be created and written in.
@@ -185,7 +195,7 @@ struct ServiceShared {
     unleased_check_at: Mutex<Option<Instant>>,
     cache: Option<GatewayCache>,
     passwords: Passwords,
-    options: ServiceOptions,
+    options: Replaceable<ServiceOptions>,
     seen: LastSeenWriter,
     identities: KnownIdentities,
     met_demands: MetDemands,
@@ -193,6 +203,8 @@ struct ServiceShared {
     system_named: OnceCell<()>,
     _reindexing: Reindexing,
     _removal: AccountRemoval,
+    _expiry: TaskGuard,
+    notice_mailer: OnceLock<NoticeMailer>,
     _filling: DefaultRoomFilling,
     _review: ReportedFileReview,
     room_orders: RoomOrders,
@@ -229,6 +241,8 @@ impl Service {
         let room_orders = RoomOrders::new(options.room_orders);
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {
             cache: GatewayCache::start(&cluster, followed, options.cache_bytes),
+            _expiry: accounts::session_expiry::start(&cluster, shared.clone()),
+            notice_mailer: OnceLock::new(),
             _filling: DefaultRoomFilling::start(cluster.clone(), shared.clone()),
             cluster,
             rooms,
@@ -237,7 +251,7 @@ impl Service {
             session_ends,
             unleased_check_at: Mutex::default(),
             passwords,
-            options,
+            options: Replaceable::new(options),
             seen,
             identities: KnownIdentities::default(),
             met_demands: MetDemands::default(),
@@ -328,12 +342,30 @@ impl Service {
         self.change_room(room, &caller.user, self.command_of(caller, op)).await
     }
 
+    /// The command by which the caller changes a way into the own account.
+    fn own_change(&self, caller: &Caller, op: AccountOp) -> AccountOp {
+        if self.guards_accounts() {
+            AccountOp::Guarded { session: Some(caller.session), op: Box::new(op) }
+        } else {
+            op
+        }
+    }
+
     /// Submits a command to a user's account, and waits for its effects, so that secret rooms know which devices have ended.
     /// One that ends sessions is answered when the other nodes have closed them.
     async fn change_user(&self, user: &UserId, op: AccountOp) -> Result<(), ServiceError> {
         let shard = self.0.cluster.slots().of_user(user);
         let ends_sessions = accounts::session_check::ends_sessions(&op);
-        let reply = self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await??;
+        let is_guarded = ways_in::may_change(&op) && self.guards_accounts();
+        let op = if is_guarded { AccountOp::Guarded { session: None, op: Box::new(op) } } else { op };
+        let reply = match self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await?? {
+            Reply::Announced(announced) => {
+                self.pass_on(user, &announced);
+                let is_wrong = announced.changes.contains(&AccountChange::WrongCodes);
+                if is_wrong { Reply::WrongCode } else { Reply::Done { outbox: announced.outbox } }
+            }
+            reply => reply,
+        };
         if reply == Reply::WrongCode {
             return Err(ServiceError::WrongCode);
         }

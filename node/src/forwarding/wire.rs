@@ -180,6 +180,7 @@ mod tests {
             session: SessionId([2; 16]),
             scopes: Some(Default::default()),
             token_until_ms: Some(9),
+            token_issued_ms: None,
             key: Some(Arc::new(ActingKey { name: "k".into(), is_for_bot: true })),
         }
     }

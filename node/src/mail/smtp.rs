@@ -9,11 +9,9 @@ use lettre::transport::smtp::authentication::Credentials;
 use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor};
-use madang_protocol::people::notifications::Language;
-use madang_service::service::MailedLink;
 use url::Url;
 
-use super::text::{MailKind, subject_and_body};
+use super::text::{OutgoingMail, subject_and_body};
 use crate::config::{Config, MailSecurity, MailSettings};
 use crate::push_services::page_address;
 
@@ -68,17 +66,12 @@ impl SmtpServer {
     }
 
     /// Hands one mail to the server. Nothing that a user has written is in a header, but for the checked address.
-    pub(super) async fn send(
-        &self,
-        kind: MailKind,
-        link: &MailedLink,
-        language: Language,
-    ) -> Result<(), String> {
-        let (subject, body) = subject_and_body(kind, link, &self.page, language);
+    pub(super) async fn send(&self, mail: &OutgoingMail) -> Result<(), String> {
+        let (subject, body) = subject_and_body(mail, &self.page);
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let message = Message::builder()
             .from(self.from.clone())
-            .to(Mailbox::new(None, recipient(&link.address)?))
+            .to(Mailbox::new(None, recipient(mail.recipient().1)?))
             .subject(subject)
             .message_id(Some(format!("<{:032x}@{}>", rand::random::<u128>(), self.from.email.domain())))
             .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()))

@@ -23,7 +23,8 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::SignUpClosed(_) => ErrorKind::SignUpClosed,
         ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => refused(refusal),
         ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
-        ServiceError::WrongCode => ErrorKind::WrongCode,
+        ServiceError::WrongCode | ServiceError::NotACode => ErrorKind::WrongCode,
+        ServiceError::ReauthenticationRequired => ErrorKind::ReauthenticationRequired,
         ServiceError::SecondFactorRequired => ErrorKind::SecondFactorRequired,
         ServiceError::ContentRefused(_) => ErrorKind::ContentRefused,
         ServiceError::NoUser(_) | ServiceError::NoRoom(_) | ServiceError::NoSession(_) => ErrorKind::NotFound,
@@ -31,7 +32,9 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         | ServiceError::TooManyRooms { .. }
         | ServiceError::LongRoomList { .. }
         | ServiceError::TooManyInvitations { .. } => ErrorKind::TooLarge,
-        ServiceError::RateLimited { .. } | ServiceError::TooManyMails { .. } => ErrorKind::RateLimited,
+        ServiceError::RateLimited { .. }
+        | ServiceError::TooManyMails { .. }
+        | ServiceError::TooManyPasswords { .. } => ErrorKind::RateLimited,
         ServiceError::Overloaded => ErrorKind::Overloaded,
         ServiceError::Unavailable(_) => ErrorKind::Unavailable,
         ServiceError::Timeout => ErrorKind::Timeout,
@@ -46,9 +49,9 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
     };
     let api_error = ApiError::new(kind, message);
     match error {
-        ServiceError::RateLimited { retry_after_ms } | ServiceError::TooManyMails { retry_after_ms } => {
-            api_error.retry_after_ms(*retry_after_ms)
-        }
+        ServiceError::RateLimited { retry_after_ms }
+        | ServiceError::TooManyMails { retry_after_ms }
+        | ServiceError::TooManyPasswords { retry_after_ms } => api_error.retry_after_ms(*retry_after_ms),
         ServiceError::Refused(
             Refusal::Muted { retry_after_ms: Some(wait_ms) }
             | Refusal::Banned { retry_after_ms: Some(wait_ms) }

@@ -21,5 +21,5 @@ pub(super) async fn set_mail(
     request: SetMail,
 ) -> Result<MyMail, ServiceError> {
     operations.mailer.set_address(&operations.service, caller, &request).await?;
-    Ok(MyMail { address: Some(request.address.as_str().to_owned()), confirmed: false })
+    Ok(MyMail { address: Some(request.address.as_str().to_owned()), confirmed: false, pending: None })
 }

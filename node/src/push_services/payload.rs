@@ -102,6 +102,7 @@ fn reason(reason: NotificationReason) -> &'static str {
         NotificationReason::ContactRequest => "contact_request",
         NotificationReason::Report => "report",
         NotificationReason::Login => "login",
+        NotificationReason::Account => "account",
     }
 }
 

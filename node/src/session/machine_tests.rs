@@ -17,6 +17,7 @@ fn caller() -> Caller {
         session: SessionId([9; 16]),
         scopes: None,
         token_until_ms: None,
+        token_issued_ms: None,
         key: None,
     }
 }

@@ -142,6 +142,9 @@ pub struct MyMail {
     pub address: Option<String>,
     /// Whether it is confirmed. Only then does it get reset links.
     pub confirmed: bool,
+    /// The address that replaces the confirmed one as soon as it is confirmed itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pending: Option<String>,
 }
 
 impl Check for CreateResetLink {}

@@ -263,6 +263,54 @@ pub enum Reason {
     Report,
     /// A login to the user's account on another device.
     Login,
+    /// A change of the ways into the user's account.
+    Account,
+}
+
+/// What has happened to the ways into an account.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ChangeOfAccount {
+    /// The user has changed the password.
+    PasswordChanged,
+    /// A reset link was used.
+    PasswordReset,
+    /// An admin or the operator has replaced the password.
+    PasswordGiven,
+    /// A device, an admin or the operator has made a reset link.
+    ResetLinkMade,
+    /// A mail address waits to be confirmed.
+    MailSet,
+    /// A new address gets the reset links.
+    MailConfirmed,
+    /// The confirmed address is removed.
+    MailRemoved,
+    /// The second factor is on.
+    FactorAdded,
+    /// The second factor is off.
+    FactorRemoved,
+    /// The recovery codes are replaced.
+    RecoveryCodesRenewed,
+    /// Somebody with the password or a reset link has tried five wrong codes.
+    WrongCodes,
+    /// Somebody has tried ten wrong passwords.
+    WrongPasswords,
+    /// Another device or the staff has logged a device out.
+    SessionEnded,
+    /// The role in the staff has changed.
+    RoleChanged,
+    /// The account is suspended.
+    Suspended,
+    /// The suspension is lifted.
+    Restored,
+    /// One of the user's bots has a new token.
+    BotTokenMade,
+    /// One of the user's bots is deleted.
+    BotDeleted,
+    /// The account is deleted. Only a mail says so.
+    Deleted,
+    /// A token of one of the user's bots has ended.
+    BotTokenRevoked,
 }
 
 /// What something is about.
@@ -273,7 +321,7 @@ pub struct About {
     pub tag: String,
     /// Why it concerns the user.
     pub reason: Reason,
-    /// The room; absent for contact requests, reports and logins.
+    /// The room; absent for contact requests, reports, logins and changes of the account.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub room: Option<RoomId>,
@@ -295,6 +343,9 @@ pub struct About {
     /// For a login: the device's name; empty if none was given.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub device: Option<String>,
+    /// For the reason `account`: what has happened.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub change: Option<ChangeOfAccount>,
 }
 
 /// An entry of the inbox.
@@ -322,6 +373,8 @@ pub struct InboxPage {
     pub next: Option<String>,
     /// Whether to list the last five logins too, except that of the caller's own session. They never count in `unread`.
     pub logins: Option<bool>,
+    /// Whether to list the changes of the account too, the newest of each kind. They never count in `unread`.
+    pub account: Option<bool>,
 }
 
 impl Check for InboxPage {}

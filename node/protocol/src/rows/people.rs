@@ -5,11 +5,15 @@ use madang_model::row::{self, NotificationReason, NotificationSubject, PresenceR
 
 use super::same_variants;
 use crate::people::ContactState;
-use crate::people::notifications::{About, Reason, Shows};
+use crate::people::notifications::{About, ChangeOfAccount, Reason, Shows};
 use crate::people::presence::{MyPresence, Status};
 
 same_variants!(row::ShownInNotification, Shows: All, Sender, Nothing);
-same_variants!(NotificationReason, Reason: Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest, Report, Login);
+same_variants!(NotificationReason, Reason: Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest, Report, Login, Account);
+same_variants!(row::AccountChange, ChangeOfAccount:
+    PasswordChanged, PasswordReset, PasswordGiven, ResetLinkMade, MailSet, MailConfirmed, MailRemoved,
+    FactorAdded, FactorRemoved, RecoveryCodesRenewed, WrongCodes, WrongPasswords, SessionEnded, RoleChanged,
+    Suspended, Restored, BotTokenMade, BotDeleted, Deleted, BotTokenRevoked);
 
 impl From<Relation> for ContactState {
     fn from(relation: Relation) -> Self {
@@ -47,6 +51,18 @@ impl About {
     ) -> Self {
         let (tag, room, seq) = (subject.tag(), subject.room().copied(), (seq > 0).then_some(seq));
         let (session, device) = subject.login().map(|(session, device)| (session, device.to_owned())).unzip();
-        Self { tag, reason: reason.into(), room, seq, thread: subject.root(), user, at_ms, session, device }
+        let change = subject.account_change().map(Into::into);
+        Self {
+            tag,
+            reason: reason.into(),
+            room,
+            seq,
+            thread: subject.root(),
+            user,
+            at_ms,
+            session,
+            device,
+            change,
+        }
     }
 }

@@ -6,12 +6,29 @@ use rand::seq::IndexedRandom;
 const PASSWORD_LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
 /// 79 random bits.
 const PASSWORD_GROUPS: usize = 4;
+/// 118 random bits.
+const RECOVERY_GROUPS: usize = 6;
 const PASSWORD_GROUP: usize = 4;
 
 /// Four groups of four characters, joined by dashes.
 pub(crate) fn random_password() -> String {
+    random_groups(PASSWORD_GROUPS)
+}
+
+/// Six such groups.
+pub(crate) fn random_recovery_code() -> String {
+    random_groups(RECOVERY_GROUPS)
+}
+
+/// Whether a text without dashes could be a recovery code. Those of format 12 are as long as a password.
+pub(super) fn is_like_recovery_code(text: &str) -> bool {
+    [PASSWORD_GROUPS, RECOVERY_GROUPS].map(|groups| groups * PASSWORD_GROUP).contains(&text.len())
+        && text.bytes().all(|letter| letter.is_ascii_alphanumeric())
+}
+
+fn random_groups(count: usize) -> String {
     let mut random = rand::rng();
-    let groups = (0..PASSWORD_GROUPS).map(|_| {
+    let groups = (0..count).map(|_| {
         let letters = (0..PASSWORD_GROUP).filter_map(|_| PASSWORD_LETTERS.choose(&mut random));
         letters.map(|letter| char::from(*letter)).collect::<String>()
     });

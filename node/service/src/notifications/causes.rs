@@ -110,7 +110,7 @@ impl<'a> Causes<'a> {
             Subject::Room(room) | Subject::Thread(room, _) | Subject::Reactions(room, _) => {
                 return self.in_room(entry, room, least).await;
             }
-            Subject::Reports | Subject::Login(..) => {
+            Subject::Reports | Subject::Login(..) | Subject::Account(_) => {
                 return Ok(Some(InboxCause { entry: entry.clone(), message: None }));
             }
             Subject::Invitation(room) => self

@@ -43,6 +43,10 @@ impl CallDecision {
 /// Decides. Who seems to look at the room is called later, unless they have read by then: a locked screen looks
 /// like reading.
 pub(super) fn decide(facts: CallFacts, later: Duration) -> CallDecision {
+    // Whoever changes the account could also pause its notifications.
+    if facts.reason == Reason::Account {
+        return CallDecision { inbox: Switch::On, ring: Ring::Now };
+    }
     let is_wanted = match (facts.reason, facts.room) {
         (Reason::Invitation | Reason::ContactRequest | Reason::Report | Reason::Login, _) => true,
         (_, RoomNotifications::Nothing) | (Reason::Message, RoomNotifications::Mentions) => false,

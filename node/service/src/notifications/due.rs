@@ -122,7 +122,8 @@ impl NotificationsShared {
                 Some(name) => name,
                 None => self.name_of(&entry.by).await?.unwrap_or_else(|| entry.by.to_string()),
             };
-        let mut about = NotificationAbout { show, sender, ..NotificationAbout::default() };
+        let change = entry.subject.account_change();
+        let mut about = NotificationAbout { show, sender, change, ..NotificationAbout::default() };
         if let Some((_, device)) = entry.subject.login() {
             device.clone_into(&mut about.device);
         }

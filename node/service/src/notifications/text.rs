@@ -4,10 +4,10 @@ use std::cmp::Reverse;
 
 use madang_model::id::UserId;
 use madang_model::row::{
-    Content, LiveState, NotificationReason as Reason, PushLanguage, ShownInNotification,
+    AccountChange, Content, LiveState, NotificationReason as Reason, PushLanguage, ShownInNotification,
 };
 
-use super::PushText;
+use super::{PushText, account_change_text};
 
 /// Longer texts are cut. Push services take less in any case.
 const BODY_CHARS_MAX: usize = 500;
@@ -31,6 +31,8 @@ pub(super) struct NotificationAbout {
     pub(super) unread: u64,
     /// The name of the device that has logged in; may be empty.
     pub(super) device: String,
+    /// What has happened to the account.
+    pub(super) change: Option<AccountChange>,
 }
 
 impl NotificationAbout {
@@ -50,6 +52,10 @@ impl NotificationAbout {
             Reason::Invitation => say("invites you to a room", "방에 초대했어요"),
             Reason::ContactRequest => say("wants to add you as a contact", "친구 요청을 보냈어요"),
             Reason::Report => say("reported something to the staff", "운영진에게 신고를 보냈어요"),
+            Reason::Account => {
+                let (english, korean) = self.change.map(account_change_text).unwrap_or_default();
+                say(english, korean)
+            }
             Reason::Login => {
                 let said = say("New login to your account", "내 계정에 새로 로그인했어요");
                 if self.device.is_empty() { said } else { format!("{said}: {}", self.device) }
@@ -158,6 +164,7 @@ mod tests {
             message: Some(("비밀 얘기".into(), Content::Text)),
             unread: 1,
             device: String::new(),
+            change: None,
         }
     }
 

@@ -9,11 +9,15 @@ pub(crate) mod invitations;
 pub(crate) mod last_seen;
 pub(crate) mod logins;
 pub(crate) mod mail;
+pub(crate) mod notices;
+mod passwords;
 pub(crate) mod picture;
 pub(crate) mod readmission;
+mod reauthentication;
 pub(crate) mod reset_links;
 pub(crate) mod second_factor;
 pub(crate) mod session_check;
+pub(crate) mod session_expiry;
 pub(crate) mod sessions;
 pub(crate) mod stream_tickets;
 

@@ -43,6 +43,8 @@ pub(super) fn profile(profile: ProfileView) -> Profile {
         bot,
         owner,
         without_password,
+        must_change_password: false,
+        may_not: None,
         custom,
         subject: None,
         may: None,

@@ -142,7 +142,14 @@ pub(crate) async fn current_webhook(
     let account = validity::current(cluster, cluster.slots().of_user(owner)).await?;
     if let Some(session) = account.session(owner, &row.session).await? {
         let (user, scopes) = (owner.clone(), session.scopes);
-        let caller = Caller { user, session: row.session, scopes, token_until_ms: None, key: None };
+        let caller = Caller {
+            user,
+            session: row.session,
+            scopes,
+            token_until_ms: None,
+            token_issued_ms: None,
+            key: None,
+        };
         let validity = if owner.is_server() {
             AccountValidity::Good
         } else {

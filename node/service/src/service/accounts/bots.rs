@@ -3,7 +3,7 @@
 
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{BotScope, BotScopes, ServerAct, SuspendedRow};
+use madang_model::row::{AccountChange, BotScope, BotScopes, ServerAct, SuspendedRow};
 use madang_protocol::accounts::{Empty, Profile, SessionInfo};
 use madang_protocol::bots::{
     BotToken, BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken, Scope,
@@ -87,6 +87,7 @@ impl Service {
         self.audit_bot(caller, bot, ServerAct::UserDeleted).await?;
         self.change_user(bot, AccountOp::Delete { checked: None, by: None }).await?;
         self.end_webhook_of_deleted(bot).await;
+        self.announce(&caller.user, AccountChange::BotDeleted, &caller.user).await;
         self.unlist(caller, bot).await
     }
 
@@ -114,6 +115,7 @@ impl Service {
             self.change_user(&bot, AccountOp::CloseSession(session)).await?;
             return Err(ServiceError::Unauthenticated(WRONG_TOKEN));
         }
+        self.announce(&caller.user, AccountChange::BotTokenMade, &caller.user).await;
         Ok(NewBotToken { session, token: token.reveal() })
     }
 
@@ -144,16 +146,29 @@ impl Service {
         if self.check_format(Since::ManagedAccounts).is_err() {
             return Ok(());
         }
-        for bot in self.bots_of(user).await? {
+        self.end_bot_tokens(user, |token| !validity::is_made_by(token.0, keep)).await?;
+        self.switch_receivers_off(user, keep).await
+    }
+
+    /// Ends some tokens of an owner's bots, and the receivers of webhooks that no other token has made.
+    pub(in crate::service) async fn end_bot_tokens(
+        &self,
+        owner: &UserId,
+        ends: impl Fn(&SessionId) -> bool,
+    ) -> Result<(), ServiceError> {
+        for bot in self.bots_of(owner).await? {
             let tokens = self.readers().of_user(&bot).await?.user(&bot).await?.map(|row| row.sessions);
-            let (kept, ended): (Vec<_>, Vec<_>) =
-                tokens.into_iter().flatten().partition(|token| validity::is_made_by(token.0, keep));
+            let (ended, kept): (Vec<_>, Vec<_>) = tokens.into_iter().flatten().partition(&ends);
+            // The end of a key leaves the bots of other keys as they are.
+            if owner.is_server() && ended.is_empty() {
+                continue;
+            }
             for token in ended {
                 self.change_user(&bot, AccountOp::CloseSession(token)).await?;
             }
             self.switch_receivers_off(&bot, &kept).await?;
         }
-        self.switch_receivers_off(user, keep).await
+        Ok(())
     }
 
     /// The bots of a user.
@@ -217,7 +232,9 @@ impl Service {
             return Err(ServiceError::NoSession(token));
         }
         self.audit_bot(caller, bot, ServerAct::TokenRevoked).await?;
-        self.change_user(bot, AccountOp::CloseSession(token)).await
+        self.change_user(bot, AccountOp::CloseSession(token)).await?;
+        self.announce(&caller.user, AccountChange::BotTokenRevoked, &caller.user).await;
+        Ok(())
     }
 
     /// Writes to the audit log, if the caller is a server key.
@@ -252,7 +269,7 @@ impl Service {
         if scopes.is_some() {
             self.check_bot_is_on(&user).await?;
         }
-        Ok(Caller { user, session, scopes, token_until_ms: None, key: None })
+        Ok(Caller { user, session, scopes, token_until_ms: None, token_issued_ms: None, key: None })
     }
 
     /// Refuses whoever does not own the bot, as if there were none.

@@ -17,7 +17,6 @@ use madang_rules::command::{
 use madang_supervision::TaskGuard;
 use tokio::time::sleep;
 
-use crate::auth::Checked;
 use crate::notifications::Notifications;
 use crate::service::accounts::sessions::password_of;
 use crate::service::caller::Caller;
@@ -31,25 +30,25 @@ use crate::validity::{self, AccountValidity};
 const TURN: Duration = Duration::from_secs(1);
 /// Accounts that are read at once.
 const ACCOUNTS_AT_ONCE: usize = 16;
-const WRONG_PASSWORD: &str = "the password is wrong";
 
 impl Service {
-    /// Deletes the caller's account. All sessions end; the rest follows within seconds. Who logs in elsewhere needs no
-    /// password, even if the account was once given one.
+    /// Deletes the caller's account. All sessions end; the rest follows within seconds.
     pub async fn delete_account(&self, caller: &Caller, request: DeleteAccount) -> Result<(), ServiceError> {
         let password = request.password.as_ref().map_or("", Secret::expose);
         self.check_format(Since::ManagedAccounts)?;
-        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
-        let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
-        let hash = row.password_hash.clone();
+        let hash = match self.deletion_needs_password(caller).await? {
+            true => self.check_own_password(caller, password).await?,
+            false => self.account_row(&caller.user).await?.password_hash,
+        };
+        self.change_user(&caller.user, AccountOp::Delete { checked: Some(hash), by: None }).await
+    }
+
+    /// Who logs in elsewhere needs a fresh login there instead, even if the account was once given a password.
+    pub(super) async fn deletion_needs_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
+        let row = self.account_row(&caller.user).await?;
         let is_vouched =
             caller.token_until_ms.is_some() || self.logs_in_elsewhere(&caller.user, &row).await?;
-        if let Some(hash) = password_of(row).filter(|_| !is_vouched)
-            && self.0.passwords.check(password, Some(&hash)).await? == Checked::Wrong
-        {
-            return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
-        }
-        self.change_user(&caller.user, AccountOp::Delete { checked: Some(hash), by: None }).await
+        Ok(!is_vouched && password_of(row).is_some())
     }
 
     /// Deletes the account of somebody else.

@@ -110,8 +110,15 @@ impl Service {
     /// of a user creates the account.
     pub async fn authenticate_device(&self, token: &DeviceToken) -> Result<Caller, ServiceError> {
         let (identity, session, known) = (&token.identity, token.session(), &self.0.identities);
-        let caller =
-            |user| Caller { user, session, scopes: None, token_until_ms: Some(token.until_ms), key: None };
+        let token_issued_ms = self.guards_accounts().then_some(token.issued_ms);
+        let caller = |user| Caller {
+            user,
+            session,
+            scopes: None,
+            token_until_ms: Some(token.until_ms),
+            key: None,
+            token_issued_ms,
+        };
         self.check_format(Since::ManagedAccounts)?;
         if let Some(refusal) = known.refused.get(&(session, token.issued_ms)) {
             return Err(refusal);
@@ -158,7 +165,7 @@ impl Service {
         let wanted = WantedSession { session, token_hash, device, issued_ms: self.now_ms() };
         let user = self.open_identity_session(identity, &wanted).await?;
         let token = SessionToken::with_secret(user.clone(), session, secret).reveal();
-        let login = LoggedIn { user, session, token, nodes: Vec::new() };
+        let login = LoggedIn { user, session, token, device_key: None, nodes: Vec::new() };
         self.announce_login(&login, wanted.device).await;
         Ok(login)
     }

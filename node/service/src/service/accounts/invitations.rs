@@ -89,9 +89,12 @@ impl Service {
         _: Empty,
     ) -> Result<SignUpInvitations, ServiceError> {
         self.check_staff(caller).await?;
-        Ok(SignUpInvitations {
-            invitations: self.valid_invitations().await?.into_iter().map(Into::into).collect(),
-        })
+        let valid = self.valid_invitations().await?;
+        // Whoever reads a code can sign up with it.
+        if !valid.is_empty() {
+            self.check_is_fresh(caller).await?;
+        }
+        Ok(SignUpInvitations { invitations: valid.into_iter().map(Into::into).collect() })
     }
 
     pub(in crate::service) async fn valid_invitations(&self) -> Result<Vec<RoomLink>, ServiceError> {

@@ -265,6 +265,7 @@ mod tests {
             session: SessionId([number; 16]),
             scopes: None,
             token_until_ms: None,
+            token_issued_ms: None,
             key: None,
         }
     }

@@ -7,7 +7,7 @@ use madang_protocol::accounts::Empty;
 use madang_protocol::accounts::reset_links::{ByAccountLink, MyMail, SetMail};
 use madang_rules::command::{AccountLinkOp, AccountOp, Refusal};
 
-use crate::auth::{AccountLinkCode, Checked};
+use crate::auth::AccountLinkCode;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 use crate::validity::current;
@@ -34,12 +34,13 @@ impl Service {
             return Ok(MyMail::default());
         }
         let row = self.readers().of_user(&caller.user).await?.mail(&caller.user).await?;
+        let pending = self.account_guard(&caller.user).await?.pending_mail.map(|(mail, _)| mail.address);
         Ok(row
-            .map(|row| MyMail { address: Some(row.address), confirmed: row.is_confirmed })
+            .map(|row| MyMail { address: Some(row.address), confirmed: row.is_confirmed, pending })
             .unwrap_or_default())
     }
 
-    /// Replaces the caller's address, if the password is right and `admit` then agrees. Returns the link that confirms it.
+    /// Sets the caller's next address, if the password is right and `admit` then agrees. Returns the link that confirms it.
     pub async fn set_mail(
         &self,
         caller: &Caller,
@@ -47,16 +48,13 @@ impl Service {
         admit: impl FnOnce() -> Result<(), ServiceError>,
     ) -> Result<MailedLink, ServiceError> {
         self.check_format(Since::ResetLinks)?;
-        let checked = self.own_password(caller).await?;
-        if self.0.passwords.check(request.password.expose(), Some(&checked)).await? == Checked::Wrong {
-            return Err(ServiceError::Unauthenticated("the password is wrong"));
-        }
+        let checked = self.check_own_password(caller, request.password.expose()).await?;
         admit()?;
         let (user, address) = (caller.user.clone(), request.address.as_str().to_owned());
         let code = AccountLinkCode::new(user.clone());
         let (hash, for_ms) = (code.hash(), CONFIRMATION_MS);
         let op = AccountLinkOp::SetMail { address: address.clone(), hash, for_ms, checked };
-        self.change_user(&user, AccountOp::Link(op)).await?;
+        self.change_user(&user, self.own_change(caller, AccountOp::Link(op))).await?;
         Ok(MailedLink { address, user, code: code.reveal() })
     }
 
@@ -66,6 +64,7 @@ impl Service {
         // A guess causes no command, and does not show whether the account exists.
         let mail = current(cluster, cluster.slots().of_user(&code.user)).await?.mail(&code.user).await?;
         let hash = code.hash();
+        let mail = self.account_guard(&code.user).await?.pending_mail.map(|(pending, _)| pending).or(mail);
         if !mail.and_then(|mail| mail.link).is_some_and(|link| link.opens(&hash, self.now_ms())) {
             return Err(Refusal::LinkExpired.into());
         }
@@ -76,7 +75,8 @@ impl Service {
     /// Removes the caller's address, if there is one.
     pub async fn remove_mail(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
         self.check_format(Since::ResetLinks)?;
-        self.change_user(&caller.user, AccountOp::Link(AccountLinkOp::RemoveMail)).await
+        self.change_user(&caller.user, self.own_change(caller, AccountOp::Link(AccountLinkOp::RemoveMail)))
+            .await
     }
 
     /// Refuses while the cluster's upgrade is not finished.

@@ -94,14 +94,16 @@ impl Service {
         let link = self.valid_reset_link(&link).await?;
         // First by itself, because tokens of bots and webhooks end before the password changes.
         self.check_code(&link.user, code.as_ref()).await?;
-        let new_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
+        let display_name = self.account_row(&link.user).await?.display_name;
+        let new_hash = self.hash_chosen(&password, &link.user, &display_name).await?;
         let (user, session) = (link.user.clone(), SessionId(fresh_id(self.now_ms())));
         let token = SessionToken::new(user.clone(), session);
         let (hash, token_hash) = (link.hash(), token.hash());
+        let device_key = self.device_key(session, &new_hash);
         let op = AccountLinkOp::UseReset { hash, new_hash, session, token_hash, device: device.clone() };
         let op = self.with_code(&user, AccountOp::Link(op), code.as_ref()).await?;
         self.with_new_password(&user, None, op).await?;
-        let login = LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() };
+        let login = LoggedIn { user, session, token: token.reveal(), device_key, nodes: Vec::new() };
         self.announce_login(&login, device).await;
         Ok(login)
     }

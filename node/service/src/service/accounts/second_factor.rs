@@ -12,7 +12,7 @@ use madang_protocol::staff::community::SecondFactorPolicy;
 use madang_rules::command::{AccountOp, CodeProof, Refusal, SecondFactorOp};
 use moka::sync::Cache;
 
-use crate::auth::{Checked, one_time_code, random_password};
+use crate::auth::{one_time_code, random_recovery_code};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
@@ -63,7 +63,8 @@ impl Service {
         let key = AuthenticatorKey(rand::random());
         let team_name = self.community().team_name;
         let issuer = if team_name.is_empty() { "madang" } else { team_name.as_str() };
-        let setup = one_time_code::setup(&key, issuer, &caller.user).map_err(ServiceError::Internal)?;
+        let setup = one_time_code::setup(&key, issuer, &caller.user, &self.public_url())
+            .map_err(ServiceError::Internal)?;
         let op = SecondFactorOp::Begin { id: rand::random(), key, session: caller.session, checked };
         self.change_user(&caller.user, AccountOp::SecondFactor(op)).await?;
         Ok(setup)
@@ -81,10 +82,14 @@ impl Service {
             _ => return Err(Refusal::NoSecondFactor.into()),
         };
         let proof = one_time_code::proof(&begun, &caller.user, request.code.expose(), self.now_ms());
-        let CodeProof::App { id, step } = proof else { return Err(ServiceError::WrongCode) };
+        let CodeProof::App { id, step } = proof.ok_or(ServiceError::NotACode)? else {
+            return Err(ServiceError::WrongCode);
+        };
         let (codes, recovery) = new_recovery_codes(&caller.user);
         let op = SecondFactorOp::Confirm { id, step, recovery };
-        self.change_user(&caller.user, AccountOp::SecondFactor(op)).await.map(|()| codes)
+        self.change_user(&caller.user, self.own_change(caller, AccountOp::SecondFactor(op)))
+            .await
+            .map(|()| codes)
     }
 
     /// Replaces the caller's recovery codes.
@@ -139,8 +144,10 @@ impl Service {
         let Some(code) = code.map(Secret::expose).filter(|code| !code.trim().is_empty()) else {
             return Ok(op);
         };
-        let Some(factor) = self.factor_row(user).await? else { return Ok(op) };
-        let proof = one_time_code::proof(&factor, user, code, self.now_ms());
+        let Some(factor) = self.factor_row(user).await?.filter(SecondFactorRow::is_enabled) else {
+            return Ok(op);
+        };
+        let proof = one_time_code::proof(&factor, user, code, self.now_ms()).ok_or(ServiceError::NotACode)?;
         Ok(AccountOp::WithCode { proof, op: Box::new(op) })
     }
 
@@ -197,7 +204,7 @@ impl Service {
     ) -> Result<(), ServiceError> {
         self.check_password_for_factor(caller, &request.password).await?;
         let op = self.with_code(&caller.user, AccountOp::SecondFactor(op), Some(&request.code)).await?;
-        self.change_user(&caller.user, op).await
+        self.change_user(&caller.user, self.own_change(caller, op)).await
     }
 
     /// Returns the hash that the password fits.
@@ -207,11 +214,7 @@ impl Service {
         password: &Secret,
     ) -> Result<String, ServiceError> {
         self.check_format(Since::SecondFactors)?;
-        let hash = self.own_password(caller).await?;
-        if self.0.passwords.check(password.expose(), Some(&hash)).await? == Checked::Wrong {
-            return Err(ServiceError::Unauthenticated("the password is wrong"));
-        }
-        Ok(hash)
+        self.check_own_password(caller, password.expose()).await
     }
 
     async fn factor_row(&self, user: &UserId) -> Result<Option<SecondFactorRow>, ServiceError> {
@@ -224,7 +227,8 @@ impl Service {
 
 /// The codes for the user, and what is stored of them.
 fn new_recovery_codes(user: &UserId) -> (RecoveryCodes, Vec<RecoveryHash>) {
-    let recovery_codes: Vec<String> = std::iter::repeat_with(random_password).take(RECOVERY_CODES).collect();
+    let recovery_codes: Vec<String> =
+        std::iter::repeat_with(random_recovery_code).take(RECOVERY_CODES).collect();
     let hashes = recovery_codes.iter().map(|code| one_time_code::recovery_hash(user, code)).collect();
     (RecoveryCodes { recovery_codes }, hashes)
 }

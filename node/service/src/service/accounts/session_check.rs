@@ -21,11 +21,8 @@ const REMOTE_CHECK_COUNTS: Duration = Duration::from_millis(500);
 
 /// Whether a command may end sessions of its user.
 pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
-    if let AccountOp::WithCode { op, .. } = op {
-        return ends_sessions(op);
-    }
     matches!(
-        op,
+        op.bare(),
         AccountOp::CloseSession(_)
             | AccountOp::EndSession { .. }
             | AccountOp::SetPassword { .. }
@@ -101,6 +98,7 @@ impl Service {
         if row.scopes.is_some() || !token.fits(&row.token_hash) {
             return None;
         }
+        self.check_expiry(&token.user, token.session, &row).await.ok()?;
         let caller = self.caller(token.user, token.session, None).await.ok()?;
         self.is_known_to_meet_demand(&caller).then_some(caller)
     }

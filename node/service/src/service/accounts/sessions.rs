@@ -11,6 +11,7 @@ use madang_protocol::accounts::{
 use madang_protocol::fields::{DeviceName, DisplayName, Secret};
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Refusal, RoomOp};
+use madang_text::unicode;
 
 use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};
@@ -19,9 +20,8 @@ use crate::service::views::{bare_profile, profile_of_webhooks};
 use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The error for a wrong user name or password. It never says which of the two is wrong.
-const WRONG_LOGIN: &str = "the user name or the password is wrong";
+const WRONG_LOGIN: &str = "the user name or the password is wrong; after 10 wrong passwords, a new device must wait up to 15 minutes";
 pub(crate) const WRONG_TOKEN: &str = "the token is not valid (any more)";
-const WRONG_PASSWORD: &str = "the old password is wrong";
 
 const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
 
@@ -29,7 +29,7 @@ const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs
 const LOOKS: usize = 2;
 
 /// The precision of "last seen": each update costs a command.
-const SEEN_EVERY_MS: u64 = 5 * 60 * 1_000;
+pub(super) const SEEN_EVERY_MS: u64 = 5 * 60 * 1_000;
 
 impl Service {
     /// Creates an account, brings it into its first rooms and logs in. Without a display name, others see the user id.
@@ -43,9 +43,10 @@ impl Service {
         }
         let needed = self.needed_ticket(&user, ticket).await?;
         // Before the invitation is used: this can fail, and another user name would take another use.
-        let password_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
+        let password_hash =
+            self.hash_chosen(&password, &user, display_name.as_deref().unwrap_or_default()).await?;
         let state = self.admit(&user, needed).await?;
-        let created = self.create_account(&user, password_hash, display_name, state).await;
+        let created = self.create_account(&user, password_hash.clone(), display_name, state).await;
         if let Err(ServiceError::Refused(Refusal::UserExists)) = created {
             self.give_use_back(&user, needed).await?;
         }
@@ -57,7 +58,7 @@ impl Service {
         }
         self.enter_default_rooms(&user).await;
         // An error that says "nothing was done" would be wrong from here on.
-        self.open_session(user, device, None, None).await.map_err(|error| match error {
+        self.open_session(user, device, Some(password_hash), None).await.map_err(|error| match error {
             ServiceError::Overloaded => ServiceError::Unavailable(
                 "the account is made, but this device is not logged in: log in".to_owned(),
             ),
@@ -96,14 +97,16 @@ impl Service {
     /// Logs a device in. Here as in `sign_up`, the node fills in `nodes`.
     pub async fn login(
         &self,
-        Login { user, password, code, device, is_transient }: Login,
+        Login { user, password, code, device, device_key, is_transient }: Login,
     ) -> Result<LoggedIn, ServiceError> {
         let (password, device) =
             (password.expose(), device.map_or_else(String::new, DeviceName::into_string));
         for _ in 0..LOOKS {
             let row = self.readers().of_user(&user).await?.user(&user).await?;
             let mut stored = row.filter(|row| !row.is_deleted()).and_then(password_of);
-            match self.0.passwords.check(password, stored.as_deref()).await? {
+            let from =
+                device_key.as_ref().zip(stored.as_ref()).and_then(|(key, hash)| self.known_device(key, hash));
+            match self.guess(&user, from, password, stored.as_deref()).await? {
                 Checked::Wrong => break,
                 Checked::Right => {}
                 Checked::Outdated => {
@@ -111,6 +114,11 @@ impl Service {
                         stored = Some(self.renew(&user, password, old).await);
                     }
                 }
+            }
+            self.check_not_expired(&user).await?;
+            if is_transient {
+                // Its `connect` would be refused, and at the limit its session would have displaced a device.
+                self.check_demand(&self.caller(user.clone(), SessionId(fresh_id(0)), None).await?).await?;
             }
             match self.open_session(user.clone(), device.clone(), stored, code.as_ref()).await {
                 // The hash was replaced after the check: the password has changed, or another device has
@@ -168,6 +176,7 @@ impl Service {
         if !token.fits(&row.token_hash) {
             return Err(WRONG);
         }
+        self.check_expiry(&token.user, token.session, &row).await?;
         let caller = self.caller(token.user, token.session, row.scopes).await?;
         self.note_seen(&caller, row.seen_ms);
         Ok(caller)
@@ -202,7 +211,8 @@ impl Service {
         let profile = responses::profile(self.readers().profile(&caller.user).await?);
         let without_password = !profile.bot && !self.has_password(caller).await?;
         let subject = self.subject_of(&caller.user).await?;
-        Ok(Profile { without_password, subject, may: self.permissions(&caller.user).await?, ..profile })
+        let must_change_password = self.account_guard(&caller.user).await?.given_ms.is_some();
+        self.with_permissions(Profile { without_password, must_change_password, subject, ..profile }).await
     }
 
     pub(in crate::service) async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
@@ -239,13 +249,15 @@ impl Service {
         request: ChangePassword,
     ) -> Result<(), ServiceError> {
         let (old, new) = (request.old_password.expose(), request.new_password.expose());
-        let old_hash = self.own_password(caller).await?;
-        if self.0.passwords.check(old, Some(&old_hash)).await? == Checked::Wrong {
-            return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
+        let old_hash = self.check_own_password(caller, old).await?;
+        if self.account_policy().strong_passwords && unicode::opaque(old) == unicode::opaque(new) {
+            let what = "the new password is the old one (`auth.strong_passwords`): choose another".to_owned();
+            return Err(ServiceError::BadRequest { what });
         }
-        let new_hash = self.0.passwords.hash(new, self.password_form()).await?;
+        let display_name = self.account_row(&caller.user).await?.display_name;
+        let new_hash = self.hash_chosen(&request.new_password, &caller.user, &display_name).await?;
         let op = AccountOp::SetPassword { old_hash, new_hash, keep: caller.session };
-        self.with_new_password(&caller.user, Some(caller.session), op).await
+        self.with_new_password(&caller.user, Some(caller.session), self.own_change(caller, op)).await
     }
 
     /// The hash of the caller's password. Errors: the account has none.
@@ -308,7 +320,7 @@ impl Service {
         if readers.of_user(&caller.user).await?.session(&caller.user, &session).await?.is_none() {
             return Err(ServiceError::NoSession(session));
         }
-        self.change_user(&caller.user, AccountOp::CloseSession(session)).await
+        self.change_user(&caller.user, self.own_change(caller, AccountOp::CloseSession(session))).await
     }
 
     async fn open_session(
@@ -321,11 +333,12 @@ impl Service {
         let session = SessionId(fresh_id(self.now_ms()));
         let token = SessionToken::new(user.clone(), session);
         let (token_hash, sessions_max) = (token.hash(), self.0.options.sessions_max);
+        let device_key = checked.as_ref().and_then(|hash| self.device_key(session, hash));
         let op = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked };
         let op = self.login_command(&user, op).await?;
         let op = self.with_code(&user, op, code).await?;
         self.change_user(&user, op).await?;
-        Ok(LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() })
+        Ok(LoggedIn { user, session, token: token.reveal(), device_key, nodes: Vec::new() })
     }
 }
 

@@ -34,10 +34,11 @@ impl Service {
             "this ticket is not valid (any more): get a new one by `stream_ticket`",
         );
         let ticket = SignedTicket::parse(ticket).ok_or(WRONG)?;
-        let row = self.session_row(&ticket.user, &ticket.session).await?;
-        let SessionRow { token_hash, scopes, .. } = row.ok_or(WRONG)?;
+        let row = self.session_row(&ticket.user, &ticket.session).await?.ok_or(WRONG)?;
+        let SessionRow { token_hash, scopes, .. } = row;
         let key =
             self.key_that_signed(&token_hash, |key| ticket.opens(key, proof, self.now_ms())).ok_or(WRONG)?;
+        self.check_expiry(&ticket.user, ticket.session, &row).await?;
         let proof = ticket.proof(&key);
         let SignedTicket { user, session, token_until_ms, .. } = ticket;
         let caller = Caller { token_until_ms, ..self.caller(user, session, scopes).await? };

@@ -11,7 +11,7 @@ use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
 use madang_protocol::accounts::SessionInfo;
 use madang_rules::account::NO_PASSWORD;
-use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
+use madang_rules::command::{AccountOp, Authority, GuardOp, Refusal, StaffOp};
 
 use super::wire::{
     AccountAnswer, AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary,
@@ -162,6 +162,9 @@ impl Service {
         let password = random_password();
         let password_hash = self.0.passwords.hash(&password, self.password_form()).await?;
         self.create_account(user, password_hash, display_name, AccountState::Open).await?;
+        if self.guards_accounts() {
+            self.change_user(user, AccountOp::Guard(GuardOp::HandOut)).await?;
+        }
         Ok(password)
     }
 
@@ -186,7 +189,8 @@ impl Service {
 
     /// Lifts a suspension.
     pub(super) async fn restore_by_operator(&self, user: UserId) -> Result<AccountAnswer, ServiceError> {
-        self.account_row(&user).await?;
+        // Also a deleted account: its suspension keeps its user from getting a new one.
+        self.readers().profile(&user).await?;
         self.change_staff_as(operator()?, StaffOp::Restore(user)).await?;
         Ok(AccountAnswer::Done)
     }

@@ -134,6 +134,8 @@ impl Service {
         let lists =
             |(session, _): (SessionId, &str)| request.logins == Some(true) && session != caller.session;
         entries.retain(|cause| cause.entry.subject.login().is_none_or(lists));
+        entries
+            .retain(|cause| request.account == Some(true) || cause.entry.subject.account_change().is_none());
         let place = |cause: &InboxCause| (cause.entry.at_ms, cause.entry.seq);
         entries.retain(|cause| after.is_none_or(|after| place(cause) < (after.0, after.1)));
         entries.sort_by_key(|cause| std::cmp::Reverse(place(cause)));

@@ -14,6 +14,7 @@ use crate::auth::SessionToken;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
+use crate::validity;
 
 /// Characters in the name of a key at most.
 const NAME_CHARS_MAX: usize = 64;
@@ -134,16 +135,20 @@ impl Service {
         Ok(keys)
     }
 
-    /// Ends a server key on all nodes.
+    /// Ends a server key on all nodes, and the tokens of bots that it has made. The key ends first, so that no other shard
+    /// can hold that up. A repeat after a failure ends the tokens that are left.
     pub(in crate::service) async fn revoke_key(
         &self,
         session: SessionId,
         by: UserId,
     ) -> Result<(), ServiceError> {
         self.check_format(Since::Products)?;
-        self.key(session).await?;
-        let revoke = ServerAccountOp::RevokeKey { session, by };
-        self.change_user(&UserId::of_server(), AccountOp::Server(revoke)).await
+        let (server, found) = (UserId::of_server(), self.key(session).await);
+        if found.is_ok() {
+            self.change_user(&server, AccountOp::Server(ServerAccountOp::RevokeKey { session, by })).await?;
+        }
+        self.end_bot_tokens(&server, |token| validity::is_made_by(token.0, &[session])).await?;
+        found.map(drop)
     }
 
     /// The name of the caller's key. Errors: the caller has no key, or it lacks the scope, or it has ended.

@@ -48,7 +48,8 @@ impl Service {
             let what = "field `sign_up`: links sign up only where auth.sign_up is `invited`".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
-        self.check_admin(caller).await.and(self.check_format(Since::DefaultRooms))
+        self.check_admin(caller).await.and(self.check_format(Since::DefaultRooms))?;
+        self.check_is_fresh(caller).await
     }
 
     /// Whether the link is an invitation to sign up now.
@@ -69,6 +70,9 @@ impl Service {
         let mut links = Vec::with_capacity(mine.len());
         for link in mine {
             let sign_up = self.signs_up(&link).await?;
+            if sign_up {
+                self.check_is_fresh(caller).await?;
+            }
             links.push(link_info(room, sign_up, link));
         }
         Ok(Links { links })

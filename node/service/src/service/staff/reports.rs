@@ -211,13 +211,17 @@ impl Service {
         op: StaffOp,
     ) -> Result<(), ServiceError> {
         let changes_role = matches!(op, StaffOp::Appoint { .. });
-        let op = Op::Staff { by, standing, op };
+        let change = self.change_by_staff(&op).await?;
+        let op = Op::Staff { by: by.clone(), standing, op };
         let desk = self.0.cluster.slots().staff_shard();
         if let Reply::Done { outbox } = self.0.cluster.propose(desk, op).await?? {
             splits::settle(&self.0.cluster, desk, self.0.cluster.slots().staff_shard(), &outbox).await;
         }
         if changes_role {
             self.0.met_demands.forget();
+        }
+        if let Some((user, change)) = change {
+            self.announce(&user, change, &by).await;
         }
         Ok(())
     }
