@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use madang_node::config::{Config, MailSecurity};
-use madang_node::mail::MailSink;
+use madang_node::mail::{MailSink, OutgoingMail};
 use madang_node::serve::Overrides;
-use madang_service::service::MailedLink;
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -18,21 +17,35 @@ use crate::reset_links::{link_of, reset};
 
 const ADDRESS: &str = "Minji@example.org";
 
-struct ToChannel(mpsc::UnboundedSender<String>);
+/// The address and the change.
+type Notice = (String, &'static str);
+
+struct ToChannel(mpsc::UnboundedSender<String>, mpsc::UnboundedSender<Notice>);
 
 impl Overrides for ToChannel {
     fn mail_sink(&self) -> Option<MailSink> {
-        let codes = self.0.clone();
-        Some(Arc::new(move |link: &MailedLink| drop(codes.send(link.code.clone()))))
+        let (codes, notices) = (self.0.clone(), self.1.clone());
+        Some(Arc::new(move |mail: &OutgoingMail| match mail {
+            OutgoingMail::Notice(notice) => {
+                drop(notices.send((notice.address.clone(), notice.change.name())))
+            }
+            OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _) => {
+                drop(codes.send(link.code.clone()))
+            }
+        }))
     }
 }
 
-/// The codes of the links that a node has mailed.
-pub(crate) struct Mailbox(mpsc::UnboundedReceiver<String>);
+/// The codes of the links that a node has mailed, and its notices.
+pub(crate) struct Mailbox(mpsc::UnboundedReceiver<String>, mpsc::UnboundedReceiver<Notice>);
 
 impl Mailbox {
     pub(crate) async fn next(&mut self) -> Value {
         json!(tokio::time::timeout(LIMIT, self.0.recv()).await.expect("a mail").unwrap())
+    }
+
+    pub(crate) async fn notice(&mut self) -> Notice {
+        tokio::time::timeout(LIMIT, self.1.recv()).await.expect("a notice").unwrap()
     }
 
     /// Gives a user a confirmed address.
@@ -52,12 +65,14 @@ pub(crate) fn settings(config: &mut Config) {
 
 pub(crate) async fn with_mail(change: impl Fn(&mut Config)) -> (TestNode, Mailbox) {
     let (codes, mailed) = mpsc::unbounded_channel();
+    let (notices, noticed) = mpsc::unbounded_channel();
     let change = |config: &mut Config| {
         settings(config);
         change(config);
     };
-    let node = TestNode::start_one(Arc::new(TempDir::new().unwrap()), change, &ToChannel(codes)).await;
-    (node, Mailbox(mailed))
+    let node =
+        TestNode::start_one(Arc::new(TempDir::new().unwrap()), change, &ToChannel(codes, notices)).await;
+    (node, Mailbox(mailed, noticed))
 }
 
 async fn request(node: &TestNode, address: &str) -> Value {

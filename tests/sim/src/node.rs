@@ -13,11 +13,10 @@ use madang_cluster::{Cluster, ClusterOptions, Leader};
 use madang_model::id::ShardId;
 use madang_model::row::PushAddress;
 use madang_node::config::{Layers, LiveConfig};
-use madang_node::mail::MailSink;
+use madang_node::mail::{MailSink, OutgoingMail};
 use madang_node::serve::{DiskWatch, Overrides, RunningNode};
 use madang_node::telemetry::Metrics;
 use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
-use madang_service::service::MailedLink;
 use madang_storage::{DataDisk, LogOptions, LogWriter, StateOptions};
 use madang_tests::workload::Workload;
 use tokio::sync::{Notify, watch};
@@ -200,7 +199,11 @@ struct PlanOverrides(&'static World);
 
 impl Overrides for PlanOverrides {
     fn mail_sink(&self) -> Option<MailSink> {
-        Some(Arc::new(|link: &MailedLink| MAILED.lock().expect("no panic").clone_from(&link.code)))
+        Some(Arc::new(|mail: &OutgoingMail| {
+            if let Some(code) = mail.code() {
+                code.clone_into(&mut MAILED.lock().expect("no panic"));
+            }
+        }))
     }
 
     fn stores(&self, log: &mut LogOptions, state: &mut StateOptions) {

@@ -13,6 +13,7 @@ macro_rules! scripts {
     };
 }
 
+mod account_times;
 mod automatic_shards;
 mod batching;
 mod cache_hits;
@@ -39,6 +40,7 @@ mod ring;
 mod splits;
 
 const FILES: &[&[NamedScript]] = &[
+    account_times::SCRIPTS,
     automatic_shards::SCRIPTS,
     batching::SCRIPTS,
     cache_hits::SCRIPTS,

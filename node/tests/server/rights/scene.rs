@@ -6,9 +6,8 @@ mod products;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use madang_node::mail::MailSink;
+use madang_node::mail::{MailSink, OutgoingMail};
 use madang_node::serve::Overrides;
-use madang_service::service::MailedLink;
 use madang_test_support::mls::FakeDevice;
 use madang_test_support::push_service::{Browser, PushService};
 use madang_test_support::{ask_until, wait_until};
@@ -31,7 +30,8 @@ pub(super) struct KeepsMail;
 
 impl Overrides for KeepsMail {
     fn mail_sink(&self) -> Option<MailSink> {
-        Some(Arc::new(|link: &MailedLink| {
+        Some(Arc::new(|mail: &OutgoingMail| {
+            let (OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _)) = mail else { return };
             MAILED.lock().unwrap().insert(link.address.clone(), link.code.clone());
         }))
     }
