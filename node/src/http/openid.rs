@@ -1,6 +1,6 @@
 //! The login at an OpenID Connect provider, as a browser does it: `GET /v1/openid/login` leads to the provider, which
 //! leads back to `GET /v1/openid/callback`, which leads to the chat page. The page asks for its session with `POST
-//! /v1/openid/session`. All three need the cookie of the login.
+//! /v1/openid/session`, or renews the proof of its session with `POST /v1/openid/reauthenticate`. All need the cookie of the login.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,22 +9,24 @@ use actix_web::cookie::{Cookie, SameSite, time};
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_protocol::fields::DeviceName;
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use serde::Deserialize;
 
 use super::body::read_body;
+use super::handle;
 use super::problem::{self, HttpRefusal};
 use super::state::HttpState;
 use crate::identity::{CALLBACK_PATH, CallbackQuery, LOGIN_PATH, LoginError, OpenIdLogin};
-use crate::operations::Operations;
+use crate::operations::{Operations, api_error};
 
 const SESSION_PATH: &str = "/v1/openid/session";
+const REAUTHENTICATE_PATH: &str = "/v1/openid/reauthenticate";
 const COOKIE: &str = "madang_openid";
 const COOKIE_PATH: &str = "/v1/openid";
 /// Longer than a login may take. What is in the cookie says when it is over.
 const COOKIE_MAX_AGE: Duration = Duration::from_secs(900);
 
-/// Registers the three paths.
+/// Registers the paths.
 pub(super) fn routes(config: &mut web::ServiceConfig) {
     let resource = |path: &'static str, allowed: &'static str| {
         web::resource(path).default_service(web::to(move |request: HttpRequest| {
@@ -35,7 +37,8 @@ pub(super) fn routes(config: &mut web::ServiceConfig) {
     config
         .service(resource(LOGIN_PATH, "GET").route(web::get().to(begin)))
         .service(resource(CALLBACK_PATH, "GET").route(web::get().to(finish)))
-        .service(resource(SESSION_PATH, "POST").route(web::post().to(session)));
+        .service(resource(SESSION_PATH, "POST").route(web::post().to(session)))
+        .service(resource(REAUTHENTICATE_PATH, "POST").route(web::post().to(reauthenticate)));
 }
 
 async fn begin(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
@@ -46,7 +49,12 @@ async fn begin(request: HttpRequest, state: web::Data<HttpState>) -> HttpRespons
     if let Err(too_many) = count(&request, &state) {
         return refused(login, &too_many);
     }
-    match login.begin(operations.service().now_ms()).await {
+    let now_ms = operations.service().now_ms();
+    let begun = match request.query_string().split('&').any(|pair| pair == "again=true") {
+        true => login.begin_again(now_ms).await,
+        false => login.begin(now_ms).await,
+    };
+    match begun {
         Ok(step) => redirect(&step.location, cookie(login, step.cookie)),
         Err(error) => back_to_page(login, Err(error)),
     }
@@ -128,6 +136,24 @@ async fn open_session(
         .cookie(no_cookie(login))
         .json(logged_in);
     Ok(answer)
+}
+
+async fn reauthenticate(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
+    renew_proof(&request, &state).await.unwrap_or_else(problem::answer)
+}
+
+async fn renew_proof(request: &HttpRequest, state: &HttpState) -> Result<HttpResponse, ApiError> {
+    const OPERATION: Operation = Operation::Reauthenticate;
+    let (operations, login) = login(state)?;
+    let lacks = |what: &str| ApiError::new(ErrorKind::Unauthenticated, format!("this needs {what}"));
+    let client = handle::caller(request, state.trusted_proxies.client(request.head()))?;
+    let token = client.token.ok_or_else(|| lacks("a header `Authorization: Bearer <token>`"))?;
+    let caller = operations.authenticate_command(token.expose(), OPERATION.bots()).await?;
+    let identity = login.vouched_again(&value(request), operations.service().now_ms());
+    let identity = identity.map_err(|_| lacks("a login at `/v1/openid/login?again=true` just before"))?;
+    let renewed = operations.service().reauthenticate_identity(&caller, &identity).await;
+    renewed.map_err(|error| api_error(OPERATION, &error))?;
+    Ok(HttpResponse::NoContent().cookie(no_cookie(login)).finish())
 }
 
 fn login(state: &HttpState) -> Result<(&Operations, &Arc<OpenIdLogin>), ApiError> {

@@ -257,6 +257,11 @@ impl Claims {
         self.iat.map(millis).ok_or(JwtError::Missing("iat"))
     }
 
+    /// When the provider last asked the user who they are, if it says so.
+    pub(super) fn authenticated_ms(&self) -> Option<u64> {
+        self.others.get("auth_time").and_then(Value::as_f64).map(millis)
+    }
+
     /// A claim that is a text, or a number, which some issuers use.
     pub(super) fn text(&self, name: &str) -> Option<String> {
         text(&self.others, name).or_else(|| self.sub.clone().filter(|_| name == "sub"))

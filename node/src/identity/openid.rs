@@ -5,6 +5,9 @@
 //!    checks it, and seals for whom the provider vouches.
 //! 3. [`OpenIdLogin::vouched`]: the page asks for a session with that.
 //!
+//! For the fresh proof of an existing session, [`OpenIdLogin::begin_again`] and [`OpenIdLogin::vouched_again`] take the
+//! places of the first and the last step.
+//!
 //! No address is ever taken from a request, so nobody can be sent elsewhere.
 
 mod provider;
@@ -25,7 +28,7 @@ use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use super::jwt::{Claims, JwtError, TokenRules, UncheckedToken, shortened, text};
+use super::jwt::{CLOCK_SKEW_MS, Claims, JwtError, TokenRules, UncheckedToken, shortened, text};
 use super::key_source::KeySource;
 use super::sealed::Seal;
 use super::tokens::{IdentityError, IdentitySettingsError};
@@ -99,12 +102,22 @@ pub struct CallbackQuery {
     error_description: Option<String>,
 }
 
+/// What a login is for.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+enum Purpose {
+    #[default]
+    NewSession,
+    FreshProof,
+}
+
 /// A login under way.
 #[derive(Serialize, Deserialize)]
 struct PendingLogin {
     state: String,
     nonce: String,
     verifier: String,
+    #[serde(default)]
+    purpose: Purpose,
     until_ms: u64,
 }
 
@@ -114,6 +127,8 @@ struct VouchedUser {
     subject: String,
     user_name: Option<String>,
     display_name: Option<String>,
+    #[serde(default)]
+    purpose: Purpose,
     until_ms: u64,
 }
 
@@ -167,6 +182,19 @@ impl OpenIdLogin {
 
     /// Begins a login.
     pub async fn begin(&self, now_ms: u64) -> Result<LoginStep, LoginError> {
+        self.begin_for(Purpose::NewSession, now_ms).await
+    }
+
+    /// Begins a login in which the provider asks who the user is, even if it still knows the browser.
+    pub async fn begin_again(&self, now_ms: u64) -> Result<LoginStep, LoginError> {
+        self.begin_for(Purpose::FreshProof, now_ms).await
+    }
+
+    async fn begin_for(&self, purpose: Purpose, now_ms: u64) -> Result<LoginStep, LoginError> {
+        let more: &[(&str, &str)] = match purpose {
+            Purpose::NewSession => &[],
+            Purpose::FreshProof => &[("prompt", "login"), ("max_age", "0")],
+        };
         let random = || URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>());
         let (state, nonce, verifier) = (random(), random(), random());
         let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(&verifier));
@@ -174,12 +202,12 @@ impl OpenIdLogin {
         let turn = self.turn()?;
         let location = self
             .provider
-            .login_url(&state, &nonce, &challenge)
+            .login_url(&state, &nonce, &challenge, more)
             .await
             .inspect_err(|error| self.note(error))?;
         drop(turn);
         let until_ms = now_ms.saturating_add(LOGIN_MS);
-        let cookie = self.seal(PENDING)?.seal(&PendingLogin { state, nonce, verifier, until_ms });
+        let cookie = self.seal(PENDING)?.seal(&PendingLogin { state, nonce, verifier, purpose, until_ms });
         Ok(LoginStep { location, cookie: cookie.ok_or(LoginError::Outdated)? })
     }
 
@@ -210,8 +238,22 @@ impl OpenIdLogin {
 
     /// For whom the provider vouched.
     pub fn vouched(&self, cookie: &str, now_ms: u64) -> Result<VouchedIdentity, LoginError> {
+        self.vouched_for(Purpose::NewSession, cookie, now_ms)
+    }
+
+    /// The same after [`Self::begin_again`].
+    pub fn vouched_again(&self, cookie: &str, now_ms: u64) -> Result<VouchedIdentity, LoginError> {
+        self.vouched_for(Purpose::FreshProof, cookie, now_ms)
+    }
+
+    fn vouched_for(
+        &self,
+        purpose: Purpose,
+        cookie: &str,
+        now_ms: u64,
+    ) -> Result<VouchedIdentity, LoginError> {
         let user: VouchedUser = self.seal(VOUCHED)?.open(cookie).ok_or(LoginError::Outdated)?;
-        if now_ms >= user.until_ms {
+        if now_ms >= user.until_ms || user.purpose != purpose {
             return Err(LoginError::Outdated);
         }
         let VouchedUser { subject, user_name, display_name, .. } = user;
@@ -235,6 +277,13 @@ impl OpenIdLogin {
         let (issuer, required) = (self.settings.issuer.clone(), self.settings.required_claims.clone());
         claims.check(&TokenRules { issuer, audience: client.clone(), claims: required }, now_ms)?;
         claims.check_login(client, &pending.nonce)?;
+        // A provider that names no time is believed.
+        let earliest_ms = pending.until_ms.saturating_sub(LOGIN_MS + CLOCK_SKEW_MS);
+        if pending.purpose == Purpose::FreshProof
+            && claims.authenticated_ms().is_some_and(|at_ms| at_ms < earliest_ms)
+        {
+            return Err(LoginError::Denied("it has not asked the user again (auth_time)".to_owned()));
+        }
         let first = &self.settings.user_name_claim;
         // Many providers tell the names only when asked for them.
         let has_names = claims.text(first).is_some() && claims.text("name").is_some();
@@ -244,6 +293,7 @@ impl OpenIdLogin {
             user_name: names::user_name(claim, first),
             display_name: names::display_name(claim),
             subject: claims.sub.unwrap_or_default(),
+            purpose: pending.purpose,
             until_ms: now_ms.saturating_add(SESSION_MS),
         })
     }

@@ -105,6 +105,7 @@ impl Provider {
         state: &str,
         nonce: &str,
         challenge: &str,
+        more: &[(&str, &str)],
     ) -> Result<String, LoginError> {
         let configuration = self.configuration().await?;
         let mut url = Url::parse(&configuration.authorization_endpoint)
@@ -122,7 +123,8 @@ impl Provider {
             .append_pair("state", state)
             .append_pair("nonce", nonce)
             .append_pair("code_challenge", challenge)
-            .append_pair("code_challenge_method", "S256");
+            .append_pair("code_challenge_method", "S256")
+            .extend_pairs(more);
         Ok(url.into())
     }
 

@@ -136,6 +136,25 @@ async fn a_login_that_began_at_one_node_ends_at_another() {
 }
 
 #[tokio::test]
+async fn only_a_login_in_which_the_provider_has_asked_again_is_a_fresh_proof() {
+    let provider = TestProvider::start().await;
+    let node = provider.node();
+    let (usual, again) = (node.begin(now_ms()).await.unwrap(), node.begin_again(now_ms()).await.unwrap());
+    assert_eq!(["prompt", "max_age"].map(|name| asked(&again.location, name)), ["login", "0"]);
+    for (step, claims, is_proof) in [
+        (&again, json!({ "auth_time": now_s() }), true),
+        (&again, json!({}), true),
+        (&again, json!({ "auth_time": now_s() - 300 }), false),
+        (&usual, json!({ "auth_time": now_s() }), false),
+    ] {
+        provider.vouch(&step.location, &claims);
+        let cookie = node.finish(&step.cookie, back(&step.location), now_ms()).await;
+        let proof = cookie.and_then(|cookie| node.vouched_again(&cookie, now_ms()));
+        assert_eq!(proof.is_ok(), is_proof, "{claims}");
+    }
+}
+
+#[tokio::test]
 async fn what_does_not_belong_to_the_login_is_refused() {
     let provider = TestProvider::start().await;
     let node = provider.node();
