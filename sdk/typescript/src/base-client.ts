@@ -101,6 +101,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return this.connection.addresses.current;
   }
 
+  /** Set by `signUp` and `logIn`. Keep it, also after a logout, and send it as `device_key` with the user's next login. */
+  deviceKey: string | undefined;
+
   /** Creates a user and connects. */
   signUp(fields: Operations['sign_up']['request'], enrolment?: Enrolment): Promise<Session> {
     // An answer may have got lost: to repeat it would find the name taken.
@@ -277,14 +280,16 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   ): Promise<Session> {
     const { addresses } = this.connection;
     const attempt = (leftMs: number) =>
-      post<Session>(`${addresses.current}/v1/${path}`, fields, leftMs).catch((error: unknown) => {
+      post<Operations['login']['answer']>(`${addresses.current}/v1/${path}`, fields, leftMs).catch((error: unknown) => {
         addresses.next();
         throw error;
       });
-    const { user, token } = await repeat(this.settings.timeoutMs, attempt, mayRepeat).catch(async (error: unknown) => {
+    const login = await repeat(this.settings.timeoutMs, attempt, mayRepeat).catch(async (error: unknown) => {
       const isNoRoute = [404, 405].includes(asMadangError(error).status);
       throw (isNoRoute && (await wrongAddresses(addresses.all))) || error;
     });
+    const { user, token } = login;
+    this.deviceKey = login.device_key;
     await this.connect({ user, token }).catch(async (error: unknown) => {
       if (asMadangError(error).name !== 'second_factor_required') throw error;
       const { url, settings } = this;

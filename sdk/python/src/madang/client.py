@@ -11,7 +11,7 @@ from contextlib import aclosing
 from typing import Any, ParamSpec, Self, TypeVar, Unpack
 from urllib.parse import quote, urlencode
 
-from .api import Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
+from .api import REPEATABLE, REPEATABLE_WITH, Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
 from .errors import MadangError
 from .events import Listener, Position, frames
 from .stream import Streamed, StreamOptions, Writer
@@ -23,14 +23,6 @@ P = ParamSpec("P")
 PageT = TypeVar("PageT", bound=Mapping[str, object])
 Answerer = Callable[[EventMessage], AsyncIterable[str] | Awaitable[AsyncIterable[str] | str | None]]
 
-# fmt: off
-REPEATABLE = frozenset({
-    "append", "archive", "ask_to_stop", "delete", "delete_my_webhook", "end_poll", "file_addresses", "finish",
-    "mark_read", "mark_received", "pin", "presence", "publish_key_packages", "react", "server_add_member",
-    "server_delete_user", "server_remove_member", "server_set_room", "server_user", "set_commands", "unarchive", "vote",
-})
-"""Changes that do the same when they are repeated, besides those with a `cid` or a `key`."""
-# fmt: on
 DEFAULT_TEXT_BYTES_MAX = 16_384
 PATIENCE_S = 30
 
@@ -62,10 +54,16 @@ class Madang(Calls):
 
     @staticmethod
     async def log_in(
-        urls: str | Sequence[str], *, user: str, password: str, code: str | None = None, device: str | None = None
+        urls: str | Sequence[str],
+        *,
+        user: str,
+        password: str,
+        code: str | None = None,
+        device: str | None = None,
+        device_key: str | None = None,
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
-        given = {"user": user, "password": password, "code": code, "device": device}
+        given = {"user": user, "password": password, "code": code, "device": device, "device_key": device_key}
         body = _json({name: value for name, value in given.items() if value is not None}).encode(errors="replace")
         headers = {"content-type": "application/json"}
         transport = Transport([urls] if isinstance(urls, str) else urls, "", PATIENCE_S)
@@ -215,7 +213,7 @@ class Madang(Calls):
         del fields["self"]
         if "cid" in arguments:
             fields.setdefault("cid", uuid.uuid4().hex)
-        has_id = "cid" in fields or (operation == "server_room" and "key" in fields)
+        repeatable = operation in REPEATABLE or REPEATABLE_WITH.get(operation) in fields
         target = "/".join(_segment(fields.pop(part[1:-1], "")) if "{" in part else part for part in path.split("/"))
         headers, body = self._headers, None
         if method not in ("GET", "DELETE"):
@@ -224,7 +222,6 @@ class Madang(Calls):
         elif fields:
             query = {name: value if isinstance(value, str) else _json(value) for name, value in fields.items()}
             target += f"?{urlencode(query, quote_via=quote)}"
-        repeatable = method == "GET" or has_id or operation in REPEATABLE
         return parse(await self._transport.request(method, target, headers, body, repeatable=repeatable))
 
 
