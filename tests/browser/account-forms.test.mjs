@@ -35,7 +35,7 @@ test('somebody with an invitation signs up, corrects what is wrong, and is still
   await until('the first wrong field has the focus', () => focused(guest, '[name=user]'));
   await checkView(guest, 'sign-up-problems', { phone: true });
   await guest.page.locator('input[name=user]').fill(id('minji'));
-  await guest.page.locator('input[name=password]').fill('긴 비밀번호');
+  await guest.page.locator('input[name=password]').fill('자두 주전자 궤도');
   await submit();
   await problemOf('user').getByText('이미 사용 중').waitFor();
   await guest.page.locator('input[name=user]').fill(id('gildong'));

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { createClient, signedUp } from './api.mjs';
+import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { checkView } from './layout-checks.mjs';
 import { OWN_NODE, startNode } from './node.mjs';
-import { personAt } from './person.mjs';
+import { personAt, until } from './person.mjs';
 import { needs } from './skip.mjs';
 
 export const PHONE = { phone: true, locale: 'ko-KR' };
@@ -27,7 +27,7 @@ export async function startWithAdmin(settings = []) {
     admin: await signedUp(url, 'minji', '김민지'),
     signUp: (user) => signedUp(url, user, user),
     logIn: async (user, fields = {}) => {
-      const { token } = await createClient(url).post('login', { user, password: `password-${user}`, ...fields });
+      const { token } = await createClient(url).post('login', { user, password: PASSWORD, ...fields });
       return createClient(url, token);
     },
     async open(path, who = null, look = {}) {
@@ -78,9 +78,18 @@ export function appCode(secret, steps = 0) {
   return execFileSync('oathtool', ['--totp', '--base32', '--now', now, secret], { encoding: 'utf8' }).trim();
 }
 
+/** A setting with which a login soon stops being a fresh proof. */
+export const SHORT_PROOFS = 'auth.reauthenticate_after_ms=3000';
+
+/** Waits until that has happened to a session whose account has no bot. */
+export const untilStale = (client) =>
+  until('the proof is old', () =>
+    client.delete('me/bots/nobody').catch(({ message }) => message.includes('reauthentication_required')),
+  );
+
 /** Turns a second factor on. Resolves with its `secret` and the recovery `codes`. */
-export async function withFactor(client, user) {
-  const { secret } = await client.post('me/second-factor', { password: `password-${user}` });
+export async function withFactor(client) {
+  const { secret } = await client.post('me/second-factor', { password: PASSWORD });
   const { recovery_codes } = await client.post('me/second-factor/confirm', { code: appCode(secret) });
   return { secret, codes: recovery_codes };
 }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { createClient } from './api.mjs';
+import { createClient, PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { focused, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
@@ -108,7 +108,7 @@ test('a switch that the server refuses goes back and shows the error', async () 
 test('the device list shows who is online, and logs out a device', async () => {
   const { token } = await createClient(node.url).post('login', {
     user: id('haru'),
-    password: `password-${id('haru')}`,
+    password: PASSWORD,
     device: 'Old phone',
   });
   await haru.openAccount('security');

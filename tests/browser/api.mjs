@@ -1,5 +1,8 @@
 // A client of the HTTP API, with which the tests prepare what the page should show.
 
+/** Everybody's password. The page refuses one with the user's name. */
+export const PASSWORD = 'plum kettle orbit';
+
 /** `client.post('rooms', {…})` resolves with the body of the answer, or rejects with the node's error. */
 export function createClient(url, token = null) {
   async function call(method, path, body, tries = 50) {
@@ -31,7 +34,7 @@ export function createClient(url, token = null) {
 }
 
 export async function signedUp(url, user, display_name) {
-  const { token } = await createClient(url).post('users', { user, password: `password-${user}`, display_name });
+  const { token } = await createClient(url).post('users', { user, password: PASSWORD, display_name });
   return createClient(url, token);
 }
 

@@ -68,3 +68,23 @@ test('who may find people is offered to invite them, beside the members and behi
   const allowed = 'product.users_may=find_people';
   assert.deepEqual(await offered('closed-finds-en', [allowed]), ['browse', 'directory', 'invite', 'invite']);
 });
+
+test('what the product takes away is not offered', async () => {
+  const taken = 'delete_account,set_picture,set_status,edit_messages,delete_messages,upload_files';
+  const start = await scene.node.kill({ settings: ['product.closed=true', `product.users_may_not=${taken}`] });
+  await start();
+  const haru = await personAt(scene.browser, scene.url, { token: scene.guest.token });
+  const showsOnly = async (shown, hidden) => {
+    await haru.page.locator(shown).waitFor();
+    assert.equal(await haru.page.locator(`:is(${hidden}):visible`).count(), 0, hidden);
+  };
+  await openForBoth([haru], TITLE);
+  await haru.say('I will pay 500');
+  await haru.openActions('I will pay 500');
+  await showsOnly('dialog [data-do=reply]', '[data-do=edit], [data-do=delete], [data-do=attach], [data-do=record]');
+  await haru.closeDialogs();
+  await haru.openAccount();
+  await showsOnly('[name=invisible]', '.own-picture, [name=status_text]');
+  await haru.page.locator('[data-tab=privacy]').click();
+  await showsOnly('[data-tab=privacy][aria-selected=true]', '[data-do=delete-account]');
+});

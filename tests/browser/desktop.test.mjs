@@ -1,7 +1,7 @@
 // A desktop with 40 rooms: the list with its sections, the frame, and the keys.
 
 import assert from 'node:assert/strict';
-import { createClient, fill, signedUp } from './api.mjs';
+import { createClient, fill, PASSWORD, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
@@ -221,7 +221,7 @@ test('sections are made, filled by menu and by drag, renamed, reordered, folded 
 test('another device has the same sections, and what it changes offline is added to what has changed meanwhile', async () => {
   const { token } = await createClient(node.url).post('login', {
     user: `minji-${run}`,
-    password: `password-minji-${run}`,
+    password: PASSWORD,
   });
   const other = await personAt(browser, node.url, { token });
   await shows(group('Engineering', other.page), 'bugs,backend,deploys');

@@ -1,6 +1,7 @@
 // Drafts outlive reloads and edits, and the next user of the browser does not see them.
 
 import assert from 'node:assert/strict';
+import { PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
@@ -147,7 +148,7 @@ test('the page works in a browser that blocks storage', async () => {
     await page.locator('.language-switch').waitFor();
   }
   await page.locator('input[name=user]').fill(id('haru'));
-  await page.locator('input[name=password]').fill(`password-${id('haru')}`);
+  await page.locator('input[name=password]').fill(PASSWORD);
   await page.locator('form button[type=submit]').click();
   await page.locator('.room-item').filter({ hasText: ROOM }).click();
   await page.locator('.composer-input').fill('still here');

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { exec } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
-import { createClient } from './api.mjs';
+import { startWithAdmin } from './account-setup.mjs';
+import { createClient, PASSWORD } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { OWN_NODE, startNode } from './node.mjs';
@@ -39,7 +40,7 @@ const isIn = ({ page }, title) => page.locator('.room-head h1').getByText(title)
 
 async function signUp(person, user, button) {
   await fill(person, 'Username', user);
-  await fill(person, 'Password', `password-${user}`);
+  await fill(person, 'Password', PASSWORD);
   await press(person, button);
 }
 
@@ -65,6 +66,12 @@ test('from a node with defaults to an admin, a room, and a second person on a ph
   assert.equal(await staff.page.locator('[data-do=admin-command]').textContent(), command);
   await step(promisify(exec)(command, { cwd: tmpdir() }));
   await staff.page.locator('.staff-parts [data-part=settings]').waitFor();
+  const weak = { user: 'eve', password: 'password' };
+  await assert.rejects(
+    createClient(node.url).post('users', weak),
+    /bad_request/,
+    'the first run asks for strong passwords',
+  );
 
   await press(minji, 'Create your first room');
   await step(minji.page.locator('dialog input:focus').fill(ROOM));
@@ -91,7 +98,7 @@ test('the admin adds everybody to the room, and a chat starts from the list of p
   await minji.page.locator('dialog .danger').click();
   await minji.page.locator('[data-do=stop-everybody]').waitFor();
   await minji.closeDialogs();
-  await createClient(node.url).post('users', { user: 'sora', password: 'password-sora' });
+  await createClient(node.url).post('users', { user: 'sora', password: PASSWORD });
   await minji.openMembers();
   await minji.page.locator('.members li[data-user=sora]').waitFor();
 
@@ -112,7 +119,7 @@ test('where people need an invitation the link of an admin is one, and that of a
   const link = await copyLink(minji);
   await minji.page.getByText('People without an account can sign up with it.').waitFor();
 
-  const { token } = await createClient(node.url).post('login', { user: 'haru', password: 'password-haru' });
+  const { token } = await createClient(node.url).post('login', { user: 'haru', password: PASSWORD });
   const room = new URL(minji.page.url()).hash.slice(1);
   const { code } = await createClient(node.url, token).post(`rooms/${room}/links`);
   const guest = await personAt(browser, `${node.url}/#join/${code}`, { phone: true });
@@ -124,4 +131,24 @@ test('where people need an invitation the link of an admin is one, and that of a
   await signUp(guest, 'jun', 'Sign up and join');
   await isIn(guest, ROOM);
   assert.deepEqual(guest.problems, []);
+});
+
+test('the chat page of an admin who is alone switches strong passwords on, and the staff page off', async () => {
+  const site = await startWithAdmin(['safety.secret_rooms=false']);
+  const isOn = async () => (await site.admin.get('tunables')).configured.strong_passwords;
+  try {
+    const admin = await site.open('/', site.admin);
+    await until('it is on', isOn);
+    await admin.page.goto(`${site.node.url}/staff#settings`);
+    await admin.page.locator('select[name=strong_passwords]').selectOption('false');
+    await admin.page.locator('[data-configured=strong_passwords] button').click();
+    await until('it is off', async () => !(await isOn()));
+    // As in another browser that has seen the server new.
+    await admin.page.evaluate(() => localStorage.setItem('madang.firstRun', 'true'));
+    await admin.page.reload();
+    await admin.page.locator('select[name=strong_passwords]').waitFor();
+    assert.equal(await isOn(), false);
+  } finally {
+    await site.stop();
+  }
 });

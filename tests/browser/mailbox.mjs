@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { until } from './person.mjs';
 
-/** `settings` make a node send here. `next(address)` resolves with the text of the oldest unread mail to that address. */
+/** `settings` make a node send here. `next(address, pattern)` resolves with the text of the oldest such mail that is unread. */
 export async function startMailbox() {
   const mails = [];
   const sockets = new Set();
@@ -22,8 +22,10 @@ export async function startMailbox() {
       'mail.from=madang@example.org',
       'mail.page_url=https://chat.example.org',
     ],
-    async next(address) {
-      const mail = await until(`a mail to ${address}`, () => mails.find(({ to }) => to.includes(`<${address}>`)));
+    async next(address, pattern) {
+      const mail = await until(`a mail to ${address}`, () =>
+        mails.find(({ to, text }) => pattern.test(text) && to.includes(`<${address}>`)),
+      );
       mails.splice(mails.indexOf(mail), 1);
       return mail.text;
     },

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { signedUp } from './api.mjs';
+import { PASSWORD, signedUp } from './api.mjs';
 import { launchProfile } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
@@ -42,7 +42,7 @@ before(async () => {
     cdp.send('ServiceWorker.deliverPushMessage', { origin: node.url, registrationId: registration, data });
   await minji.goto(node.url);
   await minji.locator('input[name=user]').fill(id('minji'));
-  await minji.locator('input[name=password]').fill(`password-${id('minji')}`);
+  await minji.locator('input[name=password]').fill(PASSWORD);
   await minji.locator('form button[type=submit]').click();
   await minji.locator('.room-item').waitFor();
   await minji.evaluate(() => navigator.serviceWorker.ready.then(() => {}));

@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 // biome-ignore lint/correctness/noUnresolvedImports: the linter needs `exports`, and this package has `main`
 import { Provider } from 'oidc-provider';
+import { SHORT_PROOFS, untilStale } from './account-setup.mjs';
 import { createClient, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
@@ -19,6 +20,7 @@ let browser;
 let node;
 let server;
 let admin;
+let settings;
 
 /** A provider that lets in whoever names themselves, and tells names only when asked for them, signed. */
 async function startProvider(redirect) {
@@ -49,17 +51,16 @@ before(async () => {
   server = provider.started;
   const secretFile = path.join(node.folder, '..', 'client-secret');
   await writeFile(secretFile, `${SECRET}\n`);
-  const restart = await node.kill({
-    settings: [
-      `openid.issuer=${provider.issuer}`,
-      'openid.client_id=madang',
-      `openid.client_secret_file=${secretFile}`,
-      'openid.label=Example Inc.',
-      `openid.address=${node.url}`,
-      // Whoever comes from the provider gets in anyway.
-      'auth.sign_up=invited',
-    ],
-  });
+  settings = [
+    `openid.issuer=${provider.issuer}`,
+    'openid.client_id=madang',
+    `openid.client_secret_file=${secretFile}`,
+    'openid.label=Example Inc.',
+    `openid.address=${node.url}`,
+    // Whoever comes from the provider gets in anyway.
+    'auth.sign_up=invited',
+  ];
+  const restart = await node.kill({ settings });
   await restart();
 });
 
@@ -189,3 +190,29 @@ for (const phone of [false, true]) {
     }
   });
 }
+
+test('an account without a password gives its fresh proof at the provider, in another tab', async () => {
+  const restart = await node.kill({ settings: [...settings, SHORT_PROOFS] });
+  await restart();
+  const jun = await openPage({ phone: true });
+  await logInAtProvider(jun, 'jun');
+  const api = createClient(node.url, await jun.page.evaluate(() => localStorage.getItem('madang.token')));
+  await openAccount(jun);
+  await jun.page.locator('[data-tab=privacy]').click();
+  await jun.page.locator('[data-do=delete-account] summary').click();
+  await untilStale(api);
+  await jun.page.locator('[data-do=delete-account] [type=submit]').click();
+  const button = jun.page.locator('dialog [data-do=provider]');
+  await button.waitFor();
+  await checkView(jun, 'provider-proof', { phone: true });
+  const [tab] = await Promise.all([jun.context.waitForEvent('page'), button.click()]);
+  // The provider still knows them, and asks all the same.
+  await tab.locator('input[name=login]').fill('jun');
+  await tab.locator('input[name=password]').fill('whatever');
+  await tab.locator('button[type=submit]').click({ noWaitAfter: true });
+  await jun.page.locator('.auth').waitFor();
+  assert.deepEqual(
+    (await admin.get('accounts')).accounts.filter(({ user }) => user === 'jun'),
+    [],
+  );
+});

@@ -2,7 +2,7 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createClient } from './api.mjs';
+import { createClient, PASSWORD } from './api.mjs';
 
 export const LIMIT_MS = 15_000;
 
@@ -115,11 +115,11 @@ function actions(page) {
       await page.getByRole('tab').nth(1).click();
       await page.locator('input[name=user]').fill(user);
       await page.locator('input[name=display_name]').fill(name);
-      await page.locator('input[name=password]').fill(`password-${user}`);
+      await page.locator('input[name=password]').fill(PASSWORD);
       await submit();
       await page.locator('.shell').waitFor();
     },
-    async logIn(user, password = `password-${user}`) {
+    async logIn(user, password = PASSWORD) {
       await page.locator('input[name=user]').fill(user);
       await page.locator('input[name=password]').fill(password);
       await submit();

@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
-import { createClient, signedUp } from './api.mjs';
+import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
@@ -45,7 +45,7 @@ before(async () => {
   browser = await launch();
   minji = await signedUp(node.url, 'minji', 'Minji');
   haru = await signedUp(node.url, 'haru', 'Haru');
-  const { token } = await createClient(node.url).post('login', { user: 'haru', password: 'password-haru' });
+  const { token } = await createClient(node.url).post('login', { user: 'haru', password: PASSWORD });
   await createClient(node.url, token).post('me/push', { type: 'webhook', address: 'phone' });
   ({ room: direct } = await haru.post('rooms', { kind: 'direct', with: 'minji' }));
   await haru.post(`rooms/${direct}/messages`, { cid: 'hello', text: 'hello' });

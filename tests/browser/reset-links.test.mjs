@@ -1,11 +1,12 @@
-// The ways back into an account: links from an admin, from one's own device and by mail.
+// The ways back into an account: links from an admin, and by mail.
 
 import assert from 'node:assert/strict';
 import { PHONE, startWithAdmin } from './account-setup.mjs';
+import { PASSWORD } from './api.mjs';
 import { after, before, describe, test } from './harness.mjs';
 import { startMailbox } from './mailbox.mjs';
 
-const NEW = 'a new password';
+const NEW = 'walnut ferry canvas';
 
 describe('without mail', () => {
   let site;
@@ -55,7 +56,7 @@ describe('without mail', () => {
     await sora.check('reset');
     await sora.applyLanguage('en');
     await sora.sees('Save and log in');
-    await sora.enter({ password: 'short' });
+    await sora.enter({ password: 'qwertyuiop' });
     await sora.page.locator('input[name=password][aria-invalid]').waitFor();
     await sora.enter({ password: NEW });
     await sora.isInChat();
@@ -68,23 +69,6 @@ describe('without mail', () => {
     await sora.press('leave');
     await sora.isInChat();
     await sora.leave();
-  });
-
-  test('a device that is still logged in chooses a new password without the old one', async () => {
-    const haru = await site.open('/', await site.signUp('haru'));
-    await haru.openSecurity();
-    await haru.press('reset-link');
-    await haru.dialog().locator('[type=submit]').click();
-    await haru.press('use-link');
-    await haru.sees('Save and log in');
-    await haru.enter({ password: NEW });
-    await haru.isInChat();
-    await haru.openSecurity();
-    await haru.sees('This device');
-    assert.equal(await haru.page.locator('.sessions li').count(), 1);
-    assert.equal(await haru.page.locator('[data-do=set-mail]').count(), 0);
-    await site.logIn('haru', { password: NEW });
-    await haru.leave();
   });
 
   test('a link works in a browser whose session has ended', async () => {
@@ -114,7 +98,7 @@ describe('with mail', () => {
 
   test('an address is added and confirmed, gets a reset link, and is removed', async () => {
     const address = 'haru@example.org';
-    const linkInMail = async () => /\/#\S+/.exec(await mailbox.next(address))[0];
+    const linkInMail = async () => /\/#\S+/.exec(await mailbox.next(address, /\/#(reset|confirm-mail)\//))[0];
     const haru = await site.open('/', await site.signUp('haru'));
     await haru.openSecurity();
     await haru.press('set-mail');
@@ -123,7 +107,7 @@ describe('with mail', () => {
     await haru.enter({ address });
     await haru.sees('Wrong password.');
     await haru.check('mail-address');
-    await haru.enter({ password: 'password-haru' });
+    await haru.enter({ password: PASSWORD });
     await haru.sees(`${address} is not confirmed yet`);
     await haru.leave();
 
@@ -144,10 +128,22 @@ describe('with mail', () => {
     await phone.enter({ password: NEW });
     await phone.openSecurity();
     await phone.sees(`${address} 주소가 확인됐어요`);
+    await phone.press('set-mail');
+    await phone.enter({ address: 'new@example.org', password: NEW });
+    await phone.sees(/new@example.org 주소는 아직.*그때까지는 haru@example.org/);
     await phone.check('security');
     await phone.press('remove-mail');
     await phone.dialog().locator('.danger').click();
     await phone.sees('주소를 등록해 두면');
     await phone.leave();
+
+    await (await site.logIn('haru', { password: NEW })).put('me/mail', { address, password: NEW });
+    const laptop = await site.open('/', await site.logIn('haru', { password: NEW }));
+    await laptop.openSecurity();
+    await laptop.sees(`${address} is not confirmed yet`);
+    await laptop.dialog().locator('summary', { hasText: 'Change password' }).click();
+    await laptop.enter({ old_password: NEW, new_password: PASSWORD });
+    await laptop.sees(`${address} was removed`);
+    await laptop.leave();
   });
 });

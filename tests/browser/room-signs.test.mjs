@@ -1,7 +1,7 @@
 // What a room shows beside the words: how many have not read, what is unread elsewhere, folded messages, waiting pictures.
 
 import assert from 'node:assert/strict';
-import { createClient, signedUp, uploaded } from './api.mjs';
+import { createClient, PASSWORD, signedUp, uploaded } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
@@ -66,7 +66,7 @@ test("a blocked person's message is folded everywhere until it is asked for", as
   await say(jun, yard, 'rude again');
   await minji.hears('rude again');
   // The page's own session hears of no block that it has made, so another one makes it.
-  const { token } = await host.post('login', { user: id('minji'), password: `password-${id('minji')}` });
+  const { token } = await host.post('login', { user: id('minji'), password: PASSWORD });
   await createClient(people.url, token).post(`me/blocks/${id('jun')}`);
   await page.locator('.room-item', { hasText: '준: Blocked message' }).waitFor();
   await page.locator('.quote').getByText('Blocked message').waitFor();

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { appCode, PHONE, startWithAdmin, withFactor } from './account-setup.mjs';
+import { PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 
 let site;
@@ -25,7 +26,7 @@ const drawnQr = ({ page }, size) =>
   }, size);
 
 test('a user sets it up, saves the recovery codes, renews them and turns it off', async () => {
-  const password = 'password-haru';
+  const password = PASSWORD;
   const haru = await site.open('/', await site.signUp('haru'));
   await haru.openSecurity();
   await haru.press('second-factor');
@@ -67,7 +68,7 @@ test('a user sets it up, saves the recovery codes, renews them and turns it off'
 });
 
 test('the chat page, the staff page and a reset link ask for a code', async () => {
-  const { secret, codes } = await withFactor(await site.signUp('jun'), 'jun');
+  const { secret, codes } = await withFactor(await site.signUp('jun'));
   const chat = await site.open('/', null, PHONE);
   await chat.logIn('jun');
   await chat.page.locator('input[name=code]:focus').waitFor();
@@ -96,7 +97,7 @@ test('the chat page, the staff page and a reset link ask for a code', async () =
 });
 
 test('who has tried too many codes learns how long to wait, and an admin removes the factor', async () => {
-  const { secret } = await withFactor(await site.signUp('yuna'), 'yuna');
+  const { secret } = await withFactor(await site.signUp('yuna'));
   const code = appCode(secret, 20);
   const yuna = await site.open('/');
   await yuna.logIn('yuna');
@@ -122,7 +123,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   await row.locator('select').selectOption('everybody');
   await row.locator('button').click();
   await admin.sees('Set it up for your own account first');
-  await withFactor(site.admin, 'minji');
+  await withFactor(site.admin);
   const moderator = await site.signUp('dain');
   await site.admin.post('staff/dain', { role: 'moderator' });
   await row.locator('button').click();
@@ -134,7 +135,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
 
   const dain = await site.open('/staff#users/sora', moderator);
   await dain.sees('This server requires two-factor');
-  await dain.enter({ password: 'password-dain' });
+  await dain.enter({ password: PASSWORD });
   await dain.enter({ code: appCode(await shownSecret(dain)) });
   await dain.press('codes-kept');
   await dain.page.locator('.facts').waitFor();
@@ -149,7 +150,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   await sora.logIn('sora');
   await sora.sees('설정하면 계속할 수 있어요');
   const begun = sora.page.waitForResponse((response) => response.request().postData()?.includes('password'));
-  await sora.enter({ password: 'password-sora' });
+  await sora.enter({ password: PASSWORD });
   const { qr, uri } = await (await begun).json();
   assert.deepEqual(await drawnQr(sora, qr.length), qr);
   assert.equal(await sora.page.locator('.step a').getAttribute('href'), uri);

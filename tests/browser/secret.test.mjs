@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { createClient } from './api.mjs';
+import { createClient, PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
@@ -221,7 +221,7 @@ test('a new device reads from then on, and the others are warned', async () => {
 
   const { token } = await createClient(people.url).post('login', {
     user: id('haru'),
-    password: `password-${id('haru')}`,
+    password: PASSWORD,
   });
   phone = await recorded(await personAt(people.browser, people.url, { token, phone: true, locale: 'ko-KR' }));
   await warning.getByText('The devices of Haru have changed').waitFor();

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { startWithAdmin } from './account-setup.mjs';
+import { PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { until } from './person.mjs';
 
@@ -44,7 +45,7 @@ test('a device that has to make room says why, and keeps the draft for its user,
   await page.goto(`${site.node.url}/#${room}`);
   await page.locator('[data-do=displaced]').waitFor();
   await page.locator('input[name=user]').fill('haru');
-  await page.locator('input[name=password]').fill('password-haru');
+  await page.locator('input[name=password]').fill(PASSWORD);
   await page.keyboard.press('Enter');
   await until('the draft is back', async () => (await page.locator('.composer-input').inputValue()) === DRAFT);
   await person.leave();

@@ -1,7 +1,7 @@
 // Who may sign up, invitations to do so, and the deletion of an account.
 
 import assert from 'node:assert/strict';
-import { createClient, signedUp } from './api.mjs';
+import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
@@ -58,7 +58,7 @@ test('where people need an invitation, its link opens the sign-up form, and othe
     const haru = await personAt(browser, `${invited.url}/#sign-up/${code}`);
     await haru.page.locator('input[name=display_name]').fill('Haru');
     await haru.page.locator('input[name=user]').fill(id('haru'));
-    await haru.page.locator('input[name=password]').fill('password-haru');
+    await haru.page.locator('input[name=password]').fill(PASSWORD);
     await haru.shot('sign-up-invited-en');
     await haru.page.locator('#auth-form button[type=submit]').click();
     await haru.page.locator('.shell').waitFor();
@@ -99,7 +99,7 @@ test('a deleted account is logged out everywhere, and its messages stay as those
   await submit.click();
   await leaving.page.locator('[data-do=delete-account] .problem').getByText('Wrong').waitFor();
   await leaving.shot('delete-account-en');
-  await leaving.page.locator('input[name=delete_password]').fill(`password-${id('haru')}`);
+  await leaving.page.locator('input[name=delete_password]').fill(PASSWORD);
   await submit.click();
   await leaving.page.getByText('Your account has been deleted.').waitFor();
   await assert.rejects(createClient(node.url, haru.token).get('me'), /401/);

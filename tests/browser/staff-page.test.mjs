@@ -1,7 +1,7 @@
 // The staff page: its layout, and what moderators and admins do there.
 
 import assert from 'node:assert/strict';
-import { createClient, signedUp } from './api.mjs';
+import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { EVERYDAY_LOOKS } from './layouts/looks.mjs';
 import {
@@ -32,7 +32,7 @@ for (const [name, look] of EVERYDAY_LOOKS) test(`the staff page fits and can be 
 test('a moderator finds a user, logs a device out and suspends', async () => {
   const tablet = await createClient(node.url).post('login', {
     user: id('troll'),
-    password: `password-${id('troll')}`,
+    password: PASSWORD,
     device: 'Tablet',
   });
   const person = await openPage(moderator);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createClient, signedUp } from './api.mjs';
+import { createClient, PASSWORD, signedUp } from './api.mjs';
 import { launch, launchProfile } from './chromium.mjs';
 import { test } from './harness.mjs';
 import { lineTo } from './line.mjs';
@@ -44,7 +44,7 @@ async function say(page, text) {
 
 async function logIn(page) {
   await page.locator('input[name=user]').fill('minji');
-  await page.locator('input[name=password]').fill('password-minji');
+  await page.locator('input[name=password]').fill(PASSWORD);
   await page.keyboard.press('Enter');
 }
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { createClient, signedUp } from '../browser/api.mjs';
+import { createClient, PASSWORD, signedUp } from '../browser/api.mjs';
 import { test } from '../browser/harness.mjs';
 import { OWN_NODE, startNode } from '../browser/node.mjs';
 import { needs } from '../browser/skip.mjs';
@@ -58,7 +58,7 @@ async function start(t, { isEncrypted = true, isTrusted = true, password = SMTP_
   const node = await startNode({ settings });
   t.after(() => node.stop());
   const minji = await signedUp(node.url, 'minji', NAME);
-  await minji.put('me/mail', { address: ADDRESS, password: 'password-minji' });
+  await minji.put('me/mail', { address: ADDRESS, password: PASSWORD });
   return { node, minji, next };
 }
 

@@ -5,6 +5,9 @@ const PREFIX = 'madang.';
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
 const DISPLACED = 'madang.displaced';
+const DEVICE_KEYS = 'madang.deviceKeys';
+const AWAITED_PROOF = 'madang.awaitedProof';
+const FIRST_RUN = 'madang.firstRun';
 const LANGUAGE = 'madang.language';
 /** start.js reads it too. */
 const THEME = 'madang.theme';
@@ -69,6 +72,7 @@ export const token = {
   forget() {
     browser.forget(TOKEN);
     browser.forget(TOKEN_USER);
+    browser.forget(AWAITED_PROOF);
   },
   /** The user to whom a token belongs, once the server has said so. */
   user(value) {
@@ -82,6 +86,41 @@ export const token = {
 export const displacedUser = {
   read: () => browser.read(DISPLACED),
   write: (user) => (user ? browser.write(DISPLACED, user) : browser.forget(DISPLACED)),
+};
+
+/** This browser is a known device of so many accounts. Beyond that it forgets the one that logged in longest ago. */
+const DEVICE_KEYS_MAX = 16;
+/** A short hash, because the next user of the browser shall find no name. */
+const slotOf = (user) => `${[...user].reduce((hash, letter) => (hash * 131 + letter.charCodeAt(0)) % 65_521, 0)}:`;
+const keptKeys = () => browser.read(DEVICE_KEYS)?.split(' ') ?? [];
+
+/** The `device_key` of each user's last login. It outlasts the session, and opens nothing without the password. */
+export const deviceKeys = {
+  read: (user) =>
+    keptKeys()
+      .find((each) => each.startsWith(slotOf(user)))
+      ?.slice(slotOf(user).length),
+  write(user, key) {
+    const others = keptKeys().filter((each) => !each.startsWith(slotOf(user)));
+    browser.write(DEVICE_KEYS, [...others, slotOf(user) + key].slice(-DEVICE_KEYS_MAX).join(' '));
+  },
+};
+
+/** Whether a tab has sent the user to the provider for a fresh proof. */
+export const awaitedProof = {
+  begin: () => browser.write(AWAITED_PROOF, 'true'),
+  /** Whether one had. */
+  end() {
+    const had = browser.read(AWAITED_PROOF) !== null;
+    browser.forget(AWAITED_PROOF);
+    return had;
+  },
+};
+
+/** Whether this browser has seen the server while it was new (views/staff/first-run.js). */
+export const firstRun = {
+  read: () => browser.read(FIRST_RUN) !== null,
+  write: (on) => (on ? browser.write(FIRST_RUN, 'true') : browser.forget(FIRST_RUN)),
 };
 
 export const language = {

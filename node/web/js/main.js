@@ -38,8 +38,10 @@ import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
 import { createUnsentStorage } from './unsent-storage.js';
+import { withFreshProof } from './views/accounts/fresh-proof.js';
 import { createGate } from './views/accounts/gate.js';
 import { authView } from './views/accounts/login.js';
+import { handBackProof } from './views/accounts/provider-proof.js';
 import { guardDrops } from './views/files/drop-zone.js';
 import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
@@ -50,6 +52,7 @@ import { keepPressedButtons } from './views/shared/pressed-buttons.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
 import { shellView } from './views/shell.js';
+import { finishFirstRun } from './views/staff/first-run.js';
 
 const store = createStore();
 keepPressedButtons(store);
@@ -63,10 +66,14 @@ const receivePush = secret.pushesTo((name, body) => {
 });
 const call = secret.around(createCall(client));
 const userCall = secret.around(
-  withWaiting(store, createUserCall(client), {
-    onWait: () => toast(t('action.waits')),
-    onError: (error) => toast(errorText(error)),
-  }),
+  withWaiting(
+    store,
+    withFreshProof(createUserCall(client), () => ownToken),
+    {
+      onWait: () => toast(t('action.waits')),
+      onError: (error) => toast(errorText(error)),
+    },
+  ),
 );
 /** The address of the connected node. */
 const nodeUrl = () => `${client.url}/`;
@@ -113,6 +120,7 @@ const app = {
   }),
   ...sessionServices(),
   call: userCall,
+  callWithoutProof: createUserCall(client),
   request: (path, options) => client.request(path, options),
   reportTyping: (room, on) => store.state.rooms.get(room)?.features?.typing !== false && client.typing(room, on),
   go: (room) => router.go(room),
@@ -259,6 +267,7 @@ function connectionChanged(link) {
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
   void app.notifications.connected();
   void loadTeam(call('sign_up_policy', {}));
+  void finishFirstRun(userCall);
   openJoinLink();
 }
 
@@ -326,6 +335,7 @@ function paint(state) {
 let sentOutbox = store.state.outbox;
 store.subscribe((state, input) => {
   if (input.type === 'room_opened') focus.follow();
+  if (input.type === 'me_loaded' && ownToken !== null) gate.demandOwnPassword(ownToken, input.profile);
   if (state.outbox !== sentOutbox || input.type === 'connection_changed') {
     sentOutbox = state.outbox;
     if (state.connection.state !== 'online' && state.outbox.size > 0) worker.sendLater();
@@ -357,6 +367,8 @@ function mayReload() {
   );
 }
 
+// The first admin comes back from the terminal.
+addEventListener('focus', () => store.state.connection.state === 'online' && finishFirstRun(userCall));
 addEventListener('pagehide', lastState.save);
 document.addEventListener('visibilitychange', () => {
   app.activity.reportVisibility(document.hidden);
@@ -377,6 +389,7 @@ if (storedToken === null) {
   void loadTeam();
   mount();
 } else startSession(storedToken);
+if (storedToken !== null && handBackProof()) toast(t('proof.goBack'));
 router.start();
 void target.followStored();
 void worker.start();

@@ -208,6 +208,8 @@ export interface App {
   store: Store;
   router: ReturnType<typeof createRouter>;
   call: Call;
+  /** For what loads unasked: it rejects where `call` would ask the user for a fresh proof. */
+  callWithoutProof: Call;
   request: BaseClient['request'];
   actions: ReturnType<typeof createActions>;
   activity: ReturnType<typeof createActivity>;

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import puppeteer from 'puppeteer-core';
-import { signedUp } from '../api.mjs';
+import { PASSWORD, signedUp } from '../api.mjs';
 import { test } from '../harness.mjs';
 import { OWN_NODE, startNode } from '../node.mjs';
 import { until } from '../person.mjs';
@@ -85,7 +85,7 @@ const launchFirefox = (port) =>
 
 async function logIn(page, user) {
   await page.locator('input[name=user]').fill(user);
-  await page.locator('input[name=password]').fill(`password-${user}`);
+  await page.locator('input[name=password]').fill(PASSWORD);
   await page.locator('form button[type=submit]').click();
 }
 

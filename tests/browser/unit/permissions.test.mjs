@@ -29,9 +29,11 @@ test('a muted member is offered nothing that others would see, until the mute is
 test('a live message is stopped by its sender, by moderators, and by those whom it is for', () => {
   const named = { stop_by: ['minji'] };
   const rows = [
-    ['a bystander', false, roomOf(), {}, { user: 'haru' }],
-    ['who is answered', true, roomOf(), {}, { user: 'minji' }],
-    ['in a direct room', true, roomOf({}, { kind: 'direct' }), {}],
+    ['a bystander', false, roomOf(), { reply: 1 }, { user: 'haru' }],
+    ['if the root is not loaded', false, roomOf(), { thread: 1 }],
+    ['anybody, if nobody is answered', true, roomOf(), {}],
+    ['who is answered', true, roomOf(), { reply: 1 }, { user: 'minji' }],
+    ['in a direct room', true, roomOf({}, { kind: 'direct' }), { reply: 1 }],
     ['who is named', true, roomOf(), named],
     ['who is answered, if others are named', false, roomOf(), { stop_by: ['haru'] }, { user: 'minji' }],
     ['the sender', true, roomOf(), { user: 'minji', stop_by: [] }],

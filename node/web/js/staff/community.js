@@ -78,6 +78,7 @@ const ROWS = {
   team_name: text('', 'app.name', 64),
   sign_up: oneOf('auth.sign_up', ['open', 'invited', 'closed']),
   second_factor: oneOf('auth.second_factor', ['optional', 'staff', 'everybody']),
+  strong_passwords: oneOf('auth.strong_passwords', [true, false]),
   web_previews: oneOf('safety.web_previews', [true, false]),
   push_contact: text('push.contact', 'configured.false', 256),
   file_bytes_max: size('files.file_bytes_max', 'configured.noFiles'),
@@ -102,13 +103,18 @@ export function communityList(app, configured) {
       const value = configured?.[name];
       const { setting, words } = ROWS[name];
       const data = { configured: name };
-      if (fixed !== undefined && !fixed.includes(name)) return h('li', { data }, editForm(app, name, String(value)));
+      if (value !== undefined && fixed?.includes(name) === false)
+        return h('li', { data }, editForm(app, name, String(value)));
       return h(
         'li',
         { class: 'configured', data },
         h('span', {}, labelOf(name)),
         h('strong', {}, value === undefined ? t('configured.unknown') : words(String(value))),
-        h('p', { class: 'hint' }, fixed ? t('configured.fixed', { setting }) : t('configured.afterUpgrade')),
+        h(
+          'p',
+          { class: 'hint' },
+          fixed?.includes(name) ? t('configured.fixed', { setting }) : t('configured.afterUpgrade'),
+        ),
       );
     });
   return h('ul', { class: 'settings community' }, first, fixed && logoRow(app, configured?.team_logo), others);

@@ -4,10 +4,12 @@ import { displacedUser, language, token } from '../browser-storage.js';
 import { applyLanguage, chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { loadTeam } from '../team.js';
+import { withFreshProof } from '../views/accounts/fresh-proof.js';
 import { createGate } from '../views/accounts/gate.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
 import { clearToasts, toast } from '../views/shared/toast.js';
+import { finishFirstRun } from '../views/staff/first-run.js';
 import { addressOf, reduce, START } from './state.js';
 import { staffPageView } from './view.js';
 
@@ -18,7 +20,7 @@ let view = null;
 let ownToken = null;
 
 const app = {
-  call: createUserCall(client),
+  call: withFreshProof(createUserCall(client), () => ownToken),
   store: {
     get state() {
       return state;
@@ -56,10 +58,12 @@ function startSession(value) {
 /** The answer to a refusal comes as a state. */
 const connect = () => void client.connect({ user: token.user(ownToken), token: ownToken }).catch(() => {});
 
+/** Resolves when the server has responded. */
 function logOut() {
   displacedUser.write(null);
-  client.logOut().catch(() => {});
+  const done = client.logOut().catch(() => {});
   endSession(null);
+  return done;
 }
 
 /** The chat page removes what it has stored of the session when it opens the next time. */
@@ -94,6 +98,9 @@ async function loadRole() {
   const asked = ownToken;
   const heard = (input) => asked === ownToken && dispatch(input);
   try {
+    const me = await app.call('me');
+    if (asked === ownToken) gate.demandOwnPassword(asked, me);
+    await finishFirstRun(app.call);
     heard({ type: 'staff_loaded', staff: (await app.call('staff')).staff });
   } catch (error) {
     if (error.name === 'forbidden') heard({ type: 'staff_refused' });

@@ -1,6 +1,6 @@
 // The frame of the staff page: the way back to the chat, the parts, and the one that is open.
 
-import { h } from '../dom.js';
+import { h, iconButton } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { teamLogo, teamName } from '../team.js';
 import { connectionStatusView } from '../views/shared/connection-status.js';
@@ -35,6 +35,8 @@ export function staffPageView(app) {
   const parts = h('nav', { class: 'staff-parts', 'aria-label': t('manage.parts'), hidden: true });
   const heading = h('h1', { tabindex: -1 });
   const content = h('div', { class: 'staff-content' });
+  // The chat page removes what it has stored of the session.
+  const logOut = () => app.logOut().then(() => location.assign('./'));
   const el = h(
     'div',
     { class: 'staff-page' },
@@ -42,7 +44,13 @@ export function staffPageView(app) {
       'header',
       { class: 'staff-head' },
       h('a', { class: 'brand', href: './', title: t('cluster.toChat') }, teamLogo(), teamName('span')),
-      h('div', { class: 'head-switches' }, themeSwitch(), languageSwitch(app)),
+      h(
+        'div',
+        { class: 'head-switches' },
+        themeSwitch(),
+        languageSwitch(app),
+        iconButton('leave', t('account.logOut'), logOut, { data: { do: 'log-out' } }),
+      ),
     ),
     status.el,
     parts,

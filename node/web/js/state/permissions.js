@@ -62,17 +62,19 @@ export const mayActOn = (room, what, role) => may(room, what) && rankOf(room.my.
 
 /**
  * Whether the user `me` may ask to stop a live message: its sender, moderators, and those whom its `stop_by` names. Without
- * that list it is who is answered: the other one in a direct room, or the author of the message `answered`.
+ * that list it is who is answered: the author of the message `answered`. It is everybody in a direct room, or if nobody is answered.
  */
 export function mayStop(room, message, me, answered) {
   if (!isWriting(message) || room === undefined || !may(room, 'send')) return false;
   if (message.user === me || may(room, 'moderate')) return true;
-  return message.stop_by?.includes(me) ?? (room.kind === 'direct' || answered?.user === me);
+  const isForAll = room.kind === 'direct' || (message.reply ?? message.thread) === undefined;
+  return message.stop_by?.includes(me) ?? (isForAll || answered?.user === me);
 }
 
-/** What the user `me` may do with a message. */
-export function messageRights(room, message, me) {
+/** What the user `me` may do with a message. `may_not` is that of their profile. */
+export function messageRights(room, message, me, may_not) {
   const own = message.user === me;
+  const mayChange = (what) => own && !message.server && !may_not?.includes(what);
   const talk = may(room, 'send') && !message.deleted;
   const kind = message.content?.type ?? 'text';
   return {
@@ -81,11 +83,11 @@ export function messageRights(room, message, me) {
     thread:
       !room.secret &&
       (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
-    edit: talk && own && kind === 'text' && !message.forward && !message.server && !isWriting(message),
+    edit: talk && mayChange('edit_messages') && kind === 'text' && !message.forward && !isWriting(message),
     forward: !room.secret && !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
     edits: !room.secret && message.edited !== undefined && !message.deleted && may(room, 'moderate'),
     pin: !message.deleted && may(room, 'pin'),
-    delete: !message.deleted && ((own && !message.server && !room.archived) || may(room, 'delete_others')),
+    delete: !message.deleted && ((mayChange('delete_messages') && !room.archived) || may(room, 'delete_others')),
     report: !message.deleted && !own,
   };
 }
@@ -96,6 +98,15 @@ export function messageRights(room, message, me) {
  * @param {'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots'} what
  */
 export const allows = ({ me }, what) => me?.may?.includes(what) ?? true;
+
+/**
+ * Whether a closed server has taken this from the user.
+ * @param {{ me: { may_not?: string[] } | null }} state
+ * @param {'delete_account' | 'set_picture' | 'set_status' | 'upload_files'} what
+ */
+export const lacks = ({ me }, what) => me?.may_not?.includes(what) ?? false;
+
+export const mayUpload = (state) => state.limits?.file_bytes_max > 0 && !lacks(state, 'upload_files');
 
 /** The plain one. A pair may also have a secret room. */
 export const directRoomWith = ({ rooms }, user) =>

@@ -47,7 +47,8 @@ export function lastEditable(state, id, root) {
     root === null
       ? (state.timelines.get(id)?.events ?? []).filter((event) => event.thread === undefined)
       : (state.thread?.events ?? []);
-  const isEditable = (event) => event.kind === 'message' && messageRights(room, event, state.me?.user).edit;
+  const isEditable = (event) =>
+    event.kind === 'message' && messageRights(room, event, state.me?.user, state.me?.may_not).edit;
   return room && events.findLast(isEditable);
 }
 

@@ -1,16 +1,36 @@
 // Sign-up and login, at the node that served the page. They work over HTTP, because the WebSocket needs a session.
 
+import { deviceKeys } from '../browser-storage.js';
 import { post, request } from '../sdk.js';
 
 /** @import { Call, RequestOf, ResponseOf } from '../types.js' */
 
 const LIMIT_MS = 20_000;
 
-export const signUp = (fields) => post('v1/users', fields, LIMIT_MS);
-export const logIn = (fields) => post('v1/login', fields, LIMIT_MS);
+/** Opens a session, and keeps the key with which this browser can log in while strangers guess the password. */
+async function openSession(url, fields) {
+  const session = await post(url, fields, LIMIT_MS);
+  if (session.device_key) deviceKeys.write(session.user, session.device_key);
+  return session;
+}
+
+export const signUp = (fields) => openSession('v1/users', fields);
+
+export const logIn = (fields) =>
+  openSession('v1/login', { ...fields, device_key: deviceKeys.read(fields.user) }).catch((error) => {
+    // A node of an older release refuses the field.
+    if (error.name === 'bad_request' && error.message.includes('device_key')) return openSession('v1/login', fields);
+    throw error;
+  });
+
+/** @type {(fields: RequestOf<'check_password'>) => Promise<ResponseOf<'check_password'>>} */
+export const checkPassword = (fields) => post('v1/passwords/check', fields, LIMIT_MS);
 
 /** Logs in the user for whom the provider vouched just now. Only this browser can ask for it. */
 export const logInAfterProvider = (fields) => post('v1/openid/session', fields, LIMIT_MS);
+/** Makes that login the fresh proof of an existing session instead. */
+export const proveAfterProvider = (token) =>
+  request({ method: 'POST', url: 'v1/openid/reauthenticate', token, timeoutMs: LIMIT_MS });
 
 /**
  * Who may sign up: `open`, `invited` or `closed`, and the `provider` where people can log in, if there is one. Rejects if
@@ -33,7 +53,7 @@ export const requestReset = (fields) => post('v1/reset-links/request', fields, L
 /** @type {(fields: RequestOf<'check_reset_link'>) => Promise<ResponseOf<'check_reset_link'>>} */
 export const checkResetLink = (fields) => post('v1/reset-links/check', fields, LIMIT_MS);
 /** @type {(fields: RequestOf<'reset_password'>) => Promise<ResponseOf<'reset_password'>>} */
-export const resetPassword = (fields) => post('v1/reset-links/use', fields, LIMIT_MS);
+export const resetPassword = (fields) => openSession('v1/reset-links/use', fields);
 /** @type {(fields: RequestOf<'confirm_mail'>) => Promise<ResponseOf<'confirm_mail'>>} */
 export const confirmMail = (fields) => post('v1/mail/confirm', fields, LIMIT_MS);
 

@@ -55,16 +55,17 @@ export function createEndedNotifications(store, call, registration) {
   return { close, check: () => check().catch(() => {}) };
 }
 
-/** All entries of the inbox, newest first. It has at most 100, and the last logins. */
+/** All entries of the inbox, newest first. It has at most 100, and the last logins and changes of the account. */
 export async function allEntries(call) {
   const entries = [];
   let next;
   do {
     const fields = { limit: 100, ...(next && { next }) };
-    // A node of an older release does not know `logins`.
-    const page = await call('inbox', { ...fields, logins: true }).catch((error) =>
-      error.name === 'bad_request' ? call('inbox', fields) : Promise.reject(error),
-    );
+    // Nodes of older releases do not know `account`, or `logins` either.
+    const orElse = (known) => (error) => (error.name === 'bad_request' ? call('inbox', known) : Promise.reject(error));
+    const page = await call('inbox', { ...fields, logins: true, account: true })
+      .catch(orElse({ ...fields, logins: true }))
+      .catch(orElse(fields));
     entries.push(...page.entries);
     next = page.next;
   } while (next);

@@ -14,7 +14,7 @@ export function createOwnProfile(store, call, client) {
 
   /** Only `me` is sure to say what the user may do. */
   function changed(answer) {
-    const profile = { may: store.state.me?.may, ...answer };
+    const profile = { may: store.state.me?.may, may_not: store.state.me?.may_not, ...answer };
     store.dispatch({ type: 'me_loaded', profile });
     tabs.postMessage(profile);
   }

@@ -133,6 +133,7 @@ export default {
 
   'links.title': 'Invite links',
   'links.create': 'Create link',
+  'links.show': 'Show links',
   'links.copy': 'Copy',
   'links.copyNew': 'Copy invite link',
   'links.quickHint': 'Anyone with the link can join. It expires in a week.',

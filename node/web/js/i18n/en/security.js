@@ -8,12 +8,20 @@ export default {
   'password.show': 'Show',
   'password.hide': 'Hide',
   'password.wrong': 'Wrong password.',
+  'password.waits':
+    'After 10 wrong passwords, even the right one may fail for up to 15 minutes, except where you have logged in before.',
+  'password.weak.short': 'Use at least 8 characters.',
+  'password.weak.long': 'This password is too long. Up to 64 characters always fit.',
+  'password.weak.common': 'This password is common, or a simple pattern. Try a few unrelated words.',
+  'password.weak.name': 'This password is too close to your name or this server’s. Try a few unrelated words.',
+  'password.same': 'Choose a password other than the current one.',
+  'password.given': 'The password you were given',
+  'password.expired': 'The password you were given has expired. Ask an admin for a reset link.',
+  'password.demanded': 'Somebody else has seen the password you were given. Choose your own to continue.',
 
   'forgot.title': 'Forgot your password?',
   'forgot.ask':
     'Ask an admin of this server for a link with which you choose a new password. Admins ask whoever runs the server.',
-  'forgot.device':
-    'Still logged in on another device? Make the link there: Account, Security, “Forgot your password?”.',
   'forgot.otherWays': 'Without mail',
   'forgot.addressHint': 'The address that you have confirmed for your account.',
   'forgot.send': 'Send link',
@@ -21,14 +29,10 @@ export default {
 
   'reset.link': 'Password reset link',
   'reset.create': 'Create link',
-  'reset.ownText':
-    'You get a link with which you choose a new password without the old one, here or on another device.',
-  'reset.ownNote': 'The link works once, until {time}, while this device is logged in. Give it to nobody else.',
   'reset.text':
     'With this link @{user} chooses a new password, which you don’t learn. Using it logs them out everywhere and removes their mail address. The audit log shows that you made it.',
   'reset.note':
     'The link is shown only now, and works once, until {time}. Give it to @{user} in a way that nobody else can read.',
-  'reset.useHere': 'Choose a password now',
   'reset.title': 'Choose a new password',
   'reset.submit': 'Save and log in',
   'reset.over': 'This link has expired, was used, or was replaced by a newer one. You need a new link.',
@@ -39,7 +43,10 @@ export default {
   'mail.rule': 'Enter an address such as minji@example.org.',
   'mail.none': 'Add one to get a link by mail if you forget your password.',
   'mail.waiting': '{address} is not confirmed yet. Open the link that we sent there.',
-  'mail.confirmed': '{address} is confirmed, and gets a link if you forget your password.',
+  'mail.pending':
+    '{pending} is not confirmed yet. Open the link that we sent there. Until then, mail goes to {address}.',
+  'mail.ended': '{address} was removed, because it was added in another login. If it is yours, add it again.',
+  'mail.confirmed': '{address} is confirmed. It gets security notices, and a link if you forget your password.',
   'mail.off': 'This server sends no mail now, so {address} is not used.',
   'mail.add': 'Add address',
   'mail.change': 'Change address',
@@ -68,6 +75,7 @@ export default {
   'factor.secret': 'Key',
   'factor.code': 'Code',
   'factor.codeOfApp': 'The six digits that the app shows.',
+  'factor.noCode': 'This is not a whole code. Check what you have typed.',
   'factor.codeHint':
     'The six digits from your authenticator app, or a recovery code. If you have lost both, ask an admin.',
   'factor.turnOn': 'Turn on',
@@ -91,4 +99,35 @@ export default {
 
   'inbox.login': 'New login on “{device}”',
   'inbox.notYou': 'Not you? Log it out and change your password.',
+  'inbox.account': 'Your account was changed',
+  'inbox.notYourChange': 'Not you? Change your password.',
+  'inbox.askStaff': 'Unexpected? Ask an admin.',
+  'inbox.guessed': 'Not you? Two-factor authentication keeps guessers out.',
+  'inbox.change.password_changed': 'Your password was changed',
+  'inbox.change.password_reset': 'Your password was reset with a link',
+  'inbox.change.password_given': 'You were given a new password',
+  'inbox.change.reset_link_made': 'A password reset link was made',
+  'inbox.change.mail_set': 'A new mail address was entered',
+  'inbox.change.mail_confirmed': 'A mail address was confirmed',
+  'inbox.change.mail_removed': 'Your mail address was removed',
+  'inbox.change.factor_added': 'Two-factor authentication was turned on',
+  'inbox.change.factor_removed': 'Two-factor authentication was turned off',
+  'inbox.change.recovery_codes_renewed': 'Your recovery codes were replaced',
+  'inbox.change.wrong_codes': 'Somebody with your password or link entered wrong codes',
+  'inbox.change.wrong_passwords': 'Somebody tried many wrong passwords',
+  'inbox.change.session_ended': 'One of your devices was logged out',
+  'inbox.change.role_changed': 'Your role on this server was changed',
+  'inbox.change.suspended': 'Your account was suspended',
+  'inbox.change.restored': 'Your suspension was lifted',
+  'inbox.change.bot_token_made': 'A token was made for one of your bots',
+  'inbox.change.bot_token_revoked': 'A token of one of your bots was revoked',
+  'inbox.change.bot_deleted': 'One of your bots was deleted',
+
+  'proof.title': 'Confirm that it’s you',
+  'proof.text': 'This affects who can get in, and you logged in a while ago.',
+  'proof.password': 'Your password (@{user})',
+  'proof.logInAgain': 'Log in again at the service that your account comes from. Then try once more.',
+  'proof.otherAccount': 'That was another account. Log in with the one that you use here.',
+  'proof.goBack': 'Close this tab, and continue in the other one.',
+  'error.reauthentication_required': 'Nothing was changed. Try again, and confirm that it’s you.',
 };

@@ -39,7 +39,7 @@ export default {
     'The old password of @{user} stops working, they are logged out everywhere, and their mail address is removed. You will see the new password. The audit log shows that you did this.',
   'accounts.passwordOf': 'New password of @{user}',
   'accounts.passwordNote':
-    'This is shown only once. Give it to @{user} in a way that nobody else can read, and ask them to change it.',
+    'This is shown only once. Give it to @{user} in a way that nobody else can read. They choose their own when they log in.',
   'accounts.setRole': 'Change role',
   'accounts.roleText':
     'Moderators handle reports and suspend users. Admins also give new passwords, change settings and appoint staff. This is for @{user}.',
@@ -90,6 +90,9 @@ export default {
   'configured.ownFactorFirst': 'Set it up for your own account first, under Security on the chat page.',
   'configured.demandText':
     'Those who have not set it up can do nothing else until they have. Programs that log in with their passwords stop working.',
+  'configured.strong_passwords': 'Strong passwords',
+  'configured.strong_passwords.how':
+    'This page always refuses weak new passwords. With this on, so does the API, and a password that was handed out works for 7 days only.',
   'configured.web_previews': 'Link previews',
   'configured.web_previews.how': 'The server fetches the pages that people link to.',
   'configured.push_contact': 'Notifications while the page is closed',
@@ -146,4 +149,6 @@ export default {
   'tunable.retention.messages': 'Newest messages that stay in each room (0: all)',
   'tunable.retention.longer': 'Whether rooms may keep more than these two limits say (1: yes, 0: no)',
   'tunable.retention.every_ms': 'Seconds between two checks for messages to remove',
+  'tunable.retention.audit_sends_days':
+    'Days after which the sends of server keys are removed from the audit log (0: never)',
 };

@@ -133,6 +133,7 @@ export default {
 
   'links.title': '초대 링크',
   'links.create': '링크 만들기',
+  'links.show': '링크 보기',
   'links.copy': '복사',
   'links.copyNew': '초대 링크 복사',
   'links.quickHint': '링크를 여는 사람은 누구나 들어올 수 있어요. 일주일 동안 쓸 수 있어요.',

@@ -39,7 +39,7 @@ export default {
     '@{user}님의 이전 비밀번호는 쓸 수 없게 되고, 모든 기기에서 로그아웃되며 메일 주소가 지워져요. 새 비밀번호가 화면에 나와요. 운영 기록에 남아요.',
   'accounts.passwordOf': '@{user}님의 새 비밀번호',
   'accounts.passwordNote':
-    '지금 한 번만 보여 드려요. 다른 사람이 볼 수 없는 방법으로 @{user}님에게 전하고, 바꾸도록 알려 주세요.',
+    '지금 한 번만 보여 드려요. 다른 사람이 볼 수 없는 방법으로 @{user}님에게 전해 주세요. 로그인하면 새 비밀번호를 직접 정하게 돼요.',
   'accounts.setRole': '역할 바꾸기',
   'accounts.roleText':
     '진행자는 신고를 처리하고 이용을 정지해요. 관리자는 새 비밀번호 발급, 설정 변경, 운영진 임명도 해요. @{user}님의 역할을 골라 주세요.',
@@ -90,6 +90,9 @@ export default {
   'configured.ownFactorFirst': '먼저 채팅 화면의 보안 설정에서 본인 계정에 설정해 주세요.',
   'configured.demandText':
     '아직 설정하지 않은 사람은 설정할 때까지 다른 일을 할 수 없어요. 그 사람의 비밀번호로 로그인하는 프로그램도 멈춰요.',
+  'configured.strong_passwords': '강한 비밀번호',
+  'configured.strong_passwords.how':
+    '이 페이지는 약한 새 비밀번호를 언제나 거절해요. 켜면 API도 거절하고, 발급한 비밀번호는 7일 동안만 쓸 수 있어요.',
   'configured.web_previews': '링크 미리보기',
   'configured.web_previews.how': '켜면 서버가 링크의 페이지를 가져와요.',
   'configured.push_contact': '페이지를 닫았을 때의 알림',
@@ -145,4 +148,6 @@ export default {
   'tunable.retention.messages': '방마다 남기는 최근 메시지 수 (0: 모두)',
   'tunable.retention.longer': '방에서 위 두 한도보다 많이 남길 수 있는지 (1: 예, 0: 아니요)',
   'tunable.retention.every_ms': '지울 메시지를 찾는 간격 (초)',
+  'tunable.retention.audit_sends_days':
+    '서버 키가 보낸 메시지의 기록을 운영 기록에서 지우기까지의 날 수 (0: 지우지 않음)',
 };

@@ -1,11 +1,13 @@
 // What an account's name and password must look like. The server has the same rules.
 
-import { t } from '../../i18n/index.js';
+import { knownText, t } from '../../i18n/index.js';
+import { checkPassword } from '../../sync/authentication.js';
 import { bytesOf } from '../../text/length.js';
 import { refuse } from '../shared/form.js';
 
 const USER_ID = /^[a-z0-9][a-z0-9._-]{1,31}$/;
-const PASSWORD_BYTES = { min: 8, max: 256 };
+const PASSWORD_CHARACTERS_MIN = 8;
+const PASSWORD_BYTES_MAX = 256;
 
 /** Normalises a user id that somebody typed. */
 export const userId = (text) => text.trim().replace(/^@/, '').toLowerCase();
@@ -21,10 +23,29 @@ export function userIdIn(input) {
   return null;
 }
 
-/** The new password in this field, or null. */
-export function newPasswordIn(input) {
-  const bytes = bytesOf(input.value);
-  if (bytes >= PASSWORD_BYTES.min && bytes <= PASSWORD_BYTES.max) return input.value;
-  refuse(input, t('rule.password'));
+/**
+ * Resolves with the new password in this field, or with null if it is weak, which the field then shows. The page refuses
+ * such a password also where the server would take it.
+ * @param {HTMLInputElement} input
+ * @param {{ user?: string | null, display_name?: string }} account
+ * @returns {Promise<string | null>}
+ */
+export async function newPasswordIn(input, account) {
+  const password = input.value;
+  const weakness = await weaknessOf(password.normalize(), account);
+  if (!weakness) return password;
+  refuse(input, knownText(`password.weak.${weakness}`, t('password.weak.common')));
   return null;
+}
+
+async function weaknessOf(password, { user, display_name }) {
+  if ([...password].length < PASSWORD_CHARACTERS_MIN) return 'short';
+  if (bytesOf(password) > PASSWORD_BYTES_MAX) return 'long';
+  try {
+    return (await checkPassword({ password, ...(user && { user }), ...(display_name && { display_name }) })).weakness;
+  } catch (error) {
+    // A node of an older release has no such route.
+    if (error.status === 404) return null;
+    throw error;
+  }
 }

@@ -14,6 +14,7 @@ import { themeSwitch } from '../shared/theme-switch.js';
 import { toast } from '../shared/toast.js';
 import { staffSection } from '../staff/staff.js';
 import { botsSection } from './bots.js';
+import { passwordSection } from './change-password.js';
 import { deleteSection } from './delete-account.js';
 import { devicesSection } from './devices.js';
 import { invitationsSection } from './invitations.js';
@@ -21,9 +22,7 @@ import { mailSection } from './mail.js';
 import { ownDataSection } from './own-data.js';
 import { ownPicture } from './own-picture.js';
 import { privacySection } from './privacy.js';
-import { resetLinkDialog } from './reset-link.js';
 import { factorSection } from './second-factor.js';
-import { passwordField } from './secret-fields.js';
 import { statusSection } from './status.js';
 
 /** Section → its parts. `close` closes the dialog. */
@@ -38,7 +37,7 @@ const SECTIONS = {
   privacy: (app) => [privacySection(app), ownDataSection(app), deleteSection(app)],
   security: (app) => [
     devicesSection(app),
-    ...(app.store.state.me?.without_password ? [] : [passwordSection(app), factorSection(app), mailSection(app)]),
+    ...(app.store.state.me?.without_password ? [] : loginSections(app)),
     botsSection(app),
   ],
 };
@@ -75,6 +74,11 @@ function accountView(app, close, section) {
       button('log-out', 'leave', 'account.logOut', logOut, 'danger'),
     ),
   ];
+}
+
+function loginSections(app) {
+  const mail = mailSection(app);
+  return [passwordSection(app, () => mail.dispatchEvent(new Event('reload'))), factorSection(app), mail];
 }
 
 function languageSection(app, close) {
@@ -127,35 +131,5 @@ function profileSection(app) {
           toast(t('account.saved'));
         },
       }),
-  );
-}
-
-function passwordSection(app) {
-  const old = passwordField(t('account.oldPassword'), 'current', 'old_password');
-  const wanted = passwordField(t('account.newPassword'), 'new', 'new_password');
-  const forgot = {
-    type: 'button',
-    class: 'quiet',
-    data: { do: 'reset-link' },
-    onclick: () => resetLinkDialog(app, null),
-  };
-  return h(
-    'section',
-    {},
-    h(
-      'details',
-      {},
-      h('summary', {}, t('account.password')),
-      form({
-        fields: [old.el, wanted.el, h('p', { class: 'hint' }, t('account.passwordNote'))],
-        submit: t('account.changePassword'),
-        action: async (el) => {
-          await app.call('change_password', { old_password: old.input.value, new_password: wanted.input.value });
-          el.reset();
-          toast(t('account.passwordChanged'));
-        },
-      }),
-    ),
-    h('div', {}, h('button', forgot, t('forgot.title'))),
   );
 }

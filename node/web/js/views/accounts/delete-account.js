@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { lacks } from '../../state/permissions.js';
 import { field, form } from '../shared/form.js';
 
 export function deleteSection(app) {
@@ -13,7 +14,7 @@ export function deleteSection(app) {
   });
   return h(
     'section',
-    {},
+    { hidden: lacks(app.store.state, 'delete_account') },
     h(
       'details',
       { data: { do: 'delete-account' } },

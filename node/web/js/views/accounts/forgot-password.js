@@ -25,7 +25,7 @@ function forgotView() {
     byMail.querySelector('input')?.focus();
   };
   signUpPolicy(null).then(offer, (error) => byMail.append(h('p', { class: 'problem' }, errorText(error))));
-  return [byMail, h('p', {}, t('forgot.ask')), h('p', {}, t('forgot.device'))];
+  return [byMail, h('p', {}, t('forgot.ask'))];
 }
 
 /** @param {HTMLElement} within */

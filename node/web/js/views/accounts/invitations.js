@@ -9,6 +9,7 @@ import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, selectField } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
+import { needsProof } from './fresh-proof.js';
 
 const DAY_MS = 86_400_000;
 const DURATIONS = { week: 7 * DAY_MS, day: DAY_MS, forever: null };
@@ -27,7 +28,7 @@ export function invitationsSection(app) {
     ),
   );
   const reveal = async () => {
-    await app.call('sign_up_invitations');
+    await app.callWithoutProof('sign_up_invitations').catch((error) => needsProof(error) || Promise.reject(error));
     el.hidden = (await signUpPolicy(null)).sign_up !== 'invited';
   };
   reveal().catch(() => {});

@@ -50,7 +50,7 @@ export function resetView(app, link, { leave, start }) {
     const code = codeField('either');
     code.el.hidden = !second_factor;
     const action = async () => {
-      const secret = newPasswordIn(password.input);
+      const secret = await newPasswordIn(password.input, { user });
       if (secret === null) return;
       const fields = { link, password: secret, device: deviceName(), ...(code.read() && { code: code.read() }) };
       try {

@@ -8,7 +8,7 @@ import { linkCard, logIn, signUp, signUpPolicy } from '../../sync/authentication
 import { linkCardView } from '../rooms/link-card.js';
 import { field, form } from '../shared/form.js';
 import { languageSwitch } from '../shared/language-switch.js';
-import { newPasswordIn, userIdIn } from './account-rules.js';
+import { isUserId, newPasswordIn, userId, userIdIn } from './account-rules.js';
 import { authBrand } from './auth-frame.js';
 import { forgotButton } from './forgot-password.js';
 import { providerLogin } from './provider-login.js';
@@ -170,6 +170,13 @@ function loginForm(start, link) {
     code.el.hidden = true;
     code.input.value = '';
   });
+  // The server does not say whether the account waits, because that would show that it exists.
+  const waits = h('p', { class: 'hint', hidden: true }, t('password.waits'));
+  const explain = (error) => {
+    if (error.message.includes('handed out')) throw new Error(t('password.expired'));
+    waits.hidden = error.name !== 'unauthenticated';
+    throw error;
+  };
   const el = form({
     fields: [user.el, password.el, code.el],
     submit: t(link ? 'start.logInAndJoin' : 'auth.login'),
@@ -177,11 +184,13 @@ function loginForm(start, link) {
       const id = userIdIn(user.input);
       if (id === null) return;
       const fields = { user: id, password: password.input.value, device: deviceName() };
-      const session = await unlessRefused(logIn({ ...fields, ...(code.read() && { code: code.read() }) }), { code });
+      const session = await unlessRefused(logIn({ ...fields, ...(code.read() && { code: code.read() }) }), {
+        code,
+      }).catch(explain);
       if (session !== null) start(session.token);
     },
   });
-  el.append(forgotButton());
+  el.append(waits, forgotButton());
   return el;
 }
 
@@ -231,11 +240,11 @@ function signUpForm(start, invitation, link) {
     fields: [user.el, name.el, password.el],
     submit: t(link ? 'start.signUpAndJoin' : 'auth.signup'),
     action: async () => {
+      const [typed, display_name] = [userId(user.input.value), name.input.value.trim()];
+      const secret = await newPasswordIn(password.input, { user: isUserId(typed) ? typed : null, display_name });
       // The first field that is wrong gets the focus, so it comes last.
-      const secret = newPasswordIn(password.input);
       const id = userIdIn(user.input);
       if (id === null || secret === null) return;
-      const display_name = name.input.value.trim();
       const answer = await signUp({
         user: id,
         password: secret,

@@ -26,28 +26,39 @@ export function addressField(hint) {
 }
 
 /** @param {App} app */
-export const mailSection = (app) =>
-  loadedSection('mail', t('mail.title'), async (reload) => {
+export function mailSection(app) {
+  /** The address that was shown last. A new password may remove it. */
+  let shown = '';
+  return loadedSection('mail', t('mail.title'), async (reload) => {
     /** @type {[ResponseOf<'sign_up_policy'>, ResponseOf<'mail'>]} */
-    const [{ mail: sends }, { address, confirmed }] = await Promise.all([signUpPolicy(null), app.call('mail')]);
+    const [{ mail: sends }, { address, confirmed, pending }] = await Promise.all([
+      signUpPolicy(null),
+      app.call('mail'),
+    ]);
+    const ended = !address && shown;
+    shown = address ?? '';
     // An address from the time when the server sent mail can still be removed.
     if (!sends && !address) return null;
     const remove = () =>
       confirmDialog(t('mail.remove'), t('mail.removeText', { address }), t('mail.remove'), async () => {
         await app.call('remove_mail');
+        shown = '';
         await reload();
       });
-    const change = !address ? 'mail.add' : confirmed ? 'mail.change' : 'mail.again';
+    const unconfirmed = pending ?? (confirmed ? null : address);
+    const change = !address ? 'mail.add' : unconfirmed ? 'mail.again' : 'mail.change';
     const state = !sends ? 'mail.off' : !address ? 'mail.none' : confirmed ? 'mail.confirmed' : 'mail.waiting';
     return {
-      text: t(state, { address }),
+      text: ended
+        ? t('mail.ended', { address: ended })
+        : t(sends && pending && confirmed ? 'mail.pending' : state, { address, pending }),
       buttons: [
-        sends &&
-          sectionButton('set-mail', t(change), () => addressDialog(app, confirmed ? '' : (address ?? ''), reload)),
+        sends && sectionButton('set-mail', t(change), () => addressDialog(app, unconfirmed ?? '', reload)),
         Boolean(address) && sectionButton('remove-mail', t('mail.remove'), remove, 'danger'),
       ],
     };
   });
+}
 
 /**
  * @param {App} app

@@ -11,6 +11,7 @@ export const ownPicture = (app) =>
       if (me === null) return '';
       return shown ? avatar(me.user, me.display_name, null, shown) : personAvatar(app, me.user, me.display_name);
     },
+    permission: 'set_picture',
     has: () => Boolean(app.store.state.me?.picture),
     set: app.ownProfile.setPicture,
     unset: app.ownProfile.removePicture,

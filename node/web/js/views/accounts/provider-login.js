@@ -59,4 +59,4 @@ export function providerLogin({ leaves, start }) {
   return { el, offer };
 }
 
-const problemText = (name) => t(PROBLEMS.includes(name) ? `openid.${name}` : 'openid.invalid');
+export const problemText = (name) => t(PROBLEMS.includes(name) ? `openid.${name}` : 'openid.invalid');

@@ -1,5 +1,5 @@
 // @ts-check
-// Makes a link with which somebody chooses a new password: for oneself, or as an admin for another user.
+// An admin makes a link with which a user chooses a new password.
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
@@ -12,21 +12,19 @@ import { secretContent } from '../shared/secret-dialog.js';
 /**
  * Asks first. Then the same dialog shows the link.
  * @param {Pick<App, 'call'>} app
- * @param {string | null} user Null for oneself.
+ * @param {string} user
  */
 export function resetLinkDialog(app, user) {
   const action = async () => {
-    const { link, expires_ms } = await app.call('create_reset_link', user === null ? {} : { user });
+    const { link, expires_ms } = await app.call('create_reset_link', { user });
     const href = new URL(`./#reset/${link}`, location.href).href;
-    const note = t(user === null ? 'reset.ownNote' : 'reset.note', { user, time: fullTime(expires_ms) });
-    const use = h('a', { class: 'button', href, data: { do: 'use-link' } }, t('reset.useHere'));
-    const [text, ...rest] = secretContent([[t('reset.link'), href]], note, close);
-    const shown = h('div', { class: 'fields' }, text, user === null && use, rest);
+    const note = t('reset.note', { user, time: fullTime(expires_ms) });
+    const shown = h('div', { class: 'fields' }, secretContent([[t('reset.link'), href]], note, close));
     question.replaceWith(shown);
-    (user === null ? use : shown.querySelector('input'))?.focus();
+    shown.querySelector('input')?.focus();
   };
   const question = form({
-    fields: [h('p', {}, t(user === null ? 'reset.ownText' : 'reset.text', { user }))],
+    fields: [h('p', {}, t('reset.text', { user }))],
     beside: h('button', { type: 'button', onclick: () => close() }, t('action.cancel')),
     submit: t('reset.create'),
     action,

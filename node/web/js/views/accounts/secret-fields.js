@@ -41,6 +41,13 @@ export function passwordField(label, kind, name = 'password') {
 }
 
 /**
+ * Tells a password manager whose password a form asks for.
+ * @param {string} user
+ */
+export const accountName = (user) =>
+  h('input', { hidden: true, readonly: true, autocomplete: 'username', value: user });
+
+/**
  * A code. `read()` returns it without the space that apps show in it.
  * @param {'app' | 'either'} kind Whether a recovery code would do as well.
  * @returns {Field & { read(): string }}
@@ -73,7 +80,7 @@ export async function unlessRefused(request, { password, code }) {
       code.input.focus();
     } else if (code && ['code_required', 'wrong_code'].includes(error.name)) {
       code.el.hidden = false;
-      refuse(code.input, t(error.name === 'wrong_code' ? 'error.wrong_code' : 'error.code_required'));
+      refuse(code.input, t(error.name === 'wrong_code' ? whyWrong(code.input.value) : 'error.code_required'));
       code.input.select();
     } else if (password && error.name === 'unauthenticated') refuse(password.input, t('password.wrong'));
     else if (error.name === 'rate_limited' && error.retryAfterMs >= 5_000)
@@ -81,6 +88,12 @@ export async function unlessRefused(request, { password, code }) {
     else throw error;
     return null;
   }
+}
+
+/** The server takes the digits of any script. Recovery codes have 16 characters or more. @param {string} typed */
+function whyWrong(typed) {
+  const plain = typed.replace(/[^\p{L}\p{N}]/gu, '');
+  return /^\p{N}{6}$|.{16}/u.test(plain) ? 'error.wrong_code' : 'factor.noCode';
 }
 
 /** @param {number} wait_ms */

@@ -8,7 +8,8 @@ import { MadangError } from '../../sdk.js';
 /** @import { Child } from '../../types.js' */
 
 /**
- * It is hidden while `load` resolves with null, and on a node that does not have its operations yet.
+ * It is hidden while `load` resolves with null, and on a node that does not have its operations yet. The event `reload`
+ * loads it again.
  * @param {string} name
  * @param {string} title
  * @param {(reload: () => Promise<void>) => Promise<{ text: string, buttons: Child[] } | null>} load
@@ -26,6 +27,7 @@ export function loadedSection(name, title, load) {
     state.textContent = shown?.text ?? '';
     buttons.replaceChildren(...(shown?.buttons ?? []).flatMap((button) => button || []));
   }
+  el.addEventListener('reload', reload);
   void reload();
   return el;
 }

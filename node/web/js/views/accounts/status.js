@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { dayEnd, errorText, fullTime, t } from '../../i18n/index.js';
+import { lacks } from '../../state/permissions.js';
 import { ownStatus } from '../../state/presence.js';
 import { actionButton, field, form, selectField, switchRow } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
@@ -58,21 +59,22 @@ function controls(app) {
   showCurrent();
   return [
     now,
-    form({
-      fields: [h('div', { class: 'status-words' }, emoji.el, text.el), end.el],
-      submit: t('status.save'),
-      beside: clear,
-      action: async () => {
-        const for_ms = DURATIONS[end.input.value](Date.now());
-        const words = { emoji: emoji.input.value.trim(), text: text.input.value.trim() };
-        const status = Object.fromEntries(Object.entries(words).filter(([, value]) => value !== ''));
-        await app.activity.setPresence({
-          status: Object.keys(status).length > 0 ? { ...status, ...(for_ms && { for_ms }) } : {},
-        });
-        showCurrent();
-        toast(t('account.saved'));
-      },
-    }),
+    !lacks(app.store.state, 'set_status') &&
+      form({
+        fields: [h('div', { class: 'status-words' }, emoji.el, text.el), end.el],
+        submit: t('status.save'),
+        beside: clear,
+        action: async () => {
+          const for_ms = DURATIONS[end.input.value](Date.now());
+          const words = { emoji: emoji.input.value.trim(), text: text.input.value.trim() };
+          const status = Object.fromEntries(Object.entries(words).filter(([, value]) => value !== ''));
+          await app.activity.setPresence({
+            status: Object.keys(status).length > 0 ? { ...status, ...(for_ms && { for_ms }) } : {},
+          });
+          showCurrent();
+          toast(t('account.saved'));
+        },
+      }),
     switchRow(
       t('status.invisible'),
       ownPresence.invisible,
@@ -80,7 +82,7 @@ function controls(app) {
       { name: 'invisible' },
       t('status.invisibleHint'),
     ),
-  ];
+  ].filter(Boolean);
 }
 
 function statusText(status) {

@@ -5,6 +5,7 @@ import { sizeText, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { draftFiles } from '../../state/drafts.js';
 import { refusalOf, typeOf } from '../../state/files.js';
+import { mayUpload } from '../../state/permissions.js';
 import { openMenu } from '../shared/menu.js';
 import { toast } from '../shared/toast.js';
 import { fileNote } from './file-card.js';
@@ -58,7 +59,7 @@ export function attachmentsView(app, id, key) {
     const left = FILES_MAX - (drafts.get(key)?.files?.length ?? 0);
     if (files.length > left) toast(t('files.tooMany', { n: FILES_MAX }));
     const taken = files.slice(0, left).filter((file) => {
-      const refusal = refusalOf(file, limits);
+      const refusal = mayUpload(app.store.state) ? refusalOf(file, limits) : 'files.off';
       if (refusal) toast(t(refusal, { name: file.name, limit: sizeText(limits?.file_bytes_max ?? 0) }));
       return refusal === null;
     });
@@ -74,7 +75,7 @@ export function attachmentsView(app, id, key) {
 
   function update(state, editing) {
     const files = editing ? NONE : draftFiles(state, key);
-    const off = !(state.limits?.file_bytes_max > 0);
+    const off = !mayUpload(state);
     button.hidden = off || editing;
     const words = state.keepsFiles ? '' : t('files.notKept');
     if (note.textContent !== words) note.textContent = words;

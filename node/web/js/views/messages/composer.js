@@ -8,7 +8,7 @@ import { newId } from '../../sdk.js';
 import { draftChosen, draftFiles, draftKey, draftTarget, draftText } from '../../state/drafts.js';
 import { knownMembers } from '../../state/mention-choices.js';
 import { findMentions, withIds } from '../../state/mentions.js';
-import { may, readOnlyReason } from '../../state/permissions.js';
+import { may, mayUpload, readOnlyReason } from '../../state/permissions.js';
 import { isSecretRoom } from '../../state/secret.js';
 import { lastEditable } from '../../state/thread.js';
 import { bytesOf, charactersLeft } from '../../text/length.js';
@@ -147,7 +147,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     const empty = input.value.trim() === '' && filesToSend().length === 0;
     button.disabled = empty || left < 0 || editing;
     // An empty composer offers to speak instead.
-    recorder.button.hidden = !empty || target?.mode === 'edit' || !(app.store.state.limits?.file_bytes_max > 0);
+    recorder.button.hidden = !empty || target?.mode === 'edit' || !mayUpload(app.store.state);
     button.hidden = !recorder.button.hidden;
     poll.hidden = !empty || Boolean(target) || isSecretRoom(app.store.state, id);
     el.classList.toggle('too-long', left < 0);

@@ -34,7 +34,7 @@ export function messageMenu(app, { room, thread = null }, seq, anchor = null) {
   const state = app.store.state;
   const message = messageAt(state, room, seq);
   if (message?.kind !== 'message' || message.deleted) return;
-  const rights = messageRights(state.rooms.get(room), message, state.me?.user);
+  const rights = messageRights(state.rooms.get(room), message, state.me?.user, state.me?.may_not);
   const row = document.querySelector(`${thread === null ? '.room-column' : '.thread'} .message[data-seq="${seq}"]`);
   const at = anchor ?? row?.querySelector('.line > *') ?? row ?? { x: innerWidth / 2, y: 0 };
   const about = closingWith(app, { room, seq }, h('p', { class: 'about-message' }, previewText(message, state)));

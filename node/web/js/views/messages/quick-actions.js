@@ -26,7 +26,7 @@ export function quickActions(app, place, list) {
     const state = app.store.state;
     const message = row?.dataset.status === 'logged' && messageAt(state, room, seq);
     if (!message || message.deleted) return hide();
-    const rights = messageRights(state.rooms.get(room), message, state.me?.user);
+    const rights = messageRights(state.rooms.get(room), message, state.me?.user, state.me?.may_not);
     const host = row.querySelector('.line') ?? row;
     if (shown === message && bar.parentElement === host) return;
     shown = message;

@@ -2,7 +2,7 @@
 // or request; its mentions are listed one by one.
 
 import { avatar, h, iconButton, reconcile } from '../../dom.js';
-import { errorText, shortTime, t } from '../../i18n/index.js';
+import { errorText, knownText, shortTime, t } from '../../i18n/index.js';
 import { handleOf } from '../../state/profiles.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { allEntries } from '../../sync/ended-notifications.js';
@@ -168,22 +168,34 @@ function entryList(app, leave, isWanted) {
   return el;
 }
 
+/** Why an entry is there, and where it happened or what to do about it. */
+function explanation(state, { reason, room, user, device, change }) {
+  if (reason === 'account') {
+    const advice = user === state.me?.user ? 'inbox.notYourChange' : 'inbox.askStaff';
+    return [
+      knownText(`inbox.change.${change}`, t('inbox.account')),
+      t(change === 'wrong_passwords' ? 'inbox.guessed' : advice),
+    ];
+  }
+  const why = t(`inbox.${REASONS.has(reason) ? reason : 'message'}`, { device: device || t('account.unknownDevice') });
+  return [why, reason === 'login' ? t('inbox.notYou') : room && reason !== 'direct' && roomTitle(state, room)];
+}
+
 function entryButton(app, entry, leave) {
-  const { tag, reason, room, seq, thread, user, at_ms, unread, message, device } = entry;
+  const { tag, reason, room, seq, thread, user, at_ms, unread, message } = entry;
   const { state } = app.store;
   const name = (reason !== 'reaction' && message?.webhook?.name) || (state.names.get(user) ?? handleOf(user));
   const open = () => {
     const read = (answer) => app.notifications.receivePush('inbox', answer);
     if (unread) app.call('read_inbox', { tags: [tag] }).then(read, () => {});
     if (reason === 'contact_request') return contactsDialog(app);
-    if (reason === 'login') return accountDialog(app, 'security');
+    if (reason === 'login' || reason === 'account') return accountDialog(app, 'security');
     if (reason === 'report') return reportQueueDialog(app);
     leave();
     if (seq && reason !== 'invitation') void app.showMessage(room, reason === 'reaction' ? thread : seq);
     else void app.go(room);
   };
-  const why = t(`inbox.${REASONS.has(reason) ? reason : 'message'}`, { device: device || t('account.unknownDevice') });
-  const where = reason === 'login' ? t('inbox.notYou') : room && reason !== 'direct' && roomTitle(state, room);
+  const [why, where] = explanation(state, entry);
   return h(
     'button',
     {

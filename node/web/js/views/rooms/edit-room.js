@@ -16,6 +16,7 @@ export function editRoomDialog(app, room) {
 
   openDialog(t('room.edit'), (close) => {
     const { face, buttons } = pictureChooser(app, {
+      permission: 'upload_files',
       draw(shown) {
         const name = roomName(app.store.state, now()) ?? t('room.untitled');
         return shown ? roomFace(room, name, shown) : roomAvatar(app, now(), name);

@@ -5,6 +5,7 @@ import { t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
 import { hasNoRooms } from '../../state/rooms.js';
 import { teamLogo } from '../../team.js';
+import { firstAdminCommand } from '../staff/first-run.js';
 import { inviteDialog, offersInvite } from './invite.js';
 import { newRoomDialog } from './new-room.js';
 import { browseDialog } from './open-rooms.js';
@@ -38,9 +39,9 @@ export function firstStepsView(app) {
     // A product's customers do not run its server.
     if (el.hidden || isAsked || state.me?.may || state.connection.state !== 'online') return;
     isAsked = true;
-    app.call('first_admin').then(
-      ({ command }) => {
-        admin.hidden = command === undefined;
+    firstAdminCommand(app.call).then(
+      (command) => {
+        admin.hidden = command === null;
       },
       () => {},
     );

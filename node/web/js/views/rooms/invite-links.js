@@ -4,6 +4,7 @@ import { copyText } from '../../clipboard.js';
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
+import { needsProof } from '../accounts/fresh-proof.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, field, form, selectField } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -17,8 +18,21 @@ const SPANS = { week: 168 * HOUR_MS, day: 24 * HOUR_MS, hour: HOUR_MS, forever: 
 const addressOf = (code) => new URL(`#join/${code}`, location.href.split('#')[0]).href;
 
 export function linksSection(app, room) {
+  // A link with which people sign up is shown only after a fresh proof.
+  const show = actionButton(
+    t('links.show'),
+    () => app.call('links', { room }).then(() => list.reload()),
+    { hidden: true, data: { do: 'show-links' } },
+    toast,
+  );
   const list = pagedList({
-    load: () => app.call('links', { room }).then(({ links }) => ({ rows: links, next: null })),
+    load: async () => {
+      const { links } = await app
+        .callWithoutProof('links', { room })
+        .catch((error) => (needsProof(error) ? {} : Promise.reject(error)));
+      show.hidden = links !== undefined;
+      return { rows: links ?? [], next: null };
+    },
     row: (link, reload) => linkRow(app, room, link, reload),
   });
   const make = h(
@@ -31,6 +45,7 @@ export function linksSection(app, room) {
     {},
     h('h3', {}, t('links.title')),
     list.el,
+    show,
     localLinkNote(),
     h('div', { class: 'actions' }, make),
   );

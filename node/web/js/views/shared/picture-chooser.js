@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { lacks } from '../../state/permissions.js';
 import { actionButton } from './form.js';
 
 /** With these types iPhones send a JPEG instead of HEIC, which few browsers show. */
@@ -12,7 +13,7 @@ const ACCEPTED = 'image/jpeg,image/png,image/gif,image/webp';
  * returns the avatar with the picture at that address, or else with the stored one. `has()` says whether one is stored,
  * `set(file)` and `unset()` change it.
  */
-export function pictureChooser(app, { draw, has, set, unset }) {
+export function pictureChooser(app, { draw, has, set, unset, permission }) {
   const face = h('div', { class: 'own-face' });
   const problem = h('p', { class: 'problem', role: 'alert' });
   const picker = h('input', { type: 'file', accept: ACCEPTED, hidden: true, 'aria-label': t('picture.choose') });
@@ -59,7 +60,7 @@ export function pictureChooser(app, { draw, has, set, unset }) {
   };
   drawFace();
   drawButtons();
-  const takesPictures = app.store.state.limits?.file_bytes_max !== 0;
+  const takesPictures = app.store.state.limits?.file_bytes_max !== 0 && !lacks(app.store.state, permission);
   return { face, buttons: takesPictures && h('div', { class: 'own-picture' }, choose, remove, picker, problem) };
 }
 
