@@ -159,6 +159,10 @@ impl ClusterRouter {
     /// Changes the settings that can be tuned. Keeps who did it, once all nodes can read that. Answered when this
     /// node has heard of the change, so that it shows what was answered.
     pub(crate) async fn tune(&self, by: Option<UserId>, tunables: Tunables) -> Result<Outcome, ClusterError> {
+        if tunables.retention.audit_sends_days > 0 && !self.meta.supports(Since::ClusterSettings) {
+            let why = "`retention.audit_sends_days` works once the upgrade of this cluster is finished: see `madang upgrade`";
+            return Err(ClusterError::Misfit(why.to_owned()));
+        }
         let (mut meta, wanted) = (self.meta.watch(), tunables.clone());
         let is_kept = self.meta.supports(Since::SettingAuthors);
         let op = if is_kept { MetaOp::TuneBy { by, tunables } } else { MetaOp::Tune { tunables } };

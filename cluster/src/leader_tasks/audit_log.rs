@@ -1,24 +1,27 @@
-//! Bounds the entries of server keys in the audit log. The shard's leader moves them out of the main part, so that the
-//! staff's entries are read without them, and removes the oldest. It treats the entries of earlier releases alike.
+//! Sweeps the audit log. The shard's leader moves the entries of server keys out of the main part, so that the staff's
+//! entries are read without them, and removes their sends after `retention.audit_sends_days`.
+//!
+//! Nothing is removed because there are many entries: a key could then erase its trail by sending.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::Since;
 use madang_model::id::ShardId;
-use madang_model::row::AuditRow;
+use madang_model::row::{AuditAction, AuditRow, ServerAct};
 use madang_rules::command::{Op, SweepOp};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_storage::Direction;
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use super::retention;
 use super::shard_changes::ShardChanges;
 use crate::error::ClusterError;
 use crate::reads::reader::{AuditPosition, LocalReader, audit_between};
 use crate::router::ClusterRouter;
 
-/// An entry of a key is removed once its shard has so many newer entries.
-const ENTRIES_KEPT: u64 = 100_000;
+const DAY_MS: u64 = 24 * 3_600_000;
 /// A round begins after so many new entries.
 const ENTRIES_PER_ROUND: u64 = 500;
 /// How often it looks at most.
@@ -33,8 +36,10 @@ struct AuditProgress {
     newest: u64,
     /// The main part has no entry of a key before this position.
     moved_to: AuditPosition,
-    /// The part of keys has no entry before this time.
-    removed_to_ms: u64,
+    /// The part of keys has no send before this position, whose time is the real one.
+    removed_to: AuditPosition,
+    /// When the last round ended.
+    round_at: Option<Instant>,
 }
 
 /// Runs until the cluster stops.
@@ -42,14 +47,16 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, shard: ShardId, stop: Cance
     let Some(Ok(mut changes)) = router.upgrade().map(|router| ShardChanges::of(&router, shard)) else {
         return;
     };
-    let mut progress = AuditProgress::default();
+    let (mut progress, mut sends_expire) = (AuditProgress::default(), false);
     loop {
         tokio::select! {
             biased;
             () = stop.cancelled() => return,
-            () = changes.after(LOOK_AGAIN_AFTER) => {}
+            () = changes.next_look(LOOK_AGAIN_AFTER, sends_expire) => {}
         }
         let Some(router) = router.upgrade() else { return };
+        sends_expire =
+            router.groups.leads(shard) && router.meta.now().tunables.retention.audit_sends_days > 0;
         if router.groups.leads(shard)
             && router.meta.supports(Since::BoundedAudit)
             && let Err(error) = progress.round(&router, shard).await
@@ -63,7 +70,10 @@ impl AuditProgress {
     async fn round(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<(), ClusterError> {
         let newest =
             rows(router, shard)?.own::<ShardCounters>(COUNTERS_KEY)?.map_or(0, |counters| counters.audit);
-        if newest < self.newest.saturating_add(ENTRIES_PER_ROUND) {
+        let limits = router.meta.now().tunables.retention;
+        let is_time = limits.audit_sends_days > 0
+            && self.round_at.is_none_or(|at| at.elapsed() >= Duration::from_millis(limits.every_ms));
+        if !is_time && newest < self.newest.saturating_add(ENTRIES_PER_ROUND) {
             return Ok(());
         }
         if self.moved_to.0 > router.clock.now_ms() {
@@ -71,8 +81,9 @@ impl AuditProgress {
             *self = Self::default();
         }
         while router.groups.leads(shard) {
-            if !self.step(router, shard, newest).await? {
-                self.newest = newest;
+            // All are moved first, so that none arrives behind `removed_to`.
+            if !self.move_some(router, shard).await? && !self.remove_some(router, shard).await? {
+                (self.newest, self.round_at) = (newest, Some(Instant::now()));
                 break;
             }
             tokio::time::sleep(PAUSE).await;
@@ -81,49 +92,56 @@ impl AuditProgress {
     }
 
     /// Answers whether more may be due.
-    async fn step(
-        &mut self,
-        router: &ClusterRouter,
-        shard: ShardId,
-        newest: u64,
-    ) -> Result<bool, ClusterError> {
-        let read = |from: AuditPosition, to: AuditPosition| {
-            audit_between(&rows(router, shard)?, (from, to), Direction::Ascending, SweepOp::ROWS_MAX)
-        };
-        let main = read(self.moved_to, (AuditRow::KEYS_PART, 0))?;
-        let apart = read((self.removed_to_ms | AuditRow::KEYS_PART, 0), (u64::MAX, 0))?;
+    async fn move_some(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
+        let main = oldest(router, shard, (self.moved_to, (AuditRow::KEYS_PART, 0)))?;
         let moved: Vec<_> =
             main.iter().filter(|(_, row)| row.is_of_key()).map(|(position, _)| *position).collect();
-        let removed = expired(apart.iter().map(|(position, _)| *position), newest);
-        let has_more = main.len() == SweepOp::ROWS_MAX || !removed.is_empty();
-        let removed_to_ms = removed.last().map_or(self.removed_to_ms, |(at_ms, _)| *at_ms);
-        if !moved.is_empty() || !removed.is_empty() {
-            router.propose(shard, Op::Sweep(SweepOp::Audit { moved, removed })).await.map(|_| ())?;
+        if !moved.is_empty() {
+            router
+                .propose(shard, Op::Sweep(SweepOp::Audit { moved, removed: Vec::new() }))
+                .await
+                .map(drop)?;
         }
         self.moved_to = main.last().map_or(self.moved_to, |(position, _)| *position);
-        self.removed_to_ms = removed_to_ms;
-        Ok(has_more)
+        Ok(main.len() == SweepOp::ROWS_MAX)
+    }
+
+    /// Answers whether more may be due. Like messages, entries are not removed while the clocks are in doubt.
+    async fn remove_some(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
+        let kept_ms = u64::from(router.meta.now().tunables.retention.audit_sends_days) * DAY_MS;
+        let Some(time) = retention::time(router).filter(|_| kept_ms > 0) else { return Ok(false) };
+        let from = (self.removed_to.0 | AuditRow::KEYS_PART, self.removed_to.1);
+        let old: Vec<_> = oldest(router, shard, (from, (u64::MAX, 0)))?
+            .into_iter()
+            .map(|((at_ms, number), row)| ((at_ms & !AuditRow::KEYS_PART, number), row))
+            .take_while(|((at_ms, _), _)| time.age_ms(*at_ms) >= kept_ms)
+            .collect();
+        let removed: Vec<_> =
+            old.iter().filter(|(_, row)| is_send(row)).map(|(position, _)| *position).collect();
+        if !removed.is_empty() {
+            router
+                .propose(shard, Op::Sweep(SweepOp::Audit { moved: Vec::new(), removed }))
+                .await
+                .map(drop)?;
+        }
+        self.removed_to = old.last().map_or(self.removed_to, |(position, _)| *position);
+        Ok(old.len() == SweepOp::ROWS_MAX)
     }
 }
 
-/// The first of these entries in the part of keys, as long as they are too old, with their real times.
-fn expired(oldest: impl Iterator<Item = AuditPosition>, newest: u64) -> Vec<AuditPosition> {
-    let old = oldest.take_while(|(_, number)| number.saturating_add(ENTRIES_KEPT) <= newest);
-    old.map(|(at_ms, number)| (at_ms & !AuditRow::KEYS_PART, number)).collect()
+fn is_send(row: &AuditRow) -> bool {
+    matches!(row.act, AuditAction::Server { act: ServerAct::MessageSent | ServerAct::MessageFinished, .. })
+}
+
+/// As many entries of a range as one step takes.
+fn oldest(
+    router: &ClusterRouter,
+    shard: ShardId,
+    range: (AuditPosition, AuditPosition),
+) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
+    audit_between(&rows(router, shard)?, range, Direction::Ascending, SweepOp::ROWS_MAX)
 }
 
 fn rows(router: &ClusterRouter, shard: ShardId) -> Result<LocalReader, ClusterError> {
     Ok(LocalReader::new(Arc::clone(router.groups.shard(shard)?.here()?.group.state())))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_entry_of_a_key_stays_until_there_are_enough_newer_ones() {
-        let entries = || (1..=3).map(|number| (AuditRow::KEYS_PART | 7, number));
-        assert!(expired(entries(), ENTRIES_KEPT).is_empty());
-        assert_eq!(expired(entries(), ENTRIES_KEPT + 2), [(7, 1), (7, 2)]);
-    }
 }

@@ -62,7 +62,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
 }
 
 /// The time by which messages are removed; `None`: retention is paused.
-fn time(router: &ClusterRouter) -> Option<CountedTime> {
+pub(super) fn time(router: &ClusterRouter) -> Option<CountedTime> {
     router.clock.keep(|keeper, at| keeper.for_retention(at))
 }
 

@@ -287,9 +287,10 @@ fn commands_to_meta_keep_their_bytes() {
         MetaOp::TuneBy { by: None, tunables: tunables.clone() },
         &bytes.replace("81a13791", "81a2313192c0"),
     );
-    let retention = RetentionLimits { days: 24, messages: 25, longer: 1, every_ms: 26 };
+    let retention = RetentionLimits { days: 24, messages: 25, longer: 1, every_ms: 26, audit_sends_days: 0 };
     let bytes = format!("{}941819011a", bytes.replacen("9197", "9198", 1));
     check(MetaOp::Tune { tunables: Tunables { retention, ..tunables } }, &bytes);
+    self::check(RetentionLimits { audit_sends_days: 27, ..retention }, "951819011a1b");
     check(MetaOp::RaiseMachineVersion { to: 2 }, "81a1389102");
     check(MetaOp::SwitchFormat { to: 2 }, "81a1399102");
     check(MetaOp::Renew { node: 2 }, "81a231339102");

@@ -35,6 +35,7 @@ scripts![
     a_clock_that_was_behind_from_the_first_day_removes_nothing_when_it_is_set,
     a_wrong_clock_and_a_right_one_do_not_meet_half_way,
     data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay,
+    the_audit_log_loses_only_old_sends_of_keys_and_only_if_asked,
 ];
 
 fn a_clock_that_is_ahead_for_seconds_removes_nothing() -> Script {
@@ -149,6 +150,45 @@ fn data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay(
         let found =
             post(&shop, "/v1/server/rooms", json!({ "key": "order/7", "title": "Another" })).await.unwrap();
         assert_eq!(json!([found["room"], found["custom"]]), json!([room, { "total": 12 }]));
+    })
+}
+
+fn the_audit_log_loses_only_old_sends_of_keys_and_only_if_asked() -> Script {
+    /// Longer than the pause between two looks at the audit log.
+    const LOOKED: Duration = secs(12);
+    Script::nodes(1).set("safety.admins", "minji").run(async |cluster| {
+        let Scene { node, minji } = Scene::begin(cluster).await;
+        let scopes = [BotScope::Rooms, BotScope::Send].into_iter().collect();
+        let key = create_key(&cluster.operator(), "shop".to_owned(), scopes).await.unwrap().unwrap();
+        let (url, shop) = (node.url(), Person { user: "shop".to_owned(), token: key.token });
+        let post =
+            async |path: &str, body: Value| request(&shop, &url, Method::POST, path, body).await.unwrap();
+        let deeds = async || -> Vec<String> {
+            let page = patiently(LIMIT, || get(&minji, &url, "/v1/audit?by=keys")).await.unwrap();
+            page["entries"].as_array().unwrap().iter().rev().map(|entry| text(&entry["deed"])).collect()
+        };
+        let room = text(&post("/v1/server/rooms", json!({ "title": "Order 7" })).await["room"]);
+        let messages = format!("/v1/server/rooms/{room}/messages");
+        let seq = post(&messages, json!({ "cid": "old", "text": "a", "live": true })).await["seq"].take();
+        post(&format!("/v1/server/rooms/{room}/members/minji"), json!({})).await;
+        post(&format!("/v1/rooms/{room}/messages/{seq}/finish"), json!({ "offset": 1 })).await;
+        let all = ["room_made", "sent", "member_added", "finished"];
+
+        cluster.tune(&[("retention.audit_sends_days", 7)]).await;
+        cluster.set_clock(node, 10 * 86_400_000);
+        sleep(LOOKED).await;
+        assert_eq!(deeds().await, all, "the clock may be wrong");
+        cluster.tune(&[("retention.audit_sends_days", 0)]).await;
+        agree_to_the_jump(node).await;
+        for days in [0, 11] {
+            cluster.tune(&[("retention.audit_sends_days", days)]).await;
+            sleep(LOOKED).await;
+            assert_eq!(deeds().await, all, "{days} days");
+        }
+        post(&messages, json!({ "cid": "new", "text": "a" })).await;
+        cluster.tune(&[("retention.audit_sends_days", 7)]).await;
+        sleep(LOOKED).await;
+        assert_eq!(deeds().await, ["room_made", "member_added", "sent"]);
     })
 }
 
