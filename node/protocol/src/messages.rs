@@ -58,7 +58,7 @@ pub struct Send {
     /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
     /// With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the
-    /// message answers may.
+    /// message answers may, or every member if it has neither `reply` nor `thread`.
     #[schema(value_type = Option<Vec<String>>)]
     pub stop_by: Option<Vec<UserId>>,
     /// Whether what is unread for the sender stays unread. Without it, a message marks its room or thread as read.

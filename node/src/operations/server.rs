@@ -1,5 +1,7 @@
 //! The handler of `server_user`, which needs the node's issuers. `server_send` is with the other sends.
 
+use std::sync::Once;
+
 use madang_protocol::accounts::Profile;
 use madang_protocol::fields::DisplayName;
 use madang_protocol::server::PutServerUser;
@@ -19,16 +21,23 @@ pub(super) async fn user(
             what: "field `issuer`: this server has two issuers, `jwt.issuer` and `openid.issuer`: name one"
                 .into(),
         })?;
-    if !operations.issuers.has(issuer) {
-        let what = "field `issuer`: it is neither `jwt.issuer` nor `openid.issuer`, so no token would log in as this user: \
-                    set the issuer first, and write it exactly as in the settings";
-        return Err(ServiceError::BadRequest { what: what.into() });
-    }
     let identity = VouchedIdentity {
         id: VouchedIdentity::id_of(issuer, &subject),
         subject: Some(subject),
         user_name: user,
         display_name: name.map(DisplayName::into_string),
     };
-    operations.service.server_user(caller, &identity, custom, may).await
+    let profile = operations.service.server_user(caller, &identity, custom, may).await?;
+    // Not refused: a product may create its users before its issuer is configured.
+    if !operations.issuers.has(issuer) {
+        static WARNED: Once = Once::new();
+        WARNED.call_once(|| {
+            tracing::warn!(
+                issuer,
+                "`server_user` names an issuer that is neither jwt.issuer nor openid.issuer: \
+                 no token logs in as its users until one of them is exactly that"
+            );
+        });
+    }
+    Ok(profile)
 }

@@ -264,7 +264,6 @@ async fn it_is_forwarded_only_once_it_has_ended_with_a_text() {
     let (_node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
     let forward = |seq: u64| json!({ "room": room, "cid": "f1", "from_room": room, "from_seq": seq });
     let empty = OpenMessage::open(&mut jun, &room, "c1", "").await;
-    refuses(&mut jun, ("finish", empty.part(0, "")), "bad_request", "`failed`").await;
     jun.ask("finish", json!({ "room": room, "seq": empty.seq, "offset": 0, "failed": true })).await;
     assert_eq!(minji.refused("forward", forward(empty.seq)).await, "bad_request");
 

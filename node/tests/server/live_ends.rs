@@ -66,17 +66,51 @@ async fn a_failed_one_ends_at_once_and_is_no_news_without_words() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn it_is_stopped_by_whom_it_answers_or_names_and_says_by_whom() {
+async fn one_without_text_ends_with_its_buttons_or_else_as_failed() {
+    let (node, room, [mut minji, ..]) = start(|_| {}).await;
+    let (mut shop, some, none) = (product(&node).await, json!([{ "id": "ok", "label": "OK" }]), json!([]));
+    for (cid, at_opening, at_end, state) in [
+        ("empty", &none, None, "failed"),
+        ("given", &none, Some(&some), "finished"),
+        ("kept", &some, None, "finished"),
+        ("removed", &some, Some(&none), "failed"),
+    ] {
+        let opening = json!({ "room": room, "cid": cid, "text": "", "live": true, "buttons": at_opening });
+        let seq = shop.ask("server_send", opening).await["seq"].as_u64().unwrap();
+        let mut end = json!({ "room": room, "seq": seq, "offset": 0 });
+        if let Some(buttons) = at_end {
+            end["buttons"] = buttons.clone();
+        }
+        for is_repeat in [false, true] {
+            assert_eq!(shop.ask("finish", end.clone()).await["dup"], is_repeat, "{cid}");
+        }
+        end["text"] = json!("late");
+        assert_eq!(shop.refused("finish", end).await, "live_ended", "{cid}");
+        assert_eq!(shown(&mut minji, &room, seq).await["live"], state, "{cid}");
+        if state == "finished" {
+            minji.ask("press", json!({ "room": room, "seq": seq, "cid": cid, "button": "ok" })).await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn it_is_stopped_by_whom_it_answers_or_names_or_else_by_any_member_and_says_by_whom() {
     let (_node, room, [mut minji, mut jun, mut sora]) = start(|_| {}).await;
     let at = |seq: u64| json!({ "room": room, "seq": seq });
     let question = sora.send(&room, "c1", "How?").await["seq"].take();
-    let to_nobody = open(&mut jun, &room, "c1", json!({})).await;
+    let other = minji.send(&room, "c1", "Why?").await["seq"].take();
+    let to_minji = open(&mut jun, &room, "c1", json!({ "reply": other })).await;
     let to_others = open(&mut jun, &room, "c2", json!({ "reply": question, "stop_by": [] })).await;
-    for seq in [to_nobody, to_others] {
+    for seq in [to_minji, to_others] {
         refuses(&mut sora, ("ask_to_stop", at(seq)), "forbidden", "`stop_by`").await;
         minji.ask("ask_to_stop", at(seq)).await;
     }
-    let ways = [json!({ "reply": question }), json!({ "thread": question }), json!({ "stop_by": ["sora"] })];
+    let ways = [
+        json!({}),
+        json!({ "reply": question }),
+        json!({ "thread": question }),
+        json!({ "stop_by": ["sora"] }),
+    ];
     for (number, fields) in ways.into_iter().enumerate() {
         let seq = open(&mut jun, &room, &format!("way{number}"), fields).await;
         sora.ask("ask_to_stop", at(seq)).await;

@@ -27,6 +27,15 @@ async fn members(client: &mut Client, room: &str) -> Vec<String> {
     column(&page, "members", "user")
 }
 
+/// Those who have an event `joined`, by user name.
+async fn joined(client: &mut Client, room: &str) -> Vec<String> {
+    let mut page = client.ask("history", json!({ "room": room })).await;
+    page["events"].as_array_mut().unwrap().retain(|event| event["kind"] == "joined");
+    let mut users = column(&page, "events", "user");
+    users.sort();
+    users
+}
+
 pub(crate) async fn until_members(client: &mut Client, room: &str, wanted: &[&str]) {
     ask_until(&format!("the members are {wanted:?}"), LIMIT, async || members(client, room).await == wanted)
         .await;
@@ -162,13 +171,7 @@ async fn everybody_is_brought_into_a_default_room_once_also_after_a_restart() {
     until_members(&mut admin, &room, &["ara", "invited", "minji"]).await;
     let mut new = node.newcomer("new").await;
     assert_eq!(members(&mut new, &room).await, ["ara", "invited", "minji", "new"]);
-    let events = new.ask("history", in_room.clone()).await["events"].take();
-    let joined = events.as_array().unwrap().iter().filter(|event| event["kind"] == "joined");
-    assert_eq!(
-        joined.map(|event| &event["user"]).collect::<Vec<_>>(),
-        ["gone", "invited"],
-        "the others have no line"
-    );
+    assert_eq!(joined(&mut new, &room).await, ["ara", "gone", "invited", "new"]);
     new.ask("leave", in_room.clone()).await;
     admin.ask("kick", json!({ "room": room, "user": "invited" })).await;
 
@@ -200,6 +203,24 @@ async fn everybody_is_brought_into_a_default_room_once_also_after_a_restart() {
         deeds.filter(|deed| deed.starts_with("default")).collect::<Vec<_>>(),
         ["default_unset", "default_set"]
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn with_quiet_default_rooms_only_the_invited_enter_with_an_event() {
+    let node = TestNode::start_with(|config| {
+        with_admin(config);
+        config.auth.quiet_default_rooms = true;
+    })
+    .await;
+    let mut admin = node.newcomer("minji").await;
+    for user in ["ara", "invited"] {
+        node.newcomer(user).await;
+    }
+    let room = admin.create_room("group", &["invited"]).await;
+    admin.ask("set_default_room", json!({ "room": room, "on": true })).await;
+    node.newcomer("new").await;
+    until_members(&mut admin, &room, &["ara", "invited", "minji", "new"]).await;
+    assert_eq!(joined(&mut admin, &room).await, ["invited"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

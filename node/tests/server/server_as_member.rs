@@ -189,7 +189,6 @@ async fn what_a_key_says_as_a_user_reads_nothing_has_its_own_cids_and_is_not_the
         (&json!("seller"), &json!("c2"), &json!(true))
     );
 
-    refuses(&mut seller, ("delete", json!({ "room": room, "seq": seq })), "forbidden", "delete_others").await;
     let edit = json!({ "text": "I offer 90" });
     assert_eq!(
         shop.call("seller", &format!("PATCH {messages}/{by_hand}"), edit.clone()).await["status"],
@@ -197,6 +196,31 @@ async fn what_a_key_says_as_a_user_reads_nothing_has_its_own_cids_and_is_not_the
     );
     shop.ok("seller", &format!("PATCH {messages}/{seq}"), edit).await;
     shop.ok("seller", &format!("DELETE {messages}/{seq}"), Value::Null).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_deletes_what_a_key_has_sent_as_that_member_unless_a_setting_protects_it() {
+    let node = TestNode::start_with(|_| {}).await;
+    let (mut seller, mut shop) = (node.newcomer("seller").await, Backend::of(&node).await);
+    let room = shop.room(json!({ "title": "Order", "members": ["seller"] })).await;
+    let mut offer = async |cid: &str| {
+        let offer = json!({ "room": room, "user": "seller", "cid": cid, "text": "I offer 100" });
+        json!({ "room": room, "seq": shop.socket.ask("server_send", offer).await["seq"] })
+    };
+    let (first, second) = (offer("c1").await, offer("c2").await);
+    seller.ask("delete", first).await;
+    drop((seller, shop));
+
+    let mut folder = node.stop().await;
+    for settings in [(true, false), (false, true)] {
+        let node = TestNode::start_in(folder, move |config| {
+            (config.product.protect_sent, config.product.closed) = settings
+        })
+        .await;
+        refuses(&mut node.again("seller").await, ("delete", second.clone()), "forbidden", "delete_others")
+            .await;
+        folder = node.stop().await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -276,17 +300,12 @@ async fn a_key_looks_up_suspends_and_deletes_the_users_of_the_product() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_unknown_issuer_is_refused_and_a_wish_that_is_no_user_id_is_passed_over() {
+async fn an_unknown_issuer_has_its_own_users_and_a_wish_that_is_no_user_id_is_passed_over() {
     let node = node_with_issuer().await;
     let mut shop = Backend::of(&node).await.socket;
     let issuer = format!("{}/", madang_test_support::issuer::ISSUER);
-    refuses(
-        &mut shop,
-        ("server_user", json!({ "subject": "7", "issuer": issuer })),
-        "bad_request",
-        "jwt.issuer",
-    )
-    .await;
+    let early = json!({ "subject": "7", "issuer": issuer, "user": "early" });
+    assert_eq!(shop.ask("server_user", early).await["user"], "early");
     let wish = json!({ "subject": "7", "user": "3f2b8c1e-5a4d-4e6f-9b7a-1c2d3e4f5a6b" });
     assert!(shop.ask("server_user", wish).await["user"].as_str().unwrap().starts_with("3f2b8c1e"));
 }

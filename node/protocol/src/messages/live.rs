@@ -71,7 +71,7 @@ pub struct FinishMessage {
     pub buttons: Option<Vec<Button>>,
     /// Custom data that the sender attaches to the message.
     pub custom: Option<Custom>,
-    /// True ends the message as `failed`. Its text may then be empty.
+    /// True ends the message as `failed`. So does an end with neither text nor buttons.
     pub failed: Option<bool>,
 }
 

@@ -176,7 +176,7 @@ class Writer:
                 if source.failure is not None and not has_more:
                     raise source.failure
                 ending: Ending = {} if goes_on else self._ending()
-                # Only a failed or stopped message may be empty.
+                # An answer without words has failed, unless it was stopped.
                 failed = None if text.strip() or self._stopped else True
                 await self._calls.finish(
                     self._room, seq, offset=self._offset, text=part.decode(), failed=failed, **ending

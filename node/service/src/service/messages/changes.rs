@@ -64,7 +64,7 @@ impl Service {
     /// Deletes a message for everybody. A bot's token that may not moderate deletes only the bot's own.
     pub async fn delete(&self, caller: &Caller, at: AtMessage) -> Result<Sent, ServiceError> {
         self.check_own_or_scope(caller, at, BotScope::Rooms).await?;
-        if caller.key.is_none() {
+        if caller.key.is_none() && self.protects_sent() {
             self.check_not_of_server(caller, at).await?;
         }
         self.change_message(caller, at.room, MessageOp::Delete { target: at.seq }).await

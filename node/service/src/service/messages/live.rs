@@ -57,6 +57,7 @@ impl Service {
         let event = self.live_event(caller, at).await?;
         let (logged, extra) = live_content(&event)?;
         let sender = &event.row.user;
+        let has_buttons = !buttons.is_empty() || (!removes_buttons && !extra.buttons.is_empty());
         let (text, state) = match (whole, extra.live) {
             (Some(LiveAnswer { text, .. }), _) if has_failed => {
                 // It ends in any case: if the whole text does not pass, with what was shown.
@@ -65,16 +66,22 @@ impl Service {
                     if passes { text } else { self.request_from_leader(at, LiveAsk::Shown).await?.text };
                 (text, LiveState::Failed)
             }
+            // Nothing would be shown.
+            (Some(LiveAnswer { text, stop_asked: false, .. }), _)
+                if text.is_empty() && !has_buttons && has_ends =>
+            {
+                (text, LiveState::Failed)
+            }
             (Some(LiveAnswer { text, stop_asked, .. }), _) => {
-                if text.is_empty() && !stop_asked && has_ends {
-                    let what = "field `text`: a message has at least one byte; finish it with `failed`, or delete it";
-                    return Err(ServiceError::BadRequest { what: what.to_owned() });
-                }
                 self.0.live.screen(sender, at.room, &text).await?;
                 (text, if stop_asked { LiveState::Stopped } else { LiveState::Finished })
             }
             // A repeat, which the room's log answers.
-            (None, Some(LiveState::Failed)) if has_failed => (logged.to_owned(), LiveState::Failed),
+            (None, Some(LiveState::Failed))
+                if has_failed || (logged.is_empty() && offset == 0 && last.is_empty()) =>
+            {
+                (logged.to_owned(), LiveState::Failed)
+            }
             (None, Some(state @ (LiveState::Finished | LiveState::Stopped)))
                 if usize::try_from(offset).ok().and_then(|offset| logged.get(offset..))
                     == Some(last.as_str()) =>
@@ -141,7 +148,8 @@ impl Service {
                 let answered = readers.of_room(&event.room).await?.event(&event.room, seq).await?;
                 answered.is_some_and(|answered| answered.row.user == *user)
             }
-            (None, _) => head.pair.is_some(),
+            // It is for all members.
+            (None, _) => true,
         };
         if !is_named || sender.is_server() {
             return Ok(is_named);

@@ -139,7 +139,7 @@ impl Service {
         }
         self.check_limits(&readers, user, &room, MemberState::Joined).await?;
         let by = mark.by.clone();
-        let op = match self.0.cluster.supports(Since::QuietEntries) {
+        let op = match self.quiet_default_rooms() && self.0.cluster.supports(Since::QuietEntries) {
             true => NewcomerOp::BringInQuietly { by },
             false => NewcomerOp::BringIn { by },
         };
