@@ -10,8 +10,10 @@ use madang_test_support::skip;
 pub const FIRST: &str = "f1c2bb5";
 /// The first of the two programs that were released as 0.2.0. It writes format 5.
 pub const FORMAT_5: &str = "34bbc988";
-/// The release before this one: the second 0.2.0. It writes format 11.
-pub const PREVIOUS: &str = "0a1c6ae2";
+/// The second 0.2.0. It writes format 11.
+pub const FORMAT_11: &str = "0a1c6ae2";
+/// The release before this one: 0.3.0. It writes format 12.
+pub const PREVIOUS: &str = "5860d34d";
 
 /// The script's exit code when the repository lacks the commit.
 const NO_SUCH_COMMIT: i32 = 3;

@@ -14,14 +14,14 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use crate::visit::Visit;
-use crate::{BEGINS_S, product};
+use crate::{BEGINS_S, product, team};
 
 /// What jun changes the password to.
 pub(crate) const NEW_PASSWORD: &str = "새 비밀번호 하나";
 /// Nothing ends while a test looks at it.
 const DAY_MS: u64 = 24 * 3_600_000;
 /// Wide and not compressed: smaller versions are kept only if they have fewer bytes.
-const PICTURE: &[u8] = include_bytes!("picture.png");
+pub(crate) const PICTURE: &[u8] = include_bytes!("picture.png");
 
 /// `receiver` answers 410, which switches a webhook off.
 pub(crate) async fn morning(visit: &mut Visit, host: &FrozenHost, home: &Path, receiver: &str) {
@@ -157,6 +157,9 @@ pub(crate) async fn evening(visit: &mut Visit, host: &FrozenHost, receiver: &str
     }
     if visit.format >= 9 {
         plaza_at_night(visit).await;
+    }
+    if visit.format >= 12 {
+        team::evening(visit).await;
     }
     if visit.format >= 11 {
         product::evening(visit, host, receiver).await;

@@ -4,11 +4,14 @@
 //! deploy/with-env.sh cargo run -p madang-tests --example freeze -- COMMIT
 //! ```
 //!
-//! `day` is what people do, `product` what a server and its bot do, `reads` what they are shown afterwards, `visit` how both ask.
+//! `day` and `team` are what people do, `product` what a server and its bot do, `reads` what they are shown afterwards,
+//! `visit` how all ask.
 
 mod day;
+mod mailbox;
 mod product;
 mod reads;
+mod team;
 mod visit;
 
 use std::fs;
@@ -53,11 +56,18 @@ async fn main() {
     if format >= 11 {
         host.set("MADANG_LIMITS__LIVE_IDLE_MS", &product::LIVE_IDLE.as_millis().to_string());
     }
+    let mails = (format >= 12).then(|| mailbox::start(&mut host));
     let gone = PushService::that_says(410).await;
 
     let node = host.start(&data).await;
     let mut visit = Visit::new(&node.url, format);
     day::morning(&mut visit, &host, home.path(), &gone.url("/events")).await;
+    if let Some(mails) = &mails {
+        team::morning(&mut visit, &host, mails).await;
+        // The answers are those of a node without mail, like the one that opens the folder later.
+        host.set("MADANG_MAIL__HOST", "");
+        host.set("MADANG_MAIL__FROM", "");
+    }
     settled(&visit).await;
     assert!(node.stop().await.success());
 

@@ -10,7 +10,7 @@ use crate::visit::Visit;
 const PEOPLE: &str = "minji jun haru sol";
 
 /// From which format on, who asks, and for which paths.
-const READS: [(u64, &str, &str); 18] = [
+const READS: [(u64, &str, &str); 23] = [
     (1, PEOPLE, "/v1/me /v1/me/sessions /v1/me/unread /v1/me/mentions /v1/me/contacts /v1/me/blocks /v1/me/privacy
                  /v1/me/invitations /v1/rooms /v1/open-rooms /v1/open-rooms?search=über /v1/rooms/{yard}"),
     (1, "minji haru", "/v1/rooms/{yard}/messages?limit=100 /v1/rooms/{yard}/pins /v1/rooms/{yard}/receipts"),
@@ -45,6 +45,12 @@ const READS: [(u64, &str, &str); 18] = [
                    /v1/rooms/{desk}/messages/{pm-abandoned}/live /v1/search?text=배송"),
     (11, "shop revoked helper", "/v1/me/webhook"),
     (11, "helper", "/v1/me /v1/rooms"),
+    (12, "ara bom", "/v1/me /v1/me/mail /v1/me/second-factor /v1/me/sections /v1/me/inbox /v1/me/secret-device /v1/rooms
+                     /v1/rooms/{secret}/secret /v1/rooms/{secret}/messages /v1/rooms/{secret}/commits/{commit}"),
+    (12, "ara clerk agency", "/v1/rooms/{ticket}/messages /v1/rooms/{ticket}/members /v1/rooms/{ticket}/pins"),
+    (12, "agency", "/v1/server/rooms /v1/server/rooms?field=queue&value=ticket /v1/me/bots"),
+    (12, "minji", "/v1/audit?by=staff /v1/audit?by=keys&limit=200 /v1/audit?user=eun /v1/accounts/ara"),
+    (12, "anybody", "{logo}"),
 ];
 
 pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {
@@ -55,6 +61,11 @@ pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {
                 all.extend(visit.exchange(who, &format!("GET {path}"), Value::Null).await);
             }
         }
+    }
+    if visit.format >= 12 {
+        all.extend(
+            visit.exchange("anybody", "POST /v1/reset-links/check", json!({ "link": "{reset}" })).await,
+        );
     }
     all.extend(visit.exchange("logged out", "GET /v1/me", Value::Null).await);
     all.extend(
@@ -67,7 +78,7 @@ pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {
 pub(crate) async fn logins(visit: &Visit) -> Vec<Exchange> {
     let mut all = Vec::new();
     for (user, password) in
-        [("minji", PASSWORD), ("jun", NEW_PASSWORD), ("jun", PASSWORD), ("bada", PASSWORD)]
+        [("minji", PASSWORD), ("jun", NEW_PASSWORD), ("jun", PASSWORD), ("bada", PASSWORD), ("ara", PASSWORD)]
     {
         let login = json!({ "user": user, "password": password });
         let mut login = visit.exchange("anybody", "POST /v1/login", login).await.unwrap();

@@ -207,6 +207,11 @@ async fn a_folder_of_format_11_shows_what_it_showed_and_goes_on() {
     opens_and_goes_on(11).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_12_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(12).await;
+}
+
 async fn is_split_and_goes_on(format: u64) {
     let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
     let data = home.path().join(KILLED);

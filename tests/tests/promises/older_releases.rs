@@ -11,7 +11,7 @@ use madang_tests::cluster::{TestCluster, WHOLE_WITHIN};
 use madang_tests::frozen::compare;
 use madang_tests::node::{NO_RATE_LIMITS, Node, binary, launch};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::release::{FIRST, FORMAT_5, PREVIOUS, Release};
+use madang_tests::release::{FIRST, FORMAT_5, FORMAT_11, PREVIOUS, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -70,7 +70,12 @@ async fn a_cluster_of_format_5_goes_there_and_back_too() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_format_11_goes_there_and_back_too() {
-    goes_there_and_back(PREVIOUS, "0.2.0", 11).await;
+    goes_there_and_back(FORMAT_11, "0.2.0", 11).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_of_format_12_goes_there_and_back_too() {
+    goes_there_and_back(PREVIOUS, "0.3.0", 12).await;
 }
 
 async fn assert_gateway_refused(cluster: &mut TestCluster, cause: &str) {
@@ -80,7 +85,7 @@ async fn assert_gateway_refused(cluster: &mut TestCluster, cause: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_gateway_is_refused_with_the_cause_until_the_upgrade_is_finished() {
-    let Some(old) = Release::find(PREVIOUS) else { return };
+    let Some(old) = Release::find(FORMAT_11) else { return };
     let (mut cluster, chat) = chat_on(&old).await;
     cluster.add_gateway();
     assert_gateway_refused(&mut cluster, "its release has no gateways: upgrade all nodes").await;
