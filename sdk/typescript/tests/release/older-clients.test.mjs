@@ -1,42 +1,15 @@
-// The SDKs of earlier releases, built from git, are members of secret rooms on a node of today. 0.1.0 had no SDK.
+// The SDKs from before secret rooms, built from git, are members of secret rooms on a node of today. 0.1.0 had no SDK.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import { test } from '../../../../tests/browser/harness.mjs';
 import { lineTo } from '../../../../tests/browser/line.mjs';
-import { needs } from '../../../../tests/browser/skip.mjs';
 import { newUser, nodeFor, onNode20, until } from '../people.mjs';
 import { Device, logOf, MANY_LOGINS } from '../secret-devices.mjs';
-
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
-const RELEASES = await readFile(path.join(ROOT, 'tests/src/release.rs'), 'utf8');
-
-/** The SDK of the release that has this name in tests/src/release.rs. */
-async function releasedSdk(t, release) {
-  const [, commit] = new RegExp(`const ${release}: &str = "(\\w+)"`).exec(RELEASES);
-  const archive = spawnSync('git', ['archive', commit, 'sdk/typescript/src'], { cwd: ROOT, maxBuffer: Infinity });
-  needs(archive.status === 0, `release ${commit} in this copy of the repository: git fetch --unshallow gets it`);
-  const folder = await mkdtemp(path.join(tmpdir(), 'madang-older-sdk-'));
-  t.after(() => rm(folder, { recursive: true }));
-  execFileSync('tar', ['-x', '-C', folder], { input: archive.stdout });
-  const outfile = path.join(folder, 'sdk.mjs');
-  await build({
-    entryPoints: [path.join(folder, 'sdk/typescript/src/index.ts')],
-    bundle: true,
-    format: 'esm',
-    outfile,
-  });
-  return import(pathToFileURL(outfile).href);
-}
+import { RELEASES, releasedSdk } from './releases.mjs';
 
 /** Minji has a device, and a secret direct room with Jun, whose `client` is of the release. */
 async function mixedPair(t, release) {
-  const { Client } = await releasedSdk(t, release);
+  const { Client } = await releasedSdk(RELEASES[release]);
   const { url } = await nodeFor(t, { settings: MANY_LOGINS });
   const minji = await Device.open(t, url, 'minji', 'signUp');
   const line = await lineTo(url);
@@ -49,7 +22,7 @@ async function mixedPair(t, release) {
   return { url, line, minji, client, room };
 }
 
-for (const release of ['FORMAT_5', 'PREVIOUS']) {
+for (const release of ['FORMAT_5', 'FORMAT_11']) {
   test(`the SDK of ${release} shows secret messages as opaque, and misses no event, also across a resume`, async (t) => {
     const { url, line, minji, client, room } = await mixedPair(t, release);
     const timeline = await client.open(room);

@@ -1,0 +1,41 @@
+// What of an earlier release is not run against today's node, or fails there, and why.
+
+/** Files of tests that say nothing about whether a program still works. */
+export const NOT_RUN = {
+  'sdk/typescript/tests/api.test.mjs': 'It checks that generated types are up to date.',
+  'sdk/typescript/tests/package.test.mjs': 'It checks how the package is packed.',
+  'tests/generated/python-unit.test.mjs': 'It starts no node.',
+  'tests/generated/reference.test.mjs': 'It checks that generated pages are up to date. Their examples are run.',
+};
+
+/** Like the first of those, but in a file that is run. Any new operation makes it fail. */
+export const NOT_COUNTED = ['the calls of the Python package are those of the node'];
+
+/**
+ * By commit: the `tests` that fail, and the places in the `examples` of the API reference that differ. `says` matches the
+ * failure, and an entry that no longer does fails too. A new entry needs a corrected wrong result or a closed hole as `why`.
+ */
+export const FAILING = {
+  '0a1c6ae2': {
+    tests: {
+      'the commands in the first page for operators work as they stand': {
+        says: /has not printed # → sign_up = "invited"/,
+        why:
+          'Two releases contradict each other: in the manual of 0.3.0, `config print` shows `auth.sign_up = …`, which is the ' +
+          'same TOML. That manual has the same commands, and passes.',
+      },
+    },
+  },
+  '5860d34d': {
+    examples: {
+      'create_webhook.url': {
+        says: /is "https:\/\/chat\.example\.org\/v1\/hooks\/IDID"/,
+        why: 'Corrected: it named the node that was asked, although the server has a public address.',
+      },
+      'begin_second_factor.uri': {
+        says: /is "otpauth:\/\/totp\/Plum%20Garden:sora%40chat\.example\.org\?secret=…&issuer=Plum%20Garden"/,
+        why: 'Corrected: without the host, accounts on two servers of one name had the same label in an authenticator app.',
+      },
+    },
+  },
+};
