@@ -57,10 +57,12 @@ const openTabs = (person) =>
   person.page.evaluate(
     async () => (await navigator.locks.query()).held.filter(({ name }) => name.startsWith('madang.tab.')).length,
   );
-/** What the browser stores, apart from the choice of language. */
+/** What the browser stores, apart from the key that makes it a known device. */
 const stored = (person) =>
   person.page.evaluate(async () => {
-    const values = [...Object.entries(localStorage), ...Object.entries(sessionStorage)];
+    const values = [...Object.entries(localStorage), ...Object.entries(sessionStorage)].filter(
+      ([key]) => key !== 'madang.deviceKeys',
+    );
     for (const { name } of await indexedDB.databases()) {
       const database = await new Promise((done) => {
         const request = indexedDB.open(name);

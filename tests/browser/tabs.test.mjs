@@ -134,7 +134,8 @@ test('a log-out also ends the sessions of tabs that were logged in separately', 
   await first.page.locator('input[name=password]').waitFor();
   for (const session of [minji, createClient(line.url, token)])
     await until('the session has ended', () => hasEnded(session));
-  assert.deepEqual(await stored(first.page), []);
+  assert.deepEqual(await stored(first.page), ['madang.deviceKeys']);
+  assert.doesNotMatch(await first.page.evaluate(() => localStorage.getItem('madang.deviceKeys')), /minji/);
 });
 
 test('somebody is online as long as one of the tabs is in sight', async (t) => {

@@ -72,6 +72,7 @@ export const token = {
   forget() {
     browser.forget(TOKEN);
     browser.forget(TOKEN_USER);
+    browser.forget(FIRST_RUN);
     browser.forget(AWAITED_PROOF);
   },
   /** The user to whom a token belongs, once the server has said so. */
