@@ -175,7 +175,9 @@ fn the_audit_log_loses_only_old_sends_of_keys_and_only_if_asked() -> Script {
         let all = ["room_made", "sent", "member_added", "finished"];
 
         cluster.tune(&[("retention.audit_sends_days", 7)]).await;
+        cluster.stop(node).await;
         cluster.set_clock(node, 10 * 86_400_000);
+        cluster.start_and_wait(node).await;
         sleep(LOOKED).await;
         assert_eq!(deeds().await, all, "the clock may be wrong");
         cluster.tune(&[("retention.audit_sends_days", 0)]).await;
