@@ -18,6 +18,8 @@ use crate::timeline::complain;
 const CONTROL: Operation = Operation::CreateLink;
 /// A key begins with its shard, its generation and its table.
 const TABLE_AT: usize = 6;
+/// The user whose rows the canary writes every few seconds.
+const CANARY: &[u8] = b"0-madang-canary.";
 
 pub(super) async fn check(cluster: SimCluster, table: &Table) {
     let caller = Caller::new(cluster.any().url()).await;
@@ -53,13 +55,14 @@ pub(super) async fn check(cluster: SimCluster, table: &Table) {
     }
 }
 
-/// All keys and values but those about a raft group itself, which every logged command changes.
+/// All keys and values but the canary's and those about a raft group itself, which every logged command changes.
 fn stored_rows(cluster: SimCluster) -> BTreeSet<(Vec<u8>, Vec<u8>)> {
     let node = cluster.any().node().expect("a node");
     let store = node.cluster().expect("a started node").state_store();
     let (mut rows, shards) = (BTreeSet::new(), KeyRange { from: vec![0], to: vec![u8::MAX] });
     let mut keep = |key: &[u8], value: &[u8]| {
-        if key.get(TABLE_AT).is_some_and(|&number| number > table::id::SHARD) {
+        let is_of_canary = key.windows(CANARY.len()).any(|part| part == CANARY);
+        if !is_of_canary && key.get(TABLE_AT).is_some_and(|&number| number > table::id::SHARD) {
             rows.insert((key.to_vec(), value.to_vec()));
         }
         ControlFlow::Continue(())
