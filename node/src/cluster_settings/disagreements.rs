@@ -1,4 +1,4 @@
-//! What `madang status`, the log and the metric say of the settings. They name settings and machines, and never a value.
+//! What `madang status`, the log and the metric say of the settings. They show no text or list, which may be secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::machine::{BEFORE_RESTORE, SettingsMachine};
 use super::values::shared;
-use crate::config::{SettingScope, Strictest};
+use crate::config::{SettingScope, Strictest, ValueShape};
 
 /// How many machines a list names.
 const NAMED_MAX: usize = 8;
@@ -21,7 +21,7 @@ pub(super) struct Disagreement {
 }
 
 pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
-    let (deviations, mut found) = (machine.deviations(), Vec::new());
+    let (deviations, values, mut found) = (machine.deviations(), machine.values(), Vec::new());
     for setting in shared() {
         let (key, naming) = (setting.key, machine.naming(setting));
         let mut note = |machines: String, what: &str, advice: &str| {
@@ -48,7 +48,15 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
             _ => Some("each uses its own value; name one value, and only on nodes"),
         };
         if let Some(advice) = advice.filter(|_| sides.len() > 1) {
-            note(sides.join(" and "), "differs between", advice);
+            let in_force = match (setting.scope, setting.shape, values.get(key)) {
+                (
+                    SettingScope::Rule(_),
+                    ValueShape::Word(_) | ValueShape::Flag | ValueShape::Number { .. },
+                    Some(value),
+                ) => format!("it is {value}, since "),
+                _ => String::new(),
+            };
+            note(sides.join(" and "), "differs between", &format!("{in_force}{advice}"));
         }
         let removed = naming.keys().filter(|node| machine.facts.is_removed(**node));
         note(names(removed), "is left over from", "it holds until a node of the cluster names a value");

@@ -104,7 +104,7 @@ fn followed_settings(overview: &Overview) -> Vec<(&'static str, String)> {
     }
     by_nodes
         .iter()
-        .map(|(nodes, settings)| ("follow", format!("only nodes {nodes} name {}", settings.join(", "))))
+        .map(|(nodes, settings)| ("follow", format!("{}: named only on node {nodes}", settings.join(", "))))
         .collect()
 }
 
