@@ -20,6 +20,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::checked_http::{Http, HttpRequest};
 use crate::client::Client;
 use crate::mail;
 use crate::node::{PASSWORD, TestNode};
@@ -51,7 +52,7 @@ const LEFT_IN_ROOMS: [&str; 5] = [
     "unban: sheds the ban of banned",
 ];
 /// What these scopes are for. Only the audit log tells of it: neither the product nor a deleted account has an inbox.
-const LEFT_BY_KEYS: [&str; 8] = [
+const LEFT_BY_KEYS: [&str; 7] = [
     "moderate, unban: sheds the ban of banned",
     "bots, delete_bot: ends the token of spare untold",
     "bots, revoke_bot_token: ends the token of chef untold",
@@ -59,8 +60,6 @@ const LEFT_BY_KEYS: [&str; 8] = [
     "accounts, server_delete_user: ends the account hana untold",
     "accounts, server_delete_user: ends the token of banned untold",
     "accounts, server_delete_user: ends the token of hana untold",
-    // A limit: the ban from a room is on an account, and does not pass to the subject's next one.
-    "accounts, server_delete_user: sheds the ban of banned",
 ];
 
 /// Each is an operation, and the harm that it has done.
@@ -89,7 +88,7 @@ struct Standing {
 
 struct Scene {
     node: TestNode,
-    http: reqwest::Client,
+    http: Http,
     /// By operation: the method and the path.
     routes: BTreeMap<String, (Method, String)>,
     /// A token of each person, and of the bots.
@@ -142,7 +141,7 @@ fn product_token(subject: &str, ahead_s: u64) -> String {
 impl Scene {
     /// A server that needs an invitation. `owner` has the rooms and bots: `product`, or else it is Minji's role.
     async fn of(owner: &str) -> Self {
-        let (secrets, http) = (TempDir::new().unwrap(), reqwest::Client::new());
+        let (secrets, http) = (TempDir::new().unwrap(), Http::new());
         let (node, mut mailbox) = mail::with_mail(settings(&secrets)).await;
         let api: Value = http.get(node.url("/v1/openapi.json")).send().await.unwrap().json().await.unwrap();
         let mut routes = BTreeMap::new();
@@ -231,7 +230,7 @@ impl Scene {
             settings(config);
             config.auth.reauthenticate_after_ms = 1;
         };
-        self.http = reqwest::Client::new();
+        self.http = Http::new();
         self.node = TestNode::start_one(self.node.stop().await, change, &NoMail).await;
         self
     }
@@ -334,6 +333,11 @@ impl Scene {
         if user == "banned" {
             let bans = self.of_room("bans").await;
             now.bars.extend(items(&bans).any(|ban| ban["user"] == name).then_some("ban"));
+            // The list has the old name of somebody who came back.
+            if name != "banned" {
+                let joined = self.try_to(&token, "join", json!({ "room": self.aims["room"] })).await;
+                now.bars.extend(joined.is_err_and(|why| why == "banned").then_some("ban"));
+            }
         }
         if self.read(&token, "suspensions").await.is_null() {
             now.bars.insert("lack of a role");
@@ -448,8 +452,7 @@ impl Scene {
 
     /// What a text is good for, without a session.
     async fn opens(&self, secret: &str) -> Option<&'static str> {
-        let works =
-            async |request: reqwest::RequestBuilder| request.send().await.unwrap().status().is_success();
+        let works = async |request: HttpRequest| request.send().await.unwrap().status().is_success();
         if let Some(at) = secret.find("/v1/") {
             let url = self.node.url(&secret[at..]);
             let posts = works(self.http.post(&url).json(&json!({ "text": "still here" }))).await;
@@ -562,6 +565,29 @@ async fn a_suspension_by_the_staff_outlasts_a_deletion_by_a_key_until_it_is_lift
     assert_eq!(Client::open(&node).await.refused("connect", token).await, "suspended");
     restore(&operator(&node), UserId::parse("hana").unwrap()).await.unwrap().unwrap();
     assert_ne!(shop.ask("server_user", subject).await["user"], "hana");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_ban_of_a_deleted_account_holds_for_all_later_ones_of_its_subject_until_it_is_lifted() {
+    let node = node_with_issuer().await;
+    let mut root = node.newcomer("root").await;
+    let room = root.create_room("open", &[]).await;
+    let mut banned = json!(null);
+    for life in 0..4 {
+        let mut hana = connected(&node, &product_token("7", 10 * life)).await;
+        let her = json!({ "room": room, "user": hana.ask("me", json!({})).await["user"] });
+        if life > 1 {
+            assert_eq!(hana.refused("join", json!({ "room": room })).await, "banned");
+            assert_eq!(root.refused("invite", her).await, "banned");
+        } else if life == 1 {
+            root.ask("ban", her.clone()).await;
+            banned = her;
+        }
+        let deletion = Http::new().post(node.url("/v1/me/delete")).bearer_auth(&hana.token).json(&json!({}));
+        assert!(deletion.send().await.unwrap().status().is_success());
+    }
+    root.ask("unban", banned).await;
+    connected(&node, &product_token("7", 40)).await.ask("join", json!({ "room": room })).await;
 }
 
 /// The negative control.

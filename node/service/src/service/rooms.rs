@@ -4,6 +4,7 @@ pub(crate) mod bots;
 pub(crate) mod commands;
 pub(crate) mod default_rooms;
 pub(crate) mod directory;
+mod former_bans;
 pub(crate) mod invitations;
 pub(crate) mod links;
 pub(crate) mod list_counts;

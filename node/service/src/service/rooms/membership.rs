@@ -162,6 +162,7 @@ impl Service {
 
 impl Service {
     /// Refuses if there is no such user, or if the user would exceed the limit for rooms or for invitations.
+    /// Every way into a room passes here, so it also refuses for the ban of a former account.
     /// The two limits are separate, so that invitations from strangers do not prevent a user from joining
     /// rooms. Concurrent requests may exceed the limits a little: they only bound memory.
     pub(crate) async fn check_limits(
@@ -186,6 +187,7 @@ impl Service {
         if now == Some(MemberState::Joined) || now == Some(becomes) {
             return Ok(());
         }
+        self.check_former_bans(readers, row.bot_owner().unwrap_or(user), room).await?;
         let limit = match becomes {
             MemberState::Joined => self.0.options.rooms_per_user_max,
             MemberState::Invited => self.0.options.invitations_per_user_max,

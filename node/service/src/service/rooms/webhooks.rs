@@ -286,7 +286,9 @@ impl Service {
                     .await?
                     .is_some_and(|row| !validity::is_made_by(row.secret.0, kept))
             {
-                let why = "whoever made it has a new password: resume it if they meant to make it".to_owned();
+                let why =
+                    "whoever made it has a new password or a revoked key: resume it if they meant to make it"
+                        .to_owned();
                 let fail = RoomOp::Webhook(WebhookOp::Fail { webhook, why, off_after_ms: 0 });
                 let _room_is_gone = self.0.rooms.decide(room, &UserId::of_webhooks(), fail).await?;
             }
