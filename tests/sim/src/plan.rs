@@ -19,6 +19,8 @@ pub(crate) const MACHINES_MAX: u8 = 7;
 /// The most nodes of a cluster.
 pub(crate) const NODES_MAX: u8 = 64;
 const SHARDS: &str = "raft.shards";
+/// Seeds switch these limits off: their host is an admin, whom a clock that jumps by a year would log out.
+const LASTING_STAFF: [&str; 2] = ["auth.staff_session_idle_ms", "auth.staff_session_age_ms"];
 const REPLICATION: &str = "raft.replication";
 /// Seeds up to this one always name a number of shards. The kept seeds are among them.
 const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
@@ -102,7 +104,8 @@ impl Plan {
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
             stop_ms_max: 1_000,
-            settings: settings(dice, seed),
+            settings: [settings(dice, seed), LASTING_STAFF.map(|key| (key, "0".to_owned())).to_vec()]
+                .concat(),
             limits: Some(SmallLimits {
                 feed_batches_max: dice.pick(&[2, 8, 1_024]),
                 log_entries_kept: dice.pick(&[0, 8, 500]),

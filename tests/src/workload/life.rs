@@ -184,14 +184,24 @@ impl Life {
         let (company, me) = (&self.company, &self.session.person);
         let answered = match how {
             LostRight::NewPassword => self.change_password().await,
-            LostRight::Suspension => {
-                company.post(&company.host, (&format!("/v1/suspensions/{}", me.user), &json!({})), &[]).await
-            }
+            LostRight::Suspension => self.suspend().await,
             _ => company.post(me, ("/v1/logout", &json!({})), &["unauthenticated"]).await,
         };
         if let Some((_, node)) = answered {
             self.session.note(node, Told::SessionEnded(how));
         }
+    }
+
+    /// After a jump of the cluster's clock, the host's login is no fresh proof any more.
+    async fn suspend(&self) -> Option<(Value, NodeIndex)> {
+        let (company, path) = (&self.company, format!("/v1/suspensions/{}", self.session.person.user));
+        if let Some(done) =
+            company.post(&company.host, (&path, &json!({})), &["reauthentication_required"]).await
+        {
+            return Some(done);
+        }
+        company.post(&company.host, ("/v1/me/reauthenticate", &json!({ "password": PASSWORD })), &[]).await?;
+        company.post(&company.host, (&path, &json!({})), &[]).await
     }
 
     async fn change_password(&self) -> Option<(Value, NodeIndex)> {
