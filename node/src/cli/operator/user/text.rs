@@ -88,16 +88,18 @@ pub(super) fn password(report: &PasswordReport) -> String {
     format!("{}\n", report.password)
 }
 
+const DEADLINE: &str = "With auth.strong_passwords it works for 7 days.";
+
 /// What to do with a new password.
 pub(super) fn new_password_note(user: &UserId) -> String {
     format!(
-        "This is the new password of {user}. All devices are logged out. It can be changed in the account view.\n"
+        "This is the new password of {user}. All devices are logged out. It can be changed in the account view. {DEADLINE}\n"
     )
 }
 
 /// What to do with the password of a new account.
 pub(super) fn added_note(user: &UserId) -> String {
-    format!("{user} can log in with this password, and change it in the account view.\n")
+    format!("{user} can log in with this password, and change it in the account view. {DEADLINE}\n")
 }
 
 /// Only the address, or the code, so that a script can take it as it is.
