@@ -104,7 +104,7 @@ pub struct CallbackQuery {
 
 /// What a login is for.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-enum Purpose {
+enum LoginPurpose {
     #[default]
     NewSession,
     FreshProof,
@@ -117,7 +117,7 @@ struct PendingLogin {
     nonce: String,
     verifier: String,
     #[serde(default)]
-    purpose: Purpose,
+    purpose: LoginPurpose,
     until_ms: u64,
 }
 
@@ -128,7 +128,7 @@ struct VouchedUser {
     user_name: Option<String>,
     display_name: Option<String>,
     #[serde(default)]
-    purpose: Purpose,
+    purpose: LoginPurpose,
     until_ms: u64,
 }
 
@@ -182,18 +182,18 @@ impl OpenIdLogin {
 
     /// Begins a login.
     pub async fn begin(&self, now_ms: u64) -> Result<LoginStep, LoginError> {
-        self.begin_for(Purpose::NewSession, now_ms).await
+        self.begin_for(LoginPurpose::NewSession, now_ms).await
     }
 
     /// Begins a login in which the provider asks who the user is, even if it still knows the browser.
     pub async fn begin_again(&self, now_ms: u64) -> Result<LoginStep, LoginError> {
-        self.begin_for(Purpose::FreshProof, now_ms).await
+        self.begin_for(LoginPurpose::FreshProof, now_ms).await
     }
 
-    async fn begin_for(&self, purpose: Purpose, now_ms: u64) -> Result<LoginStep, LoginError> {
+    async fn begin_for(&self, purpose: LoginPurpose, now_ms: u64) -> Result<LoginStep, LoginError> {
         let more: &[(&str, &str)] = match purpose {
-            Purpose::NewSession => &[],
-            Purpose::FreshProof => &[("prompt", "login"), ("max_age", "0")],
+            LoginPurpose::NewSession => &[],
+            LoginPurpose::FreshProof => &[("prompt", "login"), ("max_age", "0")],
         };
         let random = || URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>());
         let (state, nonce, verifier) = (random(), random(), random());
@@ -238,17 +238,17 @@ impl OpenIdLogin {
 
     /// For whom the provider vouched.
     pub fn vouched(&self, cookie: &str, now_ms: u64) -> Result<VouchedIdentity, LoginError> {
-        self.vouched_for(Purpose::NewSession, cookie, now_ms)
+        self.vouched_for(LoginPurpose::NewSession, cookie, now_ms)
     }
 
     /// The same after [`Self::begin_again`].
     pub fn vouched_again(&self, cookie: &str, now_ms: u64) -> Result<VouchedIdentity, LoginError> {
-        self.vouched_for(Purpose::FreshProof, cookie, now_ms)
+        self.vouched_for(LoginPurpose::FreshProof, cookie, now_ms)
     }
 
     fn vouched_for(
         &self,
-        purpose: Purpose,
+        purpose: LoginPurpose,
         cookie: &str,
         now_ms: u64,
     ) -> Result<VouchedIdentity, LoginError> {
@@ -279,7 +279,7 @@ impl OpenIdLogin {
         claims.check_login(client, &pending.nonce)?;
         // A provider that names no time is believed.
         let earliest_ms = pending.until_ms.saturating_sub(LOGIN_MS + CLOCK_SKEW_MS);
-        if pending.purpose == Purpose::FreshProof
+        if pending.purpose == LoginPurpose::FreshProof
             && claims.authenticated_ms().is_some_and(|at_ms| at_ms < earliest_ms)
         {
             return Err(LoginError::Denied("it has not asked the user again (auth_time)".to_owned()));
