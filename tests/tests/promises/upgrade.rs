@@ -112,7 +112,8 @@ async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_whi
     let Some(old) = Release::find(PREVIOUS) else { return };
     let (mut cluster, chat) = chat_on(&old).await;
     for node in 0..cluster.len() {
-        assert_versions(&cluster, node, "0.3.0", 12).await;
+        // It reports the version that `deploy/release-before.sh` has built it with.
+        assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 12).await;
         restart(&mut cluster, node, None, &chat).await;
     }
     roll(&mut cluster, Some(&old.madang), &chat).await;

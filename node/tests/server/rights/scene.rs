@@ -231,7 +231,8 @@ impl<'a> Scene<'a> {
             "invitation to the room" => self.may("guest", "join", room).await,
             "invitation to sign up" => self.signs_up("new", &self.kept["invitation"]).await.is_some(),
             "webhook: posts to the room" => {
-                let post = Http::new().post(text(&self.kept["webhook"])).body("text=hello");
+                let url = text(&self.kept["webhook"]).replace("https://chat.example.org", &self.node.url(""));
+                let post = Http::new().post(url).body("text=hello");
                 is_granted(&post.send().await.unwrap())
             }
             "webhook: receives events" => self.webhook_hears().await,
