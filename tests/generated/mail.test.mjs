@@ -101,7 +101,11 @@ test('a reset link comes by STARTTLS, with no words of the user before it', asyn
   const link = linkIn(mail, 'reset');
   assert.equal((await anybody.post('reset-links/use', { link, password: 'battery staple' })).user, 'minji');
   await anybody.post('login', { user: 'minji', password: 'battery staple' });
-  await counted(node, 'sent', 2);
+  const notice = await next();
+  assert.deepEqual([notice.encrypted, notice.to], [true, [ADDRESS]]);
+  assert.match(notice.text, /^Your password was reset with a link/);
+  assert.ok(!notice.text.includes(NAME) && !notice.text.includes(link), notice.text);
+  await counted(node, 'sent', 3);
   for (const secret of [link, ADDRESS, SMTP_PASSWORD]) assert.ok(!node.said().includes(secret), secret);
 });
 
