@@ -75,7 +75,7 @@ async fn a_cluster_of_format_11_goes_there_and_back_too() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_format_12_goes_there_and_back_too() {
-    goes_there_and_back(PREVIOUS, "0.3.0", 12).await;
+    goes_there_and_back(PREVIOUS, &format!("0.0.0-of-{PREVIOUS}"), 12).await;
 }
 
 async fn assert_gateway_refused(cluster: &mut TestCluster, cause: &str) {
