@@ -8,8 +8,14 @@ export const NOT_RUN = {
   'tests/generated/reference.test.mjs': 'It checks that generated pages are up to date. Their examples are run.',
 };
 
-/** Like the first of those, but in a file that is run. Any new operation makes it fail. */
-export const NOT_COUNTED = ['the calls of the Python package are those of the node'];
+/** Tests in files that are run, whose result says nothing either. */
+export const NOT_COUNTED = [
+  // It checks that generated calls are up to date, so any new operation makes it fail.
+  'the calls of the Python package are those of the node',
+  // It waits for a count of exactly two mails, and races with the third: the notice of the reset, which closes a hole.
+  // Today's test of this name has the same steps, and receives that notice too.
+  'a reset link comes by STARTTLS, with no words of the user before it',
+];
 
 /**
  * By commit: the `tests` that fail, and the places in the `examples` of the API reference that differ. `says` matches the
