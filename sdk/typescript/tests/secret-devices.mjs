@@ -109,7 +109,7 @@ export class Device {
     this.died = new Promise((resolve) => {
       this.#stop = () => {
         isDead = true;
-        secrets.close();
+        void secrets.close();
         client.close();
         resolve();
       };

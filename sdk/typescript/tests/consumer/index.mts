@@ -15,7 +15,7 @@ class Unused {
 
 const client = new Client(['http://127.0.0.1:1'], { WebSocket: Unused, storage: fileStorage('unsent') });
 
-new SecretRooms(client, { storage: folderSecrets('secrets') }).close();
+void new SecretRooms(client, { storage: folderSecrets('secrets') }).close();
 
 export const kinds: [EventKind, Act] = [
   { kind: 'deleted', target: 2 },
