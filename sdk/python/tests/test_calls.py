@@ -1,12 +1,14 @@
+import asyncio
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from aiohttp import web
+from aiohttp import SocketTimeoutError, web
 from fake_node import problem, serving
 from standardwebhooks.webhooks import Webhook
 
 from madang import Madang, MadangError, verify_webhook
+from madang.transport import Transport
 
 pytestmark = pytest.mark.anyio
 
@@ -68,6 +70,32 @@ async def test_what_was_not_done_is_repeated_while_patience_lasts() -> None:
         assert (refused.value.name, refused.value.retry_after_ms) == ("rate_limited", 60_000)
         with pytest.raises(MadangError, match="bad_response"):
             await chat.me()
+
+
+async def test_requests_that_wait_for_a_slow_line_are_sent_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("madang.transport.SILENCE_S", 0.05)
+    line, cids = asyncio.Lock(), []
+
+    async def node(request: web.Request) -> web.Response:
+        cids.append((await request.json())["cid"])
+        async with line:
+            await asyncio.sleep(0.01)
+        return web.json_response({})
+
+    async with serving(node) as url, Madang(url, key="k") as chat:
+        await asyncio.gather(*(chat.server_send("r", text="x" * 16_000) for _ in range(20)))
+    assert len(cids) == 20
+
+
+async def test_the_time_for_a_slow_line_leaves_the_next_node_its_turn() -> None:
+    transport = Transport(["http://silent", "http://working"], "k", patience_s=0)
+
+    async def attempt(url: str) -> str:
+        if url == "http://silent":
+            raise MadangError("no_response", url, temporary=True) from SocketTimeoutError()
+        return url
+
+    assert await transport.retry(attempt, repeatable=True, line_s=60) == "http://working"
 
 
 def test_a_changed_old_or_unsigned_request_of_a_webhook_is_refused() -> None:

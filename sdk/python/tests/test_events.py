@@ -69,3 +69,22 @@ async def test_after_a_limited_resume_only_rooms_with_news_are_read() -> None:
     second = [connected("c1", resume="limited"), {"event": event("a", 5)}, {"event": event("a", 6)}]
     events, _, read = await heard([first, second], {"a": 5, "b": 6, "quiet": 2})
     assert (events, read) == ("a3 a4 a5 b3 b4 b5 b6 a6", {"a", "b"})
+
+
+async def test_a_drain_is_followed_before_the_other_given_addresses() -> None:
+    visited: list[str] = []
+
+    async def node(request: web.Request) -> web.StreamResponse:
+        visited.append(f"http://{request.host}")
+        drains = [{"drain": {"reconnect_after_ms": 1, "nodes": nodes}} for nodes in ([target], [])]
+        return (await push(request, connected(resume="ok"), *drains[len(visited) - 1 :], code=3502))[0]
+
+    async with (
+        serving(node) as first,
+        serving(node) as second,
+        serving(node) as target,
+        Madang([first, second], token="t") as bot,
+    ):
+        with pytest.raises(MadangError, match="revoked"):
+            await anext(bot.events(Position("c0", {}, START_MS)))
+    assert visited == [first, target, target]

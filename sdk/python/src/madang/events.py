@@ -72,9 +72,9 @@ async def _read(
                 elif connected := frame.get("connect"):
                     silence_s = connected["ping_ms"] / 1000 + SILENCE_S
                     transport.text_bytes_max = connected["limits"]["text_bytes_max"]
-                    transport.learn(connected["nodes"])
+                    transport.addresses.recommend(connected["nodes"])
                 elif drain := frame.get("drain"):
-                    transport.learn(drain["nodes"])
+                    transport.addresses.redirect(drain["nodes"])
                     raise MadangError("draining", "the node is stopping", True, drain["reconnect_after_ms"])
                 yield frame
     except (aiohttp.ClientError, OSError) as error:
@@ -98,7 +98,7 @@ class Listener:
 
     async def events(self) -> AsyncGenerator[Event]:
         while True:
-            url = self._transport.url
+            url = self._transport.addresses.current
             try:
                 async with frames(self._transport, url, self._position.cursor) as received:
                     async for event in self._events_of(received):
@@ -108,7 +108,8 @@ class Listener:
                 if not error.temporary:
                     raise
                 log.log(logging.WARNING if self._failures else logging.INFO, "connecting again after %s", error)
-                self._transport.give_up(url)
+                if error.name != "draining":
+                    self._transport.addresses.give_up(url)
                 pause_s = pause_after(error, self._failures)
             finally:
                 self._online.clear()

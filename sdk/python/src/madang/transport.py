@@ -10,35 +10,38 @@ from typing import Any, TypeVar
 import aiohttp
 from yarl import URL
 
+from .addresses import Addresses
 from .errors import MadangError
 
 T = TypeVar("T")
 
 NOTHING_DONE = frozenset({"unreachable", "rate_limited", "overloaded", "slow_mode"})
 """After these errors every request can be repeated."""
-SAME_NODE = frozenset({"rate_limited", "slow_mode", "out_of_order"})
-"""Temporary errors that say nothing against the node."""
+SAME_NODE = frozenset({"rate_limited", "slow_mode", "out_of_order", "draining"})
+"""Temporary errors that say nothing against the node. With `draining` it has named the next one."""
 SILENCE_S = 10
 """A node that is silent for so long is given up. It starts no attempt later than 5 s after a request."""
+CONNECT_S = 3
+SLOW_BYTES_PER_S = 8_000
+"""The system takes a body long before the line has carried it. A node counts as silent once this line would have."""
+LINE_MAX_S = 300
 
 
 class Transport:
     """The nodes, the connections to them, and the credential. A client shares it with its `as_user` views."""
 
     def __init__(self, urls: Sequence[str], credential: str, patience_s: float) -> None:
-        if not urls or any(URL(url).scheme not in ("http", "https") for url in urls):
-            raise ValueError(f"give one or more addresses such as http://127.0.0.1:7300, not {urls!r}")
+        self.addresses = Addresses(urls)
         self.credential = credential
         self.patience_s = patience_s
         self.text_bytes_max: int | None = None
-        self._given = [url.rstrip("/") for url in urls]
-        self._urls = list(self._given)
+        self._bytes_under_way = 0
         self._session: aiohttp.ClientSession | None = None
 
     @property
     def session(self) -> aiohttp.ClientSession:
         if self._session is None:
-            timeout = aiohttp.ClientTimeout(sock_connect=3, sock_read=SILENCE_S)
+            timeout = aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S)
             self._session = aiohttp.ClientSession(timeout=timeout, cookie_jar=aiohttp.DummyCookieJar())
         return self._session
 
@@ -47,30 +50,22 @@ class Transport:
         if session is not None:
             await session.close()
 
-    @property
-    def url(self) -> str:
-        return self._urls[0]
+    async def retry(self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool, line_s: float = 0) -> T:
+        """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over.
 
-    def learn(self, nodes: Sequence[str]) -> None:
-        """Adds the nodes that the cluster recommends, in place of those that it recommended before."""
-        self._urls = list(dict.fromkeys([self.url, *self._given, *nodes]))
-
-    def give_up(self, url: str) -> None:
-        """Goes on to the next node, unless another request has done so already."""
-        if self.url == url:
-            self._urls.append(self._urls.pop(0))
-
-    async def retry(self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool) -> T:
-        """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over."""
+        The `line_s` that a silent node got for a slow line leave the next node its turn.
+        """
         end = time.monotonic() + self.patience_s
         failures = 0
         while True:
-            url = self.url
+            url = self.addresses.current
             try:
                 return await attempt(url)
             except MadangError as error:
                 if error.temporary and error.name not in SAME_NODE:
-                    self.give_up(url)
+                    self.addresses.give_up(url)
+                if isinstance(error.__cause__, aiohttp.SocketTimeoutError):
+                    end, line_s = end + line_s, 0
                 pause_s = pause_after(error, failures)
                 may_repeat = error.temporary and (repeatable or error.name in NOTHING_DONE)
                 if not may_repeat or time.monotonic() + pause_s > end:
@@ -87,9 +82,10 @@ class Transport:
 
         async def attempt(url: str) -> bytes:
             address = URL(url + target, encoded=True)
+            timeout = aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S + line_s)
             try:
                 async with self.session.request(
-                    method, address, headers=headers, data=body, allow_redirects=False
+                    method, address, headers=headers, data=body, allow_redirects=False, timeout=timeout
                 ) as response:
                     content = await response.read()
             except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
@@ -100,7 +96,15 @@ class Transport:
                 raise _refusal(url, response.status, content)
             return content
 
-        return await self.retry(attempt, repeatable=repeatable)
+        size = len(body or b"")
+        self._bytes_under_way += size
+        try:
+            # Requests that begin together share the line, so all are counted first.
+            await asyncio.sleep(0)
+            line_s = min(self._bytes_under_way / SLOW_BYTES_PER_S, LINE_MAX_S)
+            return await self.retry(attempt, repeatable=repeatable, line_s=line_s)
+        finally:
+            self._bytes_under_way -= size
 
 
 def pause_after(error: MadangError, failures: int) -> float:
