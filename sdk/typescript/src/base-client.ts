@@ -71,6 +71,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
         this.emit('push', { name, body } as Events['push']);
       },
     });
+    this.connection.addresses.recommend(this.settings.knownUrls);
     this.calls = new Calls(this.connection, this.settings);
     this.#typing = new TypingNotices(this.calls.call);
     this.#presses = new Presses(this.calls.call);
@@ -99,6 +100,11 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** The address of the node that is connected, or the next one to try, without a slash at the end. */
   get url(): string {
     return this.connection.addresses.current;
+  }
+
+  /** All addresses that the client knows, in the order in which it would try them. */
+  get urls(): readonly string[] {
+    return this.connection.addresses.all;
   }
 
   /** Set by `signUp` and `logIn`. Keep it, also after a logout, and send it as `device_key` with the user's next login. */

@@ -8,6 +8,8 @@ import { canShareTabs } from './tabs/tab-group.js';
 export interface ClientOptions {
   /** The class of WebSockets. Node.js has none before version 22: give that of the package `ws`. */
   WebSocket?: WebSocketClass;
+  /** `client.urls` of an earlier run. They are tried too, until a node recommends others. */
+  knownUrls?: readonly string[];
   /** Gets a new token when the server no longer takes the old one. Without it the client closes then. */
   renewToken?: RenewToken;
   /**
@@ -20,7 +22,10 @@ export interface ClientOptions {
    * delivered. Default: in memory.
    */
   storage?: OutboxStorage;
-  /** How long a call may take, with its repeats and the wait for a connection. Default: 20,000. */
+  /**
+   * How long a call may take, with its repeats and the wait for a connection. The wait behind earlier calls on a slow line
+   * does not count. Default: 20,000.
+   */
   timeoutMs?: number;
   /** Calls that wait for an answer. One more is `too_many_calls`. Default: 1,000. */
   callsMax?: number;
@@ -44,6 +49,7 @@ export function settings(options: ClientOptions): Settings {
     throw new TypeError('this platform has no WebSocket: give a class in the option `WebSocket`, such as that of `ws`');
   return {
     WebSocket,
+    knownUrls: options.knownUrls ?? [],
     renewToken: options.renewToken,
     // Newer releases of Node.js have locks too, but no tabs.
     shareConnection: options.shareConnection === true && globalThis.document !== undefined && canShareTabs(),

@@ -6,7 +6,8 @@ import { request as ask, createServer } from 'node:http';
 import { connect } from 'node:net';
 import { after, before, test } from '../../../tests/browser/harness.mjs';
 import { startNode } from '../../../tests/browser/node.mjs';
-import { clientFor, newUser, until } from './people.mjs';
+import { freePorts } from '../../../tests/browser/ports.mjs';
+import { clientFor, newUser, onNode20, until } from './people.mjs';
 
 let node;
 let session;
@@ -78,3 +79,19 @@ test('one wrong address among right ones stops nothing', async (t) => {
   const proxy = await proxyFor(t, '/chat');
   await clientFor(t, [`${node.url}/v1`, proxy.url]).connect(session);
 });
+
+for (const [name, { WebSocket }] of Object.entries({ 'Node.js': globalThis, ws: onNode20 }))
+  test(`with the WebSocket of ${name}, an address that refuses is left at once`, async (t) => {
+    const [port] = await freePorts(1);
+    const client = clientFor(t, `http://127.0.0.1:${port}`, { WebSocket, knownUrls: [node.url] });
+    const began = Date.now();
+    const left = new Promise((resolve) =>
+      client.on('state', ({ state }) => state === 'waiting' && resolve(Date.now())),
+    );
+    const connected = client.connect(session);
+    connected.catch(() => {});
+    const tookMs = (await left) - began;
+    assert.ok(tookMs < 3_000, `${tookMs} ms`);
+    await connected;
+    assert.equal(client.urls[0], node.url);
+  });

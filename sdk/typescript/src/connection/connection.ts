@@ -187,8 +187,10 @@ export class Connection {
     try {
       this.#socket = this.#open();
     } catch (error) {
-      // The platform does not allow this address: a page on https none on http.
-      return this.stop(asMadangError(error));
+      // The platform does not allow this address: a page on https none on http, and none that its policy lacks.
+      if (this.addresses.isOwn) return this.stop(asMadangError(error));
+      this.#state = { state: 'connecting' };
+      return this.#lost();
     }
     this.#watchSilence();
     this.#enter({ state: 'connecting' });

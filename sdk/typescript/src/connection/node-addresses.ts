@@ -1,4 +1,4 @@
-// The addresses of the cluster's nodes. One of them is current.
+// The addresses of the cluster's nodes. One of them is current. The rules are in docs/protocol.md, "Choosing an address".
 
 /** Addresses are those for HTTP, without a slash at the end: `https://chat-2.example.org`. */
 export class NodeAddresses {
@@ -22,6 +22,11 @@ export class NodeAddresses {
     return [...this.#all.slice(this.#at), ...this.#all.slice(0, this.#at)];
   }
 
+  /** Whether the application has named the current address, and not only a node. */
+  get isOwn(): boolean {
+    return this.#own.includes(this.current);
+  }
+
   /** Another tab is connected to the first of these, and knows the others. */
   follow(all: readonly string[]): void {
     this.#all = all;
@@ -38,7 +43,7 @@ export class NodeAddresses {
   redirect(nodes: readonly string[]): void {
     const targets = this.#reachable(nodes);
     if (targets.length === 0) return;
-    this.#all = unique([...targets, ...this.#all]);
+    this.#all = unique([...targets, ...this.all]);
     this.#at = 0;
   }
 
@@ -50,11 +55,20 @@ export class NodeAddresses {
   /** Never leaves TLS: a token would be readable, and browsers refuse it anyway. */
   #reachable(nodes: readonly string[]): string[] {
     const secure = this.#own.every((url) => url.startsWith('https:'));
-    return nodes.map(normal).filter((url) => !secure || url.startsWith('https:'));
+    return nodes.flatMap(usable).filter((url) => !secure || url.startsWith('https:'));
   }
 }
 
 const unique = (urls: readonly string[]) => [...new Set(urls)];
+
+/** One node with a wrong `http.advertise` must not keep clients from the others. */
+function usable(address: string): string[] {
+  try {
+    return [normal(address)];
+  } catch {
+    return [];
+  }
+}
 
 function normal(address: string): string {
   const url = new URL(address);

@@ -1,6 +1,7 @@
 // One WebSocket: commands with their answers, and pushes. It never connects again; `Connection` does.
 
-import { MadangError, offline, timedOut } from '../errors.js';
+import { MadangError } from '../errors.js';
+import { PendingCommands } from './pending-commands.js';
 
 /** The class `WebSocket` of browsers and of Node.js from version 22 on, or that of the packages `ws` and `undici`. */
 export type WebSocketClass = new (url: string, protocols?: string) => WebSocketLike;
@@ -21,13 +22,6 @@ export interface SocketEvents {
   onClose(code: number): void;
 }
 
-interface Command {
-  operation: string;
-  resolve(answer: unknown): void;
-  reject(error: MadangError): void;
-  timer: ReturnType<typeof setTimeout>;
-}
-
 /** Until the server has named its own limit. */
 const FRAME_BYTES_MAX = 65_536;
 /** What a browser reports if the connection ended without a close frame. */
@@ -37,7 +31,10 @@ export class Socket {
   frameBytesMax = FRAME_BYTES_MAX;
   readonly #socket: WebSocketLike;
   readonly #events: SocketEvents;
-  readonly #commands = new Map<number, Command>();
+  readonly #commands = new PendingCommands((sentAt) => {
+    // Not even a ping came: the connection is dead.
+    if (this.#heardAt < sentAt) this.#ended(BROKEN);
+  });
   #nextId = 1;
   #heardAt = Date.now();
   #open = true;
@@ -45,11 +42,15 @@ export class Socket {
   constructor(url: string, WebSocket: WebSocketClass, events: SocketEvents) {
     this.#events = events;
     this.#socket = new WebSocket(url, 'madang.v1+json');
-    this.#socket.onopen = () => events.onOpen();
+    this.#socket.onopen = () => {
+      // From now on `onclose` follows, with the server's code. Without a handler `ws` throws.
+      this.#socket.onerror = () => {};
+      events.onOpen();
+    };
     this.#socket.onmessage = ({ data }: { data: unknown }) => this.#receive(String(data));
     this.#socket.onclose = ({ code }: { code: number }) => this.#ended(code);
-    // `onclose` follows. Without a handler `ws` throws.
-    this.#socket.onerror = () => {};
+    // No `onclose` follows if Node.js is refused, or if a page's policy forbids the address.
+    this.#socket.onerror = () => this.#ended(BROKEN);
   }
 
   /** For how long the server has said nothing. By the wall clock, so that it counts a device's sleep. */
@@ -67,28 +68,14 @@ export class Socket {
     const id = this.#nextId++;
     const frame = JSON.stringify({ id, [operation]: request });
     if (bytesOf(frame) > this.frameBytesMax) return Promise.reject(tooLarge(operation, this.frameBytesMax));
-    return new Promise((resolve, reject) => {
-      const sentAt = Date.now();
-      const timer = setTimeout(() => {
-        this.#commands.delete(id);
-        reject(timedOut(operation));
-        // Not even a ping came: the connection is dead.
-        if (this.#heardAt < sentAt) this.#ended(BROKEN);
-      }, timeoutMs);
-      this.#commands.set(id, { operation, resolve, reject, timer });
-      this.#socket.send(frame);
-    });
+    return this.#commands.add(id, operation, timeoutMs, () => this.#socket.send(frame));
   }
 
   close(): void {
     this.#open = false;
     this.#socket.onopen = this.#socket.onmessage = this.#socket.onclose = null;
     this.#socket.close();
-    for (const { reject, timer } of this.#commands.values()) {
-      clearTimeout(timer);
-      reject(offline());
-    }
-    this.#commands.clear();
+    this.#commands.break();
   }
 
   #ended(code: number): void {
@@ -112,16 +99,15 @@ export class Socket {
   #hear({ id, error, ...rest }: Record<string, unknown>): void {
     if (typeof id === 'number') return this.#answer(id, error, rest);
     const [name] = Object.keys(rest);
+    if (name !== undefined) this.#commands.pushed();
     // An empty object is a ping. It is answered here, where no hidden tab delays it.
     if (name !== undefined) this.#events.onPush(name, rest[name]);
     else if (error === undefined) this.#socket.send('{}');
   }
 
   #answer(id: number, error: unknown, rest: Record<string, unknown>): void {
-    const command = this.#commands.get(id);
+    const command = this.#commands.take(id);
     if (command === undefined) return;
-    this.#commands.delete(id);
-    clearTimeout(command.timer);
     if (error === undefined) command.resolve(rest[command.operation]);
     else command.reject(new MadangError(error as ConstructorParameters<typeof MadangError>[0]));
   }

@@ -1,57 +1,35 @@
 // Commands that go through the connection of another tab.
 
-import { MadangError, NotSent, offline, timedOut } from '../errors.js';
+import { PendingCommands } from '../connection/pending-commands.js';
+import { MadangError, NotSent } from '../errors.js';
 import type { Answer, Broadcast, Command } from './broadcast.js';
-
-interface Waiting {
-  resolve(answer: unknown): void;
-  reject(error: Error): void;
-  timer: ReturnType<typeof setTimeout>;
-}
 
 /** Commands of all other tabs that the holder sends at a time. */
 const SERVED_MAX = 1_000;
 
 /** The side of the tab that asks. */
-export class RemoteCommands {
+export class RemoteCommands extends PendingCommands {
   readonly #tab: string;
   readonly #tell: (command: Command) => void;
-  readonly #waiting = new Map<number, Waiting>();
   #nextId = 1;
 
   constructor(tab: string, tell: (command: Command) => void) {
+    super();
     this.#tab = tab;
     this.#tell = tell;
   }
 
   send(command: string, request: unknown, timeoutMs: number): Promise<unknown> {
     const id = this.#nextId++;
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        this.#waiting.delete(id);
-        reject(timedOut(command));
-      }, timeoutMs);
-      this.#waiting.set(id, { resolve, reject, timer });
-      this.#tell({ command, request, tab: this.#tab, id, untilMs: Date.now() + timeoutMs });
-    });
+    const untilMs = Date.now() + timeoutMs;
+    return this.add(id, command, timeoutMs, () => this.#tell({ command, request, tab: this.#tab, id, untilMs }));
   }
 
   settle(answer: Answer): void {
-    const waiting = answer.tab === this.#tab ? this.#waiting.get(answer.id) : undefined;
+    const waiting = answer.tab === this.#tab ? this.take(answer.id) : undefined;
     if (waiting === undefined) return;
-    this.#waiting.delete(answer.id);
-    clearTimeout(waiting.timer);
     if ('answer' in answer) waiting.resolve(answer.answer);
     else waiting.reject(answer.wasSent ? new MadangError(answer.error) : new NotSent());
-  }
-
-  /** The tab with the connection is gone, and its answers with it. */
-  break(): void {
-    for (const { reject, timer } of this.#waiting.values()) {
-      clearTimeout(timer);
-      reject(offline());
-    }
-    this.#waiting.clear();
   }
 }
 

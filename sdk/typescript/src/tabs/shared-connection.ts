@@ -308,6 +308,7 @@ export class SharedConnection implements ClientConnection {
       return;
     }
     this.#place = news.at;
+    if ('push' in news) this.#commands.pushed();
     if ('push' in news) this.#options.onPush(...news.push);
     else if ('cursor' in news) this.#cursor = news.cursor;
     else if ('token' in news) this.#use(news.token, this.#token);

@@ -86,6 +86,23 @@ test('a draining node is left for the one it names, after its delay', async (t) 
   assert.equal(last().url, 'ws://b:1/v1/ws');
 });
 
+test('a recommended address that the platform forbids is passed over', async (t) => {
+  const { FakeSocket, last } = fakeSockets();
+  class Strict extends FakeSocket {
+    constructor(url) {
+      if (url.startsWith('ws://b')) throw new Error('the operation is insecure');
+      super(url);
+    }
+  }
+  startConnection(t, { WebSocket: Strict });
+  await last().welcome();
+  last().say({ drain: { reconnect_after_ms: 0, nodes: ['http://b:1', 'http://c:1'] } });
+  last().onclose({ code: 4000 });
+  t.mock.timers.tick(500);
+  t.mock.timers.tick(500);
+  assert.equal(last().url, 'ws://c:1/v1/ws');
+});
+
 test('a socket that died while the device slept is found before a command is sent on it', async (t) => {
   const { connection, last, states } = startConnection(t);
   await last().welcome();
