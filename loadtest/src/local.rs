@@ -16,10 +16,13 @@ mod operator_command;
 
 mod cluster;
 
+mod syscall_fault;
+
 pub use address::{LocalAddress, free_addresses};
 pub use cluster::{KeepFiles, LocalCluster};
 pub use launch::{Launch, TLS_CERTIFICATE, TLS_KEY};
 pub use node::LocalNode;
+pub use syscall_fault::SyscallFault;
 
 use std::path::PathBuf;
 
