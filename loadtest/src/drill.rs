@@ -24,7 +24,6 @@ mod time_away;
 mod background_senders;
 mod caught_up;
 mod chat_load;
-mod delaying_relay;
 mod holder_process;
 mod populated_cluster;
 mod push_service;

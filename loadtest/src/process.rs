@@ -1,5 +1,7 @@
-//! CPU time and memory of a process, from `/proc`. Linux only; elsewhere there are no figures.
+//! CPU time, memory and sockets of a process, from `/proc`. Linux only; elsewhere there are no figures.
 
+use std::io::{BufRead, BufReader};
+use std::net::SocketAddrV4;
 use std::time::Duration;
 
 use anyhow::Context;
@@ -10,6 +12,8 @@ const TICKS_PER_SECOND: u64 = 100;
 const OWN_TIME_FIELD: usize = 11;
 /// The same for children that have ended.
 const CHILDREN_TIME_FIELD: usize = 13;
+/// Where the inode stands in a line of `/proc/net/tcp`.
+const INODE_FIELD: usize = 9;
 
 /// CPU time a process has used, in user and kernel mode together.
 pub fn cpu_time(pid: u32) -> Option<Duration> {
@@ -41,6 +45,29 @@ pub fn file_memory_bytes(pid: u32) -> Option<u64> {
 /// The most memory that a process has ever occupied, in bytes.
 pub fn peak_memory_bytes(pid: u32) -> Option<u64> {
     parse_status(&std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?, "VmHWM:")
+}
+
+/// The inode of the TCP socket with these two ends, if a process has it open.
+pub(crate) fn socket_inode(local: SocketAddrV4, remote: SocketAddrV4) -> Option<u64> {
+    let hex = |end: SocketAddrV4| format!("{:08X}:{:04X}", u32::from_ne_bytes(end.ip().octets()), end.port());
+    let ends = format!("{} {}", hex(local), hex(remote));
+    // A read can miss a line while other sockets come and go.
+    (0..3).find_map(|_| {
+        let table = BufReader::new(std::fs::File::open("/proc/net/tcp").ok()?);
+        let mut lines = table.lines().map_while(Result::ok);
+        let line = lines.find(|line| {
+            line.split_once(':').is_some_and(|(_, rest)| rest.trim_start().starts_with(&ends))
+        })?;
+        line.split_ascii_whitespace().nth(INODE_FIELD)?.parse().ok().filter(|inode| *inode != 0)
+    })
+}
+
+/// Whether a process has the socket with this inode open.
+pub(crate) fn has_socket(pid: u32, inode: u64) -> bool {
+    let socket = format!("socket:[{inode}]");
+    let mut files = std::fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+    files
+        .any(|file| std::fs::read_link(file.path()).is_ok_and(|target| target.as_os_str() == socket.as_str()))
 }
 
 fn parse_status(status: &str, name: &str) -> Option<u64> {

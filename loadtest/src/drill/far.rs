@@ -1,339 +1,125 @@
-//! Drill `far`: for how many round trips between nodes does a client wait?
-//!
-//! Each node advertises a [`DelayingRelay`], so all links pass through relays. The clients reach their node without delay.
-//! Each round has a user and rooms of its own, which nobody has read at that node, and others keep the shards busy.
+//! Drill `far`: what do clients notice of long and slow lines, and of slow disks? Each case starts its own nodes.
 
-use std::time::{Duration, Instant};
+// What the cases share.
+mod conversation;
+mod findings;
+mod line;
+mod relay;
+mod relayed_cluster;
 
-use anyhow::{Context, bail, ensure};
-use clap::Args;
-use reqwest::Method;
-use serde::Serialize;
-use serde_json::{Value, json};
+// The cases.
+mod costs;
+mod far_gateway;
+mod round_trips;
+mod slow_nodes;
+
+use std::time::Duration;
+
+use clap::{Args, ValueEnum};
 
 use super::DrillSetting;
-use super::background_senders::Talkers;
-use super::delaying_relay::DelayingRelay;
-use super::faults::Wrong;
-use super::report::{DrillFigures, DrillReport, FigureRow, row};
-use super::setting::EIGHT_SHARDS;
-use crate::accounts::patiently;
-use crate::client::{ClientConnection, ClientResume, HttpClient, NodeUrls, Pushes, SendMessage};
-use crate::flag_values::{number, whole_ms};
-use crate::goal::Goal;
-use crate::local::LocalCluster;
-use crate::scenario::Crowd;
+use crate::flag_values::{number, whole_ms, whole_seconds};
+pub use findings::{FarFigures, FarReport};
+use line::LineShape;
+pub use round_trips::{FarRow, RoundTrips};
 
-/// The goals, in round trips. What needs none may take a part of one, for the work itself.
-const NO_TRIP: f64 = 0.3;
-const ONE_TRIP: f64 = 1.3;
-const TWO_TRIPS: f64 = 2.3;
-const SEND_IN_LEADING_REGION: f64 = 1.2;
-const REGIONS: [&str; 3] = ["here", "east", "west"];
-/// The timers have their defaults up to this round trip. Beyond it they grow with it, as the manual advises.
-const NEAR_ROUND_TRIP_MAX: Duration = Duration::from_millis(100);
-/// What the manual advises for nodes in several regions: no write waits for the one before.
-const WITHOUT_WAITING: [(&str, &str); 2] =
-    [("MADANG_RAFT__ENTRIES_IN_FLIGHT", "32"), ("MADANG_RAFT__GATHER_MS", "0")];
-const ROOMS_EACH: usize = 5;
-const FILE_BYTES: usize = 100_000;
+const SLOW_MBIT_PER_S: usize = 20;
+/// The goal for the bytes that cross a line, as a multiple of those that have to.
+const BYTES_TIMES_MAX: f64 = 1.3;
 const LIMIT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-const HOST: usize = 0;
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum FarCase {
+    /// The round trips of requests at a far node, at a far gateway, and in three regions
+    RoundTrips,
+    /// Somebody pastes --bytes of text, with nodes in three regions
+    Paste,
+    /// The same with one raft entry of --entry-bytes
+    Entry,
+    /// Two far nodes join one that has --bytes of text, while people talk
+    Replica,
+    /// Eight people talk on nodes with slow disks. Needs strace
+    Syncs,
+    /// The leader restarts, or the line is cut, with and without idle users at a far gateway
+    IdleUsers,
+    /// Downloads and uploads of --bytes at a far gateway
+    Files,
+    /// What a further gateway adds to the CPU time of the nodes
+    GatewayCpu,
+    /// The bytes of a message between nodes, and to and from a gateway
+    Traffic,
+}
 
 #[derive(Debug, Args)]
 pub struct FarArgs {
+    /// What to measure, separated by commas
+    #[arg(long, default_value = "round-trips", value_name = "NAME", value_delimiter = ',')]
+    case: Vec<FarCase>,
+    /// The rate of each line in each direction, in Mbit/s. The default is 20, and no limit for round-trips
+    #[arg(long, value_name = "N", value_parser = number(1..=10_000))]
+    mbit: Option<usize>,
     /// The round trip between the far node or gateway and the other nodes, in milliseconds
     #[arg(long, default_value = "150", value_name = "MS", value_parser = whole_ms(10..=300))]
     far: Duration,
     /// The round trip between two of the three regions, in milliseconds
     #[arg(long, default_value = "70", value_name = "MS", value_parser = whole_ms(10..=300))]
     between_regions: Duration,
-    /// How often each request is measured
+    /// How often round-trips measures each request
     #[arg(long, default_value_t = 15, value_name = "N", value_parser = number(1..=100))]
     rounds: usize,
+    /// The size of the text in paste and replica, and of each file in files
+    #[arg(long, default_value_t = 5_000_000, value_name = "N", value_parser = number(100_000..=50_000_000))]
+    bytes: usize,
+    /// The size of the message in entry. With default settings no entry is larger than the default
+    #[arg(long, default_value_t = 1 << 20, value_name = "N", value_parser = number(16 << 10..=8 << 20))]
+    entry_bytes: usize,
+    /// What syncs adds to each sync, in milliseconds, separated by commas
+    #[arg(long, default_value = "200,700", value_name = "MS", value_delimiter = ',', value_parser = whole_ms(1..=5_000))]
+    syncs: Vec<Duration>,
+    /// The values of `raft.entries_in_flight` in syncs, separated by commas
+    #[arg(long, default_value = "2,32", value_name = "N", value_delimiter = ',', value_parser = number(1..=64))]
+    entries_in_flight: Vec<usize>,
+    /// The idle users in idle-users
+    #[arg(long, default_value_t = 15_000, value_name = "N", value_parser = number(2..=100_000))]
+    idle: usize,
+    /// How many open the new file at once in files
+    #[arg(long, default_value_t = 40, value_name = "N", value_parser = number(1..=200))]
+    readers: usize,
+    /// How often idle-users and gateway-cpu measure each figure. The median counts
+    #[arg(long, default_value_t = 3, value_name = "N", value_parser = number(1..=15))]
+    turns: usize,
+    /// Seconds for each measurement of syncs, gateway-cpu and traffic
+    #[arg(long, default_value = "10", value_name = "S", value_parser = whole_seconds(1..=600))]
+    duration: Duration,
 }
 
-/// For how long a client waits, in round trips.
-#[derive(Debug, Clone, Copy, Default, Serialize)]
-pub struct RoundTrips {
-    pub send: f64,
-    pub history: f64,
-    pub rooms: f64,
-    pub connect: f64,
-    pub resume: f64,
-    /// Only at a gateway.
-    pub cached_page: Option<f64>,
-    pub cached_file: Option<f64>,
-}
-
-/// The medians of all rounds at one node or gateway.
-#[derive(Debug, Clone, Serialize)]
-pub struct FarRow {
-    pub client_at: &'static str,
-    pub round_trip_ms: u128,
-    #[serde(flatten)]
-    pub trips: RoundTrips,
-}
-
-#[derive(Debug, Clone, Serialize)]
-pub struct FarFigures {
-    pub rows: Vec<FarRow>,
-}
-
-/// Nodes behind relays.
-struct RelayedCluster<'a> {
-    cluster: LocalCluster,
-    relays: Vec<DelayingRelay>,
-    round_trip: Duration,
-    rounds: usize,
-    run_id: &'a str,
-    /// How many rows were measured.
-    measured: usize,
-}
-
-/// One user of one round, whose rooms have a message each. That of the first room has a file.
-struct FarUser {
-    host: HttpClient,
-    token: String,
-    rooms: Vec<String>,
-    file: String,
-}
-
-pub async fn run(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<FarFigures>> {
-    let far_node = at_far_node(args, setting).await?;
-    let [gateway, near_node] = at_far_gateway(args, setting).await?;
-    let [spread, led_here] = in_three_regions(args, setting).await?;
-    let (edge, here) = (gateway.trips, led_here.trips);
-    let goals = [
-        ("a send at the gateway", ONE_TRIP, edge.send),
-        ("history at the gateway", ONE_TRIP, edge.history),
-        ("the list of rooms at the gateway", ONE_TRIP, edge.rooms),
-        ("a connect at the gateway", TWO_TRIPS, edge.connect),
-        ("a resume at the gateway", TWO_TRIPS, edge.resume),
-        ("a cached page", NO_TRIP, edge.cached_page.unwrap_or(f64::NAN)),
-        ("a cached file", NO_TRIP, edge.cached_file.unwrap_or(f64::NAN)),
-        ("a send in the region of the leaders", SEND_IN_LEADING_REGION, here.send),
-        ("history in the region of the leaders", NO_TRIP, here.history),
-        ("the list of rooms in the region of the leaders", NO_TRIP, here.rooms),
-    ];
-    let goals = goals.map(|(what, most, found)| Goal::below(what, most, found, "round trips")).to_vec();
-    let figures = FarFigures { rows: vec![near_node, far_node, gateway, spread, led_here] };
-    Ok(DrillReport { drill: "far", figures, wrong: Wrong::default(), goals })
-}
-
-/// Three nodes together, and a far one with the least weight.
-async fn at_far_node(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<FarRow> {
-    let mut nodes = RelayedCluster::prepare(4, args.far, args.rounds, setting).await?;
-    nodes.cluster.set(3, &[("MADANG_PEER__WEIGHT", "1")])?;
-    nodes.cluster.start_first(3).await?;
-    nodes.delay_new_links();
-    nodes.cluster.join(3..4)?;
-    nodes.cluster.wait_well(4).await?;
-    let url = nodes.cluster.nodes(4)?.home(3).to_owned();
-    nodes.measure("a far node", &url, None).await
-}
-
-/// The second row shows what the machine itself takes, and that the three nodes are still linked without delay.
-async fn at_far_gateway(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<[FarRow; 2]> {
-    let mut nodes = RelayedCluster::prepare(3, args.far, args.rounds, setting).await?;
-    nodes.cluster.start_all().await?;
-    nodes.delay_new_links();
-    let gateway = nodes.cluster.start_gateway().await?;
-    let (far, near) = (gateway.url(), nodes.cluster.nodes(1)?.first().to_owned());
-    Ok([
-        nodes.measure("a far gateway", &far, Some(LIMIT)).await?,
-        nodes.measure("a near node", &near, None).await?,
-    ])
-}
-
-/// One node in each region: with the leaders spread, and with all of them in the client's region.
-async fn in_three_regions(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<[FarRow; 2]> {
-    let mut nodes =
-        RelayedCluster::prepare(REGIONS.len(), args.between_regions, args.rounds, setting).await?;
-    for (index, region) in REGIONS.into_iter().enumerate() {
-        nodes.cluster.set(index, &[("MADANG_PEER__REGION", region), ("MADANG_PEER__ZONE", region)])?;
-        nodes.cluster.set(index, &WITHOUT_WAITING)?;
-    }
-    nodes.delay_new_links();
-    nodes.cluster.start_all().await?;
-    let (url, [here, ..]) = (nodes.cluster.nodes(1)?.first().to_owned(), REGIONS);
-    let spread = nodes.measure("one of three regions", &url, None).await?;
-    nodes.cluster.command(0, &["lead-in", here])?.run().await?;
-    let deadline = Instant::now() + LIMIT;
-    while !nodes.cluster.led_by(0).await.is_ok_and(|(led, shards)| led.len() == usize::from(shards)) {
-        ensure!(Instant::now() < deadline, "the shards are not led in one region within {LIMIT:?}");
-        tokio::time::sleep(LOOK_EVERY).await;
-    }
-    Ok([spread, nodes.measure("the region of the leaders", &url, None).await?])
-}
-
-impl<'a> RelayedCluster<'a> {
-    /// No node is started, and no relay delays.
-    async fn prepare(
-        nodes: usize,
-        round_trip: Duration,
-        rounds: usize,
-        setting: &'a DrillSetting,
-    ) -> anyhow::Result<Self> {
-        let trip_ms = NEAR_ROUND_TRIP_MAX.max(round_trip).as_millis();
-        let [heartbeat_ms, min_ms, max_ms] = [2, 5, 10].map(|trips| (trips * trip_ms).to_string());
-        let [shards] = EIGHT_SHARDS;
-        let settings = [
-            shards,
-            ("MADANG_RAFT__HEARTBEAT_MS", heartbeat_ms.as_str()),
-            ("MADANG_RAFT__ELECTION_MIN_MS", min_ms.as_str()),
-            ("MADANG_RAFT__ELECTION_MAX_MS", max_ms.as_str()),
-        ];
-        let (mut cluster, mut relays) = (setting.prepare(nodes, &settings)?, Vec::new());
-        for (index, peer) in cluster.peers().into_iter().enumerate() {
-            let relay = DelayingRelay::start(peer.parse()?).await?;
-            cluster.advertise(index, &relay.address)?;
-            relays.push(relay);
-        }
-        Ok(Self { cluster, relays, round_trip, rounds, run_id: &setting.run_id, measured: 0 })
-    }
-
-    fn delay_new_links(&self) {
-        for relay in &self.relays {
-            relay.delay_new_connections(self.round_trip);
+pub async fn run(args: &FarArgs, setting: &DrillSetting) -> anyhow::Result<FarReport> {
+    let mut report = FarReport::empty();
+    for case in &args.case {
+        match case {
+            FarCase::RoundTrips => round_trips::run(args, setting, &mut report).await?,
+            FarCase::Paste => slow_nodes::paste(args, setting, &mut report).await?,
+            FarCase::Entry => slow_nodes::entry(args, setting, &mut report).await?,
+            FarCase::Replica => slow_nodes::replica(args, setting, &mut report).await?,
+            FarCase::Syncs => slow_nodes::syncs(args, setting, &mut report).await?,
+            FarCase::IdleUsers => far_gateway::idle_users(args, setting, &mut report).await?,
+            FarCase::Files => far_gateway::files(args, setting, &mut report).await?,
+            FarCase::GatewayCpu => costs::gateway_cpu(args, setting, &mut report).await?,
+            FarCase::Traffic => costs::traffic(args, setting, &mut report).await?,
         }
     }
-
-    /// Measures at `url`. With `cached_within` it has a cache, which must have a page after this time.
-    async fn measure(
-        &mut self,
-        client_at: &'static str,
-        url: &str,
-        cached_within: Option<Duration>,
-    ) -> anyhow::Result<FarRow> {
-        eprintln!("clients at {client_at}");
-        self.measured += 1;
-        let (near, run_id) = (self.cluster.nodes(3)?, format!("{}x{}", self.run_id, self.measured));
-        let users = FarUser::settle(&near, &run_id, self.rounds).await?;
-        let talkers = Talkers::begin(&near, &run_id, &[]).await?;
-        let mut rounds = Vec::new();
-        for user in &users {
-            rounds.push(user.visit(url, self.round_trip, cached_within).await?);
-        }
-        talkers.end(&[]).await?;
-        Ok(FarRow { client_at, round_trip_ms: self.round_trip.as_millis(), trips: medians(&rounds) })
-    }
+    Ok(report)
 }
 
-impl FarUser {
-    async fn settle(near: &NodeUrls, run_id: &str, users: usize) -> anyhow::Result<Vec<Self>> {
-        let crowd = Crowd::gather(HttpClient::among(near, LIMIT)?, run_id, 1 + users, 8).await?;
-        let mut settled = Vec::new();
-        for user in 1..=users {
-            let halls = crowd.halls(run_id, vec![[HOST, user]; ROOMS_EACH]).await?;
-            let rooms: Vec<String> = halls.into_iter().map(|hall| hall.room).collect();
-            let (host, first) = (crowd.http(HOST)?, rooms.first().context("no room")?);
-            let bytes: Vec<u8> = (0..FILE_BYTES).map(|_| rand::random()).collect();
-            let file = patiently(LIMIT, || host.upload(first, "noise.bin", bytes.clone())).await?.file;
-            let path = format!("/v1/rooms/{first}/messages");
-            let message =
-                json!({ "cid": "file", "text": "a file", "content": { "type": "file", "file": file } });
-            patiently(LIMIT, || host.request::<Value>(Method::POST, &path, &Value::Null, Some(&message)))
-                .await?;
-            let user = Self { host, token: crowd.session(user)?.token.clone(), rooms, file };
-            user.receive_in_each_room("hello").await?;
-            settled.push(user);
-        }
-        Ok(settled)
+impl FarArgs {
+    fn slow_line(&self, round_trip: Duration) -> LineShape {
+        LineShape { round_trip, mbit_per_s: self.mbit.or(Some(SLOW_MBIT_PER_S)) }
     }
 
-    async fn receive_in_each_room(&self, text: &str) -> anyhow::Result<()> {
-        let sends = self.rooms.iter().map(|room| {
-            patiently(LIMIT, move || self.host.send(SendMessage { room, cid: text, text, after: None }))
-        });
-        futures_util::future::try_join_all(sends).await?;
+    /// Lets one measurement's time pass.
+    async fn wait(&self) -> anyhow::Result<()> {
+        tokio::time::sleep(self.duration).await;
         Ok(())
-    }
-
-    /// Connects, reads and sends, misses a message in each room, and resumes.
-    async fn visit(
-        &self,
-        url: &str,
-        round_trip: Duration,
-        cached_within: Option<Duration>,
-    ) -> anyhow::Result<RoundTrips> {
-        let [read, written, ..] = self.rooms.as_slice() else { bail!("a user in too few rooms") };
-        let since = |began: Instant| began.elapsed().div_duration_f64(round_trip);
-        let began = Instant::now();
-        let (connection, _, welcome) =
-            ClientConnection::connect(url, &self.token, Pushes::Ignored, LIMIT).await?;
-        let mut trips = RoundTrips { connect: since(began), ..RoundTrips::default() };
-        let call = async |operation: &str, fields: Value| {
-            let began = Instant::now();
-            let response: Value = connection.call(operation, &fields, LIMIT).await?;
-            anyhow::Ok((since(began), response.get("cached").is_some()))
-        };
-        trips.rooms = call("rooms", json!({})).await?.0;
-        trips.history = call("history", json!({ "room": read })).await?.0;
-        trips.send = call("send", json!({ "room": written, "cid": "far", "text": "from far away" })).await?.0;
-        if let Some(limit) = cached_within {
-            let deadline = Instant::now() + limit;
-            while trips.cached_page.is_none() {
-                ensure!(Instant::now() < deadline, "no page is from the cache within {limit:?}");
-                tokio::time::sleep(LOOK_EVERY).await;
-                let (took, is_cached) = call("history", json!({ "room": read, "cached": true })).await?;
-                trips.cached_page = is_cached.then_some(took);
-            }
-            let http = HttpClient::new(url, LIMIT)?.with_token(&self.token);
-            let first = http.download(read, &self.file).await?;
-            let began = Instant::now();
-            let second = http.download(read, &self.file).await?;
-            trips.cached_file = Some(since(began));
-            ensure!(first.len() == FILE_BYTES && second == first, "the cached file has other bytes");
-        }
-        connection.close().await;
-
-        self.receive_in_each_room("missed").await?;
-        let (began, cursor) = (Instant::now(), Some(welcome.cursor.as_str()));
-        let (connection, _, welcome) =
-            ClientConnection::resume(url, &self.token, cursor, Pushes::Ignored, LIMIT).await?;
-        trips.resume = since(began);
-        ensure!(welcome.resume == Some(ClientResume::Ok), "a resume has ended with {:?}", welcome.resume);
-        connection.close().await;
-        Ok(trips)
-    }
-}
-
-fn medians(rounds: &[RoundTrips]) -> RoundTrips {
-    let median = |of: fn(&RoundTrips) -> Option<f64>| {
-        let mut all: Vec<f64> = rounds.iter().filter_map(of).collect();
-        all.sort_by(f64::total_cmp);
-        all.get(all.len() / 2).copied()
-    };
-    RoundTrips {
-        send: median(|round| Some(round.send)).unwrap_or_default(),
-        history: median(|round| Some(round.history)).unwrap_or_default(),
-        rooms: median(|round| Some(round.rooms)).unwrap_or_default(),
-        connect: median(|round| Some(round.connect)).unwrap_or_default(),
-        resume: median(|round| Some(round.resume)).unwrap_or_default(),
-        cached_page: median(|round| round.cached_page),
-        cached_file: median(|round| round.cached_file),
-    }
-}
-
-impl DrillFigures for FarFigures {
-    fn rows(&self) -> Vec<FigureRow> {
-        let of_place = |FarRow { client_at, round_trip_ms, trips }: &FarRow| {
-            row(format!("at {client_at}, in round trips of {round_trip_ms} ms"))
-                .figure("send", trips.send, "")
-                .figure("history", trips.history, "")
-                .figure("rooms", trips.rooms, "")
-                .figure("connect", trips.connect, "")
-                .figure("resume", trips.resume, "")
-                .figure("cached page", trips.cached_page, "")
-                .figure("cached file", trips.cached_file, "")
-                .headline(if trips.cached_page.is_some() {
-                    &["send", "history", "rooms", "connect", "resume", "cached page", "cached file"]
-                } else {
-                    &["send", "history", "rooms", "connect", "resume"]
-                })
-        };
-        self.rows.iter().map(of_place).collect()
     }
 }

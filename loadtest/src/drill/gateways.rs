@@ -31,7 +31,7 @@ const TIMES_WITH_MANY: f64 = 1.5;
 /// Connections that are opened at the same time, at each gateway.
 const AT_ONCE: usize = 64;
 /// Connections that are ordered at a time, at each gateway. A holder stops trying a minute after the order.
-const ORDERED_AT_ONCE: usize = 1_000;
+pub(super) const ORDERED_AT_ONCE: usize = 1_000;
 /// By then the users of a killed gateway have begun to go offline: more than `presence.grace_ms`.
 const OFFLINE_AFTER: Duration = Duration::from_secs(8);
 /// How long the nodes may take to store that all devices have connected.
@@ -199,7 +199,7 @@ async fn take_turn(
 }
 
 /// Waits until it is stored when the devices were last seen. These writes are a cost of connecting, and follow it slowly.
-async fn wait_until_seen(urls: &[&str]) -> anyhow::Result<()> {
+pub(super) async fn wait_until_seen(urls: &[&str]) -> anyhow::Result<()> {
     let began = Instant::now();
     while counted(urls.iter().copied(), "madang_devices_seen_waiting").await != Some(0) {
         ensure!(

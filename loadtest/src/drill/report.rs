@@ -36,11 +36,11 @@ impl<F: DrillFigures> DrillReport<F> {
 pub struct FigureRow {
     label: String,
     cells: Vec<(String, String)>,
-    headline: &'static [&'static str],
+    headline: Vec<&'static str>,
 }
 
 pub(super) fn row(label: impl Into<String>) -> FigureRow {
-    FigureRow { label: label.into(), cells: Vec::new(), headline: &[] }
+    FigureRow { label: label.into(), cells: Vec::new(), headline: Vec::new() }
 }
 
 impl FigureRow {
@@ -68,9 +68,9 @@ impl FigureRow {
     }
 
     /// These columns also go into the drill's row on the page of benchmarks.
-    pub(super) fn headline(self, columns: &'static [&'static str]) -> Self {
+    pub(super) fn headline(self, columns: &[&'static str]) -> Self {
         debug_assert!(columns.iter().all(|column| self.columns().any(|name| name == *column)), "{columns:?}");
-        Self { headline: columns, ..self }
+        Self { headline: columns.to_vec(), ..self }
     }
 
     fn columns(&self) -> impl Iterator<Item = &str> {

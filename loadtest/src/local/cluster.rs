@@ -183,6 +183,11 @@ impl LocalCluster {
         Ok(())
     }
 
+    /// The process id of a node, while it runs.
+    pub(crate) fn pid(&self, index: usize) -> Option<u32> {
+        self.nodes.get(index)?.pid()
+    }
+
     /// The process ids of all that run.
     pub fn pids(&self) -> Vec<u32> {
         self.nodes.iter().filter_map(LocalNode::pid).collect()

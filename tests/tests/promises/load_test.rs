@@ -64,6 +64,20 @@ mod further_runs {
     }
 
     #[test]
+    fn pasted_text_and_files_cross_a_throttled_line_once() {
+        let report = drill("far --case paste,files --bytes 1000000 --readers 4");
+        let rows = report["cases"].as_array().unwrap();
+        assert_eq!(rows.len(), 4, "{report}");
+        for row in rows {
+            let figure = |name: &str| {
+                let mut figures = row["figures"].as_array().unwrap().iter();
+                figures.find(|figure| figure["name"] == name).unwrap()["value"].as_f64().unwrap()
+            };
+            assert!(figure("took") >= 0.4 && (1.0..1.3).contains(&figure("bytes")), "{row}");
+        }
+    }
+
+    #[test]
     fn the_listeners_of_the_drill_gateways_miss_nothing() {
         let report = drill("gateways --gateways 2 --few 50 --many 200 --turns 1 --warm-up 1 --duration 2");
         for (turn, connections) in [(&report["turns"][0], 100), (&report["turns"][1], 400)] {
