@@ -8,7 +8,7 @@
 //!
 //! Reading order: `machine` (the table, and what is read when), `feed_progress` (how far the feed was
 //! delivered), `feed_interest` (whether this node needs the feed), `receipt_batch` and `member_counts` (what
-//! is batched), `early_frames` (what waits for events),
+//! is batched), `early_frames` (what waits for events), `lagging_rooms` (rooms too busy for the line),
 //! `mailbox`, `frame_sink` (frames for the hubs), `user_events` (changes of users' rooms and
 //! sessions), `admission` (the first pushes of a room that was entered), `lease_renewal`, `read_pushes`,
 //! `actor`, `audiences` (the entry point for other modules).
@@ -18,6 +18,7 @@ mod machine;
 mod early_frames;
 mod feed_interest;
 mod feed_progress;
+mod lagging_rooms;
 mod member_counts;
 mod receipt_batch;
 

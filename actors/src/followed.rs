@@ -83,6 +83,8 @@ struct FollowedTopics {
     skips: BTreeMap<ShardId, u64>,
     /// The shards whose hubs may still lack events after a skip. A listener may have been banned by one of them.
     behind: BTreeSet<ShardId>,
+    /// The same for single rooms, whose events the feed has deferred.
+    deferred: BTreeSet<RoomId>,
     /// The number of each room's last change.
     rooms: BTreeMap<RoomId, u64>,
     users: BTreeMap<UserId, FollowedUser>,
@@ -106,9 +108,9 @@ impl Followed {
     /// Tracks the topics that are added from now on, and caches up to `bytes_max` of events.
     pub fn start(&self, bytes_max: usize, fault: FaultSwitch) {
         self.topics.get_or_init(|| {
-            let (skips, behind, rooms, users) = Default::default();
+            let (skips, behind, deferred, rooms, users) = Default::default();
             let events = CachedRooms::new(bytes_max);
-            Mutex::new(FollowedTopics { counter: 0, skips, behind, rooms, users, events, fault })
+            Mutex::new(FollowedTopics { counter: 0, skips, behind, deferred, rooms, users, events, fault })
         });
     }
 
@@ -170,6 +172,7 @@ impl Followed {
     pub(crate) fn remove_room(&self, room: &RoomId) {
         if let Some(mut topics) = self.lock() {
             topics.rooms.remove(room);
+            topics.deferred.remove(room);
             topics.events.forget(room);
         }
     }
@@ -207,6 +210,11 @@ impl Followed {
                         _ => topics.events.push(event),
                     }
                 }
+                ShardEvent::Deferred(run) if topics.rooms.contains_key(&run.room) => {
+                    topics.change_room(&run.room);
+                    topics.events.forget(&run.room);
+                    topics.deferred.insert(run.room);
+                }
                 ShardEvent::SessionEnded { user, .. } => {
                     let changed = topics.next_number();
                     if let Some(known) = topics.users.get_mut(user) {
@@ -226,10 +234,12 @@ impl Followed {
         }
     }
 
-    /// The hubs were given all that a shard's feed has skipped.
+    /// The hubs were given all that a shard's feed has skipped or deferred.
     pub(crate) fn caught_up(&self, shard: ShardId) {
         if let Some(mut topics) = self.lock() {
             topics.behind.remove(&shard);
+            let slots = self.leases.slots();
+            topics.deferred.retain(|room| slots.of_room(room) != shard);
         }
     }
 
@@ -245,7 +255,7 @@ impl Followed {
     fn find_page(&self, user: &UserId, room: RoomId, wanted: PageRequest) -> Option<NewestPage> {
         let mut topics = self.lock().filter(|_| wanted.limit <= CACHED_EVENTS)?;
         self.feed(&topics, |slots| slots.of_user(user))?;
-        if topics.behind.contains(&self.leases.slots().of_room(&room)) {
+        if topics.behind.contains(&self.leases.slots().of_room(&room)) || topics.deferred.contains(&room) {
             return None;
         }
         let (feed, complete_at) = self.feed(&topics, |slots| slots.of_room(&room))?;

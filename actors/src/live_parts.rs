@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use madang_cluster::ServiceId;
+use madang_model::id::RoomId;
 
 use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
@@ -49,6 +50,10 @@ impl RelayedNotice for LivePart {
     const TASK: &'static str = "relay of parts";
     const WAITING_MAX: usize = 512 * 1024;
 
+    fn room(&self) -> RoomId {
+        self.room
+    }
+
     fn weight(&self) -> usize {
         PART_BYTES + self.text.len()
     }
@@ -56,7 +61,7 @@ impl RelayedNotice for LivePart {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::{RoomId, SessionId};
+    use madang_model::id::SessionId;
 
     use super::*;
     use crate::fake_cluster::{FakeCluster, user};

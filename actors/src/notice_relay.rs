@@ -1,5 +1,6 @@
-//! Brings notices that are in no log, and may be lost, to all nodes. Between two nodes one message is in progress at a
-//! time. Notices that come meanwhile go together in the next one, so that busy rooms cost no more messages.
+//! Brings notices that are in no log, and may be lost, to the nodes that may have listeners of their room.
+//! Between two nodes one message is in progress at a time.
+//! Notices that come meanwhile go together in the next one, so that busy rooms cost no more messages.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
@@ -7,7 +8,8 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use madang_cluster::{PeerService, ServiceId};
+use madang_cluster::{FeedTopic, PeerService, ServiceId};
+use madang_model::id::RoomId;
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -26,6 +28,9 @@ pub(crate) trait RelayedNotice: Clone + Serialize + DeserializeOwned + Send + Sy
 
     /// What it counts towards that.
     fn weight(&self) -> usize;
+
+    /// The room whose listeners get it.
+    fn room(&self) -> RoomId;
 }
 
 /// The relay of one kind of notice.
@@ -57,7 +62,7 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     /// Sends a notice to the listeners of all nodes. Order: as of calls.
     pub(crate) fn tell(self: &Arc<Self>, notice: &N) {
         (self.tell_here)(notice);
-        for node in self.cluster.client_nodes() {
+        for node in self.cluster.nodes_listening_to(&FeedTopic::Room(notice.room())) {
             self.tell_node(node, notice);
         }
     }

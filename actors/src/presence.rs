@@ -211,6 +211,13 @@ impl PresenceHandle {
         }
     }
 
+    /// A feed was interrupted, so the changes that its source passes on may have been missed.
+    pub(crate) fn feed_continued(&self) {
+        if let Some(inner) = &self.inner {
+            inner.core.tell_boards();
+        }
+    }
+
     /// The feed of this shard has skipped. So changes of presence settings may have been missed, and the changes that
     /// the feed's source passes on.
     pub(crate) fn rows_may_have_changed(&self, shard: ShardId) {

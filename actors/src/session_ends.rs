@@ -1,6 +1,7 @@
 //! Closes the connections of sessions that have ended, by looking at their users' rows. The feed does it sooner; this is
 //! for what the feed has skipped, and for whoever ends a session and must know that every node has carried it out.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -8,9 +9,10 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_cluster::{ClusterError, PeerService, ServiceId};
+use madang_model::Since;
 use madang_model::id::{SessionId, ShardId, UserId};
 
-use crate::cluster_port::{ClusterPort, ShardLog};
+use crate::cluster_port::{ClusterPort, ShardLog, USER_READS_AT_ONCE, USERS_PER_READ};
 use crate::hub::Hubs;
 use crate::options::ActorOptions;
 use crate::outbound::Close;
@@ -70,12 +72,21 @@ impl SessionEnds {
 
     /// Closes the ended sessions of all connected users of a shard.
     pub(crate) async fn close_of_shard(&self, shard: ShardId) -> Result<(), ClusterError> {
-        let users = self.connected_users.users_where(|user| self.cluster.slots().of_user(user) == shard);
+        let mut users = self.connected_users.users_where(|user| self.cluster.slots().of_user(user) == shard);
         if users.is_empty() {
             return Ok(());
         }
         // Made after the list, so that it has each of these sessions unless it has ended.
         let rows = self.cluster.reader(shard).await?;
+        if self.cluster.supports(Since::ContinuedFeeds) {
+            let reads: Vec<_> = users
+                .chunks(USERS_PER_READ)
+                .map(|users| rows.users_with_ended_sessions(users.to_vec()))
+                .collect();
+            let found = stream::iter(reads).buffer_unordered(USER_READS_AT_ONCE).try_concat().boxed().await?;
+            let found = BTreeSet::from_iter(found);
+            users.retain(|(user, _)| found.contains(user));
+        }
         let closed = users.into_iter().map(|(user, sessions)| self.close(&*rows, user, sessions));
         stream::iter(closed).buffer_unordered(READS_AT_ONCE).try_collect().boxed().await
     }

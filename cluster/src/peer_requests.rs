@@ -30,6 +30,7 @@ use crate::peers::settings_exchange::learn;
 use crate::peers::{disks, group_statuses, holdings, quiet_heartbeats, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::remote_reads::feed_confirmation::leased;
+use crate::remote_reads::feed_stream::take_frame;
 use crate::remote_reads::read_barrier::current_here;
 use crate::remote_reads::remote_read::{serve_current, serve_stale};
 use crate::replication::known_leader::Leader;
@@ -90,7 +91,9 @@ impl RequestHandler for PeerRequests {
         if service != number::TOLD {
             return tracing::warn!(from, service, "a node tells a service that does not listen");
         }
-        match decode(&payload) {
+        match decode_with_shards(&payload, parts.router.groups.known_shards()) {
+            Ok(PeerTold::Feed { group, frame }) => take_frame(&parts.router, group, frame),
+            Ok(PeerTold::CloseFeed { group, stream }) => parts.feeds.streams.close(group, (from, stream)),
             Ok(PeerTold::Leads(groups)) => leader_news::heard(&parts.router.groups, from, &groups),
             Ok(PeerTold::Load(load)) => parts.loads.set(from, load),
             Ok(PeerTold::Disk(space)) => disks::heard(&parts.router.peers, from, space),
@@ -140,6 +143,7 @@ impl RequestHandler for PeerRequests {
         parts.router.peers.remove(node);
         leader_news::heard(&parts.router.groups, node, &[]);
         parts.loads.remove(node);
+        parts.feeds.streams.forget(node);
         if madang_link::is_gateway(node) {
             parts.feeds.forget(node);
         }
@@ -181,13 +185,16 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
             });
             async move {
                 match submitted {
-                    Ok(answer) => parts.router.answered(answer).await.map(PeerAnswer::Proposed),
+                    Ok(answer) => parts.router.answered(group, answer).await.map(PeerAnswer::Proposed),
                     Err(error) => Err(error),
                 }
             }
             .boxed()
         }
         Ok(PeerRequest::Pass { from, to, service, payload }) => pass(&parts, (from, to), service, payload),
+        Ok(PeerRequest::ControlFeed { group, stream, control }) => {
+            parts.feeds.streams.control(&parts.router, group, (from, stream), control)
+        }
         Ok(request) => answer(parts, from, request).boxed(),
         Err(error) => ready(Err(error)).boxed(),
     };
@@ -221,7 +228,9 @@ fn pass(
 async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
     let (peers, groups) = (&parts.router.peers, &parts.router.groups);
     match request {
-        PeerRequest::Propose { .. } | PeerRequest::Pass { .. } => Err(not_here(Leader::Unknown)),
+        PeerRequest::Propose { .. } | PeerRequest::Pass { .. } | PeerRequest::ControlFeed { .. } => {
+            Err(not_here(Leader::Unknown))
+        }
         PeerRequest::Read { group, query } => serve_current(&parts.reads, group, query).await,
         PeerRequest::StaleRead { group, query } => serve_stale(&parts.router, group, query).await,
         PeerRequest::Current { group } => {
@@ -278,6 +287,7 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         PeerRequest::FeedByTopic { group, watch, wait, topics } => {
             parts.feeds.answer(&parts.router, (from, group), watch, wait, topics).await
         }
+        PeerRequest::OpenFeed(opening) => parts.feeds.streams.open(&parts.router, from, opening).await,
         PeerRequest::EndFeedWait { group } => Ok(parts.feeds.end_wait((from, group))),
     }
 }

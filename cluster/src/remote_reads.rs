@@ -3,6 +3,7 @@
 
 pub(crate) mod feed_confirmation;
 mod feed_filter;
+pub(crate) mod feed_stream;
 pub(crate) mod read_barrier;
 pub(crate) mod remote_feed;
 pub(crate) mod remote_read;

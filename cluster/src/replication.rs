@@ -2,7 +2,9 @@
 
 pub(crate) mod batcher;
 pub(crate) mod checkpoint;
+pub(crate) mod command_wait;
 mod early_answer;
+pub(crate) mod feed_history;
 pub(crate) mod full_disk;
 mod gathering;
 #[cfg(test)]

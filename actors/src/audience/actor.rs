@@ -1,5 +1,6 @@
 //! The audience actor: receives the feed, reads the log in tasks of its own, and sends frames to the hubs.
 
+mod healing;
 mod receipts;
 
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use super::early_frames::EarlyFrames;
 use super::feed_interest::{FeedInterest, FeedWish, ListenerState};
 use super::feed_progress::{FeedProgress, LookId, Looked};
 use super::frame_sink::HubSink;
+use super::lagging_rooms::LaggingRooms;
 use super::lease_renewal::LeaseRenewal;
 use super::machine::{Heal, RETRY_MS_MIN, longer};
 use super::mailbox::AudienceMessage;
@@ -38,8 +40,6 @@ use crate::session_ends::SessionEnds;
 
 /// Events in one page that heals a gap.
 const PAGE_EVENTS: usize = 200;
-/// Bytes in one page that heals a gap.
-const PAGE_BYTES: usize = 256 * 1024;
 /// Rooms whose newest seq is read at once.
 const TAILS_AT_ONCE: usize = 1_000;
 /// From this retry delay on a failed read is logged as a warning: right after the start no shard can be read.
@@ -74,6 +74,7 @@ pub(crate) struct AudienceState {
     receipts: PendingReceipts,
     sizes: ChangedCounts,
     early: EarlyFrames,
+    lagging: LaggingRooms,
     timer: ProgressTimer,
     _feed: TaskGuard,
 }
@@ -125,6 +126,7 @@ impl Actor for Audience {
             receipts,
             sizes,
             early: EarlyFrames::new(shards),
+            lagging: LaggingRooms::new(),
             timer: ProgressTimer::start(&tasks, myself.clone()),
             _feed: feed,
         };
@@ -185,7 +187,7 @@ impl Actor for Audience {
             AudienceMessage::Page { room, page } => state.page(room, page, &myself),
             AudienceMessage::Retry(room) => {
                 let heal = state.audience.table.lock().retry(room);
-                state.heal(heal, &myself);
+                state.heal_on(room, heal, &myself);
             }
             AudienceMessage::Broadcast { rooms, frame } => {
                 let mut sink = state.sink();
@@ -209,8 +211,9 @@ impl Actor for Audience {
 impl AudienceState {
     fn fed(&mut self, events: &[ShardEvent], myself: &ActorRef<AudienceMessage>) {
         self.parts.audiences.followed().fed(events);
+        self.progress.begin_batch(events);
         let mut skipped = false;
-        let (mut receipts, mut resized) = (Vec::new(), Vec::new());
+        let (mut receipts, mut resized, mut heals) = (Vec::new(), Vec::new(), Vec::new());
         let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
         for event in events {
             match event {
@@ -219,8 +222,16 @@ impl AudienceState {
                     if changes_size(&event.row.body) {
                         resized.push(event.room);
                     }
-                    let heal = self.audience.table.lock().fed(event, &mut sink);
-                    self.heal(heal, myself);
+                    self.lagging.fed(event);
+                    heals.extend(self.audience.table.lock().fed(event, &mut sink));
+                }
+                ShardEvent::Deferred(run) => {
+                    self.progress.heard(run.pos);
+                    let mut table = self.audience.table.lock();
+                    heals.extend(table.deferred(*run));
+                    if !table.has_delivered(&run.room, run.seq) {
+                        self.lagging.deferred(*run, Instant::now());
+                    }
                 }
                 ShardEvent::Resized(room) => resized.push(*room),
                 ShardEvent::UserRoom { user, room, state, pos } => {
@@ -243,35 +254,26 @@ impl AudienceState {
                     let mark = ReceiptMark { read_seq: *read_seq, received_seq: *received_seq };
                     receipts.push((*room, user, mark));
                 }
-                ShardEvent::Contact { user, other, relation, at_ms } => {
-                    self.user_events.tell_of(user, |encoder| encoder.contact(other, *relation, *at_ms));
-                }
-                ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify } => {
-                    self.user_events.tell_of(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
-                }
                 ShardEvent::Sections { user, row } => {
                     self.progress.heard(row.pos);
                     self.user_events.sorted(user, row);
                 }
-                ShardEvent::Inbox { user, unread, read } => {
-                    self.user_events.tell_of(user, |encoder| encoder.inbox(*unread, read));
-                }
-                ShardEvent::Saved { user, room, seq, to } => {
-                    self.user_events.tell_of(user, |encoder| encoder.saved(room, *seq, *to));
-                }
-                ShardEvent::Block { user, other, blocked } => {
-                    self.user_events.tell_of(user, |encoder| encoder.block(other, *blocked));
-                    self.user_events.blocked(user, other);
-                }
+                ShardEvent::Contact { .. }
+                | ShardEvent::RoomPreferences { .. }
+                | ShardEvent::Inbox { .. }
+                | ShardEvent::Saved { .. }
+                | ShardEvent::Block { .. } => self.user_events.tell_devices(event),
                 ShardEvent::Skipped => {
                     self.begin_at_offered_heads();
                     skipped = true;
                 }
-                ShardEvent::LeftOut { pos } => self.progress.heard(*pos),
+                ShardEvent::Continued => self.parts.presence.feed_continued(),
+                ShardEvent::LeftOut { pos } | ShardEvent::Incomplete { pos } => self.progress.heard(*pos),
                 ShardEvent::Presence { user, row } => self.user_events.shows(user, row),
                 ShardEvent::Outbox | ShardEvent::Sweep => {}
             }
         }
+        heals.into_iter().for_each(|heal| self.heal(heal, myself));
         resized.into_iter().for_each(|room| self.gather_size(room, myself));
         self.gather_receipts(receipts, myself);
         if skipped {
@@ -314,7 +316,9 @@ impl AudienceState {
         self.audience.looked_up_at.fetch_max(tails.pos, Ordering::AcqRel);
         for tail in &tails.rooms {
             let heal = self.audience.table.lock().head(tail.room, tail.seq);
-            self.heal(heal, myself);
+            if let Some(heal) = heal {
+                self.heal(heal, myself);
+            }
         }
         self.audience.looked_up.notify_waiters();
         let Some(look) = look else { return };
@@ -415,37 +419,19 @@ impl AudienceState {
         HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard)
     }
 
-    fn page(
-        &self,
-        room: RoomId,
-        page: Result<madang_cluster::EventPage, ClusterError>,
-        myself: &ActorRef<AudienceMessage>,
-    ) {
-        self.parts.audiences.followed().healed(&room);
-        let mut sink = self.sink();
-        let heal = match page {
-            Ok(page) => self.audience.table.lock().page(room, &page.events, &mut sink),
-            Err(error) => {
-                tracing::warn!(shard = %self.parts.shard, %error, "cannot read a room's log");
-                self.audience.table.lock().failed(room)
-            }
-        };
-        self.heal(heal, myself);
-    }
-
-    fn heal(&self, heal: Option<Heal>, myself: &ActorRef<AudienceMessage>) {
+    fn heal(&mut self, heal: Heal, myself: &ActorRef<AudienceMessage>) {
         match heal {
-            None => {}
-            Some(Heal::Later { room, wait_ms }) => {
+            Heal::Later { room, wait_ms } => {
                 myself.send_after(Duration::from_millis(wait_ms), move || AudienceMessage::Retry(room));
             }
-            Some(Heal::Read { room, after }) => {
+            Heal::Read { room, after } => {
+                let bytes_max = self.lagging.ask(&room, Instant::now());
                 self.counters.heal_read();
                 let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
                 tokio::spawn(async move {
                     let _turn = reads.acquire_owned().await;
                     let page = match now {
-                        Ok(now) => now.page(&room, LogPage::After(after), PAGE_EVENTS, PAGE_BYTES).await,
+                        Ok(now) => now.page(&room, LogPage::After(after), PAGE_EVENTS, bytes_max).await,
                         Err(error) => Err(error),
                     };
                     // If the actor is gone, its successor looks all rooms up.

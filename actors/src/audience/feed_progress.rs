@@ -5,11 +5,15 @@
 //! room is being healed its events come later, and after a skip it is unknown what was missed until all rooms
 //! were looked up. In both cases the position stays where it was.
 
+use madang_rules::event::ShardEvent;
+
 /// How far the feed of one shard was delivered.
 #[derive(Debug, Default)]
 pub(super) struct FeedProgress {
     /// The newest position received.
     heard: u64,
+    /// Positions above this one do not count yet: older events are still to come.
+    limit: Option<u64>,
     look: Option<ReachLook>,
     looks: u64,
 }
@@ -43,7 +47,15 @@ pub(super) enum Looked {
 impl FeedProgress {
     /// The feed brought an item at this position.
     pub(super) fn heard(&mut self, pos: u64) {
-        self.heard = self.heard.max(pos);
+        self.heard = self.heard.max(pos.min(self.limit.unwrap_or(pos)));
+    }
+
+    /// The next items are those of this batch.
+    pub(super) fn begin_batch(&mut self, events: &[ShardEvent]) {
+        self.limit = match events.last() {
+            Some(ShardEvent::Incomplete { pos }) => Some(*pos),
+            _ => None,
+        };
     }
 
     /// The newest position received.
@@ -101,6 +113,17 @@ mod tests {
         for pos in [1, 2, 7] {
             reach.heard(pos);
         }
+        assert_eq!(reach.through(0), Some(7));
+    }
+
+    #[test]
+    fn an_incomplete_batch_counts_only_as_far_as_it_says() {
+        let mut reach = FeedProgress::default();
+        reach.begin_batch(&[ShardEvent::Incomplete { pos: 3 }]);
+        reach.heard(7);
+        assert_eq!(reach.through(0), Some(3));
+        reach.begin_batch(&[ShardEvent::LeftOut { pos: 7 }]);
+        reach.heard(7);
         assert_eq!(reach.through(0), Some(7));
     }
 

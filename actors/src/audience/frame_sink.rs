@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
-use madang_rules::event::RoomEvent;
+use madang_rules::event::{EventRun, RoomEvent};
 
 use super::machine::{OfferAnswer, Sink};
 use crate::feed_position::FeedPos;
@@ -46,6 +46,15 @@ impl<'a> HubSink<'a> {
                 pace: DeliveryPace::AtOnce,
             });
         }
+    }
+
+    /// Offers a head instead of these events. Returns whether the hub has taken it.
+    pub(super) fn offer_head(&mut self, hub: HubId, run: EventRun) -> bool {
+        let logged = Some(Logged { seq: run.seq, at: FeedPos { shard: self.shard, pos: run.pos } });
+        let frame = self.encoder.head(&run.room, run.seq);
+        // At once, or the next event would replace it.
+        let head = Deliver { room: run.room, logged, frame, pace: DeliveryPace::AtOnce };
+        self.hub(hub).is_some_and(|hub| hub.try_deliver(head).is_ok())
     }
 
     /// Reads the list of hubs again for an unknown id: a hub that has just started may listen already, and

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use madang_model::id::RoomId;
-use madang_rules::event::RoomEvent;
+use madang_rules::event::{EventRun, RoomEvent};
 
 use crate::hub::HubId;
 
@@ -220,19 +220,36 @@ impl AudienceMachine {
 
     /// Takes an event from the feed.
     pub(super) fn fed(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> Option<Heal> {
-        let room = self.rooms.get_mut(&event.room)?;
-        let before = event.seq.saturating_sub(1);
+        let full = self.extend(event.as_run())?.offer(event, sink);
+        self.settle(event.room, full)
+    }
+
+    /// The feed has deferred these events, so they are read from the log.
+    pub(super) fn deferred(&mut self, run: EventRun) -> Option<Heal> {
+        self.extend(run)?;
+        self.settle(run.room, HubFull::No)
+    }
+
+    /// Offers a head instead of these events to the hubs that lack some. Takes the place of a [`Heal::Read`].
+    pub(super) fn shed(&mut self, run: EventRun, mut takes_head: impl FnMut(HubId) -> bool) -> Option<Heal> {
+        for listener in &mut self.rooms.get_mut(&run.room)?.listeners {
+            if (run.after_seq..run.seq).contains(&listener.delivered_seq) && takes_head(listener.hub) {
+                listener.delivered_seq = run.seq;
+            }
+        }
+        self.settle(run.room, HubFull::No)
+    }
+
+    /// The feed has come to these events. Returns their room, unless it is being healed.
+    fn extend(&mut self, run: EventRun) -> Option<&mut HeardRoom> {
+        let (room, before) = (self.rooms.get_mut(&run.room)?, run.after_seq);
         match room.state {
             ListenState::Unknown { head } => room.begin_at(head.map_or(before, |head| head.min(before))),
             ListenState::Offered { .. } => room.begin_at(before),
             ListenState::Live | ListenState::Healing => {}
         }
-        room.target = room.target.max(event.seq);
-        if room.state != ListenState::Live {
-            return None;
-        }
-        let full = room.offer(event, sink);
-        self.settle(event.room, full)
+        room.target = room.target.max(run.seq);
+        Some(room).filter(|room| room.state == ListenState::Live)
     }
 
     /// Takes a room's newest seq, which was read because it was unknown or because the feed had skipped.

@@ -7,15 +7,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_cluster::ClusterError;
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{MemberState, PresenceRow, SectionsRow, UserRoomRow};
-use madang_rules::event::SessionEnd;
+use madang_rules::event::{SessionEnd, ShardEvent};
 use madang_supervision::TaskGuard;
 use tokio::sync::{Notify, mpsc};
 
 use super::audiences::{Audiences, ShardAudience};
-use crate::cluster_port::ClusterPort;
+use crate::cluster_port::{ClusterPort, USER_READS_AT_ONCE, USERS_PER_READ};
 use crate::feed_position::FeedPos;
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Admit, Hubs, RoomListEntry, RoomSeat};
@@ -23,6 +25,9 @@ use crate::linked_tasks::LinkedTasks;
 use crate::outbound::Close;
 use crate::presence::{ConnectedUsers, PresenceHandle};
 use crate::views::{RoomViewer, Unreadable};
+
+/// Users whose rooms are corrected at the same time.
+const FOLLOWED_AT_ONCE: usize = 32;
 
 /// What the task depends on.
 #[derive(Clone)]
@@ -123,11 +128,6 @@ impl UserEventTask {
         }
     }
 
-    /// A user blocked another one, who gets no presence of the user from now on, or unblocked them.
-    pub(super) fn blocked(&self, user: &UserId, other: &UserId) {
-        self.parts.presence.block_changed(user, other);
-    }
-
     /// A session was ended.
     pub(super) fn session_ended(&self, user: &UserId, session: SessionId, why: SessionEnd) {
         if self.parts.connected_users.is_here(user) {
@@ -141,7 +141,28 @@ impl UserEventTask {
     }
 
     /// Sends a change that concerns only the user's own devices.
-    pub(super) fn tell_of(&self, user: &UserId, frame: impl FnOnce(&dyn FrameEncoder) -> Bytes) {
+    pub(super) fn tell_devices(&self, event: &ShardEvent) {
+        match event {
+            ShardEvent::Contact { user, other, relation, at_ms } => {
+                self.tell_of(user, |to| to.contact(other, *relation, *at_ms));
+            }
+            ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify } => {
+                self.tell_of(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
+            }
+            ShardEvent::Inbox { user, unread, read } => self.tell_of(user, |to| to.inbox(*unread, read)),
+            ShardEvent::Saved { user, room, seq, to } => {
+                self.tell_of(user, |encoder| encoder.saved(room, *seq, *to))
+            }
+            ShardEvent::Block { user, other, blocked } => {
+                self.tell_of(user, |to| to.block(other, *blocked));
+                // The other one gets no presence of the user while the block holds.
+                self.parts.presence.block_changed(user, other);
+            }
+            _ => {}
+        }
+    }
+
+    fn tell_of(&self, user: &UserId, frame: impl FnOnce(&dyn FrameEncoder) -> Bytes) {
         if self.parts.connected_users.is_here(user) {
             self.parts.hubs.deliver_user(user, None, &frame(&*self.parts.encoder));
         }
@@ -297,16 +318,27 @@ impl UserEventParts {
     /// Sends every connected user of the shard what was lost: changes after position `told`, and corrections
     /// of the rooms that the hubs have for the user.
     async fn catch_up(&self, told: u64) -> Result<(), ClusterError> {
-        let mut failed = None;
         let slots = self.audiences.slots();
-        for (user, _) in self.connected_users.users_where(|user| slots.of_user(user) == self.shard) {
-            let rooms = async { self.cluster.reader_now(self.shard)?.rooms_of(&user).await };
-            match rooms.await {
-                // Each session drops what was in the list when it opened.
-                Ok(rooms) => self.follow(&user, rooms, told).await,
-                Err(error) => failed = Some(error),
-            }
+        let connected = self.connected_users.users_where(|user| slots.of_user(user) == self.shard);
+        let mut users: Vec<UserId> = connected.into_iter().map(|(user, _)| user).collect();
+        if !self.cluster.votes(self.shard) && self.cluster.supports(Since::ContinuedFeeds) {
+            let rows = self.cluster.reader_now(self.shard)?;
+            let reads: Vec<_> = users
+                .chunks(USERS_PER_READ)
+                .map(|users| rows.users_with_changed_rooms(users.to_vec(), told))
+                .collect();
+            users = stream::iter(reads).buffer_unordered(USER_READS_AT_ONCE).try_concat().boxed().await?;
         }
-        failed.map_or(Ok(()), Err)
+        let followed = users.into_iter().map(|user| self.catch_up_user(user, told));
+        let results: Vec<_> =
+            stream::iter(followed).buffer_unordered(FOLLOWED_AT_ONCE).collect().boxed().await;
+        results.into_iter().collect()
+    }
+
+    async fn catch_up_user(&self, user: UserId, told: u64) -> Result<(), ClusterError> {
+        let rooms = self.cluster.reader_now(self.shard)?.rooms_of(&user).await?;
+        // Each session drops what was in the list when it opened.
+        self.follow(&user, rooms, told).await;
+        Ok(())
     }
 }

@@ -45,6 +45,10 @@ impl RelayedNotice for TypingNotice {
     const TASK: &'static str = "typing relay";
     const WAITING_MAX: usize = 1_024;
 
+    fn room(&self) -> RoomId {
+        self.room
+    }
+
     fn weight(&self) -> usize {
         1
     }

@@ -80,6 +80,19 @@ pub enum ShardEvent {
         /// The newest position among them; 0: none has one.
         pos: u64,
     },
+    #[serde(rename = "171")]
+    /// Events of a busy room that a streamed feed does not carry: listeners read them from the room's log. None of them
+    /// [ends a membership](RoomEvent::ends_membership). From format 13 on.
+    Deferred(EventRun),
+    #[serde(rename = "172")]
+    /// Ends a batch of a streamed feed while older events of new topics are still to come. It stays on this node.
+    Incomplete {
+        /// The feed is complete only up to this position, whatever positions the batch has.
+        pos: u64,
+    },
+    #[serde(rename = "173")]
+    /// A streamed feed goes on after an interruption, and has skipped nothing. It stays on this node.
+    Continued,
     #[serde(rename = "40")]
     /// There are rows to sweep.
     Sweep,
@@ -188,6 +201,19 @@ pub enum ShardEvent {
     },
 }
 
+/// Consecutive events of one room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EventRun {
+    /// The room.
+    pub room: RoomId,
+    /// The seq before the first one.
+    pub after_seq: u64,
+    /// The seq of the last one.
+    pub seq: u64,
+    /// Its position in the shard's feed.
+    pub pos: u64,
+}
+
 /// Why a session ended.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SessionEnd {
@@ -238,6 +264,16 @@ impl RoomEvent {
             named_before: None,
             shown: RenderedEvent::default(),
         }
+    }
+
+    /// The run that has only this event.
+    pub fn as_run(&self) -> EventRun {
+        EventRun { room: self.room, after_seq: self.seq.saturating_sub(1), seq: self.seq, pos: self.row.pos }
+    }
+
+    /// Whether somebody must not get the events after this one.
+    pub fn ends_membership(&self) -> bool {
+        self.row.removed_user().is_some() || matches!(self.row.body, EventBody::RoomDeleted)
     }
 
     /// Applies a later change to this copy.

@@ -60,6 +60,15 @@ impl Cluster {
         self.parts.feeds.watchers_of(topic, self.slots())
     }
 
+    /// Those of [`Self::client_nodes`] that may have a listener of a topic. The leader of its shard knows best, because the
+    /// streams of the feed follow it.
+    pub fn nodes_listening_to(&self, topic: &FeedTopic) -> Vec<u64> {
+        let (mut nodes, wants) =
+            (self.client_nodes(), self.parts.feeds.streams.who_wants(topic, self.slots()));
+        nodes.retain(|node| wants.get(node) != Some(&false));
+        nodes
+    }
+
     /// The guarantee that this node breaks on purpose, for a test.
     pub fn fault_switch(&self) -> FaultSwitch {
         self.parts.router.groups.options().fault_switch

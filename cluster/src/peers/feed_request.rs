@@ -64,3 +64,35 @@ pub(crate) enum FeedWait {
     #[serde(rename = "3")]
     Again,
 }
+
+/// Opens a stream of a shard's feed. From format 13 on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct FeedOpening {
+    pub(crate) group: u16,
+    /// Chosen by the receiver.
+    pub(crate) stream: u64,
+    /// The receiver has the events of so many entries; `None`: it begins at the newest.
+    pub(crate) after: Option<u64>,
+    pub(crate) topics: TopicChange,
+}
+
+/// What the receiver of a stream tells its source. From format 13 on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct FeedControl {
+    /// The number of the last frame that has arrived.
+    pub(crate) received: u64,
+    pub(crate) topics: Option<TopicChange>,
+    /// Asks for the earlier events of the topics that this request adds.
+    pub(crate) addition: Option<TopicAddition>,
+    /// Whether the response waits for a read barrier.
+    pub(crate) confirms: bool,
+}
+
+/// One addition of topics to a stream.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct TopicAddition {
+    /// From 1.
+    pub(crate) number: u64,
+    /// So many entries had reached the receiver before the topics were wanted.
+    pub(crate) after: u64,
+}

@@ -2,6 +2,7 @@
 //! variant's number (its serde name) never changes; new fields come last, with a default.
 
 mod encoding;
+mod failure;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
-use super::feed_request::{FeedWait, TopicChange};
+use super::feed_request::{FeedControl, FeedOpening, FeedWait, TopicChange};
 use super::gateways::{GatewayInfo, GatewayList};
 use super::holdings::NodeHoldings;
 use super::overview::Overview;
@@ -27,10 +28,12 @@ use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryResponse};
+use crate::replication::feed_history::FeedFrame;
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
 
 pub(crate) use encoding::{decode, decode_with_shards, encode, encode_named, encode_with_shards};
+pub(crate) use failure::PeerFailure;
 
 /// The numbers of the cluster layer's own services. Higher numbers belong to the layers above:
 /// [`crate::ServiceId`].
@@ -85,6 +88,12 @@ pub(crate) enum PeerRequest {
     /// To the same node: stop waiting for news, the sender has new topics. From format 10 on.
     #[serde(rename = "187")]
     EndFeedWait { group: u16 },
+    /// To a node with a voter: pass a read barrier, and stream the feed. From format 13 on.
+    #[serde(rename = "188")]
+    OpenFeed(FeedOpening),
+    /// To the same node. Both get [`PeerAnswer::Current`]. From format 13 on.
+    #[serde(rename = "189")]
+    ControlFeed { group: u16, stream: u64, control: FeedControl },
     /// To any node from version 2 of the protocol on: which of your settings must others know?
     #[serde(rename = "8")]
     Limits,
@@ -161,6 +170,9 @@ pub(crate) enum PeerAnswer {
     FeedByTopic { watch: u64, events: Vec<ShardEvent>, has_all: bool },
     #[serde(rename = "187")]
     FeedWaitEnded,
+    /// The node lacks events with which the stream would have to continue.
+    #[serde(rename = "188")]
+    FeedNotKept,
     #[serde(rename = "9")]
     Limits(PeerSettings),
     /// What the node's own clock shows, not the cluster's time.
@@ -209,6 +221,12 @@ pub(crate) enum PeerTold {
     /// The sender's region, if it has one. To nodes from version 12 of the protocol on.
     #[serde(rename = "241")]
     Region(String),
+    /// From the source of a stream. From format 13 on.
+    #[serde(rename = "188")]
+    Feed { group: u16, frame: FeedFrame },
+    /// From its receiver. From format 13 on.
+    #[serde(rename = "189")]
+    CloseFeed { group: u16, stream: u64 },
 }
 
 /// The status of a group on the node that answers.
@@ -227,21 +245,6 @@ pub(crate) struct GroupStatus {
     /// Whether rows on this node's disk are damaged. From format 5 on.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) damaged: bool,
-}
-
-/// A [`ClusterError`] in the form that is sent to other nodes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum PeerFailure {
-    #[serde(rename = "1")]
-    NotLeader { leader: Option<u64> },
-    #[serde(rename = "2")]
-    Overloaded { limit: usize },
-    #[serde(rename = "3")]
-    Timeout { after_ms: u64 },
-    #[serde(rename = "4")]
-    Interrupted { why: String },
-    #[serde(rename = "5")]
-    Unavailable { why: String },
 }
 
 /// A request of a program that has proven the secret but is not a peer.
@@ -451,34 +454,6 @@ impl PeerAnswer {
             other => {
                 ClusterError::Unavailable { why: format!("a node answered another question: {other:?}") }
             }
-        }
-    }
-}
-
-impl From<ClusterError> for PeerFailure {
-    fn from(error: ClusterError) -> Self {
-        match error {
-            ClusterError::NotLeader { leader } => Self::NotLeader { leader },
-            ClusterError::Overloaded { limit } => Self::Overloaded { limit },
-            ClusterError::Timeout { after_ms } => Self::Timeout { after_ms },
-            ClusterError::Interrupted { why } => Self::Interrupted { why },
-            ClusterError::Lost { .. } => Self::Interrupted { why: error.to_string() },
-            ClusterError::Unavailable { why } => Self::Unavailable { why },
-            ClusterError::Storage(_) | ClusterError::Misfit(_) | ClusterError::Link(_) => {
-                Self::Unavailable { why: error.to_string() }
-            }
-        }
-    }
-}
-
-impl From<PeerFailure> for ClusterError {
-    fn from(failure: PeerFailure) -> Self {
-        match failure {
-            PeerFailure::NotLeader { leader } => Self::NotLeader { leader },
-            PeerFailure::Overloaded { limit } => Self::Overloaded { limit },
-            PeerFailure::Timeout { after_ms } => Self::Timeout { after_ms },
-            PeerFailure::Interrupted { why } => Self::Interrupted { why },
-            PeerFailure::Unavailable { why } => Self::Unavailable { why },
         }
     }
 }

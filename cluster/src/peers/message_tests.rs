@@ -5,13 +5,13 @@ use std::fmt::Debug;
 use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{DefaultRetention, Retention, Switch};
-use madang_rules::event::ShardEvent;
+use madang_rules::event::{EventRun, ShardEvent};
 use madang_rules::replica_id::ReplicaId;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
-use super::feed_request::{FeedTopic, FeedWait, TopicChange};
+use super::feed_request::{FeedControl, FeedOpening, FeedTopic, FeedWait, TopicAddition, TopicChange};
 use super::gateways::GatewayInfo;
 use super::health::{ClusterHealth, RelayedLink};
 use super::holdings::{FileCount, NodeFiles, NodeHoldings, ShardFiles};
@@ -21,6 +21,7 @@ use super::message::{
 };
 use super::quiet_heartbeats::GroupHeartbeat;
 use crate::reads::reader::{Query, QueryResponse};
+use crate::replication::feed_history::FeedFrame;
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -62,6 +63,21 @@ fn what_is_said_about_feeds_by_topic_never_changes() {
     check(&PeerAnswer::FeedByTopic { watch: 2, events, has_all: true }, "81a331383693029181a33137309105c3");
     check(&PeerRequest::EndFeedWait { group: 1 }, "81a33138379101");
     check(&PeerAnswer::FeedWaitEnded, "a3313837");
+}
+
+#[test]
+fn what_is_said_about_streamed_feeds_never_changes() {
+    let opening = FeedOpening { group: 1, stream: 2, after: Some(3), topics: TopicChange::All };
+    check(&PeerRequest::OpenFeed(opening), "81a331383894010203a131");
+    let addition = Some(TopicAddition { number: 4, after: 5 });
+    let control = FeedControl { received: 3, topics: None, addition, confirms: true };
+    check(&PeerRequest::ControlFeed { group: 1, stream: 2, control }, "81a33138399301029403c0920405c3");
+    check(&PeerAnswer::FeedNotKept, "a3313838");
+    let events = vec![ShardEvent::Deferred(EventRun { room: RoomId([7; 16]), after_seq: 1, seq: 2, pos: 3 })];
+    let frame = FeedFrame { stream: 2, number: 3, entries: 4, pos: 5, addition: None, events };
+    let golden = format!("81a331383892019602030405c09181a331373194c410{}010203", "07".repeat(16));
+    check(&PeerTold::Feed { group: 1, frame }, &golden);
+    check(&PeerTold::CloseFeed { group: 1, stream: 2 }, "81a3313839920102");
 }
 
 #[test]

@@ -90,6 +90,17 @@ impl WantedTopics {
         matches!(source, Some(SourceTopics::Told { added, unsent, .. }) if !added.is_empty() && unsent.is_empty())
     }
 
+    /// Whether the shard's source has a whole list of topics, and leaves the others out.
+    pub(crate) fn is_filtered(&self, shard: ShardId) -> bool {
+        let source = self.by_shard.get(&shard).map(|topics| &topics.source);
+        matches!(source, Some(SourceTopics::Told { unsent, .. }) if unsent.is_empty())
+    }
+
+    /// How many topics of a shard are wanted.
+    pub(crate) fn count(&self, shard: ShardId) -> usize {
+        self.by_shard.get(&shard).map_or(0, |topics| topics.wanted.len())
+    }
+
     /// What the next request tells the shard's source. With more than `topics_max` topics it asks for the whole feed.
     pub(crate) fn tell(&mut self, shard: ShardId, topics_max: usize) -> TopicChange {
         let ShardTopics { wanted, source } = self.by_shard.entry(shard).or_default();

@@ -11,6 +11,7 @@ use futures_util::future::join_all;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 
+use super::feed_stream::keep_histories;
 use super::remote_feed::CONFIRM_EVERY;
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::groups::Groups;
@@ -27,6 +28,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
     turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while stop.run_until_cancelled(turns.tick()).await.is_some() {
         let Some(router) = router.upgrade() else { return };
+        keep_histories(&router);
         let mut by_leader = BTreeMap::<u64, Vec<u16>>::new();
         for handle in router.groups.all().filter(|handle| handle.shard().is_some()) {
             let votes = handle.with_group(RaftGroup::has_vote) == Some(true);
@@ -55,7 +57,8 @@ async fn confirm(router: &ClusterRouter, leader: u64, groups: Vec<u16>) {
     let needed = if leader == router.identity.node {
         leased(&router.groups, &groups)
     } else {
-        match timeout(ANSWERED_WITHIN, router.peers.ask(leader, PeerRequest::Leased(groups.clone()))).await {
+        let asked = router.peers.ask_urgent(leader, PeerRequest::Leased(groups.clone()), ANSWERED_WITHIN);
+        match timeout(ANSWERED_WITHIN, asked).await {
             Ok(Ok(PeerAnswer::Leased(needed))) => needed,
             _ => BTreeMap::new(),
         }

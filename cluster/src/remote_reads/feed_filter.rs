@@ -5,11 +5,11 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
 
-use madang_model::id::{RoomId, UserId};
 use madang_rules::event::ShardEvent;
 use parking_lot::RwLock;
 
 use crate::peers::feed_request::{FeedTopic, FeedWait, TopicChange};
+use crate::replication::feed_history::{weight, weight_of_all};
 
 /// An answer with this many events takes no more.
 const EVENTS_MAX: usize = 1_000;
@@ -23,14 +23,20 @@ const _: () = assert!(EVENTS_MAX <= BATCHES_MAX);
 /// The topics of one watcher; `None`: the whole feed.
 pub(super) type WatchedTopics = RwLock<Option<BTreeSet<FeedTopic>>>;
 
-/// The topics of one watcher, and the answer that is being made for it.
+/// The topics of one watcher, as its requests change them.
 #[derive(Debug, Default)]
-pub(super) struct FeedFilter {
-    topics: Arc<WatchedTopics>,
+pub(super) struct TopicSet {
+    pub(super) watched: Arc<WatchedTopics>,
     /// The parts so far of topics that come in several requests.
     parts: Option<BTreeSet<FeedTopic>>,
     /// The most topics that the watcher wants at once.
     topics_max: usize,
+}
+
+/// The topics of one watcher, and the answer that is being made for it.
+#[derive(Debug, Default)]
+pub(super) struct FeedFilter {
+    topics: TopicSet,
     /// Those of the answer, then those that did not fit when it was made again.
     batches: VecDeque<Arc<Vec<ShardEvent>>>,
     /// How many of them are in the answer.
@@ -44,17 +50,17 @@ pub(super) struct FeedFilter {
 impl FeedFilter {
     /// Lets the whole feed pass, until the watcher names its topics.
     pub(super) fn new(topics_max: usize) -> Self {
-        Self { topics_max, ..Self::default() }
+        Self { topics: TopicSet::new(topics_max), ..Self::default() }
     }
 
     /// The topics, for as long as the filter exists.
     pub(super) fn topics(&self) -> Weak<WatchedTopics> {
-        Arc::downgrade(&self.topics)
+        Arc::downgrade(&self.topics.watched)
     }
 
     /// A request has come. Unless it asks for the last answer again, that has arrived.
     pub(super) fn begin_answer(&mut self, change: TopicChange, wait: FeedWait) {
-        self.change_topics(change);
+        self.topics.change(change);
         let mut batches = std::mem::take(&mut self.taken);
         if wait != FeedWait::Again {
             self.batches.drain(..batches);
@@ -88,10 +94,30 @@ impl FeedFilter {
         std::mem::take(&mut self.events)
     }
 
-    fn change_topics(&mut self, change: TopicChange) {
+    fn take_next(&mut self) {
+        let watched = self.topics.watched.read();
+        for event in self.batches.get(self.taken).into_iter().flat_map(|batch| batch.iter()) {
+            if watched.as_ref().is_none_or(|topics| is_wanted(event, topics)) {
+                self.bytes += weight(event);
+                self.events.push(event.clone());
+            } else {
+                self.left_out = self.left_out.max(Some(pos_of(event)));
+            }
+        }
+        self.taken += 1;
+    }
+}
+
+impl TopicSet {
+    /// The whole feed, until the watcher names its topics.
+    pub(super) fn new(topics_max: usize) -> Self {
+        Self { topics_max, ..Self::default() }
+    }
+
+    pub(super) fn change(&mut self, change: TopicChange) {
         // Those that splits have taken are never removed.
         let limit = 2 * self.topics_max;
-        let (mut watched, parts) = (self.topics.write(), self.parts.take());
+        let (mut watched, parts) = (self.watched.write(), self.parts.take());
         match change {
             TopicChange::All => *watched = None,
             TopicChange::Only(topics) => *watched = Some(topics.into_iter().collect()),
@@ -114,36 +140,31 @@ impl FeedFilter {
         }
         watched.take_if(|topics| topics.len() > limit);
     }
-
-    fn take_next(&mut self) {
-        let watched = self.topics.read();
-        for event in self.batches.get(self.taken).into_iter().flat_map(|batch| batch.iter()) {
-            if watched.as_ref().is_none_or(|topics| is_wanted(event, topics)) {
-                self.bytes += weight(event);
-                self.events.push(event.clone());
-            } else {
-                self.left_out = self.left_out.max(Some(pos_of(event)));
-            }
-        }
-        self.taken += 1;
-    }
 }
 
 /// Whether an answer of a whole feed would have taken more events: then it has all that there were.
 pub(super) fn has_space(events: &[ShardEvent]) -> bool {
-    events.len() < EVENTS_MAX && events.iter().map(weight).sum::<usize>() < BYTES_MAX
+    events.len() < EVENTS_MAX && weight_of_all(events) < BYTES_MAX
 }
 
-fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
-    let has_room = |room: &RoomId| topics.contains(&FeedTopic::Room(*room));
-    let has_user = |user: &UserId| topics.contains(&FeedTopic::User(user.clone()));
+/// Whether a watcher of these topics gets an event.
+pub(super) fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
+    match topic_of(event) {
+        Some(topic) => topics.contains(&topic),
+        None => !matches!(event, ShardEvent::Outbox | ShardEvent::Sweep),
+    }
+}
+
+/// The room or user whose watchers get an event; `None`: all do, or none.
+pub(super) fn topic_of(event: &ShardEvent) -> Option<FeedTopic> {
     match event {
-        ShardEvent::Room(event) => has_room(&event.room),
-        ShardEvent::Resized(room) => has_room(room),
+        ShardEvent::Room(event) => Some(FeedTopic::Room(event.room)),
+        ShardEvent::Deferred(run) => Some(FeedTopic::Room(run.room)),
+        ShardEvent::Resized(room) => Some(FeedTopic::Room(*room)),
         // Markers are in the room's shard, which is not told of the users of other shards.
         ShardEvent::Receipt { room, .. }
         | ShardEvent::Read { room, .. }
-        | ShardEvent::Marked { room, .. } => has_room(room),
+        | ShardEvent::Marked { room, .. } => Some(FeedTopic::Room(*room)),
         ShardEvent::UserRoom { user, .. }
         | ShardEvent::SessionEnded { user, .. }
         | ShardEvent::RoomPreferences { user, .. }
@@ -151,15 +172,20 @@ fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
         | ShardEvent::Contact { user, .. }
         | ShardEvent::Saved { user, .. }
         | ShardEvent::Sections { user, .. }
-        | ShardEvent::Presence { user, .. } => has_user(user),
+        | ShardEvent::Presence { user, .. } => Some(FeedTopic::User(user.clone())),
         // A block ends the presence that the other user sees, who may be of any shard. Blocks are rare.
-        ShardEvent::Block { .. } | ShardEvent::Skipped | ShardEvent::LeftOut { .. } => true,
-        ShardEvent::Outbox | ShardEvent::Sweep => false,
+        ShardEvent::Block { .. } => None,
+        ShardEvent::Skipped
+        | ShardEvent::LeftOut { .. }
+        | ShardEvent::Incomplete { .. }
+        | ShardEvent::Continued
+        | ShardEvent::Outbox
+        | ShardEvent::Sweep => None,
     }
 }
 
 /// An event's position in the feed; 0: it has none.
-fn pos_of(event: &ShardEvent) -> u64 {
+pub(super) fn pos_of(event: &ShardEvent) -> u64 {
     match event {
         ShardEvent::Room(event) => event.row.pos,
         ShardEvent::UserRoom { pos, .. } => *pos,
@@ -168,18 +194,9 @@ fn pos_of(event: &ShardEvent) -> u64 {
     }
 }
 
-/// The approximate size of an event in an answer, in bytes.
-fn weight(event: &ShardEvent) -> usize {
-    const BASE: usize = 128;
-    match event {
-        ShardEvent::Room(event) => BASE + event.approx_bytes(),
-        ShardEvent::Sections { row, .. } => BASE + madang_model::row::sections_bytes(&row.sections),
-        _ => BASE,
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use madang_model::id::{RoomId, UserId};
     use madang_model::row::{EventBody, EventRow};
     use madang_rules::event::RoomEvent;
     use madang_rules::slots::SlotMap;

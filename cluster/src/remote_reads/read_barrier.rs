@@ -251,7 +251,7 @@ async fn is_refused_elsewhere(handle: &GroupHandle, elsewhere: &dyn RemoteReader
 }
 
 /// Whether this node reaches a majority of a group's voters, which have a leader or will soon elect one.
-fn is_with_majority(router: &ClusterRouter, group: u16) -> bool {
+pub(super) fn is_with_majority(router: &ClusterRouter, group: u16) -> bool {
     let Ok(replica) = router.groups.get(group).and_then(GroupHandle::here) else { return false };
     let (linked, me) = (router.peers.linked(), router.identity.node);
     let voters = replica.group.members().voters;
@@ -298,7 +298,7 @@ pub(crate) async fn current_here(replica: &Replica) -> Result<u64, ClusterError>
 }
 
 async fn current_at(router: &ClusterRouter, node: u64, group: u16) -> Result<u64, ClusterError> {
-    match router.peers.ask(node, PeerRequest::Current { group }).await? {
+    match router.peers.ask_urgent(node, PeerRequest::Current { group }, ELECTED_WITHIN).await? {
         PeerAnswer::Current { entries } => Ok(entries),
         other => Err(other.misfit()),
     }

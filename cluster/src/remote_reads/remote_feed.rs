@@ -2,8 +2,8 @@
 //! while this node needs them. If events may have been missed, the feed contains [`ShardEvent::Skipped`], and
 //! receivers read the log.
 //!
-//! The events are pulled, not pushed: a watcher that is slow or gone costs the other node one bounded queue
-//! and nothing else.
+//! From format 13 on they are [streamed](super::feed_stream). The rest of this file serves the formats before, in which
+//! each response needs a request.
 //!
 //! Only the events of the [wanted topics](crate::Cluster::want_topic) are sent. Invariant: an event is left out only if its
 //! topic was not wanted at some moment after it was applied. So an answer that leaves something out is dropped if topics were
@@ -31,6 +31,7 @@ use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use super::feed_filter::{FeedFilter, WatchedTopics, has_space};
+use super::feed_stream::{IncomingFeed, ServedStreams};
 use super::read_barrier::{ELECTED_WITHIN, round};
 use super::remote_read::who_to_ask;
 use crate::error::ClusterError;
@@ -50,11 +51,12 @@ pub(super) const CONFIRM_EVERY: Duration = Duration::from_millis(500);
 /// How often a voter's feed is confirmed here as long as [`super::feed_confirmation`] does it.
 const CONFIRM_ALONE_EVERY: Duration = Duration::from_secs(60);
 /// A watcher that has not asked for this long is forgotten.
-const WATCHER_GONE_AFTER: Duration = Duration::from_secs(10);
+pub(super) const WATCHER_GONE_AFTER: Duration = Duration::from_secs(10);
 
 /// The feeds that other nodes pull from this one, by node and group.
 #[derive(Default)]
 pub(crate) struct RemoteFeeds {
+    pub(crate) streams: ServedStreams,
     /// Those whose request is not being answered.
     watchers: Mutex<HashMap<(u64, u16), FeedWatcher>>,
     /// All watchers, by group and node.
@@ -83,21 +85,26 @@ struct FeedWatcher {
 pub(crate) async fn run(router: Weak<ClusterRouter>, shard: ShardId, stop: CancellationToken) {
     let wanted = |router: Arc<ClusterRouter>| Some(router.groups.shard(shard).ok()?.feed_wanted.subscribe());
     let Some(mut wanted) = router.upgrade().and_then(wanted) else { return };
-    let mut pull = FeedPull::default();
+    let (mut pull, mut stream) = (FeedPull::default(), IncomingFeed::default());
     let rounds = async {
         loop {
             let (began, is_wanted) = (Instant::now(), *wanted.borrow_and_update());
             let Some(router) = router.upgrade() else { return };
             let Ok(handle) = router.groups.shard(shard) else { return };
             let pause = if handle.voter().is_some() {
-                pull = FeedPull::default();
+                (pull, stream) = Default::default();
                 confirm_here(&router, handle).await
             } else if is_wanted {
-                let Err(error) = pull.next(&router, handle, shard).await else { continue };
+                let followed = match router.meta.supports(Since::ContinuedFeeds) {
+                    true => stream.follow(&router, handle, shard).await,
+                    false => pull.next(&router, handle, shard).await,
+                };
+                let Err(error) = followed else { continue };
                 tracing::debug!(%shard, %error, "nobody to watch the shard from");
                 pull = FeedPull::default();
                 began.elapsed() + ASK_AGAIN_AFTER
             } else {
+                stream = IncomingFeed::default();
                 CONFIRM_EVERY
             };
             let unconfirmed = Arc::clone(&handle.unconfirmed);
@@ -335,9 +342,11 @@ impl RemoteFeeds {
             let is_wanted = topics.read().as_ref().is_none_or(|topics| topics.contains(topic));
             is_wanted && entry.asked.elapsed() < WATCHER_GONE_AFTER
         };
+        let mut nodes = self.streams.who_wants(topic, slots);
         let index = self.index.lock();
         let of_group = index.range((group, 0)..=(group, u64::MAX));
-        of_group.filter(|(_, entry)| pulls(entry)).map(|((_, node), _)| *node).collect()
+        nodes.extend(of_group.filter(|(_, entry)| pulls(entry)).map(|((_, node), _)| (*node, true)));
+        nodes.into_iter().filter_map(|(node, wants)| wants.then_some(node)).collect()
     }
 
     /// Ends all watches of a node.

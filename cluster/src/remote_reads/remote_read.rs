@@ -75,7 +75,10 @@ async fn ask_holders(
     for node in who_to_ask(router, handle.id().0)? {
         let (found, age) = match router.peers.ask(node, request.clone()).await {
             Ok(PeerAnswer::Found(found)) => (found, Duration::ZERO),
-            Ok(PeerAnswer::FoundStale { found, age_ms }) => (found, Duration::from_millis(age_ms)),
+            Ok(PeerAnswer::FoundStale { found, age_ms }) => {
+                handle.has_read_stale.store(true, Ordering::Relaxed);
+                (found, Duration::from_millis(age_ms))
+            }
             other => {
                 failure = other.map_or_else(|error| error, PeerAnswer::misfit);
                 continue;

@@ -10,12 +10,13 @@ use madang_rules::event::FeedBatch;
 use madang_rules::replica_id::ReplicaId;
 use madang_storage::{LogStore, StateStore};
 use parking_lot::{Mutex, RwLock};
-use tokio::sync::{Notify, broadcast, oneshot, watch};
+use tokio::sync::{Notify, broadcast, mpsc, oneshot, watch};
 use tokio::time::Instant;
 
 use crate::error::ClusterError;
 use crate::options::ClusterOptions;
 use crate::replication::batcher::Batcher;
+use crate::replication::feed_history::FeedFrame;
 use crate::replication::known_leader::{KnownLeader, Leader};
 use crate::replication::known_shards::KnownShards;
 use crate::replication::leader_calls::LeaderCalls;
@@ -64,6 +65,10 @@ pub(crate) struct GroupHandle {
     pub(crate) feed_wanted: watch::Sender<bool>,
     /// Notified when this node needs the events of one more room or user.
     pub(crate) topic_added: Notify,
+    /// Takes the frames that another node streams to this one.
+    pub(crate) frames: Mutex<Option<mpsc::Sender<FeedFrame>>>,
+    /// Whether this node has read rows elsewhere that may be older than its feed. Only a skip corrects what was made of them.
+    pub(crate) has_read_stale: AtomicBool,
     /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.
     pub(crate) current_at: Mutex<Option<Instant>>,
     /// When another node last gave this one rows or events of the group, unless the replica here has caught up since.
@@ -90,6 +95,8 @@ impl GroupHandle {
             unconfirmed: Arc::default(),
             feed_wanted: watch::Sender::new(false),
             topic_added: Notify::new(),
+            frames: Mutex::default(),
+            has_read_stale: AtomicBool::new(false),
             current_at: Mutex::default(),
             read_elsewhere_at: Mutex::default(),
             was_read_refused: AtomicBool::new(false),

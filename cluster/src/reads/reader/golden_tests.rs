@@ -10,6 +10,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::account_links::{AccountLinksQuery, AccountLinksResponse};
+use super::changed_users::{ChangedUsersQuery, ChangedUsersResponse};
 use super::contacts::{ContactsQuery, ContactsResponse};
 use super::files::{FilesQuery, FilesResponse};
 use super::notifications::NotificationsQuery;
@@ -244,4 +245,16 @@ fn reads_of_secret_rooms_between_nodes() {
     ] {
         check(&QueryResponse::Secret(response), &format!("81a3323530{golden}"));
     }
+}
+
+#[test]
+fn the_reads_after_a_skip_never_change() {
+    let jun = || UserId::parse("jun").unwrap();
+    let sessions = ChangedUsersQuery::Sessions(vec![(jun(), Vec::new())]);
+    check(&Query::ChangedUsers(sessions), "81a331383881a1319192a36a756e90");
+    check(&ChangedUsersQuery::Rooms(vec![jun()], 5), "81a1329291a36a756e05");
+    check(
+        &QueryResponse::ChangedUsers(ChangedUsersResponse::Users(vec![jun()])),
+        "81a331383881a13191a36a756e",
+    );
 }

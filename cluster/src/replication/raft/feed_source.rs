@@ -9,7 +9,9 @@ use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_rules::replica_id::ReplicaId;
 use tokio::sync::{broadcast, watch};
 
+use super::group::RaftGroup;
 use super::types::StoredMembership;
+use crate::replication::feed_history::FeedHistory;
 use crate::replication::leader_calls::LeaderCalls;
 
 /// The connection from a replica to the shard's feed on this node.
@@ -19,6 +21,7 @@ pub(crate) struct FeedSource {
     feed: broadcast::Sender<FeedBatch>,
     calls: Arc<LeaderCalls>,
     is_source: bool,
+    pub(super) history: Arc<FeedHistory>,
     /// Clones share it. It stays borrowed while events are published, so none overtakes a change.
     pub(super) paused: watch::Sender<bool>,
 }
@@ -26,7 +29,7 @@ pub(crate) struct FeedSource {
 impl FeedSource {
     /// The source for the replica `me`.
     pub(super) fn new(me: ReplicaId, feed: broadcast::Sender<FeedBatch>, calls: Arc<LeaderCalls>) -> Self {
-        Self { me, feed, calls, is_source: true, paused: watch::Sender::new(false) }
+        Self { me, feed, calls, is_source: true, history: Arc::default(), paused: watch::Sender::new(false) }
     }
 
     /// Stops or resumes publishing. Either puts [`ShardEvent::Skipped`] into the feed, whose source changes.
@@ -55,6 +58,7 @@ impl FeedSource {
 
     /// Publishes the events of a write, which may have none.
     pub(super) fn publish(&self, shard: ShardId, events: Vec<ShardEvent>) {
+        self.history.publish();
         self.calls.replica_changed.send_replace(());
         if self.is_source && !events.is_empty() {
             self.calls.pass_on(&events);
@@ -68,6 +72,13 @@ impl FeedSource {
     fn send(&self, shard: ShardId, events: Vec<ShardEvent>) {
         // An error only means that there are no listeners.
         let _ = self.feed.send(FeedBatch { shard, events: Arc::new(events) });
+    }
+}
+
+impl RaftGroup {
+    /// The recent events of this replica.
+    pub(crate) fn feed_history(&self) -> &Arc<FeedHistory> {
+        &self.feed_source.history
     }
 }
 

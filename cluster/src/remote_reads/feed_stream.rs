@@ -1,0 +1,27 @@
+//! Streams a shard's feed to a node without a voter, from format 13 on.
+//!
+//! The source sends frames from its [history](crate::replication::feed_history) as entries are applied. The receiver sends
+//! requests that acknowledge frames, change its topics, and confirm the feed. After any failure it opens a new stream, at any
+//! voter, where the last one has ended. The feed skips only if no voter has the events since then.
+//!
+//! - A topic that is added gets its events since the receiver's place in a frame of their own. Other events do not wait for that
+//!   frame, but the feed's position does.
+//! - A room that has too many bytes on the line is *deferred*: the stream only says how far its log has come. So no backlog of
+//!   messages stands before other rooms, the ends of rights, or a confirmation.
+//!
+//! Reading order: `window`, `sender` and `receiver` decide; `served` and `incoming` run them.
+
+mod window;
+
+mod sender;
+
+mod receiver;
+
+mod served;
+pub(crate) use served::{ServedStreams, keep_histories};
+
+mod incoming;
+pub(crate) use incoming::{IncomingFeed, take_frame};
+
+#[cfg(test)]
+mod tests;
