@@ -63,14 +63,16 @@ impl BackgroundTasks {
     pub(super) fn follow(
         &mut self,
         cluster: &Cluster,
+        service: &Service,
         edge: &Arc<EdgeHandle>,
         farewell: &ClientDrain,
         readiness: &Readiness,
         started_ms: u64,
     ) {
         let watched = (cluster.clone(), readiness.clone());
-        self.start("canary", watched.clone(), |(cluster, readiness), stop| {
-            canary::run(cluster, readiness, stop)
+        let probed = (cluster.clone(), service.session_leases().clone(), readiness.clone());
+        self.start("canary", probed, |(cluster, leases, readiness), stop| {
+            canary::run(cluster, leases, readiness, stop)
         });
         self.start("in place", watched, |(cluster, readiness), stop| in_place::run(cluster, readiness, stop));
         let loaded = (cluster.clone(), edge.clone());

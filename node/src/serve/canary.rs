@@ -7,8 +7,8 @@
 //!
 //! A shard that has no majority fails on every node, so it does not count against one that reaches most other nodes.
 //!
-//! A gateway only reads, or the writes would grow with the gateways. It is ready while its feeds are confirmed, which is what
-//! its sessions need.
+//! A gateway only reads, or the writes would grow with the gateways. It is ready while it has the session leases, without
+//! which it takes no command. So it is probed again as soon as it loses or gains one.
 //!
 //! It writes one row per shard, which says that a reserved user is not in a reserved room. Each write replaces
 //! the row, so nothing grows.
@@ -17,6 +17,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use madang_actors::session_lease::SessionLeases;
 use madang_cluster::{Cluster, ClusterError, Freshness, Leader, PROBE_ROOM};
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::Effect;
@@ -47,6 +48,10 @@ const ALL_WRITTEN_MAX: usize = 8;
 const WRITTEN_IN_TURNS_MAX: usize = 2;
 /// A shard whose feed was confirmed so recently needs no barrier of its own.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(1);
+/// A gateway is not ready once a lease has been missing for so long, which is before commands give up waiting for it.
+const LEASE_WITHIN: Duration = Duration::from_secs(1);
+/// How often a gateway looks at its leases between two rounds.
+const LEASES_EVERY: Duration = Duration::from_millis(250);
 /// How many names are tried to find a user id for each shard: far more than there are shards.
 const NAMES_MAX: u32 = 1 << 20;
 
@@ -65,6 +70,9 @@ pub enum ProbeError {
     /// No leader has confirmed a read.
     #[error("no leader confirms what is read")]
     Stale,
+    /// A gateway does not know which sessions have ended.
+    #[error("its sessions are not confirmed, so this gateway takes no command: check the line to the nodes")]
+    NoLease,
     /// The probe exceeded its time limit.
     #[error("nothing came back within {} ms", WITHIN.as_millis())]
     Late,
@@ -87,12 +95,12 @@ impl ProbeKind {
 }
 
 /// Probes all shards until `stop` and reports the results to `readiness`.
-pub async fn run(cluster: Cluster, readiness: Readiness, stop: CancellationToken) {
+pub async fn run(cluster: Cluster, leases: SessionLeases, readiness: Readiness, stop: CancellationToken) {
     // Also stops in the middle of a round: results from a stopping node mean nothing.
-    let _: Option<()> = stop.run_until_cancelled(probe_repeatedly(&cluster, &readiness)).await;
+    let _: Option<()> = stop.run_until_cancelled(probe_repeatedly(&cluster, &leases, &readiness)).await;
 }
 
-async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
+async fn probe_repeatedly(cluster: &Cluster, leases: &SessionLeases, readiness: &Readiness) {
     let mut names: Vec<(ShardId, UserId)> = Vec::new();
     let (mut again_after, mut sick_since) = (AGAIN_AFTER, None);
     let (started, mut working, mut without_majority) = (Instant::now(), BTreeSet::new(), Vec::new());
@@ -103,7 +111,8 @@ async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
         names.extend(new.filter_map(|shard| probe_user(slots, shard)));
         let began = Instant::now();
         let kind = |shard| ProbeKind::of(shard, names.len(), round, &working);
-        let looks = names.iter().map(|(shard, user)| probe_shard(cluster, *shard, user, kind(*shard)));
+        let looks =
+            names.iter().map(|(shard, user)| probe_shard(cluster, leases, *shard, user, kind(*shard)));
         let mut findings = join_all(looks).await;
         if started.elapsed() >= LINKED_WITHIN && cut_off_from(cluster).is_none() {
             for finding in findings.iter_mut().filter(|finding| finding.took.is_err()) {
@@ -137,15 +146,31 @@ async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
             }
         };
         readiness.found(findings);
-        tokio::time::sleep(pause).await;
+        let lease_changes = async {
+            tokio::time::sleep(LEASES_EVERY).await;
+            while names.iter().all(|(shard, user)| leases.holds(user) == working.contains(&shard.0)) {
+                tokio::time::sleep(LEASES_EVERY).await;
+            }
+        };
+        tokio::select! {
+            biased;
+            () = tokio::time::sleep(pause) => {}
+            () = lease_changes, if cluster.is_gateway() => {}
+        }
     }
 }
 
 /// Probes one shard and describes the result.
-async fn probe_shard(cluster: &Cluster, shard: ShardId, user: &UserId, kind: ProbeKind) -> Finding {
+async fn probe_shard(
+    cluster: &Cluster,
+    leases: &SessionLeases,
+    shard: ShardId,
+    user: &UserId,
+    kind: ProbeKind,
+) -> Finding {
     let began = Instant::now();
     let probed = match kind {
-        _ if cluster.is_gateway() => wait_for_lease(cluster, shard, user).await,
+        _ if cluster.is_gateway() => wait_for_lease(cluster, leases, shard, user).await,
         ProbeKind::Write => probe(cluster, shard, user).await,
         ProbeKind::Read => read_current(cluster, shard, user).await,
     };
@@ -188,15 +213,21 @@ async fn read_current(cluster: &Cluster, shard: ShardId, user: &UserId) -> Resul
     if reader.freshness() == Freshness::Current { Ok(()) } else { Err(ProbeError::Stale) }
 }
 
-/// Waits until the feed is confirmed. The read before that finds out whether the shard has a majority.
-async fn wait_for_lease(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), ProbeError> {
-    read_current(cluster, shard, user).await?;
-    let mut complete_at = cluster.feed_complete_at(shard)?;
-    let confirmed = complete_at.wait_for(|at| at.is_some_and(|at| at.elapsed() < 2 * CONFIRMED_WITHIN));
-    match tokio::time::timeout(WITHIN, confirmed).await.map(|confirmed| confirmed.is_ok()) {
-        Ok(true) => Ok(()),
-        Ok(false) => Err(ProbeError::Feed),
-        Err(_) => Err(ProbeError::Late),
+/// Waits for the shard's lease. The read beside that finds out whether the shard has a majority.
+async fn wait_for_lease(
+    cluster: &Cluster,
+    leases: &SessionLeases,
+    shard: ShardId,
+    user: &UserId,
+) -> Result<(), ProbeError> {
+    if leases.holds(user) {
+        return Ok(());
+    }
+    let read = tokio::time::timeout(LEASE_WITHIN, read_current(cluster, shard, user));
+    match tokio::join!(tokio::time::timeout(LEASE_WITHIN, leases.wait(user)), read) {
+        (Ok(true), _) => Ok(()),
+        (_, Ok(Err(error))) => Err(error),
+        _ => Err(ProbeError::NoLease),
     }
 }
 
