@@ -151,7 +151,7 @@ async fn link(
     let made = welcomed.unwrap_or(Err(HandshakeError::Timeout { after_ms }))?;
     let running = Arc::clone(shared);
     shared.start_vital("link", async move { _ = run(&running, made).await });
-    // From here on the connection is a link, of which each peer has at most two.
+    // From here on the connection is a link, of which each peer has one for each lane.
     drop(place);
     Ok(())
 }

@@ -6,6 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use madang_model::Since;
 use madang_system::Socket;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -53,9 +54,9 @@ pub(super) fn adjust(shared: &Arc<LinksShared>, standing: &mut KnownPeers) {
     for (node, peer) in peers.iter().filter(|(node, _)| is_gateway(myself.node) || **node > myself.node) {
         diallers.entry(*node).or_insert_with(|| {
             let stop = shared.stop.child_token();
-            for lane in Lane::ALL {
+            for lane in Lane::REQUIRED {
                 let call = Call { myself, node: *node, peer: peer.clone(), lane, stop: stop.clone() };
-                shared.start_vital("link", keep(Arc::clone(shared), call));
+                start(shared, call);
             }
             Dialler { peer: peer.clone(), stop }
         });
@@ -71,6 +72,10 @@ struct Call {
     stop: CancellationToken,
 }
 
+fn start(shared: &Arc<LinksShared>, call: Call) {
+    shared.start_vital("link", keep(Arc::clone(shared), call));
+}
+
 async fn keep(shared: Arc<LinksShared>, call: Call) {
     let mut backoff = RedialBackoff::new(shared.options.reconnect_ms_min, shared.options.reconnect_ms_max);
     let mut failing_since = None;
@@ -84,6 +89,15 @@ async fn keep(shared: Arc<LinksShared>, call: Call) {
         match dialled {
             Ok(made) => {
                 failing_since = None;
+                if call.lane == Lane::Raft
+                    && Since::SlowLinks.is_in(made.version)
+                    && !is_gateway(call.myself.node)
+                {
+                    start(
+                        &shared,
+                        Call { peer: call.peer.clone(), lane: Lane::Log, stop: kill.child_token(), ..call },
+                    );
+                }
                 if run_until_direct(&shared, &call, made).await == LinkOutcome::Usable {
                     backoff.reset();
                 }
@@ -188,7 +202,9 @@ async fn knock(
     address: &str,
     request: LinkRequest,
 ) -> Result<(ReachedPeer, LinkTerms), HandshakeError> {
-    let wanted = RelayRequest { lane: request.lane, from: request.node, to: request.dialled_node };
+    // The relay may be of a release without a log lane.
+    let lane = if request.lane == Lane::Log { Lane::Raft } else { request.lane };
+    let wanted = RelayRequest { lane, from: request.node, to: request.dialled_node };
     let mut reached = reach(shared, wanted, address).await?;
     write(&mut reached.secured.connection, &HandshakeFrame::Link(request)).await?;
     match read(&mut reached.secured.connection).await? {

@@ -15,6 +15,9 @@ pub(super) const BATCH_BYTES_MAX: usize = 256 * 1024;
 pub(super) const ENVELOPE_BYTES: usize = 256;
 /// The id of a request whose answer nobody wants. Older releases answer it, and that answer is dropped.
 pub(super) const UNANSWERED: u64 = 0;
+/// The service of a request that only passes through the queues of both directions. Older releases refuse it, which does as
+/// well.
+pub(super) const PROBE: u8 = u8::MAX;
 /// The longest reason for a failed request, in characters; longer ones are cut.
 const WHY_CHARS_MAX: usize = 1_024;
 

@@ -12,27 +12,33 @@ pub fn is_gateway(node: u64) -> bool {
     GATEWAY_IDS.contains(&node)
 }
 
-/// One of the two lanes of a link. Each has its own queues, connections and actors, so that bulk traffic can
-/// never delay raft.
+/// One of the lanes of a link. Each has its own queues, connections and actors, so that none waits
+/// behind the data of another, not even in a socket's buffer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Lane {
-    /// Raft messages: small and urgent.
+    /// What is small and urgent: heartbeats, votes and leases.
     #[serde(rename = "1")]
     Raft,
     /// Everything else.
     #[serde(rename = "2")]
     Bulk,
+    /// Raft entries. Only two data nodes of version 13 or newer have it, as long as they have their raft lane. Others use
+    /// the raft lane in its place. It is counted with the raft lane.
+    #[serde(rename = "3")]
+    Log,
 }
 
 impl Lane {
-    /// Both lanes.
-    pub const ALL: [Self; 2] = [Self::Raft, Self::Bulk];
+    /// The lanes that every link has.
+    pub const REQUIRED: [Self; 2] = [Self::Raft, Self::Bulk];
+    pub(super) const ALL: [Self; 3] = [Self::Raft, Self::Bulk, Self::Log];
 
     /// The name in logs.
     pub fn name(self) -> &'static str {
         match self {
             Self::Raft => "raft",
             Self::Bulk => "bulk",
+            Self::Log => "log",
         }
     }
 }
@@ -42,6 +48,7 @@ impl Lane {
 pub(super) struct PerLane<T> {
     pub(super) raft: T,
     pub(super) bulk: T,
+    pub(super) log: T,
 }
 
 impl<T> PerLane<T> {
@@ -49,6 +56,7 @@ impl<T> PerLane<T> {
         match lane {
             Lane::Raft => &self.raft,
             Lane::Bulk => &self.bulk,
+            Lane::Log => &self.log,
         }
     }
 
@@ -56,6 +64,7 @@ impl<T> PerLane<T> {
         match lane {
             Lane::Raft => &mut self.raft,
             Lane::Bulk => &mut self.bulk,
+            Lane::Log => &mut self.log,
         }
     }
 }

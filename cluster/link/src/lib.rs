@@ -1,6 +1,6 @@
 //! The links between nodes: authentication of peers, and delivery of requests, answers and messages.
 //!
-//! A peer has two connections, one for each [`Lane`], so that raft never waits in a queue behind bulk traffic. On each
+//! A peer has a connection for each [`Lane`], so that heartbeats never wait behind entries, nor these behind files. On each
 //! connection the two nodes first complete a handshake (`handshake`: proof of the secret, cluster, identity).
 //! Without a secret, `local_user` keeps other users of the machine out.
 //! Then the stream is passed to ractor_cluster (`carrier`), whose static pipe actor carries batches of

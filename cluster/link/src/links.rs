@@ -135,6 +135,9 @@ impl PeerLinks {
     /// Sends a request to a peer. It is queued during the call itself, so the order of calls is the order of
     /// sending. If the future is dropped or times out, the request may or may not have been sent.
     ///
+    /// `within` is the time that the peer may take for it. The time that the request and its response spend in queues and on
+    /// the line is added, however slow that is. A line that carries nothing ends the link.
+    ///
     /// # Errors
     /// See [`LinkError::nothing_was_sent`].
     pub fn request(
@@ -145,12 +148,9 @@ impl PeerLinks {
         payload: Bytes,
         within: Duration,
     ) -> impl Future<Output = Result<Bytes, LinkError>> + Send + 'static + use<> {
-        let sent =
-            self.shared.table.session(node, lane).and_then(|session| session.request(service, payload));
-        async move {
-            let after_ms = u64::try_from(within.as_millis()).unwrap_or(u64::MAX);
-            timeout(within, sent?.outcome()).await.unwrap_or(Err(LinkError::Timeout { after_ms }))
-        }
+        let session = self.shared.table.route(node, lane, payload.len());
+        let sent = session.and_then(|session| session.request(service, payload));
+        async move { sent?.outcome(within).await }
     }
 
     /// Sends a request whose answer nobody wants; it is handled at most once.
@@ -158,7 +158,7 @@ impl PeerLinks {
     /// # Errors
     /// Nothing was sent.
     pub fn post(&self, node: u64, lane: Lane, service: u8, payload: Bytes) -> Result<(), LinkError> {
-        self.shared.table.session(node, lane)?.post(service, payload)
+        self.shared.table.route(node, lane, payload.len())?.post(service, payload)
     }
 
     /// Sends a message without an answer; it is delivered at most once.
@@ -166,7 +166,7 @@ impl PeerLinks {
     /// # Errors
     /// Nothing was sent.
     pub fn tell(&self, node: u64, lane: Lane, service: u8, payload: Bytes) -> Result<(), LinkError> {
-        self.shared.table.session(node, lane)?.tell(service, payload)
+        self.shared.table.route(node, lane, payload.len())?.tell(service, payload)
     }
 
     /// Sends a client request to the node at `address` (`host:port`), after mutual proof of the secret.
@@ -197,7 +197,7 @@ impl PeerLinks {
         self.shared.table.session(node, Lane::Raft).ok().map(|session| session.payload_bytes_max())
     }
 
-    /// The peers to which both lanes are usable now.
+    /// The peers to which both required lanes are usable now.
     pub fn linked(&self) -> BTreeSet<u64> {
         self.shared.table.linked()
     }

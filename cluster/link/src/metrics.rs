@@ -1,13 +1,12 @@
 //! Counters of the links. The layer that serves metrics takes a snapshot when it is queried.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-
-use super::identity::{Lane, PerLane};
 
 /// A snapshot of the counters, since this node started to listen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct LinkMeters {
-    /// The raft lane.
+    /// The raft lane, with the traffic of the log lane.
     pub raft: LaneMeters,
     /// The bulk lane.
     pub bulk: LaneMeters,
@@ -70,7 +69,8 @@ pub(super) struct LaneCounters {
 /// All counters of the links.
 #[derive(Debug, Default)]
 pub(super) struct LinkCounters {
-    pub(super) lanes: PerLane<std::sync::Arc<LaneCounters>>,
+    pub(super) raft: Arc<LaneCounters>,
+    pub(super) bulk: Arc<LaneCounters>,
     pub(super) refused_handshakes: Counter,
     pub(super) broken_handshakes: Counter,
     pub(super) refused_connections: Counter,
@@ -79,21 +79,18 @@ pub(super) struct LinkCounters {
 
 impl LinkCounters {
     pub(super) fn snapshot(&self) -> LinkMeters {
-        let lane = |lane: Lane| {
-            let counters = self.lanes.get(lane);
-            LaneMeters {
-                sent_bytes: counters.sent_bytes.get(),
-                received_bytes: counters.received_bytes.get(),
-                sent_envelopes: counters.sent_envelopes.get(),
-                received_envelopes: counters.received_envelopes.get(),
-                links: counters.links.get(),
-                reconnects: counters.reconnects.get(),
-                overloads: counters.overloads.get(),
-            }
+        let lane = |counters: &LaneCounters| LaneMeters {
+            sent_bytes: counters.sent_bytes.get(),
+            received_bytes: counters.received_bytes.get(),
+            sent_envelopes: counters.sent_envelopes.get(),
+            received_envelopes: counters.received_envelopes.get(),
+            links: counters.links.get(),
+            reconnects: counters.reconnects.get(),
+            overloads: counters.overloads.get(),
         };
         LinkMeters {
-            raft: lane(Lane::Raft),
-            bulk: lane(Lane::Bulk),
+            raft: lane(&self.raft),
+            bulk: lane(&self.bulk),
             refused_handshakes: self.refused_handshakes.get(),
             broken_handshakes: self.broken_handshakes.get(),
             refused_connections: self.refused_connections.get(),

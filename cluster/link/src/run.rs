@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::carrier::{Carrier, CarrierSide, RemotePipe};
 use super::handshake::{LinkTerms, LinkToken};
-use super::identity::Lane;
+use super::identity::{Lane, is_gateway};
 use super::liveness::{Liveness, Pulse};
 use super::session::{LinkAgreement, LinkSession};
 use super::shared_state::LinksShared;
@@ -22,6 +22,9 @@ const GONE_WITHIN: Duration = Duration::from_secs(2);
 
 /// The reason for cutting a link whose peer may be dead.
 const SILENT: &str = "no sign of life from the peer";
+
+/// The log lane's heartbeats are so many times as far apart. A dead peer is noticed on the raft lane, which ends both.
+const LOG_HEARTBEAT_FACTOR: u32 = 4;
 
 /// The result of a handshake.
 pub(super) struct AgreedLink {
@@ -83,6 +86,9 @@ pub(super) async fn run(shared: &Arc<LinksShared>, made: AgreedLink) -> LinkOutc
     end.unroute(&made.token);
     session.close();
     shared.table.remove(&session);
+    if made.lane == Lane::Raft && !is_gateway(made.node) {
+        shared.table.slot(made.node, Lane::Log).vacate();
+    }
     if timeout(GONE_WITHIN, carried.gone.cancelled()).await.is_err() {
         made.carrier.forget(number);
         tracing::warn!(node = made.node, lane = made.lane.name(), "a link that was cut did not go away");
@@ -127,9 +133,10 @@ async fn live(
 
 fn made_usable(shared: &LinksShared, session: &Arc<LinkSession>) {
     let counters = shared.ends.get(session.lane()).counters();
-    counters.links.add(1);
+    let counts = usize::from(session.lane() != Lane::Log);
+    counters.links.add(counts);
     if shared.table.add(session) == super::table::Before::Linked {
-        counters.reconnects.add(1);
+        counters.reconnects.add(counts);
     }
 }
 
@@ -142,7 +149,8 @@ async fn carry_on(
     heard: &BytesHeard,
 ) -> &'static str {
     let mut liveness = Liveness::new(shared.options.heartbeats_missed_max);
-    let every = Duration::from_millis(shared.options.heartbeat_ms);
+    let factor = if session.lane() == Lane::Log { LOG_HEARTBEAT_FACTOR } else { 1 };
+    let every = Duration::from_millis(shared.options.heartbeat_ms) * factor;
     let (mut ticks, mut beat) = (interval(every), pin!(sleep(Duration::ZERO)));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {

@@ -5,14 +5,16 @@ mod incoming;
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
+use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::budget::PeerBudget;
-use super::envelope::{Envelope, EnvelopeBatch, UNANSWERED};
+use super::envelope::{Envelope, EnvelopeBatch, PROBE, UNANSWERED};
 use super::error::LinkError;
 use super::handshake::{LinkTerms, LinkToken};
 use super::identity::Lane;
@@ -152,13 +154,38 @@ impl LinkSession {
         payload: Bytes,
     ) -> Result<PendingRequest, LinkError> {
         let (answer, waiting) = oneshot::channel();
-        let id = self.enqueue(&payload, |state| {
+        let (id, position) = self.enqueue(&payload, |state| {
             state.last_id += 1;
-            state.window.push(Envelope::Request(state.last_id, service, payload.clone()))?;
+            let request = Envelope::Request(state.last_id, service, payload.clone());
+            if service == PROBE {
+                // Each stands for a request that the queue has accepted.
+                state.window.push_anyway(request);
+            } else {
+                state.window.push(request)?;
+            }
             state.pending.insert(state.last_id, answer);
-            Ok(state.last_id)
+            Ok((state.last_id, state.window.end()))
         })?;
-        Ok(PendingRequest { session: Arc::clone(self), id, answer: waiting })
+        Ok(PendingRequest { session: Arc::clone(self), id, position, answer: waiting })
+    }
+
+    /// Returns when the peer has got all that is queued for it now, and all that it had queued by then is here; or when
+    /// the link ends.
+    async fn probe(self: &Arc<Self>) {
+        if let Ok(mut probe) = self.request(PROBE, Bytes::new()) {
+            let _ = (&mut probe.answer).await;
+        }
+    }
+
+    /// Called when half of the time `within` is over for the request at `position`. Returns when the peer has had its time,
+    /// and no response of that time can still be on its way.
+    async fn overdue(self: &Arc<Self>, position: u64, within: Duration) {
+        let has_arrived = self.state.lock().window.has_arrived(position);
+        if !has_arrived {
+            self.probe().await;
+        }
+        sleep(if has_arrived { within / 2 } else { within }).await;
+        self.probe().await;
     }
 
     /// Queues a request whose answer nobody wants.
@@ -251,13 +278,27 @@ impl LinkSession {
 pub(super) struct PendingRequest {
     session: Arc<LinkSession>,
     id: u64,
+    /// Where it ends in the send window.
+    position: u64,
     answer: oneshot::Receiver<RequestOutcome>,
 }
 
 impl PendingRequest {
-    pub(super) async fn outcome(mut self) -> RequestOutcome {
-        let node = self.session.node();
-        (&mut self.answer).await.unwrap_or(Err(LinkError::Broken { node }))
+    /// Waits for the response, for which the peer may take the time `within`.
+    pub(super) async fn outcome(mut self, within: Duration) -> RequestOutcome {
+        let outcome = match timeout(within / 2, &mut self.answer).await {
+            Ok(outcome) => outcome,
+            Err(_) => tokio::select! {
+                biased;
+                outcome = &mut self.answer => outcome,
+                // Boxed, since few requests get here.
+                () = Box::pin(self.session.overdue(self.position, within)) => {
+                    let after_ms = u64::try_from(within.as_millis()).unwrap_or(u64::MAX);
+                    Ok(self.answer.try_recv().unwrap_or(Err(LinkError::Timeout { after_ms })))
+                }
+            },
+        };
+        outcome.unwrap_or(Err(LinkError::Broken { node: self.session.node() }))
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) struct LinksShared {
     pub(super) options: LinkOptions,
     pub(super) secret: ClusterSecret,
     pub(super) tls: Option<TlsEnds>,
-    /// On which the links were made, and both lanes run: callers may be on other threads.
+    /// On which the links were made, and all lanes run: callers may be on other threads.
     pub(super) runtime: Handle,
     pub(super) handler: Arc<dyn RequestHandler>,
     pub(super) counters: LinkCounters,
@@ -81,11 +81,12 @@ impl LinksShared {
         door: Arc<dyn RequestHandler>,
     ) -> Arc<Self> {
         let counters = LinkCounters::default();
-        let end = |lane: Lane| {
-            let counters = Arc::clone(counters.lanes.get(lane));
-            Arc::new(LaneEnd::new(lane, Arc::clone(&door), counters))
+        let end = |lane, counters| Arc::new(LaneEnd::new(lane, Arc::clone(&door), Arc::clone(counters)));
+        let ends = PerLane {
+            raft: end(Lane::Raft, &counters.raft),
+            bulk: end(Lane::Bulk, &counters.bulk),
+            log: end(Lane::Log, &counters.raft),
         };
-        let ends = PerLane { raft: end(Lane::Raft), bulk: end(Lane::Bulk) };
         Arc::new(Self {
             secret: options.secret(),
             tls,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use madang_model::Since;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
@@ -10,6 +11,9 @@ use super::error::LinkError;
 use super::identity::{Lane, PerLane, is_gateway};
 use super::session::LinkSession;
 use super::slot::PeerSlot;
+
+/// While the log lane is being connected, the raft lane takes its payloads up to this size.
+const BORROWED_BYTES_MAX: usize = 4096;
 
 /// All links of this node.
 pub(super) struct LinkTable {
@@ -56,6 +60,18 @@ impl LinkTable {
         }
     }
 
+    /// The link that takes a payload of so many bytes for `lane`.
+    pub(super) fn route(&self, node: u64, lane: Lane, bytes: usize) -> Result<Arc<LinkSession>, LinkError> {
+        match self.session(node, lane) {
+            Err(missing) if lane == Lane::Log => {
+                let raft = self.session(node, Lane::Raft)?;
+                let must_wait = bytes > BORROWED_BYTES_MAX && Since::SlowLinks.is_in(raft.version());
+                if must_wait { Err(missing) } else { Ok(raft) }
+            }
+            found => found,
+        }
+    }
+
     /// Adds a link that became usable.
     pub(super) fn add(&self, session: &Arc<LinkSession>) -> Before {
         let (node, lane) = (session.node(), session.lane());
@@ -73,7 +89,7 @@ impl LinkTable {
         if place.as_ref().is_some_and(|there| there.number() == session.number()) {
             *place = None;
         }
-        if pair.raft.is_none() && pair.bulk.is_none() {
+        if pair.raft.is_none() && pair.bulk.is_none() && pair.log.is_none() {
             links.remove(&session.node());
         }
         drop(links);
@@ -134,7 +150,7 @@ impl LinkTable {
         }
     }
 
-    /// The nodes with both lanes usable, and the numbers of these links.
+    /// The nodes with both required lanes usable, and the numbers of these links.
     pub(super) fn pairs(&self) -> BTreeMap<u64, LanePair> {
         let links = self.links.read();
         let both = |pair: &PerLane<Option<Arc<LinkSession>>>| {
@@ -143,7 +159,7 @@ impl LinkTable {
         links.iter().filter_map(|(node, pair)| Some((*node, both(pair)?))).collect()
     }
 
-    /// The nodes with both lanes usable.
+    /// The nodes with both required lanes usable.
     pub(super) fn linked(&self) -> BTreeSet<u64> {
         self.pairs().into_keys().collect()
     }

@@ -20,11 +20,20 @@ pub(super) struct SendWindow {
     queue_bytes_max: usize,
     in_flight_bytes: usize,
     credit_bytes: usize,
+    /// The bytes of all envelopes that were ever queued.
+    end: u64,
 }
 
 impl SendWindow {
     pub(super) fn new(credit_bytes: usize, queue_bytes_max: usize) -> Self {
-        Self { queue: VecDeque::new(), queued_bytes: 0, queue_bytes_max, in_flight_bytes: 0, credit_bytes }
+        Self {
+            queue: VecDeque::new(),
+            queued_bytes: 0,
+            queue_bytes_max,
+            in_flight_bytes: 0,
+            credit_bytes,
+            end: 0,
+        }
     }
 
     /// Appends an envelope to the queue.
@@ -46,6 +55,7 @@ impl SendWindow {
 
     fn take(&mut self, envelope: Envelope, cost: usize) {
         self.queued_bytes += cost;
+        self.end += cost as u64;
         self.queue.push_back(envelope);
     }
 
@@ -77,6 +87,16 @@ impl SendWindow {
         }
         self.in_flight_bytes += batch_bytes;
         batch
+    }
+
+    /// The position after the newest envelope.
+    pub(super) fn end(&self) -> u64 {
+        self.end
+    }
+
+    /// Whether the peer has returned the credit for all envelopes up to this position, apart from dropped ones.
+    pub(super) fn has_arrived(&self, position: u64) -> bool {
+        position + (self.queued_bytes + self.in_flight_bytes) as u64 <= self.end
     }
 
     /// Whether the queue is empty.

@@ -4,11 +4,14 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use futures_util::FutureExt;
+use tokio::task::unconstrained;
 
 use super::{LinkSession, RequestOutcome, SessionLife};
 use crate::budget::BudgetShare;
-use crate::envelope::{Envelope, EnvelopeBatch, UNANSWERED};
+use crate::envelope::{Envelope, EnvelopeBatch, PROBE, UNANSWERED};
 use crate::error::LinkError;
+use crate::identity::Lane;
 use crate::request_handler::RequestHandler;
 
 /// What a request adds to the budget beside its payload: the future that computes the answer.
@@ -35,15 +38,22 @@ impl LinkSession {
         let (node, lane) = (self.agreement.node, self.agreement.lane);
         let cost = envelope.cost_bytes() + HANDLER_BYTES;
         match envelope {
+            Envelope::Request(id, PROBE, _) => self.answer(id, Ok(Bytes::new())),
             Envelope::Request(id, service, payload) => match self.budget.take(cost) {
                 Some(share) => {
-                    let answer = door.request(node, lane, service, payload);
+                    let mut answer = door.request(node, lane, service, payload);
                     let reply = HandlerReply {
                         session: Arc::clone(self),
                         id,
                         _share: share,
                         said: ReplyState::Nothing,
                     };
+                    // Tasks begin in any order, and entries that overtake others would have to be sent again.
+                    if lane == Lane::Log
+                        && let Some(outcome) = unconstrained(&mut answer).now_or_never()
+                    {
+                        return reply.say(outcome);
+                    }
                     tokio::spawn(async move { reply.say(answer.await) });
                 }
                 None => {

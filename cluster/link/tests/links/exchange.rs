@@ -11,7 +11,7 @@ use crate::support::{ECHO, FAIL, GATED, Heard, Node, PANIC, SIZED, SOON, calm, i
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_nodes_ask_each_other_on_both_lanes() {
     let (one, two) = pair(calm()).await;
-    for lane in Lane::ALL {
+    for lane in Lane::REQUIRED {
         assert_eq!(one.asks(2, lane, ECHO, "to two").await.unwrap(), "to two");
         assert_eq!(two.asks(1, lane, ECHO, "to one").await.unwrap(), "to one");
     }

@@ -11,6 +11,7 @@ mod proxy;
 mod refusals;
 mod relay;
 mod silence;
+mod slow_line;
 mod strangers;
 mod support;
 mod tls;

@@ -66,7 +66,7 @@ async fn a_stopped_process_is_noticed_and_linked_again_when_it_goes_on() {
     let (peer, address) = Peer::start(&one);
     one.knows(myself(2), address);
     one.is_linked_to(2).await;
-    for lane in Lane::ALL {
+    for lane in Lane::REQUIRED {
         assert_eq!(one.asks(2, lane, ECHO, "hello").await.unwrap(), "hello");
     }
 

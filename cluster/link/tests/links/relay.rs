@@ -37,7 +37,7 @@ async fn talk(one: &Node, two: &Node, relays: &[(u64, u64)]) {
     let has_changed = || one.links.linked().contains(&2) && one.links.relays() == relays;
     wait_until("the path has changed", SOON, has_changed).await;
     let large = Bytes::from(vec![7; 2 << 20]);
-    for lane in Lane::ALL {
+    for lane in Lane::REQUIRED {
         for (node, peer) in [(one, 2), (two, 1)] {
             let answer = || async { node.links.request(peer, lane, ECHO, large.clone(), SOON).await.ok() };
             assert!(wait_for("an answer", SOON, answer).await == large);

@@ -59,7 +59,7 @@ async fn notices_and_mends(stop: impl FnOnce(&Proxy)) {
     proxy.both(Flow::Open);
     one.is_linked_to(2).await;
     two.is_linked_to(1).await;
-    for lane in Lane::ALL {
+    for lane in Lane::REQUIRED {
         wait_until_answered(&one, 2, lane).await;
         wait_until_answered(&two, 1, lane).await;
     }

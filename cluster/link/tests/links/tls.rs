@@ -51,7 +51,7 @@ async fn nodes_with_certificates_of_one_authority_are_linked() {
     let dir = TempDir::new().unwrap();
     let tls = Authority::new().signs(dir.path(), "127.0.0.1");
     let (one, two) = pair(secured(&tls)).await;
-    for lane in Lane::ALL {
+    for lane in Lane::REQUIRED {
         let large = Bytes::from(vec![3; 1 << 20]);
         assert_eq!(one.links.request(2, lane, ECHO, large.clone(), SOON).await.unwrap(), large);
         assert_eq!(two.asks(1, lane, ECHO, "back").await.unwrap(), "back");
