@@ -110,7 +110,7 @@ impl Actors {
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
         let live_parts =
             LivePartRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
-        let rooms = RoomActors::new(cluster.slots(), &options);
+        let rooms = RoomActors::new(&cluster, &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
         let heats = HotRoomReporter::new(cluster.clone(), board.clone(), hubs.levels().clone());

@@ -30,6 +30,11 @@ pub use typing_permission::TypingPermission;
 /// The future of a read, which may go to another node.
 pub type ReadFuture<'a, T> = BoxFuture<'a, Result<T, ClusterError>>;
 
+/// After a skip of the feed, so many users are looked up with one request to another node …
+pub(crate) const USERS_PER_READ: usize = 2_000;
+/// … and so many of these requests are under way.
+pub(crate) const USER_READS_AT_ONCE: usize = 8;
+
 /// Submits commands to a shard.
 pub trait Proposer: Send + Sync + 'static {
     /// Enqueues a command, in the order of calls, and never waits. `then` gets the answer, and must return at
@@ -73,6 +78,16 @@ pub trait ShardLog: Send + Sync + 'static {
         now_ms: u64,
     ) -> ReadFuture<'a, EndedSessions>;
 
+    /// At least those of these users for whom [`Self::ended_sessions`] finds some, with the same errors. From format 13 on.
+    fn users_with_ended_sessions(&self, users: Vec<(UserId, Vec<SessionId>)>) -> ReadFuture<'_, Vec<UserId>> {
+        Box::pin(std::future::ready(Ok(users.into_iter().map(|(user, _)| user).collect())))
+    }
+
+    /// At least those of these users whose list of rooms has changed after a position. From format 13 on.
+    fn users_with_changed_rooms(&self, users: Vec<UserId>, _after_pos: u64) -> ReadFuture<'_, Vec<UserId>> {
+        Box::pin(std::future::ready(Ok(users)))
+    }
+
     /// A user's presence settings.
     fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow>;
 
@@ -104,6 +119,11 @@ pub trait PeerNodes: Send + Sync + 'static {
     /// All other nodes that may have clients: the linked ones, and on a gateway the other gateways.
     fn client_nodes(&self) -> Vec<u64> {
         self.linked().borrow().iter().copied().collect()
+    }
+
+    /// Those of them that may have a listener of a topic.
+    fn nodes_listening_to(&self, _topic: &FeedTopic) -> Vec<u64> {
+        self.client_nodes()
     }
 
     /// Whether this node is a gateway.
@@ -171,6 +191,11 @@ pub trait ClusterPort: Proposer + PeerNodes {
 
     /// Reads what has been applied so far: at least what the shard's feed has shown on this node.
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError>;
+
+    /// See [`Cluster::is_committing`].
+    fn is_committing(&self, _shard: ShardId) -> bool {
+        false
+    }
 
     /// See [`Cluster::lacks_majority`].
     fn lacks_majority(&self, _shard: ShardId) -> BoxFuture<'_, bool> {
@@ -241,6 +266,10 @@ impl PeerNodes for Cluster {
         Self::client_nodes(self)
     }
 
+    fn nodes_listening_to(&self, topic: &FeedTopic) -> Vec<u64> {
+        Self::nodes_listening_to(self, topic)
+    }
+
     fn votes(&self, shard: ShardId) -> bool {
         Self::votes(self, shard)
     }
@@ -308,9 +337,7 @@ impl ShardLog for ShardReader {
         now_ms: u64,
     ) -> ReadFuture<'a, EndedSessions> {
         Box::pin(async move {
-            if self.freshness() == Freshness::Stale {
-                return Err(ClusterError::Unavailable { why: "this node may be behind".to_owned() });
-            }
+            ensure_current(self)?;
             let row = self.user(user).await?;
             let is_bot = row.as_ref().is_some_and(|row| row.bot_owner().is_some());
             let living = row.map(|row| row.sessions).unwrap_or_default();
@@ -325,6 +352,17 @@ impl ShardLog for ShardReader {
             sessions.retain(|session| is_suspended || !living.contains(session));
             Ok(EndedSessions { sessions, is_suspended, devices: living.len() })
         })
+    }
+
+    fn users_with_ended_sessions(&self, users: Vec<(UserId, Vec<SessionId>)>) -> ReadFuture<'_, Vec<UserId>> {
+        Box::pin(async move {
+            ensure_current(self)?;
+            Self::users_with_ended_sessions(self, users).await
+        })
+    }
+
+    fn users_with_changed_rooms(&self, users: Vec<UserId>, after_pos: u64) -> ReadFuture<'_, Vec<UserId>> {
+        Box::pin(Self::users_with_changed_rooms(self, users, after_pos))
     }
 
     fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow> {
@@ -346,6 +384,13 @@ impl ShardLog for ShardReader {
         now_ms: u64,
     ) -> ReadFuture<'a, TypingPermission> {
         Box::pin(typing_permission::typing_permission(self, room, user, now_ms))
+    }
+}
+
+fn ensure_current(reader: &ShardReader) -> Result<(), ClusterError> {
+    match reader.freshness() {
+        Freshness::Current => Ok(()),
+        Freshness::Stale => Err(ClusterError::Unavailable { why: "this node may be behind".to_owned() }),
     }
 }
 
@@ -388,6 +433,10 @@ impl ClusterPort for Cluster {
 
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError> {
         Ok(Arc::new(Self::reader_now(self, shard)?))
+    }
+
+    fn is_committing(&self, shard: ShardId) -> bool {
+        Self::is_committing(self, shard)
     }
 
     fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {

@@ -1,9 +1,6 @@
 //! The reply to a request. A caller always gets one: a reply that is dropped without an answer, for example
 //! with the mailbox of a failed actor, sends [`ActorError::Restarted`].
 
-use std::time::Duration;
-
-use madang_cluster::ClusterError;
 use tokio::sync::oneshot;
 
 use crate::error::ActorError;
@@ -37,17 +34,6 @@ impl<T> Drop for ReplyTo<T> {
         if let Some(sender) = self.0.take() {
             let _ = sender.send(Err(ActorError::Restarted));
         }
-    }
-}
-
-/// Waits for an answer, for `limit_ms` at most.
-pub(crate) async fn within<T>(
-    limit_ms: u64,
-    answer: oneshot::Receiver<Result<T, ActorError>>,
-) -> Result<T, ActorError> {
-    match tokio::time::timeout(Duration::from_millis(limit_ms), answer).await {
-        Ok(answer) => answer.unwrap_or(Err(ActorError::Restarted)),
-        Err(_) => Err(ClusterError::Timeout { after_ms: limit_ms }.into()),
     }
 }
 

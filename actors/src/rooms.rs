@@ -3,24 +3,25 @@
 
 mod peer_requests;
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_cluster::{ClusterError, EventPage, GrowingTable, KnownShards, Leader, LogPage, TRACED};
+use madang_cluster::{
+    ClusterError, EventPage, GrowingTable, KnownShards, Leader, LogPage, TRACED, while_committing,
+};
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_rules::command::{Outcome, RoomOp};
-use madang_rules::slots::SlotMap;
 use ractor::ActorRef;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 use tokio::time::Instant;
 use tracing::Instrument;
 
-use crate::cluster_port::ShardLog;
+use crate::cluster_port::{ClusterPort, ShardLog};
 use crate::commands_in_flight::{CommandInFlight, CommandsInFlight};
 use crate::error::ActorError;
 use crate::newest_events::PageRequest;
 use crate::options::{ActorOptions, shard_share};
-use crate::reply::{ReplyTo, within};
+use crate::reply::ReplyTo;
 use crate::restartable_ref::RestartableRef;
 use crate::room::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use crate::shard_router::ShardMessage;
@@ -66,6 +67,7 @@ async fn client_gone() {
 pub struct RoomActors(Arc<RoomsShared>);
 
 struct RoomsShared {
+    cluster: Weak<dyn ClusterPort>,
     /// The shards that have a lane. A new shard's rooms use that of its parent until its router runs.
     shards: KnownShards,
     lanes: GrowingTable<ShardLane>,
@@ -107,6 +109,7 @@ impl LanePermits {
 /// A command whose place among the others of its user in its room is fixed. The answer comes later.
 pub struct OrderedCommand {
     rooms: RoomActors,
+    room: RoomId,
     in_flight: CommandInFlight,
     op: RoomOp,
     answer: oneshot::Receiver<Result<Outcome, ActorError>>,
@@ -116,18 +119,19 @@ impl OrderedCommand {
     /// Waits for the answer, like [`RoomActors::decide`]. But a command that comes back undone is submitted again only if
     /// no other of its user to its room was in flight beside it.
     pub async fn answered(self) -> Result<Outcome, ActorError> {
-        let Self { rooms, in_flight, op, answer } = self;
+        let Self { rooms, room, in_flight, op, answer } = self;
         let again = |waited_ms| {
             in_flight.if_alone(|room, user| rooms.submit_after(waited_ms, room, user.clone(), op.clone()))
         };
-        rooms.answered_after_tries(answer, again).await
+        rooms.answered_after_tries(room, answer, again).await
     }
 }
 
 impl RoomActors {
-    pub(crate) fn new(slots: SlotMap, options: &ActorOptions) -> Self {
+    pub(crate) fn new(cluster: &Arc<dyn ClusterPort>, options: &ActorOptions) -> Self {
         Self(Arc::new(RoomsShared {
-            shards: KnownShards::new(slots),
+            cluster: Arc::downgrade(cluster),
+            shards: KnownShards::new(cluster.slots()),
             lanes: GrowingTable::default(),
             in_flight: CommandsInFlight::default(),
             commands_max: options.shard_commands_max,
@@ -174,7 +178,7 @@ impl RoomActors {
     pub fn submit_in_order(&self, room: RoomId, user: &UserId, op: RoomOp) -> OrderedCommand {
         let in_flight = self.0.in_flight.add(room, user.clone());
         let answer = self.submit(room, user.clone(), op.clone());
-        OrderedCommand { rooms: self.clone(), in_flight, op, answer }
+        OrderedCommand { rooms: self.clone(), room, in_flight, op, answer }
     }
 
     /// Whether a command of [`Self::submit_in_order`] has no response yet.
@@ -211,14 +215,30 @@ impl RoomActors {
         )
     }
 
-    /// Waits for the answer to a submitted command, up to the timeout for commands. The command may still be
-    /// executed after that.
+    /// Waits for the answer to a command that was first submitted at `began`, until its shard has been silent for the timeout
+    /// of commands. The command may still be executed after that.
+    async fn outcome(
+        &self,
+        room: RoomId,
+        began: Instant,
+        answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+    ) -> Result<Outcome, ActorError> {
+        let is_committing =
+            || self.0.cluster.upgrade().is_some_and(|cluster| cluster.is_committing(self.shard_of(&room)));
+        while_committing(began, self.0.answer_timeout_ms, is_committing, answer)
+            .await?
+            .unwrap_or(Err(ActorError::Restarted))
+    }
+
+    /// The same, but only as long as its client is there.
     async fn answered(
         &self,
+        room: RoomId,
+        began: Instant,
         answer: oneshot::Receiver<Result<Outcome, ActorError>>,
     ) -> Result<Outcome, ActorError> {
         let span = tracing::info_span!(target: TRACED, "room");
-        let answer = within(self.0.answer_timeout_ms, answer).instrument(span);
+        let answer = self.outcome(room, began, answer).instrument(span);
         if IS_CLIENT_GONE.try_with(|_| ()).is_err() {
             return answer.await;
         }
@@ -234,18 +254,19 @@ impl RoomActors {
     /// leadership moves to another node or the shard is split. Later commands of the caller may then be decided first.
     pub async fn decide(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<Outcome, ActorError> {
         let again = |waited_ms| Some(self.submit_after(waited_ms, room, user.clone(), op.clone()));
-        self.answered_after_tries(self.submit(room, user.clone(), op.clone()), again).await
+        self.answered_after_tries(room, self.submit(room, user.clone(), op.clone()), again).await
     }
 
     /// Calls `again`, with the milliseconds so far, whenever a command has come back undone. All tries together wait for a
     /// leader as long as one command does, and none is begun for a client that is gone ([`for_client`]).
     async fn answered_after_tries(
         &self,
+        room: RoomId,
         first: oneshot::Receiver<Result<Outcome, ActorError>>,
         again: impl Fn(u64) -> Option<oneshot::Receiver<Result<Outcome, ActorError>>>,
     ) -> Result<Outcome, ActorError> {
         let (began, after_ms) = (Instant::now(), self.0.answer_timeout_ms);
-        let mut answer = self.answered(first).await;
+        let mut answer = self.answered(room, began, first).await;
         while matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
             tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;
             let waited_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
@@ -253,8 +274,7 @@ impl RoomActors {
                 break;
             }
             let Some(next) = again(waited_ms) else { break };
-            let next = tokio::time::timeout_at(began + Duration::from_millis(after_ms), self.answered(next));
-            answer = next.await.unwrap_or_else(|_| Err(ClusterError::Timeout { after_ms }.into()));
+            answer = self.answered(room, began, next).await;
         }
         answer
     }

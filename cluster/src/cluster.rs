@@ -274,6 +274,11 @@ impl Cluster {
         self.parts.reads.reader_now(shard)
     }
 
+    /// Whether a command that is over its time limit may still expect its outcome: see [`crate::while_committing`].
+    pub fn is_committing(&self, shard: ShardId) -> bool {
+        self.parts.router.is_committing(MetaRow::shard_group(shard).0)
+    }
+
     /// Whether no node within reach can serve a current read of the shard, as earlier reads have shown. It is quick, and
     /// false during an election and in the first seconds of a failure.
     pub fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {

@@ -79,6 +79,7 @@ pub use reads::reader::{
     NewestReply, OpenLiveEntry, ReportPosition, ShardReader, SharedRooms, SiblingReaders, WebhookPosition,
 };
 pub use replication::batcher::{CommandAnswer, OnAnswer};
+pub use replication::command_wait::while_committing;
 pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
 pub use replication::known_shards::{GrowingTable, KnownShards};

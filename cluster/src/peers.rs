@@ -40,6 +40,7 @@ use parking_lot::RwLock;
 use tokio::sync::watch;
 
 use crate::error::ClusterError;
+use crate::replication::command_wait::LIMITS_MAX;
 use crate::replication::known_shards::KnownShards;
 use disks::NodeDisks;
 use gateways::KnownGateways;
@@ -71,7 +72,7 @@ pub(crate) struct Peers {
     /// What the layer above reports of the cluster's settings.
     pub(crate) settings_view: RwLock<Option<overview::SettingsView>>,
     shards: KnownShards,
-    /// How long a node may take to answer.
+    /// How long a node may take to answer. A leader may take longer for a command, and has its own limit for that.
     timeout: Duration,
 }
 
@@ -175,7 +176,8 @@ impl Peers {
     /// Sends a request to another node. Errors: [`ClusterError::may_have_happened`] tells whether the request
     /// may have been carried out.
     pub(crate) async fn ask(&self, node: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
-        self.ask_on(Lane::Bulk, node, request, self.timeout).await
+        let limits = if matches!(request, PeerRequest::Propose { .. }) { LIMITS_MAX } else { 1 };
+        self.ask_on(Lane::Bulk, node, request, self.timeout * limits).await
     }
 
     /// Sends a request to a service of another node, from this one, which is `me`. It is queued during the call.
@@ -195,7 +197,9 @@ impl Peers {
             };
             return async move { unpack(passed.await?) }.boxed();
         }
-        let response = self.links.request(node, Lane::Bulk, service, payload, self.timeout);
+        let within =
+            if service == service::ServiceId::ROOMS.0 { self.timeout * LIMITS_MAX } else { self.timeout };
+        let response = self.links.request(node, Lane::Bulk, service, payload, within);
         async move { Ok(response.await?) }.boxed()
     }
 
@@ -216,6 +220,16 @@ impl Peers {
     ) -> Result<PeerAnswer, ClusterError> {
         let request = encode_with_shards(&request, &self.shards)?;
         open(&self.links.request(node, lane, number::CLUSTER, request, within).await?, &self.shards)
+    }
+
+    /// Like [`Self::ask`] for a small request with a small response, which wait behind no data.
+    pub(crate) async fn ask_urgent(
+        &self,
+        node: u64,
+        request: PeerRequest,
+        within: Duration,
+    ) -> Result<PeerAnswer, ClusterError> {
+        self.ask_on(Lane::Raft, node, request, within).await
     }
 
     /// Like [`Self::ask`], but the request is queued during the call.

@@ -3,6 +3,7 @@
 //! A command is sent again only if certainly nothing was done, or if a repeat is harmless.
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -24,6 +25,7 @@ use crate::peers::Peers;
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::peers::wanted_topics::WantedTopics;
 use crate::replication::batcher::{CommandAnswer, OnAnswer};
+use crate::replication::command_wait::while_committing;
 use crate::replication::full_disk::grows_data;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::groups::Groups;
@@ -118,17 +120,27 @@ impl ClusterRouter {
         }
     }
 
-    /// Waits for the answer to a submitted command, until the command timeout.
+    /// Whether a group has committed anything within the time limit of a command. A node without a voter leaves that to the
+    /// leader, as long as it is linked to one.
+    pub(crate) fn is_committing(&self, group: u16) -> bool {
+        let Ok(handle) = self.groups.get(group) else { return false };
+        let limit = Duration::from_millis(self.groups.options().command_timeout_ms);
+        match (handle.leader_now(), handle.voter()) {
+            (Leader::Unknown, _) | (Leader::Here, None) => false,
+            (_, Some(here)) => here.group.applied().changed_at().is_some_and(|at| at.elapsed() < limit),
+            (Leader::Node(node), None) => self.peers.is_linked(node),
+        }
+    }
+
+    /// Waits for the answer to a command that was submitted to `group`.
     pub(crate) async fn answered(
         &self,
+        group: u16,
         answer: oneshot::Receiver<CommandAnswer>,
     ) -> Result<Outcome, ClusterError> {
-        let after_ms = self.groups.options().command_timeout_ms;
-        match timeout(Duration::from_millis(after_ms), answer).await {
-            Ok(Ok(answer)) => answer,
-            Ok(Err(_)) => Err(ClusterError::Interrupted { why: "the shard is stopping".to_owned() }),
-            Err(_) => Err(ClusterError::Timeout { after_ms }),
-        }
+        let limit_ms = self.groups.options().command_timeout_ms;
+        let answer = while_committing(Instant::now(), limit_ms, || self.is_committing(group), answer).await?;
+        answer.unwrap_or_else(|_| Err(ClusterError::Interrupted { why: "the shard is stopping".to_owned() }))
     }
 
     /// Sends a command to a shard's leader and waits for the answer.
@@ -186,21 +198,23 @@ impl ClusterRouter {
 
     async fn propose_to(&self, group: u16, op: Op) -> Result<Outcome, ClusterError> {
         let after_ms = self.groups.options().command_timeout_ms;
-        let deadline = Instant::now() + Duration::from_millis(after_ms);
+        let began = Instant::now();
+        let deadline = began + Duration::from_millis(after_ms);
         let (repeatable, mut unsure) = (is_repeatable(&op), None);
         loop {
             let handle = self.groups.get(self.group_of(&op, group)?)?;
             let mut leader = handle.leader();
             let at = *leader.borrow_and_update();
-            let tried = timeout_at(deadline, self.hand_over(handle, at, self.stamped(op.clone()))).await;
-            let error = match tried {
+            let attempt = pin!(self.hand_over(handle, at, self.stamped(op.clone())));
+            let error = match while_committing(began, after_ms, || self.is_committing(handle.id().0), attempt)
+                .await?
+            {
                 // No shard takes a page whose users a split has divided, so its caller gets the refusal.
-                Ok(Ok(Err(Refusal::OtherShard))) if !matches!(op, Op::Notifications(_)) => {
+                Ok(Err(Refusal::OtherShard)) if !matches!(op, Op::Notifications(_)) => {
                     ClusterError::just_split()
                 }
-                Ok(Ok(outcome)) => return Ok(outcome),
-                Ok(Err(error)) => error,
-                Err(_) => return Err(ClusterError::Timeout { after_ms }),
+                Ok(outcome) => return Ok(outcome),
+                Err(error) => error,
             };
             if error.may_have_happened() {
                 if !repeatable {
@@ -235,7 +249,7 @@ impl ClusterRouter {
         match leader {
             Leader::Here => {
                 let answer = handle.here()?.batcher.ask(command);
-                self.answered(answer).await
+                self.answered(handle.id().0, answer).await
             }
             Leader::Node(node) => {
                 let group = handle.id().0;

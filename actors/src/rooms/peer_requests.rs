@@ -4,6 +4,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::PeerService;
+use tokio::time::Instant;
 
 use super::RoomActors;
 use crate::error::ActorError;
@@ -17,9 +18,9 @@ impl PeerService for RoomsForPeers {
         match RouterRequest::read(&payload) {
             Ok(RouterRequest::Decide(room, user, op)) => {
                 // Called here and not in the future, so that commands keep the order of the requests.
-                let answer = self.0.decide_for_peer(room, user, op);
+                let (rooms, answer) = (self.0.clone(), self.0.decide_for_peer(room, user, op));
                 async move {
-                    let result = answer.await.unwrap_or(Err(ActorError::Restarted));
+                    let result = rooms.outcome(room, Instant::now(), answer).await;
                     Response::of(result).write().map_err(|error| error.to_string())
                 }
                 .boxed()

@@ -76,7 +76,7 @@ impl Actor for ShardRouter {
                 }
             }
         });
-        let forwarding = Forwarding::start(&tasks, myself, Duration::from_millis(options.answer_timeout_ms));
+        let forwarding = Forwarding::start(&tasks, myself, Arc::clone(&around));
         Ok(ShardState {
             around,
             commands: course,

@@ -1,22 +1,23 @@
 //! Waits for the answers to forwarded commands. One task does this for a whole shard, so that a command costs
 //! no task of its own. Commands in progress are answered even after the router has stopped.
 
-use std::time::Duration;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
-use madang_cluster::ClusterError;
+use madang_cluster::{ClusterError, while_committing};
 use ractor::ActorRef;
 use tokio::sync::mpsc;
+use tokio::time::Instant;
 
 use super::command_route::ForwardPass;
 use super::mailbox::ShardMessage;
 use super::wire::{Response, RoomFailure};
 use crate::error::ActorError;
 use crate::linked_tasks::LinkedTasks;
-use crate::room::Submit;
+use crate::room::{ShardContext, Submit};
 
 /// The task's queue. After this is dropped, the task ends as soon as all commands are answered.
 pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>);
@@ -32,14 +33,18 @@ pub(super) struct ForwardedCommand {
 
 impl Forwarding {
     /// Starts the task on the current runtime.
-    pub(super) fn start(tasks: &LinkedTasks, router: ActorRef<ShardMessage>, timeout: Duration) -> Self {
+    pub(super) fn start(
+        tasks: &LinkedTasks,
+        router: ActorRef<ShardMessage>,
+        around: Arc<ShardContext>,
+    ) -> Self {
         let (sender, mut commands) = mpsc::unbounded_channel::<ForwardedCommand>();
         let task = tasks.start("forwarded commands", async move {
             let mut under_way = FuturesUnordered::new();
             loop {
                 tokio::select! {
                     command = commands.recv() => match command {
-                        Some(command) => under_way.push(finish(command, &router, timeout)),
+                        Some(command) => under_way.push(finish(command, &router, &around)),
                         None => break,
                     },
                     Some(()) = under_way.next() => {}
@@ -58,15 +63,12 @@ impl Forwarding {
     }
 }
 
-async fn finish(command: ForwardedCommand, router: &ActorRef<ShardMessage>, timeout: Duration) {
+async fn finish(command: ForwardedCommand, router: &ActorRef<ShardMessage>, around: &ShardContext) {
     let ForwardedCommand { node, answer, pass, submit } = command;
-    let answered = match tokio::time::timeout(timeout, answer).await {
-        Ok(answered) => answered,
-        Err(_) => {
-            let after_ms = u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX);
-            Err(ClusterError::Timeout { after_ms })
-        }
-    };
+    let is_committing = || around.cluster.is_committing(around.shard);
+    let answered = while_committing(Instant::now(), around.options.answer_timeout_ms, is_committing, answer)
+        .await
+        .flatten();
     let result = match answered.map(|bytes| Response::read(&bytes)) {
         Ok(Ok(Response::Decided(outcome))) => Ok(outcome),
         // Nothing was done there. The router decides whether to send it again.

@@ -112,9 +112,10 @@ impl ExpiringShard<'_> {
             first.get_or_insert(expired.through);
             let begun = Instant::now();
             // Only to this node's replica: another leader would stamp it anew.
-            let answer = self.router.groups.shard(self.shard)?.here()?.batcher.ask(step);
+            let handle = self.router.groups.shard(self.shard)?;
+            let answer = handle.here()?.batcher.ask(step);
             // The next step waits for the effects of this one, so that others in the outbox do not wait for many.
-            if let Ok(Reply::Done { outbox }) = self.router.answered(answer).await?
+            if let Ok(Reply::Done { outbox }) = self.router.answered(handle.id().0, answer).await?
                 && let Some(last) = outbox.iter().max()
             {
                 self.router.settle(self.shard, *last).await;

@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use madang_link::Lane;
 use madang_rules::replica_id::ReplicaId;
 use serde::{Deserialize, Serialize};
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::Peers;
@@ -72,8 +71,8 @@ async fn send(groups: &Groups, peers: &Peers, within: Duration) {
         }
     }
     let ask = |(node, heartbeats): (u64, Vec<GroupHeartbeat>)| async move {
-        match peers.ask_on(Lane::Raft, node, PeerRequest::Heartbeats(heartbeats), within).await {
-            Ok(PeerAnswer::Heartbeats(accepted)) => (node, accepted),
+        match timeout(within, peers.ask_urgent(node, PeerRequest::Heartbeats(heartbeats), within * 2)).await {
+            Ok(Ok(PeerAnswer::Heartbeats(accepted))) => (node, accepted),
             _ => (node, BTreeSet::new()),
         }
     };

@@ -1,5 +1,5 @@
-//! Sends raft requests over the links. Snapshots use the bulk lane, at a limited rate; everything else uses
-//! raft's own lane.
+//! Sends raft requests over the links. Snapshots use the bulk lane, at a limited rate, and entries the log lane.
+//! So heartbeats and votes wait behind neither.
 
 use std::num::NonZeroU32;
 use std::pin::Pin;
@@ -50,18 +50,14 @@ impl PeerTransport for LinkTransport {
         timeout: Duration,
     ) -> TransportAnswer {
         let node = to.node();
-        let lane = match call {
-            RaftCall::Snapshot => Lane::Bulk,
-            RaftCall::Append | RaftCall::Vote | RaftCall::PreVote | RaftCall::Transfer => Lane::Raft,
-        };
         let answer =
-            self.links.request(node, lane, number::RAFT, envelope(group, call, to, &request), timeout);
+            self.links.request(node, lane(call), number::RAFT, envelope(group, call, to, &request), timeout);
         Box::pin(async move { answer.await.map_err(|error| TransportError { node, why: error.to_string() }) })
     }
 
     fn post(&self, to: ReplicaId, group: GroupId, call: RaftCall, request: Bytes) {
         // It may be lost.
-        let _ = self.links.post(to.node(), Lane::Raft, number::RAFT, envelope(group, call, to, &request));
+        let _ = self.links.post(to.node(), lane(call), number::RAFT, envelope(group, call, to, &request));
     }
 
     fn pace(&self, bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
@@ -76,6 +72,15 @@ impl PeerTransport for LinkTransport {
 
     fn patience(&self, node: u64) -> Option<Duration> {
         self.limits.patience(node)
+    }
+}
+
+fn lane(call: RaftCall) -> Lane {
+    match call {
+        RaftCall::Snapshot => Lane::Bulk,
+        // The next leader needs the entries first.
+        RaftCall::Append | RaftCall::Transfer => Lane::Log,
+        RaftCall::Heartbeat | RaftCall::Vote | RaftCall::PreVote => Lane::Raft,
     }
 }
 

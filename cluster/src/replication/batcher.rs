@@ -1,5 +1,6 @@
 //! Puts many commands into one raft entry. All commands that wait in front of a shard go into its next entry,
 //! up to a limit. So they share the cost of agreement and of the fsync. A busy node lets them gather first (`turns`).
+//! Few entries are in flight while they commit promptly, and more on a slow line or disk.
 //!
 //! Invariant: commands enter the log in the order in which they were submitted.
 
@@ -8,13 +9,14 @@ use std::sync::Arc;
 use madang_rules::command::{Command, CommandBatch, Outcome};
 use madang_rules::fault_switch::FaultSwitch;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
+use tokio::time::{Instant, timeout_at};
 
 use super::early_answer::guess;
 use super::group_handle::GroupResources;
 use super::turns::{TurnTicket, Turns};
 use crate::error::ClusterError;
 use crate::replication::metrics::CommandCounters;
-use crate::replication::raft::RaftGroup;
+use crate::replication::raft::{EXTRA_AFTER, EXTRA_MAX, RaftGroup};
 
 /// The answer to a submitted command.
 pub type CommandAnswer = Result<Outcome, ClusterError>;
@@ -57,17 +59,19 @@ impl Batcher {
     pub(crate) fn start(group: RaftGroup, resources: &GroupResources) -> Self {
         let GroupResources { options, turns, counters, .. } = resources;
         let limit = options.queue_commands_max;
-        let entries_in_flight_max = match options.fault_switch {
+        let usual = match options.fault_switch {
             // An early answer is computed from the applied rows, so no other entry may be on its way.
             FaultSwitch::AckBeforeCommit => 1,
             _ => options.entries_in_flight_max,
         };
+        let entries_in_flight_max = if usual == 1 { 1 } else { usual + EXTRA_MAX };
         let entries = Arc::new(Semaphore::new(entries_in_flight_max));
         let (queue, waiting) = mpsc::channel(limit);
         let limits = BatchLimits {
             commands: options.batch_commands_max,
             bytes: options.batch_bytes_max,
             entries: Arc::clone(&entries),
+            usual: Arc::new(Semaphore::new(usual)),
             fault_switch: options.fault_switch,
         };
         options
@@ -116,6 +120,8 @@ struct BatchLimits {
     commands: usize,
     bytes: usize,
     entries: Arc<Semaphore>,
+    /// A permit for each entry that may follow the one before without a wait.
+    usual: Arc<Semaphore>,
     fault_switch: FaultSwitch,
 }
 
@@ -125,17 +131,20 @@ async fn run(
     limits: BatchLimits,
     counters: Arc<CommandCounters>,
 ) {
+    let mut proposed_at = Instant::now();
     while let Some(first) = waiting.recv().await {
         first.waiter.ticket.turn().await;
         // Whoever else is ready comes first, and may bring more commands. On a busy node an entry has more of them then,
         // on an idle one nobody is ready.
         tokio::task::yield_now().await;
         // The entry is filled only when it can be proposed: more commands gather until then.
+        let usual = timeout_at(proposed_at + EXTRA_AFTER, Arc::clone(&limits.usual).acquire_owned()).await;
         let Ok(permit) = Arc::clone(&limits.entries).acquire_owned().await else { return };
         let (commands, mut answers) = fill(first, &mut waiting, &limits);
         let guessed =
             (limits.fault_switch == FaultSwitch::AckBeforeCommit).then(|| guess(&group, &commands)).flatten();
         let written = group.write(CommandBatch { commands: Arc::new(commands) }).await;
+        proposed_at = Instant::now();
         counters.proposed();
         if let Some(outcomes) = guessed {
             give(std::mem::take(&mut answers), Ok(outcomes), &counters);
@@ -146,7 +155,7 @@ async fn run(
                 Ok(answer) => answer.outcomes().await,
                 Err(error) => Err(error),
             };
-            drop(permit);
+            drop((permit, usual));
             give(answers, outcomes, &counters);
         });
     }

@@ -6,7 +6,8 @@
 //! `group_state.rs` (a group's rows) with `activity_cache.rs`, `log.rs` (openraft's log on our log store),
 //! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
-//! node), `answered_appends.rs`, `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
+//! node), `wire.rs`, `network.rs` and `append_stream.rs` (requests to other nodes), `election_hold.rs` (on slow disks),
+//! `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `early_election.rs` (after a closed link),
 //! `quiescence.rs` (while nothing happens), `membership_change.rs`, `full_disk.rs`, `restored.rs` (begins with rows from a backup),
 //! `stopped.rs` (reads a replica of a node that does not run).
@@ -14,11 +15,12 @@
 mod activity_cache;
 #[cfg(test)]
 mod activity_cache_tests;
-mod answered_appends;
+mod append_stream;
 mod applied;
 mod early_election;
 #[cfg(test)]
 mod early_election_tests;
+mod election_hold;
 mod entry;
 mod entry_cache;
 mod feed_source;
@@ -61,7 +63,9 @@ mod stopped_tests;
 #[cfg(test)]
 mod test_network;
 mod types;
+mod wire;
 
+pub(super) use append_stream::{EXTRA_AFTER, EXTRA_MAX};
 pub(crate) use applied::AppliedWatch;
 pub(crate) use group::{GroupParts, RaftGroup};
 pub(crate) use group_state::GroupState;

@@ -368,9 +368,9 @@ section! {
         split_events_per_second: u64 = 20_000, number("events per second", 0, 10_000_000), Restart, Machine;
         /// The maximum number of commands that are batched into one raft entry.
         batch_commands_max: usize = 512, number("commands", 1, 65_536), Restart, Machine;
-        /// How many raft entries of one shard may be proposed but not yet committed. All but one of them are sent
-        /// to a follower without waiting for its response. More shorten a send between nodes that are far apart, and cost
-        /// CPU time.
+        /// How many raft entries of one shard may be proposed at once but not yet committed. All but one of them are sent
+        /// to a follower without waiting for its response. While commits take longer, one more follows every 50 ms, unless
+        /// this is 1. More shorten a send between nodes that are far apart, and cost CPU time.
         entries_in_flight: usize = 2, number("entries", 1, 64), Restart, Machine;
         /// How long a busy node may collect commands before it proposes them, so that they share raft entries, fsyncs
         /// and network frames. This saves CPU time, but delays messages by up to this long, or by up to four times as

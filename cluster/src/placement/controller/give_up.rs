@@ -88,7 +88,7 @@ pub(crate) async fn decide(
     }
     check(router, applied_row(router)?, &op).await?;
     let answer = router.groups.get(0)?.here()?.batcher.ask(router.stamped(Op::Meta(op)));
-    router.answered(answer).await
+    router.answered(0, answer).await
 }
 
 /// META's state with all that this node has applied, which the rest of the node hears of a moment later.

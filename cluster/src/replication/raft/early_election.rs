@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
-use openraft_rt::WatchReceiver;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
@@ -75,11 +74,11 @@ impl RaftGroup {
 
     /// Runs until consensus stops.
     pub(super) async fn elect_early(&self) {
-        let mut metrics = self.raft.server_metrics();
+        let mut votes = self.raft.watch_vote_progress();
         loop {
             tokio::select! {
                 () = self.early.link_closed.notified() => self.take_turns().await,
-                changed = metrics.changed() => if changed.is_err() { return },
+                changed = votes.changed() => if changed.is_err() { return },
             }
         }
     }
@@ -112,7 +111,7 @@ impl RaftGroup {
     }
 
     /// The metrics show a vote later than this. `None`: consensus has stopped.
-    async fn vote_now(&self) -> Option<Vote> {
+    pub(super) async fn vote_now(&self) -> Option<Vote> {
         self.raft.with_raft_state(|state| *state.vote_ref()).await.ok()
     }
 

@@ -61,10 +61,18 @@ async fn one_closed_link_deposes_no_leader_that_a_majority_hears() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restarted_follower_does_not_campaign_during_a_lease_that_it_may_have_given() {
     let (wires, options) = (Arc::new(TestNetwork::default()), waiting(60_000));
-    let [_first, mut second, _third] = three(&wires, &options).await;
-    assert!(second.group.may_campaign());
+    let [first, mut second, _third] = three(&wires, &options).await;
     second.start_anew(&wires, &options).await;
-    assert!(!second.group.may_campaign());
+    let asked = wires.pre_votes.load(Ordering::SeqCst);
+    second.group.raft.trigger().elect(true).await.unwrap();
+    for _ in 0..3 {
+        write(&first.group).await;
+        wait_until("the second follows", LIMIT, || {
+            second.group.applied().now() == first.group.applied().now()
+        })
+        .await;
+    }
+    assert_eq!(wires.pre_votes.load(Ordering::SeqCst), asked);
 }
 
 /// A new shard whose first replica took itself for the only one would lose its first election, and wait for the next.

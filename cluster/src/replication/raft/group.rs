@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::GroupId;
@@ -15,14 +15,14 @@ use madang_storage::{LogStore, StateStore};
 use madang_supervision::TaskSupervisor;
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::impls::ProgressResponder;
-use openraft::raft::VoteRequest;
-use openraft::{Raft, RaftLogReader, SnapshotPolicy, StepDownPolicy};
+use openraft::raft::{TransferLeaderError, TransferLeaderRequest};
+use openraft::{Raft, SnapshotPolicy, StepDownPolicy};
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, oneshot};
 
-use super::answered_appends::AnsweredAppends;
 use super::applied::AppliedWatch;
 use super::early_election::EarlyElection;
+use super::election_hold::ElectionHold;
 use super::entry::{decode, decode_append, encode};
 use super::feed_source::FeedSource;
 use super::full_disk::WithheldNodes;
@@ -35,6 +35,7 @@ use super::runtime::supervised;
 use super::snapshot_transfer::Receiving;
 use super::state_machine::GroupMachine;
 use super::types::{EntryBatch, Outcomes, TypeConfig};
+use super::wire::{Candidacy, encode_appended};
 use crate::error::ClusterError;
 use crate::options::RaftOptions;
 use crate::replication::known_shards::KnownShards;
@@ -63,15 +64,11 @@ pub(crate) struct RaftGroup {
     state: Arc<GroupState>,
     pub(super) applied: AppliedWatch,
     pub(super) announced: AnnouncedCommit,
-    pub(super) answered: AnsweredAppends,
+    pub(super) hold: ElectionHold,
     pub(super) receiving: Arc<Receiving>,
     /// The term in which this node began to transfer leadership; 0: none. From then on another node may be
     /// elected at once, so the lease of that term is void.
     pub(super) transfer_term: Arc<AtomicU64>,
-    /// Until when this replica must not vote after a restart. Before the restart it may have acknowledged a
-    /// leader, which then answers reads from its lease without asking again. openraft does not keep that
-    /// promise across a restart.
-    promised_until: Option<Instant>,
     /// How long this replica votes for no other node after hearing from a leader, at least.
     pub(super) vote_delay: Duration,
     /// Also knows that time for the other nodes.
@@ -107,20 +104,16 @@ impl RaftGroup {
         let feed_source = FeedSource::new(replica, feed, calls);
         let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
-        let mut log = GroupLog::new(log, id);
-        let (announced, answered) = (AnnouncedCommit::default(), AnsweredAppends::default());
+        let log = GroupLog::new(log, id);
+        let (announced, hold) = (AnnouncedCommit::default(), log.hold.clone());
         let network = GroupNetwork {
             transport: Arc::clone(&transport),
             group: id,
             withheld: withheld.clone(),
             announced: announced.clone(),
-            answered: answered.clone(),
+            hold: hold.clone(),
             appends_max: options.appends_in_flight_max,
         };
-        let patience = options.patience();
-        let vote = log.read_vote().await.map_err(unavailable)?;
-        let followed = vote.is_some_and(|vote| vote.committed && vote.leader_id.node_id != replica.raw());
-        let promised_until = followed.then(|| Instant::now() + patience);
         let config = Arc::new(raft_config(&options)?);
         let raft = Box::pin(Raft::new(replica.raw(), config, network, log, machine));
         let raft = supervised(supervisor.clone(), raft).await.map_err(unavailable)?;
@@ -132,11 +125,10 @@ impl RaftGroup {
             state,
             applied,
             announced,
-            answered,
+            hold,
             receiving: Arc::default(),
             transfer_term: Arc::default(),
-            promised_until,
-            vote_delay: patience,
+            vote_delay: options.patience(),
             transport,
             awake: Arc::new(Mutex::new(AwakeSince::new(ClockLook::take()))),
             early: Arc::new(EarlyElection::new(id, &options)),
@@ -228,21 +220,24 @@ impl RaftGroup {
     pub(crate) async fn answer(&self, call: RaftCall, request: &[u8]) -> Result<Bytes, ClusterError> {
         let (_activity, what) = (self.activity(), "a peer's request");
         let answer = match call {
-            RaftCall::Append => {
+            RaftCall::Append | RaftCall::Heartbeat => {
                 let request = decode_append(what, request).map_err(unavailable)?;
-                encode(&self.raft.append_entries(request).await.map_err(unavailable)?)
+                encode_appended(self.raft.append_entries(request).await.map_err(unavailable)?)
             }
             RaftCall::Vote => {
-                let request: VoteRequest<TypeConfig> = decode(what, request).map_err(unavailable)?;
-                if !request.leadership_transfer {
+                let candidacy: Candidacy = decode(what, request).map_err(unavailable)?;
+                let own = if candidacy.leadership_transfer { self.vote_now().await } else { None };
+                let request = candidacy.request(own);
+                if request.leadership_transfer_from.is_none() {
                     self.may_vote()?;
                 }
                 encode(&self.raft.vote(request).await.map_err(unavailable)?)
             }
             RaftCall::PreVote => {
                 self.may_vote()?;
-                let request = decode(what, request).map_err(unavailable)?;
-                let answer = self.raft.pre_vote(request).await.map_err(unavailable)?;
+                let candidacy: Candidacy = decode(what, request).map_err(unavailable)?;
+                let mut answer = self.raft.pre_vote(candidacy.request(None)).await.map_err(unavailable)?;
+                answer.vote_granted &= !self.hold.is_on();
                 if answer.vote_granted {
                     self.early.give_way();
                 }
@@ -250,16 +245,25 @@ impl RaftGroup {
             }
             RaftCall::Snapshot => return self.take(request).await,
             RaftCall::Transfer => {
-                let request = decode(what, request).map_err(unavailable)?;
-                encode(&self.raft.handle_transfer_leader(request).await.map_err(unavailable)?)
+                let request: TransferLeaderRequest<TypeConfig> =
+                    decode(what, request).map_err(unavailable)?;
+                self.hold.renew();
+                loop {
+                    // Each attempt waits for the disk for one election timeout.
+                    let taken =
+                        self.raft.handle_transfer_leader(request.clone()).await.map_err(unavailable)?;
+                    if !matches!(taken, Err(TransferLeaderError::LogNotFlushed { .. })) || !self.hold.is_on()
+                    {
+                        break encode(&taken);
+                    }
+                }
             }
         };
         answer.map_err(unavailable)
     }
 
     pub(super) fn may_vote(&self) -> Result<(), ClusterError> {
-        let promised = self.promised_until.is_some_and(|until| Instant::now() < until);
-        if promised || self.quiescence.has_promised() {
+        if self.quiescence.has_promised() {
             Err(unavailable("this replica may have promised to follow"))
         } else {
             Ok(())
@@ -313,8 +317,7 @@ fn raft_config(options: &RaftOptions) -> Result<openraft::Config, ClusterError> 
         max_in_snapshot_log_to_keep: options.log_entries_kept,
         purge_batch_size: options.purge_entries_min,
         enable_pre_vote: Some(true),
-        // A restarted leader must be elected again: an applied entry of a new term proves that this node has
-        // applied everything acknowledged before.
+        // A restarted leader asks for pre-votes like any replica, so that it does not disturb its successor.
         enable_leader_restore: Some(false),
         // Only this node's own code transfers leadership (`membership_change.rs`), since it ends the lease
         // first. A leader that loses its vote keeps leading, without a lease, until the controller has it

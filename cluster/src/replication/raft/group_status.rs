@@ -60,12 +60,22 @@ impl RaftGroup {
         }
     }
 
-    /// Calls `heard` with the current leader, and again whenever it may have changed. When consensus stops,
+    /// Calls `heard` with the current leader, and again whenever it or the members may have changed. When consensus stops,
     /// the last call reports that the leader is unknown.
     pub(crate) async fn follow_leader(self, heard: impl Fn(Leader) + Send) {
         let (mut metrics, mut term) = (self.raft.server_metrics(), self.applied.term());
+        let mut told = None;
         loop {
-            heard(self.leader());
+            // The metrics also change with each request of the leader.
+            let now = {
+                let applied_term = *term.borrow_and_update();
+                let it = metrics.borrow_watched();
+                let members = (*it.membership_config.log_id(), *it.committed_membership_config.log_id());
+                (it.vote, it.state, it.current_leader, members, applied_term)
+            };
+            if told.replace(now) != Some(now) {
+                heard(self.leader());
+            }
             tokio::select! {
                 changed = metrics.changed() => if changed.is_err() { break },
                 changed = term.changed() => if changed.is_err() { break },
@@ -88,8 +98,7 @@ impl RaftGroup {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let follower = |voter: u64| FollowerLease {
-            heard: self
-                .heard(&metrics, voter)
+            heard: Self::heard(&metrics, voter)
                 .max(self.quiescence.accepted_at(term_of(&metrics.vote), voter)),
             waits: self.transport.patience(ReplicaId::from_raw(voter).node()),
         };
@@ -98,9 +107,8 @@ impl RaftGroup {
     }
 
     /// When the newest append of this term was sent that `voter` has answered.
-    pub(super) fn heard(&self, metrics: &RaftMetrics<TypeConfig>, voter: u64) -> Option<TokioInstant> {
-        let credited = (*metrics.heartbeat.as_ref()?.get(&voter)?)?.into_inner();
-        Some(credited.min(self.answered.sent_at(voter)?))
+    pub(super) fn heard(metrics: &RaftMetrics<TypeConfig>, voter: u64) -> Option<TokioInstant> {
+        Some((*metrics.heartbeat.as_ref()?.get(&voter)?)?.into_inner())
     }
 
     /// While this node holds the lease: how many entries a read must show. They include all that was acknowledged, and all
@@ -140,15 +148,7 @@ impl RaftGroup {
     /// everything acknowledged. Errors: `NotLeader`, `Unavailable`.
     pub(crate) async fn confirm(&self) -> Result<u64, ClusterError> {
         let _activity = self.activity();
-        let begun = TokioInstant::now();
-        let confirmed = async {
-            loop {
-                let confirmed = self.raft.get_read_log_id(ReadPolicy::ReadIndex).await;
-                if confirmed.is_err() || self.has_majority_answered_since(begun) {
-                    return confirmed;
-                }
-            }
-        };
+        let confirmed = self.raft.get_read_log_id(ReadPolicy::ReadIndex);
         match tokio::time::timeout(CONFIRMED_WITHIN, confirmed).await.map_err(unavailable)? {
             Ok((read, _)) => Ok(read.index() + 1),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
@@ -156,12 +156,6 @@ impl RaftGroup {
             }
             Err(error) => Err(unavailable(error)),
         }
-    }
-
-    fn has_majority_answered_since(&self, begun: TokioInstant) -> bool {
-        let has_answered = |voter: u64| voter == self.me || self.answered.sent_at(voter) >= Some(begun);
-        let metrics = self.raft.metrics();
-        lease::is_majority(metrics.borrow_watched().membership_config.get_joint_config(), has_answered)
     }
 
     /// The progress as consensus reports it, with a short delay.
@@ -184,7 +178,7 @@ impl RaftGroup {
         let committed = metrics.committed_membership_config.membership();
         GroupMembers {
             voters: membership.voter_ids().map(ReplicaId::from_raw).collect(),
-            learners: membership.learner_ids().map(ReplicaId::from_raw).collect(),
+            learners: membership.non_write_voter_ids().map(ReplicaId::from_raw).collect(),
             joint: [membership, committed].iter().any(|members| members.get_joint_config().len() > 1),
         }
     }

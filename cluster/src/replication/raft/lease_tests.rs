@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, mpsc};
 
 use madang_test_support::wait_until;
-use openraft::raft::{VoteRequest, VoteResponse};
+use openraft::raft::VoteResponse;
 use openraft_rt::WatchReceiver;
 
 use super::entry::{decode, encode};
@@ -13,6 +13,7 @@ use super::group::RaftGroup;
 use super::network::RaftCall;
 use super::test_network::{LIMIT, TestNetwork, three, three_unlike, write};
 use super::types::TypeConfig;
+use super::wire::Candidacy;
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
 
@@ -40,12 +41,13 @@ async fn who_was_started_anew_votes_for_nobody_until_the_lease_is_over_that_it_m
         (metrics.vote, metrics.last_applied)
     };
     (vote.committed, vote.leader_id.term, vote.leader_id.node_id) = (false, vote.leader_id.term + 1, 3);
-    let asked = VoteRequest::<TypeConfig>::new(vote, last_log_id);
+    let asked = Candidacy { vote, last_log_id, leadership_transfer: false };
     for call in [RaftCall::PreVote, RaftCall::Vote] {
-        let answer = second.group.answer(call, &encode(&asked).unwrap()).await;
-        assert!(answer.is_err(), "{call:?}: {answer:?}");
+        let answer = second.group.answer(call, &encode(&asked).unwrap()).await.unwrap();
+        let answer: VoteResponse<TypeConfig> = decode("an answer", &answer).unwrap();
+        assert!(!answer.vote_granted, "{call:?}: {answer:?}");
     }
-    let asked = VoteRequest { leadership_transfer: true, ..asked };
+    let asked = Candidacy { leadership_transfer: true, ..asked };
     let answer = second.group.answer(RaftCall::Vote, &encode(&asked).unwrap()).await.unwrap();
     let answer: VoteResponse<TypeConfig> = decode("an answer", &answer).unwrap();
     assert!(answer.vote_granted, "the leader itself wants another to lead: {answer:?}");

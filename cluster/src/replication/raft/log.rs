@@ -16,6 +16,7 @@ use openraft::{OptionalSend, RaftLogReader};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
+use super::election_hold::ElectionHold;
 use super::entry::{decode, encode, encode_entry};
 use super::entry_cache::EntryCache;
 use super::types::{GroupEntry, LogId, TypeConfig, Vote};
@@ -29,11 +30,12 @@ pub(crate) struct GroupLog {
     store: LogStore,
     group: GroupId,
     tail: Arc<Mutex<EntryCache>>,
+    pub(super) hold: ElectionHold,
 }
 
 impl GroupLog {
     pub(crate) fn new(store: LogStore, group: GroupId) -> Self {
-        Self { store, group, tail: Arc::default() }
+        Self { store, group, tail: Arc::default(), hold: ElectionHold::default() }
     }
 
     /// Runs an operation of the store and waits until it is durable.
@@ -121,7 +123,7 @@ impl RaftLogStorage<TypeConfig> for GroupLog {
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         let bytes = encode(vote)?;
-        self.durable(|store, done| store.save_vote(self.group, bytes, done)).await
+        self.hold.during(self.durable(|store, done| store.save_vote(self.group, bytes, done))).await
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> Result<(), io::Error>
@@ -163,8 +165,10 @@ impl RaftLogStorage<TypeConfig> for GroupLog {
         self.durable(|store, done| store.truncate_from(self.group, first_removed, done)).await
     }
 
+    /// Does not wait for the disk, since openraft handles no heartbeat meanwhile. The purge is durable before any later write,
+    /// and if it fails, so do these.
     async fn purge(&mut self, log_id: LogId) -> Result<(), io::Error> {
         let mark: Bytes = encode(&log_id)?;
-        self.durable(|store, done| store.purge(self.group, log_id.index, mark, done)).await
+        self.store.purge(self.group, log_id.index, mark, Box::new(drop)).map_err(io::Error::other)
     }
 }

@@ -42,6 +42,7 @@ impl RaftGroup {
         let members = match change {
             MembershipChange::HandOver(to) => {
                 self.lease_ends();
+                self.hold.renew();
                 return self.raft.trigger().transfer_leader(to.raw()).await.map_err(unavailable);
             }
             MembershipChange::AddLearner(one) => ChangeMembers::AddNodes([(one.raw(), EmptyNode {})].into()),

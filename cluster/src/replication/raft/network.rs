@@ -9,37 +9,38 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use futures_util::stream::{self, BoxStream};
+use futures_util::stream::BoxStream;
 use futures_util::{Stream, StreamExt};
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
 use openraft::EmptyNode;
 use openraft::alias::SnapshotOf;
-use openraft::entry::RaftEntry;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
-    TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
+    VoteResponse,
 };
-use openraft_rt::Instant;
-use openraft_rt_tokio::TokioInstant;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::answered_appends::AnsweredAppends;
+use super::append_stream::{AppendAnswer, send_all};
+use super::election_hold::ElectionHold;
 use super::entry::{decode, encode, encode_append};
 use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
 use super::snapshot::SnapshotRows;
 use super::snapshot_transfer::{SnapshotPart, read_parts};
 use super::types::{SnapshotMeta, TypeConfig, Vote};
+use super::wire::{Candidacy, decode_appended};
 
 /// The kind of a raft request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RaftCall {
-    /// Append entries; without entries a heartbeat.
+    /// Append entries.
     Append,
+    /// An append without entries, which may overtake others. It arrives as `Append`.
+    Heartbeat,
     /// Request a vote.
     Vote,
     /// Ask whether a vote would be granted.
@@ -54,7 +55,7 @@ impl RaftCall {
     /// The number used between nodes; never changes.
     pub(crate) fn number(self) -> u8 {
         match self {
-            Self::Append => 1,
+            Self::Append | Self::Heartbeat => 1,
             Self::Vote => 2,
             Self::PreVote => 3,
             Self::Snapshot => 4,
@@ -81,12 +82,14 @@ pub(crate) struct TransportError {
 /// How long one part of a snapshot transfer may take: the receiver writes it to disk, and flushes everything
 /// at the end.
 const PART_WITHIN: Duration = Duration::from_secs(60);
+/// How long a replica may take for any other request, which may wait for its disk. A dead node loses its link much sooner.
+const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
 /// The pending answer to a request.
 pub(crate) type RaftAnswer = Pin<Box<dyn Future<Output = Result<Bytes, TransportError>> + Send>>;
 
-/// Delivers raft requests to replicas on other nodes. If there is no answer within `timeout`, it returns an
-/// error; raft itself retries.
+/// Delivers raft requests to replicas on other nodes. If the link ends, or the replica takes longer than `timeout` once
+/// it has the request, it returns an error; raft itself retries.
 pub(crate) trait PeerTransport: Send + Sync + 'static {
     /// Sends a request to the replica `to` of `group`.
     fn call(
@@ -115,8 +118,8 @@ pub(super) struct GroupNetwork {
     pub(super) group: GroupId,
     pub(super) withheld: WithheldNodes,
     pub(super) announced: AnnouncedCommit,
-    pub(super) answered: AnsweredAppends,
-    /// How many requests with entries may be on their way to one follower.
+    pub(super) hold: ElectionHold,
+    /// How many requests with entries may be on their way to one follower that responds promptly.
     pub(super) appends_max: usize,
 }
 
@@ -145,13 +148,13 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
             to: ReplicaId::from_raw(target),
             withheld: self.withheld.clone(),
             announced: self.announced.clone(),
-            answered: self.answered.clone(),
+            hold: self.hold.clone(),
             appends_max: self.appends_max,
         }
     }
 }
 
-type AppendAnswers<'s> = BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>;
+type AppendAnswers<'s> = BoxStream<'s, AppendAnswer>;
 
 /// A peer of one group.
 pub(super) struct RaftPeer {
@@ -160,47 +163,37 @@ pub(super) struct RaftPeer {
     to: ReplicaId,
     withheld: WithheldNodes,
     announced: AnnouncedCommit,
-    answered: AnsweredAppends,
+    hold: ElectionHold,
     appends_max: usize,
 }
 
-type AppendAnswer = Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>>;
-
 impl RaftPeer {
-    async fn append(&self, request: &AppendEntriesRequest<TypeConfig>, timeout: Duration) -> AppendAnswer {
-        if !request.entries.is_empty() {
+    pub(super) async fn append(&self, request: &AppendEntriesRequest<TypeConfig>) -> AppendAnswer {
+        let (_, response) = self.send_append(request)?;
+        Self::appended(request, response.await)
+    }
+
+    /// Queues an append. Returns its size in bytes too.
+    pub(super) fn send_append(
+        &self,
+        request: &AppendEntriesRequest<TypeConfig>,
+    ) -> Result<(usize, RaftAnswer), RPCError<TypeConfig>> {
+        let call = if request.entries.is_empty() { RaftCall::Heartbeat } else { RaftCall::Append };
+        if call == RaftCall::Append {
             self.withheld.check(self.to)?;
         }
         self.announced.note(request);
         let request = encode_append(request).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
-        let sent_at = TokioInstant::now();
-        let answer = self.call_encoded(RaftCall::Append, request, timeout).await?;
-        if !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
-            self.answered.note(self.to.raw(), sent_at);
-        }
-        Ok(answer)
+        Ok((request.len(), self.transport.call(self.to, self.group, call, request, ANSWER_WITHIN)))
     }
 
-    /// Sends up to `appends_max` requests at a time, and returns their answers in order, up to the first that is no success.
-    fn append_all(
-        &self,
-        requests: BoxStream<'static, AppendEntriesRequest<TypeConfig>>,
-        timeout: Duration,
-    ) -> AppendAnswers<'_> {
-        let send = move |request| async move { (self.append(&request, timeout).await, request) };
-        let answers = requests.map(send).buffered(self.appends_max).boxed();
-        let in_order = stream::unfold(Some((answers, false)), move |state| async move {
-            let (mut answers, follows_success) = state?;
-            let (mut answer, request) = answers.next().await?;
-            // It may have overtaken the one before. Raft would conclude that the follower has lost entries.
-            if follows_success && matches!(answer, Ok(AppendEntriesResponse::Conflict)) {
-                answer = self.append(&request, timeout).await;
-            }
-            let next = matches!(answer, Ok(AppendEntriesResponse::Success)).then_some((answers, true));
-            let last = request.entries.last().map(RaftEntry::log_id).or(request.prev_log_id);
-            Some((answer.map(|answer| answer.into_stream_result(request.prev_log_id, last)), next))
-        });
-        in_order.boxed()
+    /// What the response to an append means.
+    pub(super) fn appended(
+        request: &AppendEntriesRequest<TypeConfig>,
+        response: Result<Bytes, TransportError>,
+    ) -> AppendAnswer {
+        let result = response.map_err(io::Error::other).and_then(|bytes| decode_appended(request, &bytes));
+        result.map_err(|error| Unreachable::<TypeConfig>::new(&error).into())
     }
 
     async fn call<Q: Serialize, A: DeserializeOwned>(
@@ -210,15 +203,6 @@ impl RaftPeer {
         timeout: Duration,
     ) -> Result<A, Unreachable<TypeConfig>> {
         let request = encode(request).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
-        self.call_encoded(call, request, timeout).await
-    }
-
-    async fn call_encoded<A: DeserializeOwned>(
-        &self,
-        call: RaftCall,
-        request: Bytes,
-        timeout: Duration,
-    ) -> Result<A, Unreachable<TypeConfig>> {
         let answer = self.transport.call(self.to, self.group, call, request, timeout).await;
         let answer = answer.map_err(|error| Unreachable::new(&error))?;
         decode("a peer's answer", &answer).map_err(|error: io::Error| Unreachable::new(&error))
@@ -259,9 +243,9 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> AppendAnswer {
-        self.append(&rpc, option.hard_ttl()).await
+        self.append(&rpc).await
     }
 
     /// What only says how far the log is committed needs no answer once the follower has
@@ -269,7 +253,7 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
     fn stream_append<'s, S>(
         &'s mut self,
         requests: S,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> BoxFuture<'s, Result<AppendAnswers<'s>, RPCError<TypeConfig>>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
@@ -285,23 +269,26 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
             }
             ready(!is_commit)
         });
-        Box::pin(ready(Ok(self.append_all(answered.boxed(), option.hard_ttl()))))
+        Box::pin(ready(Ok(send_all(self, answered.boxed(), self.appends_max))))
     }
 
     async fn vote(
         &mut self,
         rpc: VoteRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        Ok(self.call(RaftCall::Vote, &rpc, option.hard_ttl()).await?)
+        Ok(self.call(RaftCall::Vote, &Candidacy::of(&rpc), ANSWER_WITHIN).await?)
     }
 
     async fn pre_vote(
         &mut self,
         rpc: VoteRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        Ok(self.call(RaftCall::PreVote, &rpc, option.hard_ttl()).await?)
+        if self.hold.is_on() {
+            return Err(Unreachable::new(&io::Error::other("an election is under way")).into());
+        }
+        Ok(self.call(RaftCall::PreVote, &Candidacy::of(&rpc), ANSWER_WITHIN).await?)
     }
 
     async fn full_snapshot(
@@ -323,8 +310,8 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
     async fn transfer_leader(
         &mut self,
         request: TransferLeaderRequest<TypeConfig>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
-        Ok(self.call(RaftCall::Transfer, &request, option.hard_ttl()).await?)
+        Ok(self.call(RaftCall::Transfer, &request, ANSWER_WITHIN).await?)
     }
 }

@@ -7,6 +7,7 @@ use madang_test_support::wait_until;
 use openraft_rt::{Instant, WatchReceiver};
 use openraft_rt_tokio::TokioInstant;
 
+use super::group::RaftGroup;
 use super::test_network::{LIMIT, Node, TestNetwork, three, write};
 use crate::options::RaftOptions;
 
@@ -88,6 +89,31 @@ async fn an_entry_is_sent_before_the_one_before_is_answered_and_may_overtake_it(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn more_appends_follow_one_whose_response_is_late() {
+    let wires = Arc::new(TestNetwork::default());
+    let options = RaftOptions {
+        heartbeat_ms: 60_000,
+        election_min_ms: 200_000,
+        election_max_ms: 300_000,
+        ..RaftOptions::default()
+    };
+    let [leader, ..] = &three(&wires, &options).await;
+    wires.loses_posts.store(true, Ordering::SeqCst);
+    wires.holds_appends.store(true, Ordering::SeqCst);
+    let mut writes = Vec::new();
+    for count in 1..=4 {
+        writes.push(begin_write(leader));
+        wait_until("it is on its way to both", LIMIT, || wires.held.load(Ordering::SeqCst) >= 2 * count)
+            .await;
+    }
+    wires.holds_appends.store(false, Ordering::SeqCst);
+    wires.slow_lane.notify_waiters();
+    for write in writes {
+        write.await.unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost() {
     let (wires, [leader, ..]) = &three_far_apart().await;
     let metrics = leader.group.raft.metrics();
@@ -111,11 +137,8 @@ async fn the_answer_to_an_entry_does_not_count_for_a_later_commit_that_was_lost(
     wires.slow_lane.notify_one();
     wait_until("both have answered for the entry", LIMIT, || have_answered(2) && have_answered(3)).await;
 
-    let credited =
-        |voter: u64| metrics.borrow_watched().heartbeat.as_ref().unwrap()[&voter].unwrap().into_inner();
-    assert!(credited(2).max(credited(3)) > entry_sent_by, "openraft is exact now: `AnsweredAppends` can go");
     for voter in [2, 3] {
-        let heard = leader.group.heard(&metrics.borrow_watched(), voter).unwrap();
+        let heard = RaftGroup::heard(&metrics.borrow_watched(), voter).unwrap();
         assert!(heard <= entry_sent_by, "the lease that {voter} gives would end too late");
     }
     assert!(confirmed.await.unwrap().is_err(), "nobody has answered a request that was sent after the read");

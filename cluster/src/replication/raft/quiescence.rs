@@ -5,7 +5,7 @@
 //! request would get the same answer, and only renew two timers. So the follower answers from memory and keeps these timers
 //! here: it gives no vote during the lease, and openraft's election timer is off until the lease and a random timeout are over.
 //!
-//! A leader whose heartbeat all other members have accepted stops openraft's ticks. That heartbeat counts for its lease, during
+//! A leader whose heartbeat all other members have accepted stops openraft's own. That heartbeat counts for its lease, during
 //! which it gives no vote either. If one answer is missing, openraft takes over again.
 //!
 //! Invariant: whatever may change the vote or the log holds a [`GroupActivity`] from before it looks at the lease until
@@ -17,10 +17,9 @@ use std::ops::Range;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::FutureExt;
 use madang_rules::replica_id::ReplicaId;
 use openraft::RaftMetrics;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
+use openraft::raft::AppendEntriesRequest;
 use openraft_rt::{Instant, WatchReceiver};
 use openraft_rt_tokio::TokioInstant;
 use parking_lot::Mutex;
@@ -62,7 +61,7 @@ struct QuietState {
 
 #[derive(Default, PartialEq, Eq)]
 enum QuietRole {
-    /// openraft's ticks run.
+    /// openraft's timers run.
     #[default]
     Awake,
     /// This request is answered from memory.
@@ -136,7 +135,7 @@ impl RaftGroup {
 
     fn wake(&self, state: &mut QuietState) {
         (state.begun, state.beats) = (state.begun + 1, 0);
-        if std::mem::take(&mut state.role) != QuietRole::Awake {
+        if std::mem::take(&mut state.role) == QuietRole::Leader {
             self.raft.runtime_config().tick(true);
         }
     }
@@ -159,7 +158,7 @@ impl RaftGroup {
     pub(crate) async fn accepts(&self, request: &Bytes) -> bool {
         let (activity, began) = (self.activity(), TokioInstant::now());
         let Ok(append) = decode("a heartbeat", request) else { return false };
-        if !matches!(self.raft.append_entries(append).await, Ok(AppendEntriesResponse::Success)) {
+        if !matches!(self.raft.append_entries(append).await, Ok(Ok(_))) {
             return false;
         }
         let mut state = self.quiescence.state.lock();
@@ -170,7 +169,6 @@ impl RaftGroup {
             state.role = QuietRole::Follower(Bytes::copy_from_slice(request));
             state.promised_until = Some(now + self.quiescence.lease);
             self.raft.runtime_config().elect(false);
-            self.raft.runtime_config().tick(false);
             self.quiescence.timer_off.notify_one();
         }
         true
@@ -236,8 +234,6 @@ impl RaftGroup {
         state.beats = 0;
         if state.role == QuietRole::Leader {
             self.wake(&mut state);
-            // If openraft's queue is full, its next tick does it.
-            drop(tokio::task::unconstrained(self.raft.trigger().heartbeat()).now_or_never());
         }
     }
 

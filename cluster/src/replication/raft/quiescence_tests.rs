@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_test_support::wait_until;
-use openraft::raft::{VoteRequest, VoteResponse};
+use openraft::raft::VoteResponse;
 use openraft_rt::{Instant, WatchReceiver};
 use openraft_rt_tokio::TokioInstant;
 use tokio::time::{interval, timeout};
@@ -17,6 +17,7 @@ use super::membership_change::MembershipChange;
 use super::network::RaftCall;
 use super::test_network::{LIMIT, Node, TestNetwork, three, write};
 use super::types::TypeConfig;
+use super::wire::Candidacy;
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
 
@@ -56,16 +57,16 @@ async fn quiesce([leader, followers @ ..]: [&RaftGroup; 3]) -> Bytes {
 }
 
 /// A request of the third replica for a vote in the next term.
-fn candidacy(third: &RaftGroup) -> VoteRequest<TypeConfig> {
+fn candidacy(third: &RaftGroup) -> Candidacy {
     let metrics = third.raft.metrics();
     let metrics = metrics.borrow_watched();
     let mut vote = metrics.vote;
     (vote.committed, vote.leader_id.term, vote.leader_id.node_id) =
         (false, vote.leader_id.term + 1, third.me);
-    VoteRequest::new(vote, metrics.last_applied)
+    Candidacy { vote, last_log_id: metrics.last_applied, leadership_transfer: false }
 }
 
-async fn grants(group: &RaftGroup, call: RaftCall, request: &VoteRequest<TypeConfig>) -> bool {
+async fn grants(group: &RaftGroup, call: RaftCall, request: &Candidacy) -> bool {
     let answer = group.answer(call, &encode(request).unwrap()).await;
     answer.is_ok_and(|answer| decode::<VoteResponse<TypeConfig>>("an answer", &answer).unwrap().vote_granted)
 }
@@ -87,7 +88,7 @@ async fn a_follower_that_has_voted_since_accepts_the_old_heartbeat_no_more() {
     let (_wires, nodes) = start().await;
     let groups @ [_, second, third] = nodes.each_ref().map(|node| &node.group);
     let heartbeat = quiesce(groups).await;
-    let transfer = VoteRequest { leadership_transfer: true, ..candidacy(third) };
+    let transfer = Candidacy { leadership_transfer: true, ..candidacy(third) };
     assert!(grants(second, RaftCall::Vote, &transfer).await);
     assert!(!second.accepts_again(&heartbeat) && !second.accepts(&heartbeat).await);
 }

@@ -51,8 +51,9 @@ impl RestoredGroup {
         let applied = Applied::new(Some(log_id), StoredMembership::new(Some(log_id), membership));
         self.state.stage(self.generation, vec![GroupState::applied_row(&applied)?])?;
         self.state.switch(self.generation)?;
-        self.log.save_vote(&Vote::new(TERM, raw)).await.map_err(unavailable)?;
         self.log.purge(log_id).await.map_err(unavailable)?;
+        // Makes the purge durable too.
+        self.log.save_vote(&Vote::new(TERM, raw)).await.map_err(unavailable)?;
         Ok(self.state)
     }
 }

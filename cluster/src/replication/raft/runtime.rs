@@ -1,6 +1,6 @@
 //! The async runtime of openraft's tasks: tokio, with timers aligned to common ticks, and supervised tasks.
 //!
-//! Each group has a timer that fires five times per heartbeat interval, at its own offset. With many groups
+//! Each group has timers for heartbeats and elections, at its own offset. With many groups
 //! on a node, each of them would wake the processor separately and send a separate frame to each peer. Here
 //! all timers wait for the next common tick, so the groups wake together and their messages to a peer share a
 //! frame. On three idle nodes with 17 groups, that saves more than half of the processor time.
@@ -94,11 +94,12 @@ impl AsyncRuntime for AlignedRuntime {
         TokioRuntime::timeout(duration, future)
     }
 
+    /// Used by timers: aligned.
     fn timeout_at<R, F: Future<Output = R> + OptionalSend>(
         deadline: Self::Instant,
         future: F,
     ) -> Self::Timeout<R, F> {
-        TokioRuntime::timeout_at(deadline, future)
+        TokioRuntime::timeout_at(next_tick(deadline), future)
     }
 
     fn is_panic(join_error: &Self::JoinError) -> bool {

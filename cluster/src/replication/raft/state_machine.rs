@@ -77,6 +77,7 @@ impl GroupMachine {
     ) -> Result<Self, StorageError> {
         let (applied, membership) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
         voice.on_members(&membership, &mut Vec::new());
+        voice.history.begin_at(applied.as_ref().map_or(0, |log_id| log_id.index + 1));
         let counters = state.load(COUNTERS_KEY)?.unwrap_or_default();
         tell_splits(&shards, &counters);
         state.sums.lock().restart(applied.as_ref().map_or(0, |log_id| log_id.index + 1));
@@ -209,6 +210,7 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
                 self.feed_source.on_members(&self.membership, &mut waiting.events);
             }
             self.applied = Some(log_id);
+            let earlier = waiting.events.len();
             let outcomes = match &entry.payload {
                 EntryPayload::Normal(batch) => {
                     self.run(&mut rows, &mut waiting, batch).map_err(io::Error::other)?
@@ -216,6 +218,8 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
                 EntryPayload::Blank | EntryPayload::Membership(_) => Outcomes::default(),
             };
             self.state.sums.lock().add(log_id.index + 1, rows.take_digest());
+            let events = waiting.events.get(earlier..).unwrap_or_default();
+            self.feed_source.history.record(log_id.index + 1, events);
             if let Some(responder) = responder {
                 waiting.answers.push((responder, outcomes));
             }

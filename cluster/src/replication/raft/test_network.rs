@@ -65,6 +65,7 @@ struct Wire {
 impl PeerTransport for Wire {
     fn call(&self, to: ReplicaId, _: GroupId, call: RaftCall, request: Bytes, _: Duration) -> RaftAnswer {
         let (from, to, wires) = (self.from, to.node(), Arc::clone(&self.wires));
+        let call = RaftCall::from_number(call.number()).unwrap();
         Box::pin(async move {
             let failed = |why: String| TransportError { node: to, why };
             let is_cut = || {
