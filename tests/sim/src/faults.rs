@@ -6,9 +6,12 @@ use std::time::Duration;
 
 use madang_tests::schedule::Dice;
 use tokio::time::sleep;
+use turmoil::Sim;
 
+use crate::line::Line;
 use crate::machine::{Machine, MachineRole};
 use crate::plan::FaultEpisode;
+use crate::script::{SimCluster, millis};
 use crate::timeline::{count_fault, note};
 use crate::world::World;
 
@@ -39,6 +42,11 @@ pub(crate) enum FaultKind {
     Delay,
     SlowDisk,
     WrongClock,
+    /// The lines of one node lose most of their bandwidth.
+    ThinLines,
+    /// Every sync on every node is slow.
+    SlowSyncs,
+    SlowPushes,
 }
 
 impl FaultKind {
@@ -57,6 +65,8 @@ impl FaultKind {
         Self::SlowDisk,
         Self::WrongClock,
     ];
+
+    pub(crate) const OF_SLOW_WORLDS: [Self; 3] = [Self::ThinLines, Self::SlowSyncs, Self::SlowPushes];
 
     /// What strikes gateways. Each start is that of a new gateway, so a kill or a restart replaces one.
     pub(crate) const OF_GATEWAYS: [Self; 12] = [
@@ -83,8 +93,6 @@ pub(crate) enum LinkFault {
     Drops,
     DropsOneWay,
     DelaysUpTo(Duration),
-    /// Each takes exactly so long. This cannot be mended.
-    Takes(Duration),
 }
 
 type MachineLink = (&'static Machine, &'static Machine);
@@ -106,6 +114,7 @@ pub(crate) async fn run(world: &'static World, episode: FaultEpisode) {
         if links.is_empty() { String::new() } else { format!("; links {}: {how:?}", names.join(" ")) };
     count_fault(&kind, format_args!("{victim}, for {lasts:?}{detail}"));
     break_links(world, links.clone(), how);
+    let (cluster, usual) = (SimCluster::new(world), || world.plan.slow.expect("a slow world"));
     match episode.kind {
         FaultKind::Kill | FaultKind::PowerCut | FaultKind::KillAll => {
             let victims = if episode.kind == FaultKind::KillAll { machines } else { vec![victim] };
@@ -142,6 +151,21 @@ pub(crate) async fn run(world: &'static World, episode: FaultEpisode) {
             victim.clock_error_ms.store(error_ms, SeqCst);
             sleep(lasts).await;
             victim.clock_error_ms.store(0, SeqCst);
+        }
+        FaultKind::ThinLines => {
+            cluster.set_lines_of(victim, Line::new(usual().line.round_trip, dice.pick(&[250, 1_000])));
+            sleep(lasts).await;
+            cluster.set_lines_of(victim, usual().line);
+        }
+        FaultKind::SlowSyncs => {
+            cluster.slow_syncs(millis(dice.pick(&[200, 700])));
+            sleep(lasts).await;
+            cluster.slow_syncs(usual().sync);
+        }
+        FaultKind::SlowPushes => {
+            cluster.delay_pushes(millis(dice.pick(&[3_000, 8_000])));
+            sleep(lasts).await;
+            cluster.delay_pushes(usual().push);
         }
         _ => sleep(lasts).await,
     }
@@ -190,7 +214,6 @@ pub(crate) fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault
                 LinkFault::Drops => network.partition(from, to),
                 LinkFault::DropsOneWay => network.partition_oneway(from, to),
                 LinkFault::DelaysUpTo(latency) => network.set_link_max_message_latency(from, to, latency),
-                LinkFault::Takes(latency) => network.set_link_latency(from, to, latency),
             }
         }
     });
@@ -199,10 +222,29 @@ pub(crate) fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault
 pub(crate) fn mend_links(world: &World, links: Vec<MachineLink>) {
     let latency = Duration::from_millis(world.plan.latency_ms_max);
     world.change_network(move |network| {
-        for (from, to) in links.iter().map(|(from, to)| (from.ip(), to.ip())) {
-            network.release(from, to);
-            network.repair(from, to);
-            network.set_link_max_message_latency(from, to, latency);
+        for (from, to) in links {
+            network.release(from.ip(), to.ip());
+            network.repair(from.ip(), to.ip());
+            set_latency(network, (from, to), latency);
         }
     });
+}
+
+/// Gives links another line, in both directions. A link that is cut stays so.
+pub(crate) fn set_lines(world: &World, links: Vec<MachineLink>, line: Line) {
+    let latency = Duration::from_millis(world.plan.latency_ms_max);
+    world.change_network(move |network| {
+        for (from, to) in links {
+            from.kernel.set_line_to(to.ip(), line);
+            to.kernel.set_line_to(from.ip(), line);
+            set_latency(network, (from, to), latency);
+        }
+    });
+}
+
+/// A segment takes half of the line's round trip, or up to the plan's `latency` if that is longer.
+fn set_latency(network: &mut Sim<'static>, (from, to): MachineLink, latency: Duration) {
+    let one_way = from.kernel.line_to(to.ip()).round_trip / 2;
+    network.set_link_latency(from.ip(), to.ip(), one_way);
+    network.set_link_max_message_latency(from.ip(), to.ip(), latency.max(one_way));
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicI64, AtomicU64};
+use std::time::Duration;
 use std::{fmt, fs, io};
 
 use madang_cluster::Cluster;
@@ -39,6 +40,8 @@ pub(crate) struct Machine {
     pub(crate) skipped_ms: AtomicU64,
     /// The longest that its disk takes for a job.
     pub(crate) disk_ms_max: AtomicU64,
+    /// What each sync of its log takes on top of that.
+    pub(crate) sync_takes: Mutex<Duration>,
     state: Mutex<MachineState>,
 }
 
@@ -65,6 +68,7 @@ impl Machine {
             clock_error_ms,
             skipped_ms,
             disk_ms_max: disk_ms_max.into(),
+            sync_takes: Mutex::default(),
             state,
         }
     }

@@ -2,15 +2,16 @@
 //! faults; the same seed gives the same run. The nodes and the clients are those of the real program and its tests.
 //!
 //! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `outage`, `operator`, `neighbours`, `shop`,
-//! `visits` and `calm`.
+//! `visits`, `calm` and `recovery`.
 //! Instead of a seed, a `script` can name the steps; `scripts` has these tests.
-//! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `machine`, `node`, `timeline`. Above: `campaign`
-//! (many seeds, each in a process of its own), `tests`.
+//! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `line`, `machine`, `node`, `push_webhook`, `timeline`.
+//! Above: `campaign` (many seeds, each in a process of its own), `tests`.
 
 mod calm;
 mod campaign;
 mod faults;
 mod libc_hooks;
+mod line;
 mod machine;
 mod neighbours;
 mod network;
@@ -20,6 +21,8 @@ mod outage;
 mod outcome;
 mod plan;
 mod process;
+mod push_webhook;
+mod recovery;
 mod scenario;
 mod script;
 mod scripts;

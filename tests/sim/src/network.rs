@@ -1,23 +1,28 @@
 //! The kernel of a machine: a host of turmoil that copies bytes between its TCP streams and the sockets of the machine's
 //! process. So a process that is paused still has its connections accepted and its bytes buffered, as a real one has.
 
+use std::collections::BTreeMap;
 use std::io::{self, IoSlice};
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, try_join};
 use madang_system::{SimulatedListener, SimulatedSocket};
 use parking_lot::Mutex;
-use tokio::io::{AsyncRead, AsyncWrite, DuplexStream, ReadBuf};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream, ReadBuf};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::spawn_local;
+use tokio::time::{Instant, sleep_until};
 use turmoil::net::{TcpListener, TcpStream};
+
+use crate::line::{Line, LineQueue, QUEUE_LASTS};
 
 /// What a socket buffers in each direction.
 const BUFFER_BYTES: usize = 64 << 10;
+const SEGMENT_BYTES: usize = 8 << 10;
 
 type OpenSocket = Box<dyn SimulatedSocket>;
 
@@ -27,20 +32,25 @@ enum KernelCall {
 }
 
 #[derive(Default)]
-pub(crate) struct Kernel(Mutex<Option<mpsc::UnboundedSender<KernelCall>>>);
+pub(crate) struct Kernel {
+    calls: Mutex<Option<mpsc::UnboundedSender<KernelCall>>>,
+    /// By the address of the other machine.
+    queues: Mutex<BTreeMap<IpAddr, LineQueue>>,
+}
 
 impl Kernel {
     /// What the host runs. When turmoil starts it again, all connections and ports close.
-    pub(crate) fn boot(&self) -> impl Future<Output = turmoil::Result> + use<> {
+    pub(crate) fn boot(&'static self) -> impl Future<Output = turmoil::Result> + use<> {
         let (sender, mut calls) = mpsc::unbounded_channel();
-        *self.0.lock() = Some(sender);
+        *self.calls.lock() = Some(sender);
+        self.queues.lock().values_mut().for_each(|queue| queue.empty_at = None);
         async move {
             while let Some(call) = calls.recv().await {
                 match call {
                     KernelCall::Connect(to, done) => spawn_local(async move {
-                        let _ = done.send(TcpStream::connect(to).await.and_then(open));
+                        let _ = done.send(TcpStream::connect(to).await.and_then(|it| open(self, it)));
                     }),
-                    KernelCall::Listen(port, accepted) => spawn_local(listen(port, accepted)),
+                    KernelCall::Listen(port, accepted) => spawn_local(listen(self, port, accepted)),
                 };
             }
             Ok(())
@@ -59,12 +69,25 @@ impl Kernel {
         Box::new(OpenPort { address, accepted })
     }
 
+    pub(crate) fn line_to(&self, to: IpAddr) -> Line {
+        self.queues.lock().entry(to).or_default().line
+    }
+
+    pub(crate) fn set_line_to(&self, to: IpAddr, line: Line) {
+        self.queues.lock().entry(to).or_default().line = line;
+    }
+
+    /// Counts from the beginning of the world.
+    pub(crate) fn bytes_sent_to(&self, to: IpAddr) -> u64 {
+        self.queues.lock().entry(to).or_default().sent_bytes
+    }
+
     fn call(&self, call: KernelCall) {
-        let _ = self.0.lock().as_ref().expect("the machine has booted").send(call);
+        let _ = self.calls.lock().as_ref().expect("the machine has booted").send(call);
     }
 }
 
-async fn listen(port: u16, accepted: mpsc::UnboundedSender<OpenSocket>) {
+async fn listen(kernel: &'static Kernel, port: u16, accepted: mpsc::UnboundedSender<OpenSocket>) {
     // The port may have been closed in the same turn.
     tokio::time::sleep(Duration::from_millis(1)).await;
     let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await.expect("a free port");
@@ -72,15 +95,56 @@ async fn listen(port: u16, accepted: mpsc::UnboundedSender<OpenSocket>) {
         tokio::select! {
             biased;
             () = accepted.closed() => return,
-            stream = listener.accept() => drop(stream.and_then(|(stream, _)| open(stream)).map(|it| accepted.send(it))),
+            stream = listener.accept() => drop(stream.and_then(|(stream, _)| open(kernel, stream)).map(|it| accepted.send(it))),
         }
     }
 }
 
-fn open(mut stream: TcpStream) -> io::Result<OpenSocket> {
-    let (peer, (near, mut far)) = (stream.peer_addr()?, tokio::io::duplex(BUFFER_BYTES));
-    spawn_local(async move { tokio::io::copy_bidirectional(&mut stream, &mut far).await });
+fn open(kernel: &'static Kernel, stream: TcpStream) -> io::Result<OpenSocket> {
+    let (peer, (near, far)) = (stream.peer_addr()?, tokio::io::duplex(BUFFER_BYTES));
+    spawn_local(async move {
+        let (mut from_peer, to_peer) = tokio::io::split(stream);
+        let (from_process, mut to_process) = tokio::io::split(far);
+        let receive = async {
+            tokio::io::copy(&mut from_peer, &mut to_process).await?;
+            to_process.shutdown().await
+        };
+        try_join(receive, transmit(kernel, peer.ip(), from_process, to_peer)).await
+    });
     Ok(Box::new(ProcessSocket { peer, pipe: Mutex::new(near), writer: Waker::noop().clone() }))
+}
+
+/// Copies what a process writes to the network, through the queue of the line.
+async fn transmit(
+    kernel: &Kernel,
+    to: IpAddr,
+    mut process: impl AsyncRead + Unpin,
+    mut network: impl AsyncWrite + Unpin,
+) -> io::Result<()> {
+    let (queue, mut queued) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
+    let enter = async move {
+        loop {
+            let mut segment = Vec::with_capacity(SEGMENT_BYTES);
+            if process.read_buf(&mut segment).await? == 0 {
+                return io::Result::Ok(());
+            }
+            let leaves = kernel.queues.lock().entry(to).or_default().push(segment.len(), Instant::now());
+            let _ = queue.send((leaves, segment));
+            if leaves > Instant::now() + QUEUE_LASTS {
+                sleep_until(leaves - QUEUE_LASTS).await;
+            }
+        }
+    };
+    let leave = async {
+        while let Some((leaves, segment)) = queued.recv().await {
+            if leaves > Instant::now() {
+                sleep_until(leaves).await;
+            }
+            network.write_all(&segment).await?;
+        }
+        network.shutdown().await
+    };
+    try_join(enter, leave).await.map(drop)
 }
 
 struct OpenPort {

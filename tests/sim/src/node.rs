@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::path::PathBuf;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -13,7 +15,7 @@ use madang_cluster::{Cluster, ClusterOptions, Leader};
 use madang_model::id::ShardId;
 use madang_model::row::PushAddress;
 use madang_node::config::{Layers, LiveConfig};
-use madang_node::mail::{MailSink, OutgoingMail};
+use madang_node::mail::{MailFailure, MailSink, OutgoingMail};
 use madang_node::serve::{DiskWatch, Overrides, RunningNode};
 use madang_node::telemetry::Metrics;
 use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
@@ -23,9 +25,9 @@ use tokio::sync::{Notify, watch};
 use tokio::task::spawn_local;
 
 use crate::machine::Machine;
-use crate::process;
 use crate::timeline::{self, complain, note};
 use crate::world::World;
+use crate::{process, push_webhook};
 
 /// Rare paths, and the metrics that count them.
 const COUNTED_PATHS: [(&str, &str); 6] = [
@@ -43,6 +45,12 @@ const GATEWAY_PATHS: [(&str, &str); 2] =
 
 /// The code of the last link that a node has mailed.
 pub(crate) static MAILED: Mutex<String> = Mutex::new(String::new());
+
+/// What the SMTP server responds to each mail; `None`: it takes them.
+pub(crate) static MAIL_FAILURE: Mutex<Option<MailFailure>> = Mutex::new(None);
+
+/// How often a node has begun to lead a shard.
+pub(crate) static LEADS_BEGUN: AtomicU64 = AtomicU64::new(0);
 
 /// A node, as the other processes see it.
 #[derive(Default)]
@@ -89,6 +97,9 @@ pub(crate) async fn run(
     (folder, seeds): (PathBuf, Vec<String>),
     handle: Arc<NodeHandle>,
 ) {
+    if world.plan.has_push_webhook {
+        push_webhook::start(world, machine).expect("a push service");
+    }
     let (disk, overrides, is_new) = (DiskWatch::default(), PlanOverrides(world), !folder.exists());
     let config =
         LiveConfig::fixed(settings(world, machine, folder, &seeds).load().expect("good settings").config);
@@ -150,6 +161,7 @@ async fn note_leaders(cluster: Cluster) {
 
 async fn note_leader(shard: ShardId, mut leader: watch::Receiver<Leader>) {
     while leader.wait_for(|leader| *leader == Leader::Here).await.is_ok() {
+        LEADS_BEGUN.fetch_add(1, SeqCst);
         note(format_args!("leads shard {shard}"));
         if leader.wait_for(|leader| *leader != Leader::Here).await.is_ok() {
             note(format_args!("no longer leads shard {shard}"));
@@ -200,9 +212,13 @@ struct PlanOverrides(&'static World);
 impl Overrides for PlanOverrides {
     fn mail_sink(&self) -> Option<MailSink> {
         Some(Arc::new(|mail: &OutgoingMail| {
+            if let Some(failure) = MAIL_FAILURE.lock().expect("no panic").clone() {
+                return Err(failure);
+            }
             if let Some(code) = mail.code() {
                 code.clone_into(&mut MAILED.lock().expect("no panic"));
             }
+            Ok(())
         }))
     }
 
@@ -240,25 +256,27 @@ impl Overrides for PlanOverrides {
         }
     }
 
-    fn push_gateway(&self, _: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {
-        Arc::new(NotedPushes(self.0))
+    fn push_gateway(&self, configured: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {
+        if self.0.plan.has_push_webhook { configured } else { Arc::new(NotedPushes(self.0)) }
     }
 }
 
 /// A batch is in the files only once its sync has ended, so a kill loses what a power cut would lose of the log.
 async fn write_log(mut writer: LogWriter) {
     while let Some(batch) = poll_fn(|cx| writer.poll_batch(cx.waker())).await {
-        tokio::time::sleep(process::current().expect("a process").disk_delay()).await;
+        let process = process::current().expect("a process");
+        let takes = process.disk_delay() + *process.machine.sync_takes.lock();
+        tokio::time::sleep(takes).await;
         writer.write(batch);
     }
 }
 
-/// A push service that takes everything.
+/// Push services without HTTP. Only the webhook ever asks for a pause.
 struct NotedPushes(&'static World);
 
 impl PushGateway for NotedPushes {
     fn ways(&self) -> PushWays {
-        PushWays { has_webhook: true, ..PushWays::default() }
+        PushWays { has_webhook: true, has_fcm: true, ..PushWays::default() }
     }
 
     fn check(&self, _: &PushAddress) -> Result<(), String> {
@@ -267,8 +285,15 @@ impl PushGateway for NotedPushes {
 
     fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
         let (world, takes) = (self.0, *self.0.push_takes.lock());
+        let is_webhook = matches!(push.address, PushAddress::Webhook(_));
+        let pause = is_webhook
+            .then(|| world.push_requests.lock().receive(&format!("{} {}", push.to, push.id)))
+            .flatten();
         async move {
             tokio::time::sleep(takes).await;
+            if pause.is_some() {
+                return PushOutcome::Later { after: pause, why: "429 Too Many Requests".to_owned() };
+            }
             note(format_args!("notifies {} of seq {:?}", push.to, push.seq));
             world.pushes.lock().push(push);
             PushOutcome::Taken

@@ -4,6 +4,7 @@
 //! Source: Groce and others, "Swarm testing", ISSTA 2012.
 
 use std::fmt;
+use std::time::Duration;
 
 use madang_rules::fault_switch::FaultSwitch;
 use madang_storage::ScannedRows;
@@ -11,8 +12,10 @@ use madang_tests::schedule::Dice;
 use madang_tests::workload::Chat;
 
 use crate::faults::FaultKind;
+use crate::line::Line;
 use crate::machine::MachineRole;
 use crate::operator::OperatorStep;
+use crate::script::millis;
 
 /// The most machines that a seed chooses.
 pub(crate) const MACHINES_MAX: u8 = 7;
@@ -28,10 +31,13 @@ const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
 const NO_GATEWAYS_UNTIL_SEED: u64 = 10_000;
 /// Up to this seed a follower gets one append at a time, so that kept seeds replay.
 const FEW_ENTRIES_UNTIL_SEED: u64 = 20_000;
+/// Seeds up to this one have no slow world.
+const QUICK_UNTIL_SEED: u64 = 20_500;
 /// The most gateways that a seed chooses.
 pub(crate) const GATEWAYS_MAX: u8 = 3;
 /// Keeps the dice of the gateways apart from the others that come from the seed.
 const GATEWAY_STREAM: u64 = u64::from_be_bytes(*b"gateways");
+const SLOW_STREAM: u64 = u64::from_be_bytes(*b"slowness");
 
 pub(crate) struct Plan {
     pub(crate) seed: u64,
@@ -61,8 +67,30 @@ pub(crate) struct Plan {
     pub(crate) splits: Vec<(u64, u16)>,
     /// Whether one shard loses its majority for a long time, behind the other faults.
     pub(crate) has_outage: bool,
+    pub(crate) slow: Option<SlowWorld>,
+    /// Whether notifications go through the node's real sender, to [`crate::push_webhook`].
+    pub(crate) has_push_webhook: bool,
     pub(crate) fault_switch: FaultSwitch,
     pub(crate) scanned_rows: ScannedRows,
+}
+
+/// How slow lines, disks and the push service are while no fault strikes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SlowWorld {
+    pub(crate) line: Line,
+    pub(crate) sync: Duration,
+    pub(crate) push: Duration,
+    pub(crate) trouble: SlowTrouble,
+}
+
+/// What the cluster must recover from at the end of the run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SlowTrouble {
+    pub(crate) lasts: Duration,
+    pub(crate) kbit_per_second: u64,
+    pub(crate) sync: Duration,
+    /// How many long messages are sent when it begins.
+    pub(crate) pasted: usize,
 }
 
 /// Limits that have no setting.
@@ -123,10 +151,12 @@ impl Plan {
             },
             has_old_messages: dice.between(0, 3) == 0,
             lasts_ms,
-            episodes: episodes(dice, lasts_ms, MachineRole::Node),
+            episodes: episodes(dice, lasts_ms, MachineRole::Node, &FaultKind::ALL),
             steps,
             splits: Vec::new(),
             has_outage,
+            slow: None,
+            has_push_webhook: false,
             fault_switch: FaultSwitch::None,
             scanned_rows: ScannedRows::All,
         };
@@ -183,11 +213,37 @@ impl Plan {
         let drawn = dice.between(0, GATEWAYS_MAX.into()) as u8;
         self.gateways = wanted.unwrap_or(if self.seed > NO_GATEWAYS_UNTIL_SEED { drawn } else { 0 });
         if self.gateways > 0 {
-            self.episodes.extend(episodes(dice, self.lasts_ms, MachineRole::Gateway));
+            self.episodes.extend(episodes(
+                dice,
+                self.lasts_ms,
+                MachineRole::Gateway,
+                &FaultKind::OF_GATEWAYS,
+            ));
             let cache_bytes: u64 = dice.pick(&[0, 1 << 20, 256 << 20, 256 << 20]);
             self.settings.push(("gateway.cache_bytes", cache_bytes.to_string()));
             self.settings.push(("presence.only_watched", dice.pick(&[false, true]).to_string()));
         }
+        self
+    }
+
+    /// The same, but two of three of the higher seeds have a slow world, and faults that make it slower.
+    pub(crate) fn with_slow_world_by_seed(mut self) -> Self {
+        let dice = &mut Dice::new(self.seed ^ SLOW_STREAM);
+        if self.seed <= QUICK_UNTIL_SEED || dice.between(0, 2) == 0 {
+            return self;
+        }
+        self.slow = Some(SlowWorld {
+            line: Line::new(millis(dice.pick(&[0, 0, 20, 70])), dice.pick(&[5_000, 20_000, 100_000])),
+            sync: millis(dice.pick(&[0, 0, 0, 20])),
+            push: millis(dice.pick(&[20, 100, 1_000])),
+            trouble: SlowTrouble {
+                lasts: millis(dice.pick(&[1_000, 1_000, 3_000, 3_000, 12_000])),
+                kbit_per_second: dice.pick(&[1_000, 2_000, 5_000]),
+                sync: millis(dice.pick(&[0, 0, 200, 700])),
+                pasted: dice.pick(&[20, 40]),
+            },
+        });
+        self.episodes.extend(episodes(dice, self.lasts_ms, MachineRole::Node, &FaultKind::OF_SLOW_WORLDS));
         self
     }
 
@@ -232,11 +288,7 @@ fn settings(dice: &mut Dice, seed: u64) -> Vec<(&'static str, String)> {
     choices.into_iter().map(|(key, values)| (key, dice.pick(values).to_string())).collect()
 }
 
-fn episodes(dice: &mut Dice, within_ms: u64, role: MachineRole) -> Vec<FaultEpisode> {
-    let possible: &[FaultKind] = match role {
-        MachineRole::Node => &FaultKind::ALL,
-        MachineRole::Gateway => &FaultKind::OF_GATEWAYS,
-    };
+fn episodes(dice: &mut Dice, within_ms: u64, role: MachineRole, possible: &[FaultKind]) -> Vec<FaultEpisode> {
     let kinds: Vec<FaultKind> = (0..dice.between(1, 4)).map(|_| dice.pick(possible)).collect();
     let count = dice.pick(&[0, 1, 2, 3, 4, 6, 9]);
     let mut episodes: Vec<FaultEpisode> = (0..count)
@@ -288,6 +340,9 @@ impl fmt::Display for Plan {
             f,
             "steps of {step_ms} ms, latency up to {latency_ms_max} ms, disks up to {disk_ms_max} ms"
         )?;
+        if let Some(slow) = &self.slow {
+            writeln!(f, "{slow:?}")?;
+        }
         let settings: Vec<String> =
             self.settings.iter().map(|(key, value)| format!("{key}={value}")).collect();
         write!(f, "{}", settings.join(" "))?;

@@ -14,6 +14,7 @@ use tokio::time::sleep;
 use crate::machine::Machine;
 use crate::neighbours::Neighbours;
 use crate::operator::{PATIENCE, SimOperator};
+use crate::recovery::Paster;
 use crate::script::SimCluster;
 use crate::shop::Shop;
 use crate::timeline::{self, complain, count_path, note};
@@ -45,6 +46,10 @@ pub(crate) async fn run(world: &'static World) {
     if plan.has_old_messages {
         neighbours.pass_a_night().await;
     }
+    let paster = match plan.slow {
+        Some(slow) => Some(Paster::slow_down(world, slow).await),
+        None => None,
+    };
     note(format_args!("== people chat"));
     // Tasks of their own: one more branch of a `join!` would change the order of the others, also without gateways.
     let visit = |gateway: &'static Machine| tokio::task::spawn_local(visits::repeat(world, gateway));
@@ -90,6 +95,9 @@ pub(crate) async fn run(world: &'static World) {
     }
     if verdict.coverage.answered(ClientResume::Reset) > 0 {
         complain("a resume was answered with `reset`, although the cluster has lost nothing".to_owned());
+    }
+    if let Some(paster) = paster {
+        paster.check_recovery(world).await;
     }
     world.all_machines().filter_map(Machine::node).for_each(|node| node.count_paths());
 }

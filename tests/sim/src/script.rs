@@ -22,8 +22,8 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 
-pub(crate) use chat::{LIGHT_CHAT, get, post, request, say};
-pub(crate) use monitoring::{is_ready, metric};
+pub(crate) use chat::{LIGHT_CHAT, PASTED_BYTES, get, paste, post, request, say};
+pub(crate) use monitoring::{ByteCount, is_ready, metric};
 pub(crate) use steps::SimCluster;
 
 use crate::machine::Machine;
@@ -83,6 +83,11 @@ impl ScriptSetup {
     /// Steps, latencies and syncs of at most a millisecond, as in a data centre. Waiting then costs more real time.
     pub(crate) fn fast_machines(self) -> Self {
         Self { plan: Plan { step_ms: 1, latency_ms_max: 1, disk_ms_max: 1, ..self.plan }, ..self }
+    }
+
+    /// Notifications go through the real sender, to a webhook. [`SimCluster::push_requests`] has what arrives.
+    pub(crate) fn push_webhook(self) -> Self {
+        Self { plan: Plan { has_push_webhook: true, ..self.plan }, ..self }
     }
 
     /// What happens before the nodes start, such as settings for one node, or a clock that is wrong from the beginning.

@@ -25,19 +25,26 @@ mod cursors;
 mod drain;
 mod ended;
 mod failover;
+mod far_files;
+mod far_gateway;
 mod forwarding;
 mod gateway_cache;
 mod gateways;
 mod lead_region;
 mod leaving_in_resume;
 mod lost_shard;
+mod mail;
 mod majority;
 mod placement;
 mod presence;
 mod reach;
 mod resume;
 mod ring;
+mod slow_disks;
+mod slow_lines;
+mod slow_pushes;
 mod splits;
+mod streamed_feeds;
 
 const FILES: &[&[NamedScript]] = &[
     account_times::SCRIPTS,
@@ -52,19 +59,26 @@ const FILES: &[&[NamedScript]] = &[
     drain::SCRIPTS,
     ended::SCRIPTS,
     failover::SCRIPTS,
+    far_files::SCRIPTS,
+    far_gateway::SCRIPTS,
     forwarding::SCRIPTS,
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
     lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
     lost_shard::SCRIPTS,
+    mail::SCRIPTS,
     majority::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,
     reach::SCRIPTS,
     resume::SCRIPTS,
     ring::SCRIPTS,
+    slow_disks::SCRIPTS,
+    slow_lines::SCRIPTS,
+    slow_pushes::SCRIPTS,
     splits::SCRIPTS,
+    streamed_feeds::SCRIPTS,
 ];
 
 /// All scripts, named like `scripts::failover::a_room_goes_on_when_its_leader_is_killed`.

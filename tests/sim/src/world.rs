@@ -15,6 +15,7 @@ use turmoil::Sim;
 use crate::machine::{CLIENTS, Machine, MachineRole};
 use crate::plan::Plan;
 use crate::process::Process;
+use crate::push_webhook::PushRequests;
 use crate::{libc_hooks, scenario, scripts, timeline};
 
 /// Every wait has a shorter limit, so only a client that never ends gets here.
@@ -81,6 +82,8 @@ pub(crate) struct World {
     pub(crate) pushes: Mutex<Vec<PushMessage>>,
     /// How long it takes for each.
     pub(crate) push_takes: Mutex<Duration>,
+    /// What it has received, if it is a webhook.
+    pub(crate) push_requests: Mutex<PushRequests>,
     outside: Machine,
     /// When the next step begins.
     next_ms: AtomicU64,
@@ -116,6 +119,12 @@ impl World {
     /// The machines of the nodes, then those of the gateways.
     pub(crate) fn all_machines(&self) -> impl Iterator<Item = &Machine> {
         self.machines.iter().chain(&self.gateways)
+    }
+
+    /// Each pair of those machines, once.
+    pub(crate) fn all_links(&self) -> Vec<(&Machine, &Machine)> {
+        let pairs = self.all_machines().flat_map(|from| self.all_machines().map(move |to| (from, to)));
+        pairs.filter(|(from, to)| from.number < to.number).collect()
     }
 
     /// Changes the network before the next step.
@@ -181,7 +190,7 @@ pub(crate) fn run(run: SeedRun) -> ! {
         plan = plan.with_nodes(nodes);
     }
     if steps.is_none() {
-        plan = plan.with_gateways(run.gateways);
+        plan = plan.with_gateways(run.gateways).with_slow_world_by_seed();
     }
     plan.disk_ms_max = run.disk_ms.unwrap_or(plan.disk_ms_max);
     let switches = [
@@ -207,6 +216,7 @@ pub(crate) fn run(run: SeedRun) -> ! {
             .collect(),
         pushes: Mutex::default(),
         push_takes: Mutex::new(Duration::from_millis(20)),
+        push_requests: Mutex::default(),
         outside: Machine::new(CLIENTS, MachineRole::Node, 0),
         next_ms: AtomicU64::new(0),
         processes: Mutex::default(),

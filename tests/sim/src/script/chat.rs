@@ -15,10 +15,14 @@ use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
 use super::{SimCluster, millis, secs};
+use crate::timeline::note;
 
 /// A workload of 20 messages a second. Each message costs real time, also while a script only waits.
 pub(crate) const LIGHT_CHAT: Chat =
     Chat { writers: 4, readers: 3, followers: 0, rooms: 4, sends_per_second: 5, window: 8 };
+
+/// The length of a pasted message.
+pub(crate) const PASTED_BYTES: usize = 16_000;
 
 impl SimCluster {
     /// Signs these people up.
@@ -105,6 +109,18 @@ pub(crate) async fn say(person: &Person, url: &str, room: &str, text: &str) -> u
     let http = person.http(url);
     let send = || http.send(SendMessage { room, cid: text, text, after: None });
     patiently(LIMIT, send).await.expect("an ack").seq
+}
+
+/// Sends so many long messages at once, each with one try. Returns how many were acknowledged.
+pub(crate) async fn paste(person: &Person, url: &str, room: &str, count: usize) -> usize {
+    let (http, text) = (person.http(url), "x".repeat(PASTED_BYTES));
+    let cids: Vec<String> = (0..count).map(|_| rand::random::<u64>().to_string()).collect();
+    let sends = cids.iter().map(|cid| http.send(SendMessage { room, cid, text: &text, after: None }));
+    let errors: Vec<ClientError> = join_all(sends).await.into_iter().filter_map(Result::err).collect();
+    if let Some(error) = errors.first() {
+        note(format_args!("{} pasted messages have failed, the first with: {error}", errors.len()));
+    }
+    count - errors.len()
 }
 
 /// One GET request; `path` includes the query.

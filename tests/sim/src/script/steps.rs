@@ -12,11 +12,15 @@ use madang_rules::slots::SlotMap;
 use madang_test_support::{ask_until, wait_for};
 use tokio::time::timeout;
 
-use super::is_ready;
-use crate::faults::{LinkFault, break_links, mend_links};
+use super::{ByteCount, is_ready};
+use crate::faults::{LinkFault, break_links, mend_links, set_lines};
+use crate::line::Line;
 use crate::machine::Machine;
+use crate::node::LEADS_BEGUN;
 use crate::operator::{OVERVIEW_WITHIN, PATIENCE, ailments, operator_at};
-use crate::timeline::count_fault;
+use crate::process;
+use crate::push_webhook::PushRequests;
+use crate::timeline::{count_fault, note};
 use crate::world::World;
 
 /// The cluster of a script. A node is named by its machine.
@@ -163,9 +167,33 @@ impl SimCluster {
         self.isolate_by(&[node], LinkFault::DelaysUpTo(up_to));
     }
 
-    /// From now on a round trip between this machine and any other takes so long. [`Self::heal`] must not follow.
+    /// From now on a round trip between this machine and any other takes so long.
     pub(crate) fn move_away(self, node: &'static Machine, round_trip: Duration) {
-        self.isolate_by(&[node], LinkFault::Takes(round_trip / 2));
+        self.set_lines_of(node, Line { round_trip, kbit_per_second: None });
+    }
+
+    /// From now on this machine has such a line to each other node and gateway.
+    pub(crate) fn set_lines_of(self, node: &'static Machine, line: Line) {
+        note(format_args!("== the lines of {node}: {line:?}"));
+        let others = self.world.all_machines().filter(|other| *other != node);
+        set_lines(self.world, others.map(|other| (node, other)).collect(), line);
+    }
+
+    /// The same for all machines. The lines of clients have no limit.
+    pub(crate) fn set_lines(self, line: Line) {
+        note(format_args!("== all lines: {line:?}"));
+        set_lines(self.world, self.world.all_links(), line);
+    }
+
+    /// Begins to count what nodes and gateways send to each other.
+    pub(crate) fn count_bytes(self) -> ByteCount {
+        ByteCount::of(self.world.all_links())
+    }
+
+    /// Each sync of a log that begins from now on takes so much longer than usual, on all nodes.
+    pub(crate) fn slow_syncs(self, takes: Duration) {
+        note(format_args!("== syncs take {takes:?} more"));
+        self.world.machines.iter().for_each(|node| *node.sync_takes.lock() = takes);
     }
 
     fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {
@@ -178,15 +206,23 @@ impl SimCluster {
 
     /// Restores all links.
     pub(crate) fn heal(self) {
-        let world = self.world;
-        let pairs = world.all_machines().flat_map(move |from| world.all_machines().map(move |to| (from, to)));
         count_fault("Heal", format_args!("all links"));
-        mend_links(self.world, pairs.filter(|(from, to)| from.number < to.number).collect());
+        mend_links(self.world, self.world.all_links());
     }
 
     /// The push service takes so long for each request that begins from now on.
     pub(crate) fn delay_pushes(self, takes: Duration) {
         *self.world.push_takes.lock() = takes;
+    }
+
+    /// For so long the push webhook responds with 429, and names the rest of that time in `Retry-After`.
+    pub(crate) fn refuse_pushes_for(self, pause: Duration) {
+        self.world.push_requests.lock().refuses_until = process::current().expect("a process").now() + pause;
+    }
+
+    /// What the push webhook has received.
+    pub(crate) fn push_requests(self) -> PushRequests {
+        self.world.push_requests.lock().clone()
     }
 
     /// The user of each notification that the push service has taken, in order.
@@ -257,6 +293,11 @@ impl SimCluster {
     pub(crate) async fn leader_of(self, shard: ShardId) -> &'static Machine {
         let leads = |node: &&Machine| node.cluster().is_some_and(|cluster| cluster.leads(shard));
         wait_for("the shard has a leader", PATIENCE, || ready(self.running().into_iter().find(leads))).await
+    }
+
+    /// How many elections have been won in all shards.
+    pub(crate) fn elections(self) -> u64 {
+        LEADS_BEGUN.load(SeqCst)
     }
 
     pub(crate) async fn leader_of_room(self, room: &str) -> &'static Machine {

@@ -1,0 +1,85 @@
+//! Promise: a push service that is slow or asks for a pause gets each notification once, and none during the pause.
+
+use std::collections::BTreeSet;
+
+use futures_util::future::join_all;
+use madang_test_support::ask_until;
+use madang_tests::people::Person;
+use reqwest::Method;
+use serde_json::json;
+use tokio::time::sleep;
+
+use super::crowds::subscribe;
+use crate::operator::PATIENCE;
+use crate::script::{Script, SimCluster, millis, request, secs};
+
+const MEMBERS: usize = 20;
+const ROOMS: usize = 6;
+/// With so few requests at once, the last notifications wait for longer than `push.timeout_ms` if each takes a second.
+const REQUESTS_AT_ONCE: usize = 8;
+
+scripts![a_slow_push_service_gets_each_notification_once, a_push_service_gets_nothing_during_its_pause];
+
+/// Rooms with the same members, who are offline with a phone.
+struct PhoneRooms {
+    cluster: SimCluster,
+    owner: Person,
+    members: Vec<Person>,
+    rooms: Vec<String>,
+}
+
+fn a_slow_push_service_gets_each_notification_once() -> Script {
+    let setup = Script::nodes(1).shards(1).push_webhook().set("push.concurrency_max", REQUESTS_AT_ONCE);
+    setup.run(async |cluster| {
+        let phones = PhoneRooms::new(cluster).await;
+        for (round, takes) in [(1, millis(100)), (2, secs(1))] {
+            cluster.delay_pushes(takes);
+            phones.mention(&phones.rooms).await;
+            phones.assert_each_arrives_once(round * MEMBERS * ROOMS).await;
+        }
+    })
+}
+
+fn a_push_service_gets_nothing_during_its_pause() -> Script {
+    Script::nodes(1).shards(1).push_webhook().run(async |cluster| {
+        let phones = PhoneRooms::new(cluster).await;
+        cluster.refuse_pushes_for(secs(20));
+        phones.mention(&phones.rooms[..1]).await;
+        ask_until("a request is refused", PATIENCE, async || cluster.push_requests().refused > 0).await;
+        // By then the requests that had left have their responses.
+        sleep(millis(200)).await;
+        let refused = cluster.push_requests().refused;
+        phones.mention(&phones.rooms[1..]).await;
+        phones.assert_each_arrives_once(MEMBERS * ROOMS).await;
+        assert_eq!(cluster.push_requests().refused, refused, "requests during the pause");
+    })
+}
+
+impl PhoneRooms {
+    async fn new(cluster: SimCluster) -> Self {
+        let ([owner], members) = (cluster.people(["minji"]).await, cluster.crowd(MEMBERS).await);
+        let url = cluster.any().url();
+        join_all(members.iter().map(|member| subscribe(member, &url))).await;
+        let all: Vec<&Person> = [&owner].into_iter().chain(&members).collect();
+        let rooms = join_all((0..ROOMS).map(|_| cluster.room_of(&all))).await;
+        Self { cluster, owner, members, rooms }
+    }
+
+    async fn mention(&self, rooms: &[String]) {
+        let users: Vec<&String> = self.members.iter().map(|member| &member.user).collect();
+        let (url, cid) = (self.cluster.any().url(), rand::random::<u32>().to_string());
+        for room in rooms {
+            let message = json!({ "cid": cid, "text": "hello", "mentions": { "users": users } });
+            let path = format!("/v1/rooms/{room}/messages");
+            request(&self.owner, &url, Method::POST, &path, message).await.expect("an ack");
+        }
+    }
+
+    async fn assert_each_arrives_once(&self, count: usize) {
+        let taken = || self.cluster.push_requests().taken;
+        ask_until("all have arrived", PATIENCE, async || BTreeSet::from_iter(taken()).len() >= count).await;
+        // Longer than the pause before a second try.
+        sleep(secs(10)).await;
+        assert_eq!(taken().len(), count, "requests for {count} notifications");
+    }
+}
