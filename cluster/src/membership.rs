@@ -6,6 +6,7 @@ pub(crate) mod clock_comparison;
 pub(crate) mod discovery;
 pub(crate) mod format_switch;
 pub(crate) mod format_version;
+pub(crate) mod gateway_addresses;
 pub(crate) mod gateway_discovery;
 pub(crate) mod introduction;
 pub(crate) mod known_peers;

@@ -58,7 +58,7 @@ pub fn app(
 > {
     let settings = state.config.get();
     let (cors, security) =
-        (headers::cors(&settings.http, state.nodes.clone()), headers::security(&settings.http));
+        (headers::cors(&settings.http, state.peer_origins.clone()), headers::security(&settings.http));
     App::new()
         .app_data(web::Data::new(state))
         .configure(files::routes)

@@ -5,14 +5,15 @@
 //! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
 //! who changed them, `first_tunables.rs` their values in a new cluster;
 //! `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups; `growth.rs` adds
-//! shards. Like every state machine it is pure: the controller computes where a shard *should* be, META only accepts changes that
-//! still fit.
+//! shards; `gateway_addresses.rs` remembers where gateways were. Like every state machine it is pure: the controller computes
+//! where a shard *should* be, META only accepts changes that still fit.
 //!
 //! Invariants: a node id is never given twice; a node that is gone never comes back; the version grows with
 //! every change and only then.
 
 mod cluster_key;
 mod first_tunables;
+mod gateway_addresses;
 mod growth;
 mod heat;
 mod joins;
@@ -113,6 +114,7 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::EndSplit { child } => growth::end_split(&mut row, *child),
         MetaOp::SetCommunity(change) => row.community = CommunityValues::clone(change).or(row.community),
         MetaOp::LeadIn { region } => lead_in(&mut row, region)?,
+        MetaOp::NoteGateways { addresses } => gateway_addresses::note(&mut row, addresses, at_ms),
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
@@ -155,6 +157,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         community: CommunityValues::default(),
         lead_region: String::new(),
         replaced: None,
+        gateway_addresses: Default::default(),
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {

@@ -86,6 +86,7 @@ mod tests {
             community: Default::default(),
             lead_region: String::new(),
             replaced: None,
+            gateway_addresses: Default::default(),
         }
     }
 

@@ -282,6 +282,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         community: Default::default(),
         lead_region: String::new(),
         replaced: None,
+        gateway_addresses: Default::default(),
     }
 }
 

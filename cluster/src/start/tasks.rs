@@ -11,8 +11,8 @@ use crate::leader_tasks::sweeper::Sweeping;
 use crate::leader_tasks::task::LeaderTask;
 use crate::leader_tasks::{audit_log, retention, task};
 use crate::membership::{
-    clock_comparison, discovery, format_version, gateway_discovery, introduction, leader_news, meta_follower,
-    meta_puller, old_copy,
+    clock_comparison, discovery, format_version, gateway_addresses, gateway_discovery, introduction,
+    leader_news, meta_follower, meta_puller, old_copy,
 };
 use crate::node_parts::NodeParts;
 use crate::peers::{disks, quiet_heartbeats};
@@ -36,6 +36,7 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "format switch", membership, format_version::run);
     start(router, "discovery", membership, discovery::run);
     start(router, "introduction", membership, introduction::run);
+    start(router, "gateway addresses", router, gateway_addresses::run);
     start(router, "folder stamp", membership, old_copy::run);
     let peers = Arc::downgrade(&router.peers);
     start(router, "quiet heartbeats", &router.groups, move |groups, stop| {

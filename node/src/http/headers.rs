@@ -1,12 +1,14 @@
 //! Security headers of all responses, and the cross-origin rules.
 
+use std::sync::Arc;
+
 use actix_cors::Cors;
 use actix_web::http::{Method, header};
 use actix_web::middleware::DefaultHeaders;
 
 use crate::client::WebOrigin;
 use crate::config::Http;
-use crate::http::state::NodeAddresses;
+use crate::edge::Origins;
 
 /// How long a browser may cache a preflight response.
 const PREFLIGHT_SECONDS: usize = 600;
@@ -45,11 +47,9 @@ pub(super) fn security(http: &Http) -> DefaultHeaders {
 
 /// Lets pages from `http.allowed_origins` and from the cluster's other nodes use the API: a page goes on at
 /// another node when its own goes away. Credentials are not allowed: tokens are sent explicitly.
-pub(super) fn cors(http: &Http, nodes: NodeAddresses) -> Cors {
+pub(super) fn cors(http: &Http, peers: Option<Arc<dyn Origins>>) -> Cors {
     let allowed = http.allowed_origins.clone();
-    let is_node = move |page: &WebOrigin| {
-        nodes().iter().any(|url| url.parse().is_ok_and(|node: WebOrigin| node == *page))
-    };
+    let is_node = move |page: &WebOrigin| peers.as_ref().is_some_and(|peers| peers.has(page));
     Cors::default()
         .allowed_origin_fn(move |origin, _| {
             let page = origin.to_str().ok().and_then(WebOrigin::of_page);

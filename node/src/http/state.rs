@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::client::TrustedProxies;
 use crate::config::LiveConfig;
 use crate::dispatch::Dispatch;
+use crate::edge::Origins;
 use crate::http::cluster::ClusterAccess;
 use crate::operations::Operations;
 use crate::session::SessionParts;
@@ -31,6 +32,8 @@ pub struct HttpState {
     pub sessions: Option<Arc<SessionParts>>,
     /// Addresses of the cluster's nodes. The page may connect to any of them.
     pub nodes: NodeAddresses,
+    /// Origins of the pages that the cluster has served. The same may open WebSockets.
+    pub peer_origins: Option<Arc<dyn Origins>>,
 }
 
 /// Tells the addresses of the cluster's nodes.

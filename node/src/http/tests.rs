@@ -62,6 +62,7 @@ fn fixture_with(config: Config) -> Fixture {
         metrics: Arc::new(Metrics::new(|_| {})),
         files: None,
         sessions: None,
+        peer_origins: None,
         nodes: Arc::new(|| vec!["http://a.example:7300".to_owned(), "https://b.example; x".to_owned()]),
     };
     Fixture { recorder, state }

@@ -142,10 +142,13 @@ impl fmt::Debug for Directory {
     }
 }
 
-/// A page connects to another node when its own goes away, so its origin must be allowed there.
+/// A page connects to another node when its own goes away, so its origin must be allowed there. The address of a former
+/// gateway counts only here: no client is sent to it, and no page's policy names it.
 impl Origins for Directory {
     fn has(&self, origin: &WebOrigin) -> bool {
-        self.all().iter().any(|url| serves(url, origin))
+        let meta = self.cluster.meta().borrow().clone();
+        let noted = meta.gateway_addresses.keys().map(|http| url(http));
+        self.all().into_iter().chain(noted).any(|url| serves(&url, origin))
     }
 }
 

@@ -99,9 +99,8 @@ impl RunningNode {
         let tls = options::client_tls(&config)?;
         // Read only once, because it may be a pipe.
         let spellings = SecretForms::read(&config)?;
-        let own = rules::read_own(&live)?;
-        let room = SocketLimits::make(config.http.connections_max);
-        let memory = options::memory(&config);
+        let (own, memory) = (rules::read_own(&live)?, options::memory(&config));
+        super::open_files::raise();
         let (log, state, lock) = stores::open_watched(&config, &memory, disk, overrides).await?;
         let (rows, secret) = (state.row_counts(), spellings.clone().choose_accepted(&config).await);
         let mut options = options::cluster(&config, secret.as_ref())?;
@@ -112,6 +111,7 @@ impl RunningNode {
         let (cluster, exchange, settings) =
             rules::join((own, secret), tls.clone(), options, (log.clone(), state), &mut beside).await?;
         let (config, files) = (&settings.config, rules::write_files(&settings)?);
+        let room = SocketLimits::make(config);
         let edge = EdgeConfig { tls: tls.clone(), supervisor, ..options::edge(config, room) };
         if let Some(tls) = &tls {
             // Before the first client comes.
@@ -154,7 +154,7 @@ impl RunningNode {
         // Nothing else sets it.
         let _ = this_edge.set(Arc::downgrade(&edge));
         let client_drain = ClientDrain::new(edge.clone(), directory, &config.drain);
-        beside.follow(&cluster, &edge, &client_drain, &readiness, started_ms);
+        beside.follow(&cluster, &service, &edge, &client_drain, &readiness, started_ms);
         Ok(Self {
             edge,
             client_drain,
@@ -462,8 +462,9 @@ fn start_edge(
         files,
         sessions: listening,
         nodes: Arc::new(move || nodes.all()),
+        peer_origins: Some(Arc::new(directory)),
     };
-    let edge = EdgeConfig { peer_origins: Some(Arc::new(directory)), ..edge };
+    let edge = EdgeConfig { peer_origins: http.peer_origins.clone(), ..edge };
     EdgeServer::start(edge, move || app(http.clone()), factory)
         .map_err(|error| NodeError::Listen { address: config.http.listen, error })
 }

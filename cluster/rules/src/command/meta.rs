@@ -166,6 +166,12 @@ pub enum MetaOp {
         /// As in `peer.region`; empty: anywhere.
         region: String,
     },
+    /// Remember where gateways serve clients now, and forget where none has for long. From format 13 on.
+    #[serde(rename = "241")]
+    NoteGateways {
+        /// As in `http.advertise`.
+        addresses: Vec<String>,
+    },
 }
 
 /// What a node reports about itself.

@@ -84,6 +84,9 @@ pub struct MetaRow {
     /// The cluster that the operator has ended with `--replaces`. From format 13 on.
     #[serde(default)]
     pub replaced: Option<ClusterOrigin>,
+    /// Address for clients → when a gateway was last noted there, milliseconds since the epoch. From format 13 on.
+    #[serde(default)]
+    pub gateway_addresses: BTreeMap<String, u64>,
 }
 
 serialize_row! { MetaRow {
@@ -102,6 +105,7 @@ serialize_row! { MetaRow {
     community if *community != CommunityValues::default(),
     lead_region if !lead_region.is_empty(),
     replaced if replaced.is_some(),
+    gateway_addresses if !gateway_addresses.is_empty(),
 } }
 
 /// Writes the id of the cluster as one binary value.

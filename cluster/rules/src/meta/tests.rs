@@ -2,6 +2,7 @@
 
 mod backups;
 mod folders;
+mod gateways;
 mod growth;
 mod releases;
 mod shared;
