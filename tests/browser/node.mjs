@@ -78,7 +78,7 @@ export async function startNode({ settings = [] } = {}) {
 }
 
 /**
- * Starts a cluster: `{ urls, peers, folder(index), isWhole(), kill(index), restart(index), stop() }`. `folder` is where a node
+ * Starts a cluster: `{ urls, peers, folder(index), isWhole(), kill(index), restart(index), gateway(), stop() }`. `folder` is where a node
  * keeps its data. `isWhole` resolves once the cluster can lose a node. `kill` returns a function that starts the node again with the same data and port. `restart` stops it in order
  * and starts it again.
  */
@@ -98,8 +98,9 @@ export async function startNodes(count, { settings = [] } = {}) {
   const started = peers.map((_, index) => start(index));
   const outcomes = await Promise.allSettled(started);
   const running = outcomes.map(({ value }) => value);
+  const gateways = [];
   const stop = async () => {
-    await Promise.all(running.filter(Boolean).map(({ child }) => end(child, 'SIGKILL')));
+    await Promise.all([...running, ...gateways].filter(Boolean).map(({ child }) => end(child, 'SIGKILL')));
     await rm(dir, { recursive: true, force: true });
   };
   const failed = outcomes.find(({ status }) => status === 'rejected');
@@ -132,6 +133,14 @@ export async function startNodes(count, { settings = [] } = {}) {
     async restart(index) {
       await end(running[index].child, 'SIGTERM');
       running[index] = await start(index);
+    },
+    /** Starts a gateway at a new address: `{ url, end(signal) }`. */
+    async gateway() {
+      const [listen] = await freeAddresses(1);
+      const flags = ['--gateway', '--seeds', peers.join(','), ...CHEAP_PASSWORDS.flatMap((pair) => ['--set', pair])];
+      const gateway = await spawnNode(bin, await mkdtemp(path.join(dir, 'gateway-')), listen, flags);
+      gateways.push(gateway);
+      return { url: gateway.url, end: (signal) => end(gateway.child, signal) };
     },
     stop,
   };

@@ -4,6 +4,7 @@
 const PREFIX = 'madang.';
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
+const KNOWN_URLS = 'madang.knownUrls';
 const DISPLACED = 'madang.displaced';
 const DEVICE_KEYS = 'madang.deviceKeys';
 const AWAITED_PROOF = 'madang.awaitedProof';
@@ -72,6 +73,7 @@ export const token = {
   forget() {
     browser.forget(TOKEN);
     browser.forget(TOKEN_USER);
+    browser.forget(KNOWN_URLS);
     browser.forget(FIRST_RUN);
     browser.forget(AWAITED_PROOF);
   },
@@ -81,6 +83,12 @@ export const token = {
     return known === value ? user : undefined;
   },
   belongsTo: (value, user) => browser.write(TOKEN_USER, `${user} ${value}`),
+};
+
+/** The addresses of the cluster, for a page that opens when its own node is gone. They are forgotten with the token. */
+export const knownUrls = {
+  read: () => browser.read(KNOWN_URLS)?.split(' ') ?? [],
+  write: (urls) => (urls.length > 1 ? browser.write(KNOWN_URLS, urls.join(' ')) : browser.forget(KNOWN_URLS)),
 };
 
 /** The user whose session here had to make room for a newer one. What they have not sent waits for their next login. */

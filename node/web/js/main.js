@@ -2,7 +2,15 @@
 
 import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
-import { displacedUser, emojiMemory, foldedNotices, language, token, webPreviewsShown } from './browser-storage.js';
+import {
+  displacedUser,
+  emojiMemory,
+  foldedNotices,
+  knownUrls,
+  language,
+  token,
+  webPreviewsShown,
+} from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
 import { applyLanguage, chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
@@ -57,7 +65,11 @@ import { finishFirstRun } from './views/staff/first-run.js';
 const store = createStore();
 keepPressedButtons(store);
 const attention = createAttention(store);
-const client = createClient({ onLink: connectionChanged, onPush: (name, body) => receivePush(name, body) });
+const client = createClient({
+  knownUrls: knownUrls.read(),
+  onLink: connectionChanged,
+  onPush: (name, body) => receivePush(name, body),
+});
 const secret = createSecret(store, client, createSecretDevice(store, client));
 const receivePush = secret.pushesTo((name, body) => {
   if (name === 'part') receivePart(body);
@@ -86,7 +98,7 @@ keepWriterNames(store, call);
 keepSections(store, call, (error) => toast(t('sections.refused', { why: errorText(error) })));
 const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
-const worker = createPageWorker({ mayReload, onMessage: ({ address }) => target.follow(address) });
+const worker = createPageWorker({ client, mayReload, onMessage: ({ address }) => target.follow(address) });
 let view = null;
 /** The token of this tab's session. Another tab may have stored a newer one. */
 let ownToken = null;
@@ -251,6 +263,7 @@ function connectionChanged(link) {
     return mount();
   }
   store.dispatch({ type: 'connection_changed', connection: { ...link, showsWebPreviews: webPreviewsShown.read() } });
+  if (ownToken !== null && token.read() === ownToken) knownUrls.write(client.urls);
   if (link.state !== 'online') {
     app.sync.disconnected();
     return store.dispatch({ type: 'connection_lost' });

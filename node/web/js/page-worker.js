@@ -1,6 +1,10 @@
 // The page's side of its worker (sw.js): registers it, asks for new versions, and changes to one while nobody looks.
 // Browsers look for a new worker when a page is opened, but a chat stays open for weeks.
 
+import { missingIn } from './policy.js';
+
+/** So long a page tries the addresses that its policy allows, before it reloads for another. */
+const BLOCKED_MS = 2_000;
 /** After a restart of a node all its pages connect at once. They look for a new version within this time. */
 const LOOK_WITHIN_MS = 20_000;
 /** Null where the browser has no workers: they need https or localhost. */
@@ -10,7 +14,7 @@ const container = navigator.serviceWorker ?? null;
  * `mayReload()` tells whether a reload would lose nothing. `onMessage(message)` gets what the worker sends, which is what
  * the user chose in a notification.
  */
-export function createPageWorker({ mayReload, onMessage }) {
+export function createPageWorker({ client, mayReload, onMessage }) {
   let registration = null;
   let started = Promise.resolve();
   /** The first worker finds a page of its own version. With each later one this page is outdated until its reload. */
@@ -24,6 +28,7 @@ export function createPageWorker({ mayReload, onMessage }) {
     changeVersion();
   });
   container?.addEventListener('message', ({ data }) => onMessage(data));
+  document.addEventListener('securitypolicyviolation', blocked);
 
   const start = () => {
     started = register();
@@ -62,6 +67,27 @@ export function createPageWorker({ mayReload, onMessage }) {
       () => (registration === null ? start() : registration.update().catch(() => {})),
       Math.random() * LOOK_WITHIN_MS,
     );
+  }
+
+  /** A node that started after the page was loaded is not in its policy, and only a reload changes a policy. */
+  function blocked({ blockedURI, originalPolicy }) {
+    const nodes = client.urls;
+    const address = `${blockedURI.replace(/^ws/, 'http')}/`;
+    const node = missingIn(originalPolicy, nodes).find((each) => address.startsWith(`${each}/`));
+    if (node === undefined || node === location.origin) return;
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = ({ data: isRenewed }) => {
+      port1.close();
+      if (isRenewed) setTimeout(reloadFor, BLOCKED_MS, node);
+    };
+    container?.controller?.postMessage({ type: 'blocked', nodes }, [port2]);
+  }
+
+  /** A page that works at another node waits until nobody looks. Another tab may have connected it to this one. */
+  function reloadFor(node) {
+    outdated = true;
+    if (client.state.state === 'online' && client.url !== node) changeVersion();
+    else if (mayReload()) location.reload();
   }
 
   /** Asks the browser to wake the worker when there is a connection, even if the page is closed by then. */

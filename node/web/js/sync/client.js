@@ -12,7 +12,8 @@ const HELD = 'second_factor_required';
 const holds = new WeakMap();
 
 /**
- * Connects to the node that served the page. `onLink({ state, … })` reports the state of the connection:
+ * Connects to the node that served the page, or else to one of `knownUrls`.
+ * `onLink({ state, … })` reports the state of the connection:
  * - `connecting`
  * - `online`, with the server's answer to `connect`. With `resume: 'ok'`, `onPush` has received all missed events.
  * - `waiting`, with `untilMs`
@@ -20,8 +21,9 @@ const holds = new WeakMap();
  * - `ended`: the session is no longer valid. It `isDisplaced` if the user has logged in on too many other devices.
  * - `held`: the session can do nothing until the user has set up a second factor.
  */
-export function createClient({ onLink, onPush }) {
+export function createClient({ knownUrls = [], onLink, onPush }) {
   const client = new BaseClient(new URL('.', location.href).href, {
+    knownUrls,
     shareConnection: true,
     timeoutMs: CALL_TIMEOUT_MS,
   });

@@ -1,6 +1,7 @@
 // The page's files as the worker keeps them. They are stored whole or not at all: while nodes are upgraded one by one,
 // a node of another release lacks some, and then the version before stays.
 
+import { missingIn, withNodes } from '../policy.js';
 import { read, SESSION } from '../shared-storage.js';
 
 /** The files of this version, named by their content. While the page is served from its sources there are none. */
@@ -15,6 +16,8 @@ const PAGE = new URL('./', self.location).href;
 const POLICY = 'content-security-policy';
 /** A proxy in front of the nodes may choose another one at each try. */
 const TRIES = 3;
+/** The node that served the page may be gone. */
+const POLICY_WITHIN_MS = 3_000;
 
 const cached = (address) =>
   caches.match(address, { cacheName: CACHE, ignoreSearch: true, ignoreVary: true }).catch(() => undefined);
@@ -88,14 +91,17 @@ export function answer(event) {
 
 /**
  * The page's policy lists the nodes to which it may connect. The stored page keeps the policy of its time, so it gets a
- * new one when a node is missing in it.
+ * new one when a node is missing in it. Resolves with whether a reload finds a stored page that may connect to all.
  */
 export async function renewPolicy(nodes) {
   const page = await cached(PAGE);
   const policy = page?.headers.get(POLICY);
-  if (!policy || nodes.every((node) => policy.includes(` ${node.replace(/\/$/, '')}`))) return;
-  const { headers } = await fetch(PAGE, { cache: 'no-cache' });
-  if (!headers.has(POLICY)) return;
+  if (!policy) return false;
+  if (missingIn(policy, nodes).length === 0) return true;
+  const signal = AbortSignal.timeout(POLICY_WITHIN_MS);
+  const fresh = await fetch(PAGE, { cache: 'no-cache', signal }).catch(() => null);
+  const renewed = withNodes((fresh?.ok && fresh.headers.get(POLICY)) || policy, nodes);
   const cache = await caches.open(CACHE);
-  await cache.put(PAGE, copy(page, await page.blob(), { [POLICY]: headers.get(POLICY) }));
+  await cache.put(PAGE, copy(page, await page.blob(), { [POLICY]: renewed }));
+  return missingIn(renewed, nodes).length === 0;
 }
