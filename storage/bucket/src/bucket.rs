@@ -9,10 +9,9 @@ use bytes::Bytes;
 use futures_util::stream::{BoxStream, StreamExt};
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path;
-use object_store::{
-    BackoffConfig, ClientOptions, Error, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt, RetryConfig,
-};
+use object_store::{BackoffConfig, Error, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt, RetryConfig};
 
+use crate::client::StoreClient;
 use crate::{BucketError, BucketOptions, BucketUpload};
 
 /// For how long a request is tried again.
@@ -22,10 +21,6 @@ const RETRIES_MAX: usize = 3;
 /// The same for commands that nobody waits for: a store that is busy for some seconds must not end a backup.
 const PATIENT_FOR: Duration = Duration::from_secs(60);
 const PATIENT_RETRIES_MAX: usize = 20;
-/// How long the store may take to accept a connection.
-const CONNECTED_WITHIN: Duration = Duration::from_secs(3);
-/// How long the store may be silent: while it takes one part of an upload, or before the next bytes of a file.
-const SILENCE_MAX: Duration = Duration::from_secs(30);
 
 /// The files of a cluster in a bucket.
 pub struct Bucket {
@@ -68,14 +63,7 @@ impl Bucket {
         if options.bucket.is_empty() || options.access_key.is_empty() || options.secret_key.is_empty() {
             return Err(wrong("it needs a bucket and both parts of the key".to_owned()));
         }
-        let client = ClientOptions::new()
-            .with_allow_http(options.endpoint.starts_with("http://"))
-            // Without TLS it must also work on a machine that has none.
-            .with_no_system_certificates(options.endpoint.starts_with("http://"))
-            .with_connect_timeout(CONNECTED_WITHIN)
-            .with_read_timeout(SILENCE_MAX)
-            // A large file to a slow client takes hours.
-            .with_timeout_disabled();
+        let client = StoreClient::new(&options.endpoint).map_err(|error| wrong(error.to_string()))?;
         let mut builder = AmazonS3Builder::new();
         if options.sends_checksums() {
             builder = builder.with_checksum_algorithm(Checksum::SHA256);
@@ -87,7 +75,8 @@ impl Bucket {
             .with_region(&options.region)
             .with_access_key_id(&options.access_key)
             .with_secret_access_key(&options.secret_key)
-            .with_client_options(client)
+            .with_allow_http(options.endpoint.starts_with("http://"))
+            .with_http_connector(client)
             .with_retry(retry)
             // Not every store can do it.
             .with_disable_bulk_delete(true)

@@ -17,6 +17,11 @@ pub enum BucketError {
     },
 }
 
+/// Whether the text of an error says that the store asks for fewer requests. `object_store` gives the status only so.
+pub fn is_throttled(why: &str) -> bool {
+    why.contains("429 Too Many Requests") || why.contains("503 Service Unavailable")
+}
+
 impl From<object_store::Error> for BucketError {
     fn from(error: object_store::Error) -> Self {
         Self::Unavailable { why: with_sources(&error) }

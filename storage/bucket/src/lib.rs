@@ -13,14 +13,16 @@
 //! Never here: which files are needed, and when they are removed. The crate depends on nothing else of the project,
 //! and only this crate uses `object_store`.
 //!
-//! Reading order: `options`, `bucket`, `upload`, `error`.
+//! Reading order: `options`, `client`, `bucket`, `upload`, `error`.
 
 mod bucket;
+mod client;
 mod error;
 mod options;
 mod upload;
 
 pub use bucket::{Bucket, BucketObject, BucketRead, TRIED_FOR};
-pub use error::BucketError;
+pub use client::SILENCE_MAX;
+pub use error::{BucketError, is_throttled};
 pub use options::BucketOptions;
 pub use upload::BucketUpload;
