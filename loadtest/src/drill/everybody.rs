@@ -17,7 +17,7 @@ use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use super::setting::QUICK_SETUP;
 use crate::accounts::patiently;
 use crate::client::{HttpClient, SendMessage};
-use crate::flag_values::{number, whole_seconds};
+use crate::flag_values::{number, whole_ms, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
@@ -41,6 +41,9 @@ pub struct EverybodyArgs {
     /// Direct messages before the mention, and as many right after it, each in a room of its own
     #[arg(long, default_value_t = 40, value_name = "N", value_parser = number(1..=1_000))]
     pub directs: usize,
+    /// Milliseconds that the push service takes to respond
+    #[arg(long = "answer-ms", default_value = "100", value_name = "MS", value_parser = whole_ms(0..=10_000))]
+    pub answer: Duration,
     /// Shards of the node
     #[arg(long, default_value_t = 8, value_name = "N", value_parser = number(1..=1_024))]
     pub shards: usize,
@@ -71,7 +74,8 @@ pub async fn run(
     setting: &DrillSetting,
 ) -> anyhow::Result<DrillReport<EverybodyFigures>> {
     ensure!(2 * args.directs <= args.phones, "--phones must be at least twice --directs");
-    let (service, shards) = (PushServiceStub::start(StubArgs::PROMPT).await?, args.shards.to_string());
+    let (service, shards) =
+        (PushServiceStub::start(StubArgs::taking(args.answer)).await?, args.shards.to_string());
     let mut settings = vec![("MADANG_RAFT__SHARDS", shards.as_str())];
     settings.extend(service.settings());
     settings.extend(QUICK_SETUP);

@@ -26,6 +26,8 @@ const PEOPLE: usize = 50;
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// With `--gets-worse`: how long a slow response takes, and the pause, which is longer than `push.timeout_ms`.
+const WORSE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(15));
 
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
@@ -34,6 +36,9 @@ pub struct NotificationsArgs {
     notifications: usize,
     #[command(flatten)]
     push_service: StubArgs,
+    /// After a third of the notifications the push service takes 1 s, and after two thirds it responds with 429 for 15 s
+    #[arg(long)]
+    gets_worse: bool,
     /// Seconds for which other users send before the notifications begin
     #[arg(long, default_value = "20", value_name = "S", value_parser = whole_seconds(1..=600))]
     rest: Duration,
@@ -51,6 +56,10 @@ pub struct NotificationsFigures {
     pub took_ms: u64,
     /// Attempts that the push service refused.
     pub refused: u64,
+    /// Requests for a notification that the push service had accepted before.
+    pub repeated: u64,
+    /// Requests during a pause that it had asked for.
+    pub during_pause: u64,
     /// Memory of the node before.
     pub rest_bytes: u64,
     /// Memory of the node at the most.
@@ -82,10 +91,20 @@ pub async fn run(
     let (mut peak_bytes, until) = (rest_bytes, begun + args.limit);
     while service.taken() < wanted && Instant::now() < until {
         tokio::time::sleep(LOOK_EVERY).await;
+        if args.gets_worse && service.taken() >= wanted / 3 {
+            service.slow_down(WORSE.0);
+        }
+        if args.gets_worse && service.taken() >= 2 * wanted / 3 {
+            service.pause(WORSE.1);
+        }
         peak_bytes = peak_bytes.max(memory_bytes(node).unwrap_or_default());
         anyhow::ensure!(!calling.is_finished() || service.taken() > 0, "nobody is called");
     }
     let ended = Instant::now();
+    anyhow::ensure!(
+        !args.gets_worse || service.has_paused(),
+        "the run ended before the pause: raise --notifications or --limit"
+    );
     calling.await.context("those who write")??;
     let mut acks = talkers.end(&[(rest, begun), (begun, ended)]).await?.acks.into_iter();
     let (others_before, others) = (acks.next().unwrap_or_default(), acks.next().unwrap_or_default());
@@ -96,6 +115,8 @@ pub async fn run(
         missing,
         took_ms: u64::try_from((ended - begun).as_millis()).unwrap_or(u64::MAX),
         refused: service.refused(),
+        repeated: service.repeated(),
+        during_pause: service.during_pause(),
         rest_bytes,
         peak_bytes,
         others_before,
@@ -103,6 +124,8 @@ pub async fn run(
     };
     let goals = vec![
         Goal::none_of("notifications that never arrived", missing as u64),
+        Goal::none_of("notifications that were sent twice", figures.repeated),
+        Goal::none_of("requests during a pause", figures.during_pause),
         Goal::below("others' ack p99 against before", 1.1, ratio, "times"),
     ];
     Ok(DrillReport { drill: "notifications", figures, wrong: Wrong::default(), goals })
@@ -141,6 +164,8 @@ impl DrillFigures for NotificationsFigures {
                 .figure("took", self.took_ms as f64 / 1e3, "s")
                 .cell("attempts refused", self.refused)
                 .cell("lost", self.missing)
+                .cell("twice", self.repeated)
+                .cell("during a pause", self.during_pause)
                 .megabytes("memory before", self.rest_bytes)
                 .megabytes("peak memory", self.peak_bytes)
                 .headline(&["took", "attempts refused", "lost", "peak memory"]),

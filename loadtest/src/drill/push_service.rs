@@ -4,11 +4,12 @@ use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 use http_body_util::{BodyExt, Empty};
 use hyper::body::{Bytes, Incoming};
+use hyper::header::RETRY_AFTER;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
@@ -28,13 +29,15 @@ use crate::scenario::Crowd;
 const REFUSALS_MAX: u32 = 2;
 /// A secret of a webhook that exists only here.
 const SECRET: &str = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
+/// A request that arrives so soon after the first 429 was already under way.
+const UNDER_WAY_FOR: Duration = Duration::from_millis(250);
 /// How long a subscription is retried.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct StubArgs {
     /// Milliseconds that the push service takes to respond
-    #[arg(long = "answer-ms", default_value = "50", value_name = "MS", value_parser = whole_ms(0..=10_000))]
+    #[arg(long = "answer-ms", default_value = "100", value_name = "MS", value_parser = whole_ms(0..=10_000))]
     delay: Duration,
     /// Every Nth request to the push service fails; with 0 none does
     #[arg(long, default_value_t = 10, value_name = "N")]
@@ -43,7 +46,12 @@ pub(super) struct StubArgs {
 
 impl StubArgs {
     /// A service that responds at once and never fails.
-    pub(super) const PROMPT: Self = Self { delay: Duration::ZERO, fails_every: 0 };
+    pub(super) const PROMPT: Self = Self::taking(Duration::ZERO);
+
+    /// A service that never fails.
+    pub(super) const fn taking(delay: Duration) -> Self {
+        Self { delay, fails_every: 0 }
+    }
 }
 
 /// The service. Dropping it ends it.
@@ -58,6 +66,13 @@ pub(super) struct PushServiceStub {
 struct Counts {
     attempts: AtomicU64,
     refused: AtomicU64,
+    repeated: AtomicU64,
+    during_pause: AtomicU64,
+    delay: Mutex<Duration>,
+    /// The length of a pause, and when the first response has asked for it.
+    pause: Mutex<(Duration, Option<Instant>)>,
+    /// The ids that were not refused, whether or not the node has waited for the response.
+    accepted: Mutex<HashSet<String>>,
     /// How often each id was refused.
     refusals: Mutex<HashMap<String, u32>>,
     /// The ids of the mentions that were taken, by name or of everybody.
@@ -69,7 +84,8 @@ struct Counts {
 impl PushServiceStub {
     pub(super) async fn start(args: StubArgs) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let (address, counts) = (listener.local_addr()?, Arc::new(Counts::default()));
+        let (address, counts) =
+            (listener.local_addr()?, Arc::new(Counts { delay: Mutex::new(args.delay), ..Counts::default() }));
         let secret_file = NamedTempFile::new()?;
         std::fs::write(secret_file.path(), SECRET)?;
         let shared = Arc::clone(&counts);
@@ -78,7 +94,7 @@ impl PushServiceStub {
                 let shared = Arc::clone(&shared);
                 let service = service_fn(move |request| {
                     let shared = Arc::clone(&shared);
-                    async move { Ok::<_, Infallible>(shared.respond(request, args).await) }
+                    async move { Ok::<_, Infallible>(shared.respond(request, args.fails_every).await) }
                 });
                 tokio::spawn(async move {
                     // A client may close its connection at any time.
@@ -115,6 +131,30 @@ impl PushServiceStub {
         self.counts.taken.lock().len()
     }
 
+    /// From now on each response takes so long.
+    pub(super) fn slow_down(&self, delay: Duration) {
+        *self.counts.delay.lock() = delay;
+    }
+
+    /// Responds with 429 for so long, from the next request on. There is only one such pause.
+    pub(super) fn pause(&self, length: Duration) {
+        self.counts.pause.lock().0 = length;
+    }
+
+    pub(super) fn has_paused(&self) -> bool {
+        self.counts.pause.lock().1.is_some()
+    }
+
+    /// Requests for a notification that it had accepted before.
+    pub(super) fn repeated(&self) -> u64 {
+        self.counts.repeated.load(Ordering::Relaxed)
+    }
+
+    /// Requests that were sent although it had asked for a pause.
+    pub(super) fn during_pause(&self) -> u64 {
+        self.counts.during_pause.load(Ordering::Relaxed)
+    }
+
     pub(super) fn refused(&self) -> u64 {
         self.counts.refused.load(Ordering::Relaxed)
     }
@@ -143,17 +183,41 @@ impl Counts {
         *count <= REFUSALS_MAX
     }
 
-    async fn respond(&self, request: Request<Incoming>, args: StubArgs) -> Response<Empty<Bytes>> {
+    /// What is left of the pause, for a request that arrives now.
+    fn pause_left(&self) -> Option<Duration> {
+        let (length, begun) = &mut *self.pause.lock();
+        if length.is_zero() {
+            return None;
+        }
+        let since = begun.get_or_insert_with(Instant::now).elapsed();
+        let left = length.checked_sub(since)?;
+        self.during_pause.fetch_add(u64::from(since > UNDER_WAY_FOR), Ordering::Relaxed);
+        Some(left)
+    }
+
+    async fn respond(&self, request: Request<Incoming>, fails_every: u64) -> Response<Empty<Bytes>> {
         let id = request.headers().get("webhook-id").and_then(|id| id.to_str().ok()).map(str::to_owned);
         let body = request.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
-        // Even a timer of no length waits for the next millisecond.
-        if !args.delay.is_zero() {
-            tokio::time::sleep(args.delay).await;
+        let mut response = Response::new(Empty::new());
+        if let Some(left) = self.pause_left() {
+            self.refused.fetch_add(1, Ordering::Relaxed);
+            *response.status_mut() = StatusCode::TOO_MANY_REQUESTS;
+            response.headers_mut().insert(RETRY_AFTER, (left.as_secs() + 1).into());
+            return response;
         }
         let number = 1 + self.attempts.fetch_add(1, Ordering::Relaxed);
-        let mut response = Response::new(Empty::new());
-        let fails = args.fails_every > 0 && number.is_multiple_of(args.fails_every);
-        if fails && self.may_refuse(id.as_deref().unwrap_or_default()) {
+        let fails = fails_every > 0
+            && number.is_multiple_of(fails_every)
+            && self.may_refuse(id.as_deref().unwrap_or_default());
+        if !fails && !self.accepted.lock().insert(id.clone().unwrap_or_default()) {
+            self.repeated.fetch_add(1, Ordering::Relaxed);
+        }
+        let delay = *self.delay.lock();
+        // Even a timer of no length waits for the next millisecond.
+        if !delay.is_zero() {
+            tokio::time::sleep(delay).await;
+        }
+        if fails {
             self.refused.fetch_add(1, Ordering::Relaxed);
             *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
             return response;

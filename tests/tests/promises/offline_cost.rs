@@ -38,7 +38,7 @@ async fn a_small_load_like_life_notifies_phones_and_reads_the_backlogs() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_mention_of_everybody_and_the_direct_messages_after_it_reach_all_phones() {
-    let args = EverybodyArgs { phones: 120, directs: 3, shards: 2, limit: 120 * SECOND };
+    let args = EverybodyArgs { phones: 120, directs: 3, answer: SECOND / 10, shards: 2, limit: 120 * SECOND };
     let report = everybody::run(&args, &setting()).await.unwrap();
     let (found, text) = (&report.figures, report.text());
     assert_eq!((found.notified, found.direct_missing), (120, 0), "{text}");
