@@ -2,13 +2,16 @@
 //! The only user of `lettre`.
 //!
 //! A request only puts a job into a bounded queue. The account of an address is looked up afterwards, so the response
-//! tells nothing about it. Absent on purpose: retries and a queue on disk. A mail holds a secret, and its user can ask again.
+//! tells nothing about it. Absent on purpose: a queue on disk. A mail holds a secret, and its user can ask again.
 
+mod delivery;
 mod smtp;
 mod text;
 
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
 use governor::Quota;
@@ -17,27 +20,30 @@ use madang_model::row::AccountChange;
 use madang_protocol::accounts::reset_links::{RequestReset, SetMail};
 use madang_protocol::people::notifications::Language;
 use madang_rules::command::Refusal;
+use madang_service::destination::{Destination, WindowLimits};
 use madang_service::service::caller::Caller;
 use madang_service::service::{MailedNotice, Service, ServiceError};
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::registry::Registry;
-use tokio::sync::{Mutex, mpsc};
+use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
 use crate::rate_limit::{OverLimit, RateLimit};
-pub use smtp::MailSettingsError;
 use smtp::SmtpServer;
+pub use smtp::{MailFailure, MailSettingsError};
 pub use text::OutgoingMail;
 
-/// Connections to the SMTP server at a time.
-const SENT_AT_ONCE: usize = 4;
-const OUTCOMES: [&str; 4] = ["sent", "failed", "limited", "overloaded"];
+/// Connections to the SMTP server at a time: at first, and at most. Providers allow a client few.
+const CONNECTIONS: (usize, usize) = (4, 10);
+/// Searches for an address at a time. Anybody can cause one, and it reads all shards.
+const SEARCHES_AT_ONCE: usize = 4;
+const OUTCOMES: [&str; 5] = ["sent", "retried", "failed", "limited", "overloaded"];
 
 /// Takes the mails instead of the SMTP server, where there is no real network.
-pub type MailSink = Arc<dyn Fn(&OutgoingMail) + Send + Sync>;
+pub type MailSink = Arc<dyn Fn(&OutgoingMail) -> Result<(), MailFailure> + Send + Sync>;
 
 /// The mail of a node. Clones share everything.
 #[derive(Clone)]
@@ -47,9 +53,16 @@ struct MailerShared {
     /// `None`: this node sends no mail.
     server: Option<SmtpServer>,
     sink: Option<MailSink>,
-    queue: mpsc::Sender<MailJob>,
+    destination: Destination,
+    /// Bounds the queue. A job keeps its place until its last try.
+    places: Arc<Semaphore>,
+    queue: mpsc::UnboundedSender<(MailJob, OwnedSemaphorePermit)>,
     /// Here, so that it outlives a panic of the task.
-    jobs: Mutex<mpsc::Receiver<MailJob>>,
+    jobs: Mutex<mpsc::UnboundedReceiver<(MailJob, OwnedSemaphorePermit)>>,
+    /// Never closed.
+    searches: Semaphore,
+    /// The addresses whose reset links are under way.
+    resetting: parking_lot::Mutex<BTreeSet<String>>,
     rates: RateLimit<MailRateKey>,
     outcomes: Family<MailOutcomeLabel, Counter>,
 }
@@ -82,14 +95,26 @@ impl Mailer {
     /// A setting is missing or wrong.
     pub fn new(config: &Config, sink: Option<MailSink>) -> Result<Self, MailSettingsError> {
         let server = (!config.mail.host.is_empty()).then(|| SmtpServer::new(config)).transpose()?;
-        let (queue, jobs) = mpsc::channel(config.mail.queue_max.max(1));
+        let (queue, jobs) = mpsc::unbounded_channel();
+        let ((first, max), timeout) = (CONNECTIONS, Duration::from_millis(config.mail.timeout_ms));
         let rates = RateLimit::new(NonZeroU32::new(config.mail.per_address_per_hour).map(Quota::per_hour));
         let outcomes = Family::<MailOutcomeLabel, Counter>::default();
         // All of them exist from the start, so that a first failure is an increase.
         for outcome in OUTCOMES {
             drop(outcomes.get_or_create(&MailOutcomeLabel { outcome }));
         }
-        Ok(Self(Arc::new(MailerShared { server, sink, queue, jobs: Mutex::new(jobs), rates, outcomes })))
+        Ok(Self(Arc::new(MailerShared {
+            server,
+            sink,
+            destination: Destination::new(WindowLimits { first, max, timeout }),
+            places: Arc::new(Semaphore::new(config.mail.queue_max.max(1))),
+            queue,
+            jobs: Mutex::new(jobs),
+            searches: Semaphore::new(SEARCHES_AT_ONCE),
+            resetting: parking_lot::Mutex::default(),
+            rates,
+            outcomes,
+        })))
     }
 
     /// Whether the settings name an SMTP server.
@@ -105,7 +130,7 @@ impl Mailer {
     /// Queues the search for an address, and the reset links for its accounts.
     pub(crate) fn request_reset(&self, request: &RequestReset) -> Result<(), ServiceError> {
         let address = request.address.as_str().to_ascii_lowercase();
-        self.place()?.send(MailJob::Reset(address, request.language.unwrap_or_default()));
+        self.queue(self.place()?, MailJob::Reset(address, request.language.unwrap_or_default()));
         Ok(())
     }
 
@@ -123,7 +148,7 @@ impl Mailer {
             self.admit(&MailRateKey::ConfirmationsTo(request.address.as_str().to_ascii_lowercase()))
         };
         let link = service.set_mail(caller, request, admit).await?;
-        place.send(MailJob::Send(OutgoingMail::Confirm(link, request.language.unwrap_or_default())));
+        self.queue(place, MailJob::Send(OutgoingMail::Confirm(link, request.language.unwrap_or_default())));
         Ok(())
     }
 
@@ -134,7 +159,7 @@ impl Mailer {
         if let Ok(place) = self.place()
             && self.admit(&key).is_ok()
         {
-            place.send(MailJob::Send(OutgoingMail::Notice(notice)));
+            self.queue(place, MailJob::Send(OutgoingMail::Notice(notice)));
         }
     }
 
@@ -143,17 +168,19 @@ impl Mailer {
         let mailer = self.clone();
         service.mail_notices_by(Box::new(move |notice| mailer.notify(notice)));
         let mut jobs = self.0.jobs.lock().await;
+        // A panic has ended those that were under way.
+        self.0.resetting.lock().clear();
         let jobs = stream::poll_fn(|context| jobs.poll_recv(context));
-        let work = jobs.for_each_concurrent(SENT_AT_ONCE, |job| self.carry_out(&service, job));
+        let work = jobs.for_each_concurrent(None, |(job, place)| self.carry_out(&service, job, place));
         tokio::select! {
             () = work => {}
             () = stop.cancelled() => {}
         }
     }
 
-    async fn carry_out(&self, service: &Service, job: MailJob) {
+    async fn carry_out(&self, service: &Service, job: MailJob, _place: OwnedSemaphorePermit) {
         match job {
-            MailJob::Send(mail) => self.send(&mail).await,
+            MailJob::Send(mail) => self.deliver(service, &mail).await,
             MailJob::Reset(address, language) => {
                 if let Err(error) = self.send_resets(service, address, language).await {
                     self.count("failed");
@@ -169,49 +196,46 @@ impl Mailer {
         address: String,
         language: Language,
     ) -> Result<(), ServiceError> {
+        let search = self.0.searches.acquire().await;
         let users = service.users_with_mail(&address).await?;
-        // Over the limit no link is made, so the last one that was sent stays valid.
-        if users.is_empty() || self.admit(&MailRateKey::ResetsTo(address)).is_err() {
+        drop(search);
+        if users.is_empty() {
             return Ok(());
         }
-        for user in users {
-            match service.reset_link_by_mail(user).await? {
-                Some(link) => self.send(&OutgoingMail::Reset(link, language)).await,
-                None => self.count("limited"),
-            }
+        if !self.0.resetting.lock().insert(address.clone()) {
+            self.count("limited");
+            return Ok(());
         }
-        Ok(())
+        let sent = async {
+            let (key, mut is_admitted) = (MailRateKey::ResetsTo(address.clone()), None);
+            for user in users {
+                // A request counts once, and only if it makes a link. Over the limit the last link stays valid.
+                let admit =
+                    || *is_admitted.get_or_insert_with(|| self.0.rates.check(&key, NonZeroU32::MIN).is_ok());
+                match service.reset_link_by_mail(user, admit).await? {
+                    Some(link) => self.deliver(service, &OutgoingMail::Reset(link, language)).await,
+                    None => self.count("limited"),
+                }
+            }
+            Ok(())
+        };
+        let sent = sent.await;
+        self.0.resetting.lock().remove(&address);
+        sent
     }
 
-    async fn send(&self, mail: &OutgoingMail) {
-        if let Some(sink) = &self.0.sink {
-            self.count("sent");
-            return sink(mail);
-        }
-        let Some(server) = &self.0.server else { return };
-        match server.send(mail).await {
-            Ok(()) => self.count("sent"),
-            Err(why) => {
-                self.count("failed");
-                // The server's reply may quote the mail.
-                let (user, address) = mail.recipient();
-                let why = mail
-                    .code()
-                    .into_iter()
-                    .chain([address])
-                    .fold(why, |why, secret| why.replace(secret, "…"));
-                tracing::warn!(%user, why, "a mail was not sent: check the settings `mail.*`");
-            }
-        }
+    fn queue(&self, place: OwnedSemaphorePermit, job: MailJob) {
+        // The receiver lives as long as the sender.
+        let _ = self.0.queue.send((job, place));
     }
 
     /// A place in the queue.
-    fn place(&self) -> Result<mpsc::Permit<'_, MailJob>, ServiceError> {
+    fn place(&self) -> Result<OwnedSemaphorePermit, ServiceError> {
         if !self.is_on() {
             let why = "this server sends no mail (`mail.host`): an admin can make a reset link";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::SwitchedOff, why });
         }
-        self.0.queue.try_reserve().map_err(|_| {
+        Arc::clone(&self.0.places).try_acquire_owned().map_err(|_| {
             self.count("overloaded");
             ServiceError::Overloaded
         })

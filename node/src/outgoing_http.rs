@@ -12,6 +12,9 @@ use reqwest::{Client, ClientBuilder};
 /// Firewalls and authorities (RFC 8555, section 6.1) refuse requests without one.
 const USER_AGENT: &str = concat!("madang/", env!("CARGO_PKG_VERSION"));
 
+/// The shortest pause after a status that asks the sender to slow down.
+pub(crate) const THROTTLED_FOR: Duration = Duration::from_secs(1);
+
 static HAS_AUTHORITIES: LazyLock<bool> = LazyLock::new(|| Client::builder().build().is_ok());
 
 /// A client that trusts the system's authorities.

@@ -1,12 +1,12 @@
 //! Sends notifications to the devices of users: browsers by Web Push, Android by FCM, iPhones by APNs, and
 //! everything else by a signed webhook.
 //!
-//! [`PushServices`] implements the gateway of `madang_actors`, which decides who is called, when, and how often it is
+//! [`PushServices`] implements the gateway of `madang_service`, which decides who is called, when, and how often it is
 //! tried. Here one attempt is made, within `push.timeout_ms`, and its answer is understood. Texts, tokens and
 //! addresses of devices are never logged.
 //!
 //! Reading order: `payload` (what is sent), `web` with `encryption`, `vapid` and `contact`, `fcm`, `apns`, `webhook`, `answer` (what
-//! services reply), `failure_log`, `places`, then this file.
+//! services reply), `failure_log`, then this file.
 
 pub(crate) mod answer;
 mod apns;
@@ -17,7 +17,6 @@ mod failure_log;
 mod fcm;
 mod metrics;
 mod payload;
-mod places;
 mod token;
 mod vapid;
 mod web;
@@ -30,8 +29,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_model::row::PushAddress;
 use madang_rules::meta::ClusterKey;
-use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
-use tokio::sync::SemaphorePermit;
+use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays, WebPushHost};
 
 use crate::config::Config;
 use answer::{later, refused};
@@ -41,7 +39,6 @@ pub use error::PushError;
 use failure_log::PushFailureLog;
 use fcm::FcmClient;
 pub use metrics::PushMetrics;
-use places::AttemptPlaces;
 use web::WebPush;
 pub(crate) use web::page as page_address;
 use webhook::PushWebhook;
@@ -59,10 +56,10 @@ type ContactSource = Box<dyn Fn() -> String + Send + Sync>;
 pub struct PushServices(Arc<ServicesShared>);
 
 struct ServicesShared {
-    web: Option<LimitedWay<WebPush>>,
-    fcm: Option<LimitedWay<FcmClient>>,
-    apns: Option<LimitedWay<ApnsClient>>,
-    webhook: Option<LimitedWay<PushWebhook>>,
+    web: WebPush,
+    fcm: Option<FcmClient>,
+    apns: Option<ApnsClient>,
+    webhook: Option<PushWebhook>,
     timeout: Duration,
     metrics: PushMetrics,
     failures: PushFailureLog,
@@ -92,15 +89,11 @@ impl PushServices {
             );
         }
         let timeout = Duration::from_millis(push.timeout_ms);
-        let concurrency_max = push.concurrency_max;
         Ok(Self(Arc::new(ServicesShared {
-            web: LimitedWay::new(
-                Some(WebPush::new(config, Box::new(cluster_key), Box::new(contact))?),
-                concurrency_max,
-            ),
-            fcm: LimitedWay::new(FcmClient::new(push)?, concurrency_max),
-            apns: LimitedWay::new(ApnsClient::new(push)?, concurrency_max),
-            webhook: LimitedWay::new(PushWebhook::new(push)?, concurrency_max),
+            web: WebPush::new(config, Box::new(cluster_key), Box::new(contact))?,
+            fcm: FcmClient::new(push)?,
+            apns: ApnsClient::new(push)?,
+            webhook: PushWebhook::new(push)?,
             timeout,
             metrics: PushMetrics::default(),
             failures: PushFailureLog::default(),
@@ -117,7 +110,7 @@ impl PushGateway for PushServices {
     fn ways(&self) -> PushWays {
         let ways = &self.0;
         PushWays {
-            web_push_key: ways.web().and_then(|web| web.way.public_key()),
+            web_push_key: ways.web().and_then(WebPush::public_key),
             has_fcm: ways.fcm.is_some(),
             has_apns: ways.apns.is_some(),
             has_webhook: ways.webhook.is_some(),
@@ -129,7 +122,7 @@ impl PushGateway for PushServices {
         let is_on = match address {
             PushAddress::Page => true,
             PushAddress::Web { endpoint, p256dh, auth } => match ways.web() {
-                Some(web) => return web.way.check(endpoint, p256dh, auth),
+                Some(web) => return web.check(endpoint, p256dh, auth),
                 None => false,
             },
             PushAddress::Fcm(_) => ways.fcm.is_some(),
@@ -140,6 +133,10 @@ impl PushGateway for PushServices {
             PushAddress::Webhook(_) => ways.webhook.is_some(),
         };
         if is_on { Ok(()) } else { Err("this server does not send notifications in this way".to_owned()) }
+    }
+
+    fn web_host(&self, endpoint: &str) -> WebPushHost {
+        web::host(endpoint)
     }
 
     fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
@@ -161,8 +158,8 @@ impl PushGateway for PushServices {
 
 impl ServicesShared {
     /// Web Push, while it has a contact.
-    fn web(&self) -> Option<&LimitedWay<WebPush>> {
-        self.web.as_ref().filter(|web| web.way.is_on())
+    fn web(&self) -> Option<&WebPush> {
+        self.web.is_on().then_some(&self.web)
     }
 
     async fn deliver(&self, push: &PushMessage) -> PushOutcome {
@@ -170,45 +167,23 @@ impl ServicesShared {
             PushAddress::Page => refused("an open page is reached over its connection"),
             PushAddress::Web { endpoint, p256dh, auth } => {
                 let Some(web) = self.web() else { return refused("web push is off: set push.contact") };
-                let _place = web.way.place_of(endpoint, push.reason).await;
-                let _turn = web.turn(push).await;
-                web.way.send(push, endpoint, p256dh, auth).await
+                web.send(push, endpoint, p256dh, auth).await
             }
             PushAddress::Fcm(token) => {
                 let Some(fcm) = &self.fcm else { return refused("FCM is off: set push.fcm_account_file") };
-                let _turn = fcm.turn(push).await;
-                fcm.way.send(push, token).await
+                fcm.send(push, token).await
             }
             PushAddress::Apns(token) => {
                 let Some(apns) = &self.apns else { return refused("APNs is off: set push.apns_key_file") };
-                let _turn = apns.turn(push).await;
-                apns.way.send(push, token).await
+                apns.send(push, token).await
             }
             PushAddress::Webhook(address) => {
                 let Some(webhook) = &self.webhook else {
                     return refused("the webhook is off: set push.webhook_url");
                 };
-                let _turn = webhook.turn(push).await;
-                webhook.way.send(push, address).await
+                webhook.send(push, address).await
             }
         }
-    }
-}
-
-/// A way with a limit of its own for requests at the same time: a slow service delays no other.
-struct LimitedWay<W> {
-    way: W,
-    under_way: AttemptPlaces,
-}
-
-impl<W> LimitedWay<W> {
-    fn new(way: Option<W>, concurrency_max: usize) -> Option<Self> {
-        Some(Self { way: way?, under_way: AttemptPlaces::new(concurrency_max) })
-    }
-
-    /// Waits for a place. The time limit of the attempt includes this.
-    async fn turn(&self, push: &PushMessage) -> Option<SemaphorePermit<'_>> {
-        self.under_way.take(push.reason).await
     }
 }
 

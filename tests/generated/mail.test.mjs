@@ -59,7 +59,7 @@ async function start(t, { isEncrypted = true, isTrusted = true, password = SMTP_
   t.after(() => node.stop());
   const minji = await signedUp(node.url, 'minji', NAME);
   await minji.put('me/mail', { address: ADDRESS, password: PASSWORD });
-  return { node, minji, next };
+  return { node, minji, next, refuseNext: (reply) => writeFile(join(folder, 'reply'), reply) };
 }
 
 async function until(what, holds) {
@@ -107,6 +107,21 @@ test('a reset link comes by STARTTLS, with no words of the user before it', asyn
   assert.ok(!notice.text.includes(NAME) && !notice.text.includes(link), notice.text);
   await counted(node, 'sent', 3);
   for (const secret of [link, ADDRESS, SMTP_PASSWORD]) assert.ok(!node.said().includes(secret), secret);
+});
+
+test('a reset link that was refused holds no other back, and a 451 is tried again', async (t) => {
+  const { node, next, refuseNext } = await start(t);
+  const anybody = createClient(node.url);
+  await anybody.post('mail/confirm', { link: linkIn(await next(), 'confirm-mail') });
+  await refuseNext('550 no');
+  await anybody.post('reset-links/request', { address: ADDRESS });
+  await counted(node, 'failed', 1);
+  await refuseNext(`451 ${ADDRESS} is greylisted`);
+  await anybody.post('reset-links/request', { address: ADDRESS });
+  await counted(node, 'sent', 2);
+  await counted(node, 'retried', 1);
+  assert.equal((await anybody.post('reset-links/check', { link: linkIn(await next(), 'reset') })).user, 'minji');
+  assert.ok(!node.said().includes(ADDRESS));
 });
 
 for (const [fault, options] of Object.entries({

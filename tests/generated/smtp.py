@@ -1,6 +1,7 @@
 """An SMTP server on a free loopback port. It prints that port, and then each mail as one line of JSON.
 
 `smtp.py CERTIFICATE KEY` demands STARTTLS and a login. Without arguments it offers no encryption.
+If there is a file `reply`, the next mail gets its text as the reply, and the file is deleted.
 """
 
 import asyncio
@@ -8,6 +9,7 @@ import json
 import ssl
 import sys
 from email import message_from_bytes, policy
+from pathlib import Path
 from typing import Any
 
 from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
@@ -15,8 +17,19 @@ from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 LOGIN = LoginPassword(b"chat", b"a secret of the chat")
 
 
+def refusal() -> str | None:
+    file = Path("reply")
+    if not file.exists():
+        return None
+    reply = file.read_text()
+    file.unlink()
+    return reply
+
+
 class Printer:
     async def handle_DATA(self, _server: SMTP, session: Session, envelope: Envelope) -> str:
+        if reply := refusal():
+            return reply
         message = message_from_bytes(envelope.original_content or b"", policy=policy.default)
         mail = {
             "encrypted": session.ssl is not None,

@@ -63,7 +63,7 @@ const ACTOR_MODULES: &str = "
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "
-    replaceable shares auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
+    replaceable shares destination auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
     live notifications webhooks service lib";
 
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.
@@ -95,7 +95,7 @@ const SAME_IN_TWO_LAYERS: [&str; 21] = [
 const UNSUPERVISED: &[(&str, usize)] = &[
     // They end with one request, timer, batch or connection.
     ("node/service/src/files.rs", 1),
-    ("node/service/src/files/copies.rs", 1),
+    ("node/service/src/files/jobs.rs", 2),
     ("node/service/src/files/threads.rs", 2),
     ("node/service/src/notifications/queue.rs", 1),
     ("node/service/src/service/accounts/last_seen.rs", 1),
@@ -176,7 +176,7 @@ fn crates_name_only_crates_below_them() {
     let manifest = |folder: &str| fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
     let members = workspace.split_once("members = [").unwrap().1.split_once(']').unwrap().0;
     for member in members.split('"').skip(1).step_by(2) {
-        if !CRATES.contains(&member) && member != "cluster/base2histogram" {
+        if !CRATES.contains(&member) {
             broken.push(format!("{member} has no place in CRATES"));
         }
     }

@@ -4,7 +4,8 @@
 //! Absent on purpose: sockets, which belong to the node, and decisions about rooms and accounts, which the
 //! rules make.
 //!
-//! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], [`shares`], `readers` with `unread_counts` and `room_summary`
+//! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], [`shares`], [`destination`] (requests that leave the
+//! cluster), `readers` with `unread_counts` and `room_summary`
 //! (reads that operations and notifications share), [`files`] (uploaded files), `shard_follower` (the events of a shard),
 //! [`search`], [`notifications`], [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and
 //! on top [`service`].
@@ -13,6 +14,7 @@
 
 pub mod auth;
 pub mod caller;
+pub mod destination;
 mod error;
 pub mod files;
 pub mod live;

@@ -13,7 +13,7 @@
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
 //! `gathered`, `skipped_homes`, `crowds`, `follower`, `home`, `pager`, `changes`, `focus`, `causes`, `review`,
-//! `queue_cursor`, `queue`, `due`, `delivery`, `text`, `peers`.
+//! `queue_cursor`, `queue`, `due`, `delivery`, `destinations`, `text`, `peers`.
 
 mod account_text;
 pub(crate) mod addresses;
@@ -23,6 +23,7 @@ mod concerned;
 mod crowds;
 mod decision;
 mod delivery;
+mod destinations;
 mod due;
 mod focus;
 mod follower;
@@ -62,6 +63,7 @@ use crate::unread_counts::SharedLogEnds;
 
 use causes::Causes;
 use changes::ChangePager;
+use destinations::PushDestinations;
 use focus::FocusTable;
 use metrics::NotificationCounters;
 use pager::Pager;
@@ -72,7 +74,7 @@ use wire::{NotificationRequest, UserNotice, UserReview};
 pub use account_text::account_change_text;
 pub use causes::InboxCause;
 pub use metrics::NotificationMetrics;
-pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};
+pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays, WebPushHost};
 pub(crate) use review::is_too_old;
 
 /// How long things take.
@@ -86,8 +88,10 @@ pub struct NotificationOptions {
     pub page_answer: Duration,
     /// How often a notification is tried at a push service that fails.
     pub tries_max: u32,
-    /// How many notifications of mentions of everybody are with the push services at a time.
-    pub crowd_at_once: usize,
+    /// The most requests in flight for each way.
+    pub requests_max: usize,
+    /// The timeout of one request. A notification also waits so long for a place before it is postponed.
+    pub timeout: Duration,
 }
 
 /// What notifications depend on.
@@ -127,8 +131,7 @@ struct NotificationsShared {
     counters: NotificationCounters,
     /// Commands for single users take turns.
     turns: Semaphore,
-    /// See [`NotificationOptions::crowd_at_once`].
-    crowd_places: Semaphore,
+    destinations: PushDestinations,
     started: Instant,
 }
 
@@ -146,7 +149,11 @@ impl Notifications {
             log_ends: SharedLogEnds::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
-            crowd_places: Semaphore::new(options.crowd_at_once),
+            destinations: PushDestinations::new(
+                Arc::clone(&parts.gateway),
+                options.requests_max,
+                options.timeout,
+            ),
             started: Instant::now(),
             parts,
         });

@@ -7,16 +7,19 @@
 //! on its way. So idle connections are closed early, and a request without an answer is repeated once on a new
 //! connection. Repeating it is harmless.
 
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use madang_model::id::{RoomId, UserId};
+use madang_service::destination::{Destination, RequestEnd, WindowLimits};
 use madang_service::shares::UserShares;
+use reqwest::StatusCode;
 use serde::{Deserialize, Serialize};
-use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout, timeout_at};
 
 use super::shown_text::WordUse;
 use crate::answer_body::{self, AnswerBody};
-use crate::config::Safety;
+use crate::config::{HookDown, Safety};
+use crate::outgoing_http::{THROTTLED_FOR, retry_after};
 
 /// The longest answer that is read.
 const ANSWER_BYTES_MAX: usize = 4 * 1024;
@@ -24,6 +27,8 @@ const ANSWER_BYTES_MAX: usize = 4 * 1024;
 const REASON_CHARS_MAX: usize = 200;
 /// How long idle connections are kept: less than common servers do (Node.js: 5 s).
 const IDLE_MAX: Duration = Duration::from_secs(3);
+/// The longest pause, since nobody can write during it.
+const PAUSE_MAX: Duration = Duration::from_secs(10);
 
 /// Why the webhook cannot be used or gave no answer.
 #[derive(Debug, thiserror::Error)]
@@ -31,7 +36,13 @@ pub enum WebhookError {
     /// The address in the settings is invalid.
     #[error("safety.hook_url is not an http or https address: {0}")]
     Address(String),
-    /// No answer in time, or too many requests at the same time.
+    /// No request was sent.
+    #[error("it was not asked: it is paused, or has `safety.hook_concurrency_max` requests already")]
+    NoPlace,
+    /// It asks for a pause.
+    #[error("it responds with {0}, and asks for a pause of {1:?}")]
+    Later(StatusCode, Duration),
+    /// No answer in time.
     #[error("no answer within {0:?}")]
     Timeout(Duration),
     /// The connection or the HTTP response failed.
@@ -76,8 +87,9 @@ pub(super) struct Webhook {
     anew: reqwest::Client,
     url: reqwest::Url,
     timeout: Duration,
-    under_way: Semaphore,
-    /// Each user has half of them at most. The system has no such limit.
+    down: HookDown,
+    destination: Destination,
+    /// Each user has half of its places at most. The system has no such limit.
     shares: UserShares,
 }
 
@@ -101,16 +113,19 @@ impl Webhook {
             url,
             timeout,
             shares,
-            under_way: Semaphore::new(settings.hook_concurrency_max),
+            down: settings.hook_down,
+            // People wait for these requests, so none waits for a window to grow.
+            destination: Destination::new(WindowLimits::fixed(settings.hook_concurrency_max)),
         })
     }
 
-    /// Sends a question and waits for the answer. The time limit includes waiting for other requests.
+    /// Sends a question and waits for the answer. The wait for a place has a time limit of its own.
     pub(super) async fn ask(&self, question: &HookQuestion<'_>) -> Result<HookVerdict, WebhookError> {
+        let (user, until) = (question.user, Instant::now() + self.timeout);
+        let own = async { if user.is_server() { None } else { self.shares.place(user).await } };
+        let _own = timeout_at(until, own).await.map_err(|_| WebhookError::NoPlace)?;
+        let place = self.destination.place(until).await.ok_or(WebhookError::NoPlace)?;
         let asked = async {
-            let _own = if question.user.is_server() { None } else { self.shares.place(question.user).await };
-            // The semaphore is never closed.
-            let _turn = self.under_way.acquire().await;
             match self.ask_by(&self.client, question).await {
                 // An error with a status is an answer, so a new connection would not help.
                 Err(WebhookError::Http(error)) if error.status().is_none() => {
@@ -120,10 +135,14 @@ impl Webhook {
                 answer => answer,
             }
         };
-        match tokio::time::timeout(self.timeout, asked).await {
-            Ok(answer) => answer,
-            Err(_) => Err(WebhookError::Timeout(self.timeout)),
-        }
+        // It is large, and each future around it would copy it.
+        let answer = place.send(Box::pin(timeout(self.timeout, asked)), |answer| match (answer, self.down) {
+            (Ok(Ok(_)), _) => RequestEnd::Responded,
+            // With `open`, a pause would let all texts through unchecked.
+            (Ok(Err(WebhookError::Later(_, pause))), HookDown::Closed) => RequestEnd::LaterFor(user, *pause),
+            _ => RequestEnd::Failed,
+        });
+        answer.await.map_err(|_| WebhookError::Timeout(self.timeout))?
     }
 
     async fn ask_by(
@@ -131,8 +150,15 @@ impl Webhook {
         client: &reqwest::Client,
         question: &HookQuestion<'_>,
     ) -> Result<HookVerdict, WebhookError> {
-        let response = client.post(self.url.clone()).json(question).send().await?.error_for_status()?;
-        match answer_body::read(response, ANSWER_BYTES_MAX).await? {
+        let response = client.post(self.url.clone()).json(question).send().await?;
+        let (status, pause) = (response.status(), retry_after(response.headers(), SystemTime::now()));
+        if status == StatusCode::TOO_MANY_REQUESTS || (status.is_server_error() && pause.is_some()) {
+            return Err(WebhookError::Later(
+                status,
+                pause.unwrap_or_default().clamp(THROTTLED_FOR, PAUSE_MAX),
+            ));
+        }
+        match answer_body::read(response.error_for_status()?, ANSWER_BYTES_MAX).await? {
             AnswerBody::Whole(body) => read(&body),
             AnswerBody::Beginning(_) => {
                 Err(WebhookError::Answer(format!("more than {ANSWER_BYTES_MAX} bytes")))
@@ -153,7 +179,51 @@ fn read(body: &[u8]) -> Result<HookVerdict, WebhookError> {
 
 #[cfg(test)]
 mod tests {
+    use madang_test_support::push_service::PushService;
+
     use super::*;
+
+    fn question(user: &UserId) -> HookQuestion<'_> {
+        HookQuestion { user, what: WordUse::Message, room: None, text: "hello" }
+    }
+
+    #[tokio::test]
+    async fn the_timeout_begins_after_the_wait_for_a_place() {
+        let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let hook_url = format!("http://{}/", silent.local_addr().unwrap());
+        let hook = Webhook::new(&Safety {
+            hook_url,
+            hook_timeout_ms: 100,
+            hook_concurrency_max: 1,
+            ..Safety::default()
+        })
+        .unwrap();
+        let (jun, begun, waited) = (UserId::parse("jun").unwrap(), Instant::now(), hook.timeout / 2);
+        let (taken, question) = (hook.destination.place(begun).await, question(&jun));
+        let give_back = async {
+            tokio::time::sleep(waited).await;
+            drop(taken);
+        };
+        let ((), answer) = futures_util::future::join(give_back, hook.ask(&question)).await;
+        assert!(matches!(answer, Err(WebhookError::Timeout(_))), "{answer:?}");
+        assert!(begun.elapsed() >= waited + hook.timeout);
+    }
+
+    #[tokio::test]
+    async fn a_hook_gets_its_pause_unless_texts_would_pass_unchecked() {
+        let service =
+            PushService::start(|_| (429, vec![("retry-after", "60".to_owned())], String::new())).await;
+        for (hook_down, expected) in [(HookDown::Closed, 5), (HookDown::Open, 8)] {
+            let settings =
+                Safety { hook_url: service.url("/"), hook_timeout_ms: 5_000, hook_down, ..Safety::default() };
+            let (hook, mut asked) = (Webhook::new(&settings).unwrap(), 0);
+            for number in 0..8 {
+                let answer = hook.ask(&question(&UserId::parse(&format!("user{number}")).unwrap())).await;
+                asked += u32::from(matches!(answer, Err(WebhookError::Later(..))));
+            }
+            assert_eq!(asked, expected, "{hook_down:?}");
+        }
+    }
 
     #[test]
     fn only_a_clear_yes_is_one() {

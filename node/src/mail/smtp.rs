@@ -1,6 +1,8 @@
 //! The SMTP server of the settings. Each mail has a connection of its own.
 
+use std::error::Error;
 use std::fmt::Display;
+use std::io;
 use std::time::Duration;
 
 use lettre::message::Mailbox;
@@ -24,6 +26,23 @@ const FILE_BYTES_MAX: u64 = 1024 * 1024;
 pub struct MailSettingsError {
     setting: &'static str,
     why: String,
+}
+
+/// Why the SMTP server has not taken a mail. Source: RFC 5321, section 4.2.1.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum MailFailure {
+    /// A reply of 4xx, which may be about this recipient only.
+    #[error("{0}")]
+    Later(String),
+    /// The connection has failed, or the reply is 421.
+    #[error("{0}")]
+    Unavailable(String),
+    /// It may have taken the mail all the same.
+    #[error("the SMTP server did not take it within `mail.timeout_ms`")]
+    Silent,
+    /// Another try would fail too.
+    #[error("{0}")]
+    Refused(String),
 }
 
 pub(super) struct SmtpServer {
@@ -66,23 +85,38 @@ impl SmtpServer {
     }
 
     /// Hands one mail to the server. Nothing that a user has written is in a header, but for the checked address.
-    pub(super) async fn send(&self, mail: &OutgoingMail) -> Result<(), String> {
+    pub(super) async fn send(&self, mail: &OutgoingMail) -> Result<(), MailFailure> {
         let (subject, body) = subject_and_body(mail, &self.page);
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let message = Message::builder()
             .from(self.from.clone())
-            .to(Mailbox::new(None, recipient(mail.recipient().1)?))
+            .to(Mailbox::new(None, recipient(mail.recipient().1).map_err(MailFailure::Refused)?))
             .subject(subject)
             .message_id(Some(format!("<{:032x}@{}>", rand::random::<u128>(), self.from.email.domain())))
             .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()))
             .header(ContentType::TEXT_PLAIN)
             .header(ContentTransferEncoding::Base64)
             .body(body)
-            .map_err(|error| error.to_string())?;
+            .map_err(|error| MailFailure::Refused(error.to_string()))?;
         match tokio::time::timeout(self.timeout, self.transport.send(message)).await {
-            Ok(sent) => sent.map(drop).map_err(|error| error.to_string()),
-            Err(_) => Err("the SMTP server did not take it within `mail.timeout_ms`".to_owned()),
+            Ok(sent) => sent.map(drop).map_err(|error| failure(&error)),
+            Err(_) => Err(MailFailure::Silent),
         }
+    }
+}
+
+fn failure(error: &lettre::transport::smtp::Error) -> MailFailure {
+    // So rustls reports a certificate that it does not trust.
+    let is_untrusted = std::iter::successors(error.source(), |&cause| cause.source())
+        .filter_map(|cause| cause.downcast_ref::<io::Error>())
+        .any(|cause| cause.kind() == io::ErrorKind::InvalidData);
+    let why = error.to_string();
+    if error.is_permanent() || error.is_client() || error.is_tls() || is_untrusted {
+        MailFailure::Refused(why)
+    } else if error.status().is_some_and(|code| u16::from(code) != 421) {
+        MailFailure::Later(why)
+    } else {
+        MailFailure::Unavailable(why)
     }
 }
 

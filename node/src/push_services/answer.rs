@@ -6,6 +6,7 @@ use madang_service::notifications::PushOutcome;
 use reqwest::header::HeaderMap;
 use reqwest::{RequestBuilder, Response, StatusCode};
 
+use crate::outgoing_http::THROTTLED_FOR;
 use crate::public_http::{address_error, is_public};
 
 /// The most of an answer that is read.
@@ -29,6 +30,11 @@ impl ServiceAnswer {
         later(self.retry_after, self.why())
     }
 
+    /// The sender is asked to slow down.
+    pub(crate) fn throttled(&self) -> PushOutcome {
+        later(self.retry_after.max(Some(THROTTLED_FOR)), self.why())
+    }
+
     /// It will not work.
     pub(crate) fn refused(&self) -> PushOutcome {
         refused(self.why())
@@ -43,16 +49,19 @@ impl ServiceAnswer {
     pub(crate) fn usual_outcome(&self) -> PushOutcome {
         match self.status.as_u16() {
             200..=299 => PushOutcome::Taken,
-            408 | 425 | 429 | 500..=599 => self.later(),
+            429 => self.throttled(),
+            408 | 425 | 500..=599 => self.later(),
             _ => self.refused(),
         }
     }
 
-    /// What Standard Webhooks mean: all but a success is tried again, and 410 ends the address.
+    /// What Standard Webhooks mean: all but a success is tried again, 410 ends the address, and three
+    /// statuses ask the sender to slow down.
     pub(crate) fn standard_outcome(&self) -> PushOutcome {
         match self.status.as_u16() {
             200..=299 => PushOutcome::Taken,
             410 => PushOutcome::Gone,
+            429 | 502 | 504 => self.throttled(),
             _ => self.later(),
         }
     }

@@ -230,6 +230,8 @@ fn outcome(answer: &ServiceAnswer) -> PushOutcome {
         (429, "TooManyProviderTokenUpdates") => {
             later(Some(answer.retry_after.unwrap_or(TOKEN_PAUSE)), reason)
         }
+        // It is about one device.
+        (429, "TooManyRequests") => later(None, reason),
         (403, "ExpiredProviderToken") => answer.denied("the clock of this machine"),
         (403, _) => answer.denied("push.apns_key_file, push.apns_key_id and push.apns_team_id"),
         _ => answer.usual_outcome(),

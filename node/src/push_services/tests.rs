@@ -106,7 +106,7 @@ async fn a_service_without_an_answer_is_tried_later_and_delays_no_other_way() {
     std::fs::write(secret.path(), format!("whsec_{}", "A".repeat(32))).unwrap();
     let mut webhook = PushService::that_says(204).await;
     let mut config = web_config();
-    (config.push.timeout_ms, config.push.concurrency_max) = (3_000, 1);
+    config.push.timeout_ms = 3_000;
     config.push.webhook_url = webhook.url("/");
     config.push.webhook_secret_file = secret.path().to_owned();
     let services = services(&config);
@@ -133,21 +133,6 @@ async fn a_service_without_an_answer_is_tried_later_and_delays_no_other_way() {
     ] {
         assert!(text.contains(line), "{line}\n{text}");
     }
-}
-
-#[tokio::test]
-async fn services_that_users_run_take_a_part_of_the_attempts_only() {
-    let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let endpoint = format!("http://{}/a", silent.local_addr().unwrap());
-    let mut config = web_config();
-    (config.push.timeout_ms, config.push.concurrency_max) = (60_000, 8);
-    let services = services(&config);
-    let push = push_to(subscribed(&Browser::new(), endpoint));
-    let sends = tokio::spawn(futures_util::future::join_all((0..6).map(|_| services.send(push.clone()))));
-    let _two = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
-    let free = services.0.web.as_ref().unwrap().under_way.free();
-    assert_eq!(free, 6);
-    sends.abort();
 }
 
 #[test]

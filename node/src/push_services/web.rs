@@ -7,17 +7,15 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use madang_model::row::NotificationReason;
-use madang_service::notifications::{PushMessage, PushOutcome};
+use madang_service::notifications::{PushMessage, PushOutcome, WebPushHost};
 use reqwest::{Method, Url};
 use serde_json::json;
-use tokio::sync::SemaphorePermit;
 
 use super::answer::{ServiceAnswer, ask, refused};
 use super::contact::vapid_subject;
 use super::encryption::{SubscriptionKeys, encrypt};
 use super::error::{PushError, service_url};
 use super::payload::{data, fit, hashed, language};
-use super::places::AttemptPlaces;
 use super::vapid::{VapidKey, VapidTokens};
 use super::{ClusterKeySource, ContactSource, KEPT_SECONDS, now_seconds};
 use crate::config::{Config, Http};
@@ -31,8 +29,6 @@ const GOOGLE: &str = "fcm.googleapis.com";
 /// The push services of Chrome, Firefox, Safari and Edge.
 const COMMON_SERVICES: [&str; 4] =
     [GOOGLE, "push.services.mozilla.com", "push.apple.com", "notify.windows.com"];
-/// All others share one of so many attempts at the same time.
-const OTHERS_SHARE: usize = 4;
 
 /// The way to browsers.
 pub(super) struct WebPush {
@@ -43,8 +39,6 @@ pub(super) struct WebPush {
     cluster_key: ClusterKeySource,
     key: OnceLock<VapidKey>,
     tokens: VapidTokens,
-    /// Places for attempts at other services than the common ones.
-    others: AttemptPlaces,
 }
 
 impl WebPush {
@@ -67,8 +61,7 @@ impl WebPush {
         let http = PublicHttp::new(&config.safety.private_hosts, timeout, 0)?;
         let page = page(&push.page_url, &config.http);
         let (key, tokens) = (OnceLock::new(), VapidTokens::default());
-        let others = AttemptPlaces::new((push.concurrency_max / OTHERS_SHARE).max(1));
-        Ok(Self { http, contact, page, cluster_key, key, tokens, others })
+        Ok(Self { http, contact, page, cluster_key, key, tokens })
     }
 
     /// Whether there is a contact now.
@@ -84,16 +77,6 @@ impl WebPush {
     /// Checks a subscription. Errors: a sentence for the client.
     pub(super) fn check(&self, endpoint: &str, p256dh: &str, auth: &str) -> Result<(), String> {
         self.subscription(endpoint, p256dh, auth).map(drop)
-    }
-
-    /// Waits until an attempt at this service may begin. Anybody can run a service that never answers, and subscribe
-    /// there; such ones must not delay the others.
-    pub(super) async fn place_of(
-        &self,
-        endpoint: &str,
-        reason: NotificationReason,
-    ) -> Option<SemaphorePermit<'_>> {
-        if is_common(endpoint) { None } else { self.others.take(reason).await }
     }
 
     pub(super) async fn send(
@@ -194,6 +177,12 @@ fn topic(endpoint: &str, tag: &str) -> Option<String> {
     (!is_at(endpoint, &[GOOGLE])).then(|| hashed(endpoint, tag))
 }
 
+/// The service behind an endpoint.
+pub(super) fn host(endpoint: &str) -> WebPushHost {
+    let origin = Url::parse(endpoint).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
+    if is_common(endpoint) { WebPushHost::Common(origin) } else { WebPushHost::Other(origin) }
+}
+
 fn is_common(endpoint: &str) -> bool {
     is_at(endpoint, &COMMON_SERVICES)
 }
@@ -234,7 +223,7 @@ fn outcome(answer: &ServiceAnswer, endpoint: &str) -> PushOutcome {
         // What a user's own service says is no reason to doubt the settings.
         401 | 403 if is_common(endpoint) => answer.denied("push.contact and the clock of this machine"),
         // Windows says so when there are too many.
-        406 => answer.later(),
+        406 => answer.throttled(),
         _ => answer.usual_outcome(),
     }
 }

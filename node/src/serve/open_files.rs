@@ -4,12 +4,16 @@
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
+use crate::config::Config;
+
 /// Files kept for everything else: twice 512 for the stores (`storage/src/rocks/options.rs`) and what they are
 /// writing, 256 links, and sockets that are accepted but not checked yet.
 const RESERVED: usize = 1_400;
 /// The part of the client sockets kept for HTTP. WebSockets begin as HTTP, and refused ones still have to read
 /// the reason.
 const FOR_HTTP: usize = 400;
+/// The push webhook gets one of so many open files at most.
+const PUSH_SHARE: usize = 8;
 
 /// The limits of client sockets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,12 +26,15 @@ pub(super) struct SocketLimits {
 
 impl SocketLimits {
     /// Raises the limit of open files as far as possible, and warns if `connections_max` WebSockets do not fit.
-    pub(super) fn make(connections_max: usize) -> Self {
-        let open_files_max = raise();
-        let room = Self::within(open_files_max, connections_max);
+    pub(super) fn make(config: &Config) -> Self {
+        let (open_files_max, connections_max) = (raise(), config.http.connections_max);
+        let for_push_webhook = push_sockets(config, open_files_max);
+        let room =
+            Self::within(open_files_max.saturating_sub(for_push_webhook.unwrap_or(0)), connections_max);
         if room.connections_max < connections_max {
             tracing::warn!(
                 open_files_max,
+                for_push_webhook,
                 "http.connections_max = {connections_max} does not fit into the limit of open files: {} WebSockets \
                  are taken at most. Raise the limit (LimitNOFILE= of the service, `ulimit -Hn`), or lower the setting",
                 room.connections_max
@@ -48,8 +55,19 @@ impl SocketLimits {
     }
 }
 
+/// `push.concurrency_max`, as far as the open files allow it.
+pub(super) fn push_requests_max(config: &Config) -> usize {
+    push_sockets(config, raise()).unwrap_or(config.push.concurrency_max)
+}
+
+/// The sockets kept for the push webhook, if there is one. Without HTTP/2 each request needs its own.
+fn push_sockets(config: &Config, open_files_max: usize) -> Option<usize> {
+    let sends = !config.push.webhook_url.is_empty() && !config.gateway.enabled;
+    sends.then(|| config.push.concurrency_max.min(open_files_max / PUSH_SHARE).max(1))
+}
+
 /// Raises the limit and returns it. Many systems start a process with 1,024 and allow it to raise that.
-fn raise() -> usize {
+pub(super) fn raise() -> usize {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     if current != maximum
         && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })
@@ -80,6 +98,14 @@ mod tests {
             let room = SocketLimits { sockets_max: sockets, connections_max: websockets };
             assert_eq!(SocketLimits::within(open_files_max, connections_max), room, "{open_files_max}");
         }
+    }
+
+    #[test]
+    fn a_push_webhook_gets_no_files_of_the_database() {
+        let mut config = Config::default();
+        assert_eq!(push_sockets(&config, 20_000), None);
+        config.push.webhook_url = "https://example.org".to_owned();
+        assert_eq!([20_000, 1_024].map(|files| push_sockets(&config, files)), [Some(1_024), Some(128)]);
     }
 
     #[test]

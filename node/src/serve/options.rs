@@ -357,8 +357,8 @@ pub(super) fn notifications(config: &Config) -> NotificationOptions {
         focus: Duration::from_millis(settings.focus_ms),
         page_answer: Duration::from_millis(settings.page_answer_ms),
         tries_max: settings.tries_max,
-        // For each request that is under way, the next one is ready.
-        crowd_at_once: 2 * config.push.concurrency_max,
+        requests_max: super::open_files::push_requests_max(config),
+        timeout: Duration::from_millis(config.push.timeout_ms),
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -26,11 +25,6 @@ const REPLY_BYTES_MAX: usize = 256 * 1024;
 const REPLY_FIELDS: [&str; 6] = ["text", "reply", "thread", "mentions", "custom", "buttons"];
 /// The most of a refusal that is stored.
 const WHY_CHARS_MAX: usize = 300;
-/// The statuses after which Standard Webhooks ask a sender to slow down …
-const THROTTLING: [StatusCode; 3] =
-    [StatusCode::TOO_MANY_REQUESTS, StatusCode::BAD_GATEWAY, StatusCode::GATEWAY_TIMEOUT];
-/// … and the shortest pause after them.
-const THROTTLED_FOR: Duration = Duration::from_secs(1);
 
 /// The way to all own webhooks. Cheap to clone.
 #[derive(Clone)]
@@ -61,11 +55,7 @@ impl OwnWebhookSender {
         let response = call.send().await.map_err(answer::no_answer)?;
         let status = response.status();
         let Some(replier) = replier.filter(|_| status == StatusCode::OK) else {
-            let mut answer = answer::read_for_user(response).await?;
-            if THROTTLING.contains(&status) {
-                answer.retry_after = answer.retry_after.max(Some(THROTTLED_FOR));
-            }
-            return Ok(answer.standard_outcome().into());
+            return Ok(answer::read_for_user(response).await?.standard_outcome().into());
         };
         let (body, user) = (body_of(response).await?, replier.caller.user.clone());
         let refused_reply = match self.reply(&body, room, replier).await {

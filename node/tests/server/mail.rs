@@ -25,13 +25,16 @@ struct ToChannel(mpsc::UnboundedSender<String>, mpsc::UnboundedSender<Notice>);
 impl Overrides for ToChannel {
     fn mail_sink(&self) -> Option<MailSink> {
         let (codes, notices) = (self.0.clone(), self.1.clone());
-        Some(Arc::new(move |mail: &OutgoingMail| match mail {
-            OutgoingMail::Notice(notice) => {
-                drop(notices.send((notice.address.clone(), notice.change.name())))
+        Some(Arc::new(move |mail: &OutgoingMail| {
+            match mail {
+                OutgoingMail::Notice(notice) => {
+                    drop(notices.send((notice.address.clone(), notice.change.name())))
+                }
+                OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _) => {
+                    drop(codes.send(link.code.clone()))
+                }
             }
-            OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _) => {
-                drop(codes.send(link.code.clone()))
-            }
+            Ok(())
         }))
     }
 }

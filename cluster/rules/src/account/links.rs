@@ -70,6 +70,15 @@ pub(super) fn decide(
             confirm_mail(scope, user, address)?;
         }
         AccountLinkOp::RemoveMail => remove_mail(scope, user)?,
+        AccountLinkOp::ResetMailed { hash, for_ms } => {
+            let reset = scope.rows.load(table::RESET_LINK, user)?;
+            let reset = reset.filter(|reset| {
+                matches!(reset.maker, ResetLinkMaker::Mail(_)) && reset.link.opens(hash, now_ms)
+            });
+            let ResetLinkRow { maker, .. } = reset.ok_or(Refusal::LinkExpired)?;
+            let link = OneTimeLink { hash: *hash, made_ms: now_ms, for_ms: *for_ms };
+            scope.rows.save(table::RESET_LINK, user, &ResetLinkRow { link, maker })?;
+        }
     }
     Ok(())
 }

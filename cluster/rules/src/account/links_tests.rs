@@ -92,6 +92,17 @@ fn a_link_ends_with_its_time_also_if_the_clock_was_ahead() {
 }
 
 #[test]
+fn the_time_of_a_link_begins_with_its_mail_which_brings_no_used_link_back() {
+    let mailed = |n| AccountOp::Link(AccountLinkOp::ResetMailed { hash: [n; 32], for_ms: 100 });
+    let mut shard = minji();
+    run(&mut shard, make(1, ResetLinkMaker::Mail(ADDRESS.to_owned()))).unwrap();
+    shard.now = 1_050;
+    assert_eq!([2, 1].map(|n| run(&mut shard, mailed(n))), [EXPIRED, Ok(())]);
+    shard.now = 1_120;
+    assert_eq!([reset(1), mailed(1), reset(1)].map(|op| run(&mut shard, op)), [Ok(()), EXPIRED, EXPIRED]);
+}
+
+#[test]
 fn a_link_ends_with_what_it_rests_on() {
     let (device, mail) = (|| ResetLinkMaker::Device(id(1)), || ResetLinkMaker::Mail(ADDRESS.to_owned()));
     let operator = || ResetLinkMaker::Operator(user("operator"));

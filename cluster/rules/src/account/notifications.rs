@@ -44,7 +44,7 @@ pub(super) fn decide(
         NotificationOp::Call(call) => apply_call(scope, user, call)?,
         NotificationOp::Read(read) => apply_read(scope, user, read)?,
         NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
-            tried(scope, user, (subject, *seq), reached, *again_after_ms)?;
+            tried(scope, user, (subject, *seq), reached, *again_after_ms, 1)?;
         }
         NotificationOp::Pause(for_ms) => {
             let paused = if *for_ms == 0 { Until::OVER } else { Until(scope.at_ms.saturating_add(*for_ms)) };
@@ -364,6 +364,7 @@ fn tried(
     (subject, seq): (&NotificationSubject, u64),
     reached: &[SessionId],
     again_after_ms: Option<u64>,
+    tries_used: u32,
 ) -> Result<(), StorageError> {
     let Some((due_ms, mut row)) = queued(scope, user, subject)? else { return Ok(()) };
     if row.seq != seq {
@@ -371,7 +372,7 @@ fn tried(
     }
     unqueue(scope, (due_ms, &row))?;
     let Some(after_ms) = again_after_ms else { return Ok(()) };
-    row.tries += 1;
+    row.tries += tries_used;
     row.unless_read = Switch::On;
     let new: Vec<_> = reached.iter().filter(|session| !row.reached.contains(session)).copied().collect();
     row.reached.extend(new);

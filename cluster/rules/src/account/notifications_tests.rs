@@ -213,7 +213,23 @@ fn delivery(entry: &InboxEntry, again_after_ms: Option<u64>) -> NotificationOp {
         reached,
         again_after_ms,
         shown,
+        is_postponed: false,
     }))
+}
+
+#[test]
+fn a_postponement_uses_no_try_and_delays_no_update_of_other_devices() {
+    let mut callee = Callee::with_sessions(1);
+    let waiting = |callee: &Callee| callee.queue().pop().map(|(due_ms, row)| (due_ms, row.tries));
+    callee.tell(NotificationOp::Call(call(5, Reason::Mention, Ring::Now)));
+    let NotificationOp::Delivered(mut postponed) = delivery(&callee.inbox().entries[0], Some(9_000)) else {
+        panic!("no delivery")
+    };
+    postponed.is_postponed = true;
+    callee.tell(NotificationOp::Delivered(postponed));
+    assert_eq!(waiting(&callee), Some((10_000, 0)));
+    callee.tell(NotificationOp::Correct(vec![InboxCorrection::Outdated(Subject::Room(ROOM))]));
+    assert_eq!(waiting(&callee), Some((1_000, 0)));
 }
 
 #[test]

@@ -52,6 +52,14 @@ pub enum AccountLinkOp {
     /// Remove the mail address, if there is one.
     #[serde(rename = "5")]
     RemoveMail,
+    /// The SMTP server has taken the reset link, whose time begins anew. One that has ended stays so. From format 13 on.
+    #[serde(rename = "6")]
+    ResetMailed {
+        #[serde(with = "serde_hash")]
+        hash: [u8; 32],
+        /// For how long it is valid, counted from the command's time.
+        for_ms: u64,
+    },
 }
 
 #[cfg(test)]
@@ -74,6 +82,7 @@ mod tests {
         run(set, &format!("81a13394a161{nines}02a163"));
         run(AccountLinkOp::ConfirmMail { hash }, &format!("81a13491{nines}"));
         run(AccountLinkOp::RemoveMail, "a135");
+        run(AccountLinkOp::ResetMailed { hash, for_ms: 2 }, &format!("81a13692{nines}02"));
         let open = Box::new(AccountOp::CloseSession(session));
         check(AccountOp::LogIn { open, in_use: vec![session] }, &format!("81a33134309281a133{id}91{id}"));
     }

@@ -82,7 +82,10 @@ fn pauses_and_corrections_keep_their_bytes() {
         reached: Vec::new(),
         again_after_ms: Some(7),
         shown,
+        is_postponed: false,
     };
+    let postponed = NotificationDelivery { shown: None, is_postponed: true, ..delivery.clone() };
+    check(NotificationOp::Delivered(Box::new(postponed)), "81a2313597a13601029007c0c3");
     check(NotificationOp::Delivered(Box::new(delivery)), &format!("81a2313596a1360102900793{bytes}0390"));
 }
 

@@ -91,6 +91,9 @@ pub struct NotificationDelivery {
     pub again_after_ms: Option<u64>,
     /// What devices show now; `None`: the same as before.
     pub shown: Option<DeliveredNotification>,
+    /// Whether nothing was sent to the others, so that this is no try. From format 13 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_postponed: bool,
 }
 
 /// A change of the quiet hours.

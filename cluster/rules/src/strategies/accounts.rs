@@ -145,6 +145,7 @@ fn link() -> impl Strategy<Value = AccountLinkOp> {
         }),
         Just(AccountLinkOp::ConfirmMail { hash: secret }),
         Just(AccountLinkOp::RemoveMail),
+        Just(AccountLinkOp::ResetMailed { hash: secret, for_ms }),
     ]
 }
 

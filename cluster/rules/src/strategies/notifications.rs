@@ -59,7 +59,9 @@ fn delivery() -> impl Strategy<Value = NotificationOp> {
     (entry(), reached, prop::option::of(0..500_u64)).prop_map(|(entry, reached, again_after_ms)| {
         let (subject, seq, at_ms) = (entry.subject.clone(), entry.seq, entry.at_ms);
         let shown = Some(DeliveredNotification { entry, edits: 0, devices: reached.clone() });
-        let delivery = NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown };
+        let is_postponed = again_after_ms.is_some_and(|ms| ms < 200);
+        let delivery =
+            NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed };
         NotificationOp::Delivered(Box::new(delivery))
     })
 }

@@ -6,16 +6,18 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use madang_actors::views::{NotificationChange, PageNotification};
 use madang_cluster::ClusterError;
+use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSubject as Subject,
-    PushAddress, PushDevice, PushLanguage, QueuedPushRow, Switch,
+    DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
+    PushLanguage, QueuedPushRow, Switch,
 };
 use madang_rules::command::{NotificationDelivery, NotificationOp};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::causes::Causes;
+use super::destinations::BUSY_PAUSE;
 use super::due::DueNotification;
 use super::metrics::count;
 use super::review::{ReviewScope, is_too_old};
@@ -33,6 +35,10 @@ const REVIEWED_AFTER_MS: u64 = 3_600_000;
 const REVIEWED_WITHIN: Duration = Duration::from_secs(2);
 /// After a longer wait for its turn, a notification is decided again.
 const DECISION_HOLDS: Duration = Duration::from_secs(1);
+/// A postponed notification has its next turn after this time at the latest: another leader may know of no pause.
+const POSTPONED_MAX: Duration = Duration::from_secs(60);
+/// An older notification is not postponed any more, but uses its tries. So a service that never returns leaves no queue.
+const POSTPONED_WITHIN_MS: u64 = 24 * 3_600_000;
 /// How many notifications that have ended a push names to a browser.
 const ENDED_MAX: usize = 8;
 
@@ -43,6 +49,8 @@ struct PushedDevices {
     gone: Vec<SessionId>,
     /// Some may work later; the longest pause that a service asks for.
     again: Option<Duration>,
+    /// To some nothing was sent; the shortest time until one of them may have a place.
+    postponed: Option<Duration>,
 }
 
 impl PushedDevices {
@@ -84,16 +92,23 @@ impl NotificationsShared {
         let on_pages = self.show_on_pages(user, &due, language, badge).await;
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
         let pushes = others.map(|device| (device.session, push((user, &inbox), &due, device, badge)));
-        let is_still_due = async {
-            let now = self.decide_due(&Causes::new(cluster, user, &[]), &row, (&callee, &inbox)).await;
+        let decided_at = Instant::now();
+        // A message that was deleted, edited or read during the wait does not go out. The next turn finds what is left of it.
+        let is_still_due = || async {
+            if decided_at.elapsed() <= DECISION_HOLDS {
+                return true;
+            }
+            let now =
+                Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), &row, (&callee, &inbox))).await;
             now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
         };
-        let mut pushed = Box::pin(self.push_in_turn(row.reason, pushes.collect(), is_still_due)).await;
+        let mut pushed = self.push_to_all(&row, pushes.collect(), is_still_due).await;
         pushed.reached.extend(on_pages);
 
-        let is_over = pushed.again.is_none() || row.tries + 1 >= self.options.tries_max;
+        let is_over = self.next_turn(&row, &pushed).is_none();
         let before = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let devices = match due.change {
+            None if pushed.reached.is_empty() && pushed.postponed.is_some() => None,
             None => Some(row.reached.iter().chain(&pushed.reached).copied().collect()),
             Some(_) => before.filter(|_| is_over).map(|shown| shown.devices.clone()),
         };
@@ -176,49 +191,47 @@ impl NotificationsShared {
         shown
     }
 
-    /// A crowd waits here and not at the push service, so that a message that was deleted, edited or read during the wait
-    /// does not go out. Its next try finds out what is left of it.
-    async fn push_in_turn(
+    async fn push_to_all<F: Future<Output = bool>>(
         &self,
-        reason: NotificationReason,
+        row: &QueuedPushRow,
         pushes: Vec<(SessionId, PushMessage)>,
-        is_still_due: impl Future<Output = bool>,
+        is_still_due: impl Fn() -> F,
     ) -> PushedDevices {
-        if reason != NotificationReason::Everybody || pushes.is_empty() {
-            return self.push_to_all(pushes).await;
-        }
-        let began = Instant::now();
-        let _place = self.crowd_places.acquire().await;
-        if began.elapsed() > DECISION_HOLDS && !is_still_due.await {
-            return PushedDevices::later();
-        }
-        self.push_to_all(pushes).await
-    }
-
-    async fn push_to_all(&self, pushes: Vec<(SessionId, PushMessage)>) -> PushedDevices {
+        let is_still_due = &is_still_due;
         let pushes = pushes.into_iter().map(|(session, push)| async move {
-            if push.address == PushAddress::Page {
-                // It has no other way, and shows what waits when it connects.
-                return (session, PushOutcome::Taken);
-            }
-            let outcome = self.parts.gateway.send(push).await;
-            if outcome == PushOutcome::Taken {
+            let is_page = push.address == PushAddress::Page;
+            let outcome = self.destinations.send(push, is_still_due()).await;
+            if outcome == Ok(PushOutcome::Taken) && !is_page {
                 count(&self.counters.pushed);
             }
             (session, outcome)
         });
-        let mut reached = PushedDevices::default();
+        let may_wait = self.parts.cluster.now_ms().abs_diff(row.at_ms) < POSTPONED_WITHIN_MS;
+        let mut pushed = PushedDevices::default();
         for (session, outcome) in join_all(pushes).await {
             match outcome {
-                PushOutcome::Taken | PushOutcome::Refused { .. } => reached.reached.push(session),
-                PushOutcome::Gone => reached.gone.push(session),
-                PushOutcome::Later { after, .. } => {
-                    reached.again = reached.again.max(Some(after.unwrap_or_default()));
+                Ok(PushOutcome::Taken | PushOutcome::Refused { .. }) => pushed.reached.push(session),
+                Ok(PushOutcome::Gone) => pushed.gone.push(session),
+                Ok(PushOutcome::Later { after, .. }) => {
+                    pushed.again = pushed.again.max(Some(after.unwrap_or_default()));
                 }
-                PushOutcome::Denied { .. } => reached.again = reached.again.max(Some(Duration::ZERO)),
+                Ok(PushOutcome::Denied { .. }) => pushed.again = pushed.again.max(Some(Duration::ZERO)),
+                Err(wait) if may_wait => pushed.postponed = Some(pushed.postponed.unwrap_or(wait).min(wait)),
+                Err(wait) => pushed.again = pushed.again.max(Some(wait)),
             }
         }
-        reached
+        pushed
+    }
+
+    /// How long until the notification's next turn; `None`: it has none.
+    fn next_turn(&self, row: &QueuedPushRow, pushed: &PushedDevices) -> Option<Duration> {
+        let Some(after) = pushed.again else {
+            // The queue takes a longer wait than `later` for the stamp of a wrong clock.
+            return Some(pushed.postponed?.min(self.options.later.clamp(BUSY_PAUSE, POSTPONED_MAX)));
+        };
+        let tries = row.tries + 1;
+        (tries < self.options.tries_max || pushed.postponed.is_some())
+            .then(|| pause_after(tries).max(after.min(PAUSE_MAX)))
     }
 
     /// Counts a try that has failed or ended in a panic, so that it is not repeated for ever.
@@ -229,28 +242,24 @@ impl NotificationsShared {
     async fn finish(
         &self,
         row: &QueuedPushRow,
-        reached: PushedDevices,
+        pushed: PushedDevices,
         shown: Option<DeliveredNotification>,
     ) -> Result<(), ClusterError> {
-        let PushedDevices { reached, gone, again } = reached;
+        let again_after_ms =
+            self.next_turn(row, &pushed).and_then(|wait| u64::try_from(wait.as_millis()).ok());
+        let PushedDevices { reached, gone, again, postponed } = pushed;
         if !gone.is_empty() {
             self.change(&row.user, NotificationOp::RemoveDevices(gone)).await?;
         }
-        let tries = row.tries + 1;
-        let again_after_ms = match again {
-            Some(_) if tries >= self.options.tries_max => {
-                count(&self.counters.given_up);
-                None
-            }
-            Some(after) => {
-                count(&self.counters.retried);
-                u64::try_from(pause_after(tries).max(after.min(PAUSE_MAX)).as_millis()).ok()
-            }
-            None => None,
-        };
+        if again.is_some() {
+            count(if again_after_ms.is_some() { &self.counters.retried } else { &self.counters.given_up });
+        }
+        let is_postponed =
+            again.is_none() && postponed.is_some() && self.parts.cluster.supports(Since::PostponedPushes);
         let (subject, seq, at_ms) = (row.subject.clone(), row.seq, row.at_ms);
         let op = if self.corrects() {
-            let delivery = NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown };
+            let delivery =
+                NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed };
             NotificationOp::Delivered(Box::new(delivery))
         } else {
             NotificationOp::Tried { subject, seq, reached, again_after_ms }

@@ -15,9 +15,23 @@ pub trait PushGateway: Send + Sync + 'static {
     /// Checks an address when a device registers it. Errors: a sentence for the client.
     fn check(&self, address: &PushAddress) -> Result<(), String>;
 
-    /// Sends one notification to one device, once. It answers within a limited time and logs failures; the caller
-    /// repeats.
+    /// The service behind a browser's endpoint.
+    fn web_host(&self, endpoint: &str) -> WebPushHost {
+        WebPushHost::Other(endpoint.to_owned())
+    }
+
+    /// Sends one notification to one device, once and without waiting for others. It answers within a limited time and
+    /// logs failures; the caller limits the requests in flight, and repeats.
     fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome>;
+}
+
+/// The origin of a service for Web Push.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum WebPushHost {
+    /// That of a common browser.
+    Common(String),
+    /// One that any user may run.
+    Other(String),
 }
 
 /// The ways that the settings allow.
@@ -86,7 +100,7 @@ pub enum PushOutcome {
     Gone,
     /// It may work later.
     Later {
-        /// How long the service asks to wait.
+        /// How long the service asks the sender to wait; `None`: only this request has failed.
         after: Option<Duration>,
         /// For the log.
         why: String,

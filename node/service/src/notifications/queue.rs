@@ -28,8 +28,8 @@ use super::queue_cursor::{QueueCursor, REWOUND_EVERY};
 const LOOK_AGAIN_AFTER: Duration = REWOUND_EVERY;
 /// The shortest wait for a notification that is not due yet, so that one read finds many.
 const WAIT_MIN: Duration = Duration::from_millis(50);
-/// Notifications that are under way at the same time. Each shard has its [`shard_share`].
-const AT_ONCE: usize = 1_024;
+/// The lowest and the highest limit for notifications under way. Each shard has its [`shard_share`].
+const AT_ONCE: (usize, usize) = (1_024, 8_192);
 /// So many more may be under way if they go first. Each shard has its [`shard_share`].
 const FIRST_AT_ONCE: usize = 256;
 /// The most keys of a shard that go first.
@@ -173,7 +173,9 @@ impl NotificationsShared {
     }
 
     fn pushes_at_once(&self) -> usize {
-        shard_share(AT_ONCE, self.parts.cluster.slots().shards())
+        // The queue is read when half are done, and the other half must still fill a service's window.
+        let at_once = (2 * self.options.requests_max).clamp(AT_ONCE.0, AT_ONCE.1);
+        shard_share(at_once, self.parts.cluster.slots().shards())
     }
 
     /// Starts what goes first, and then what the queue has, if there is a reason to read it.
@@ -252,6 +254,7 @@ impl NotificationsShared {
                 .iter()
                 .map(|(due_ms, row)| row.at_ms.max(*due_ms))
                 .filter(|at_ms| *at_ms <= now_ms)
+                .chain(self.destinations.oldest_held_ms().filter(|_| !queue.is_empty()))
                 .min();
             self.counters.note_oldest(shard, NotificationStage::Deliveries, oldest);
             running.was_ahead = !queue.is_empty() && cluster.was_clock_ahead(shard)?;

@@ -31,7 +31,7 @@ section! {
         /// How many reset links one node sends to one address per hour. The same limit applies to the links that confirm
         /// an address, both for each address and for each user who asks. 0: no limit.
         per_address_per_hour: u32 = 5, number("mails per hour", 0, 1_000_000), Restart, Cluster;
-        /// How many mails may wait on one node. Further requests fail with `overloaded`.
+        /// How many mails may wait on one node, for their first try or another. Further requests fail with `overloaded`.
         queue_max: usize = 1_000, number("mails", 1, 1_000_000), Restart, Machine;
         /// The time limit for handing one mail to the SMTP server.
         timeout_ms: u64 = 30_000, number("milliseconds", 100, 600_000), Restart, With("mail.host");

@@ -50,11 +50,11 @@ section! {
         webhook_url: String = String::new(), ValueShape::Text("address"), Restart, Cluster;
         /// A file that contains the webhook's secret: `whsec_`, followed by 24 to 64 bytes in base64.
         webhook_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, With("push.webhook_url");
-        /// The timeout of one request to a push service.
+        /// The timeout of one request to a push service. The wait for other requests is not part of it.
         timeout_ms: u64 = 10_000, number("milliseconds", 100, 60_000), Restart, Cluster;
         /// The maximum number of concurrent requests. It applies separately to Web Push, FCM, APNs and the webhook.
-        /// Further requests wait for up to `timeout_ms`. Web Push services other than those of Chrome, Firefox, Safari
-        /// and Edge may together use a quarter of it.
-        concurrency_max: usize = 64, number("attempts", 1, 10_000), Restart, Machine;
+        /// A service begins with up to 64, and gets more if its latency needs them. Web Push services other than those of
+        /// Chrome, Firefox, Safari and Edge may together use a quarter of it, up to 64.
+        concurrency_max: usize = 1_024, number("attempts", 1, 10_000), Restart, Machine;
     }
 }

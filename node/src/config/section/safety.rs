@@ -28,7 +28,7 @@ section! {
         /// The URL (http or https) of a moderation hook, which must approve each message, name, title, topic and
         /// status. See docs/api/staff.md#content-filter. Empty: no hook.
         hook_url: String = String::new(), ValueShape::Text("address"), Restart, Rule(Given);
-        /// How long the moderation hook may take to respond.
+        /// How long the moderation hook may take to respond, from the moment at which the request is sent.
         hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart, Cluster;
         /// The maximum number of concurrent requests to the moderation hook. Further ones wait for up to
         /// `hook_timeout_ms`. One user may have half of them.

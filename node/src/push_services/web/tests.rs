@@ -152,8 +152,12 @@ fn the_services_of_common_browsers_are_known() {
         ("https://evilfcm.googleapis.com/a", false),
         ("push.apple.com", false),
     ] {
-        assert_eq!(is_common(endpoint), expected, "{endpoint}");
+        assert_eq!(matches!(host(endpoint), WebPushHost::Common(_)), expected, "{endpoint}");
     }
+    assert_eq!(
+        host("https://Push.example.org:443/a"),
+        WebPushHost::Other("https://push.example.org".to_owned())
+    );
 }
 
 #[test]

@@ -31,8 +31,9 @@ pub(super) struct KeepsMail;
 impl Overrides for KeepsMail {
     fn mail_sink(&self) -> Option<MailSink> {
         Some(Arc::new(|mail: &OutgoingMail| {
-            let (OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _)) = mail else { return };
+            let (OutgoingMail::Confirm(link, _) | OutgoingMail::Reset(link, _)) = mail else { return Ok(()) };
             MAILED.lock().unwrap().insert(link.address.clone(), link.code.clone());
+            Ok(())
         }))
     }
 }

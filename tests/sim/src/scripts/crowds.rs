@@ -17,6 +17,8 @@ use crate::script::{Script, SimCluster, millis, request, say, secs};
 
 /// More than are queued with the event, and more than twice as many as one of eight shards has under way.
 const MEMBERS: usize = 280;
+/// With this `push.concurrency_max`, that is 128.
+const REQUESTS_MAX: usize = 64;
 const SIGN_UPS_AT_ONCE: usize = 20;
 /// The shard of the room and of all members.
 const HOME: ShardId = ShardId(0);
@@ -26,6 +28,7 @@ scripts![
     a_new_leader_notifies_the_rest_of_a_crowd,
     a_crowd_is_notified_although_its_shard_is_split,
     a_direct_message_passes_a_crowd,
+    a_crowd_waits_for_a_paused_service_without_a_try_and_holds_up_no_other,
     a_deleted_message_does_not_reach_the_rest_of_a_crowd,
 ];
 
@@ -73,7 +76,7 @@ impl PhoneRoom {
     }
 }
 
-async fn subscribe(person: &Person, url: &str) {
+pub(super) async fn subscribe(person: &Person, url: &str) {
     let phone = json!({ "type": "webhook", "address": person.user });
     request(person, url, Method::POST, "/v1/me/push", phone).await.expect("a subscription");
 }
@@ -95,7 +98,7 @@ fn a_crowd_is_notified_with_few_commands() -> Script {
 }
 
 fn a_new_leader_notifies_the_rest_of_a_crowd() -> Script {
-    Script::nodes(3).shards(8).run(async |cluster| {
+    Script::nodes(3).shards(8).set("push.concurrency_max", REQUESTS_MAX).run(async |cluster| {
         let crowd = PhoneRoom::new(cluster).await;
         let leader = cluster.leader_of(HOME).await;
         crowd.mention_everybody(secs(2)).await;
@@ -125,7 +128,7 @@ fn a_crowd_is_notified_although_its_shard_is_split() -> Script {
 }
 
 fn a_direct_message_passes_a_crowd() -> Script {
-    Script::nodes(1).shards(8).run(async |cluster| {
+    Script::nodes(1).shards(8).set("push.concurrency_max", REQUESTS_MAX).run(async |cluster| {
         let (crowd, url) = (PhoneRoom::new(cluster).await, cluster.any().url());
         let jun = cluster.person_in("jun", |shard| shard == HOME).await;
         subscribe(&jun, &url).await;
@@ -152,5 +155,26 @@ fn a_deleted_message_does_not_reach_the_rest_of_a_crowd() -> Script {
         sleep(secs(30)).await;
         let reached: BTreeSet<String> = cluster.notified().into_iter().collect();
         assert!((1..MEMBERS / 2).contains(&reached.len()), "{} phones got the text", reached.len());
+    })
+}
+
+fn a_crowd_waits_for_a_paused_service_without_a_try_and_holds_up_no_other() -> Script {
+    let setup = Script::nodes(1).shards(8).set("push.concurrency_max", 1).set("notifications.tries_max", 3);
+    setup.set("notifications.later_ms", 10_000).run(async |cluster| {
+        let (crowd, url) = (PhoneRoom::new(cluster).await, cluster.any().url());
+        let zoe = cluster.person_in("zoe", |shard| shard == HOME).await;
+        zoe.join(&url, &crowd.room).await;
+        let android = json!({ "type": "fcm", "token": "android" });
+        request(&zoe, &url, Method::POST, "/v1/me/push", android).await.expect("a subscription");
+        cluster.refuse_pushes_for(secs(35));
+        crowd.mention_everybody(millis(5)).await;
+        sleep(secs(5)).await;
+        assert_eq!(cluster.notified(), [zoe.user], "the last member has another service");
+        sleep(secs(28)).await;
+        assert_eq!(cluster.push_requests().refused, 1, "requests during the pause");
+        // The first notification after the pause is refused too, and must still have a try left.
+        cluster.refuse_pushes_for(secs(4));
+        sleep(secs(20)).await;
+        assert_eq!((cluster.push_requests().refused, cluster.notified().len()), (2, MEMBERS + 1));
     })
 }

@@ -79,8 +79,10 @@ fn queue_update(
             };
             save_queued(scope, now_ms, &row)
         }
-        // The pause for a device that fails must not leave the words on the others.
-        Some((due_ms, row)) if !row.is_update && row.tries > 0 && due_ms > now_ms => {
+        // The pause for a device that fails or waits must not leave the words on the others.
+        Some((due_ms, row))
+            if !row.is_update && (row.tries > 0 || !row.reached.is_empty()) && due_ms > now_ms =>
+        {
             unqueue(scope, (due_ms, &row))?;
             save_queued(scope, now_ms, &row)
         }
@@ -94,7 +96,7 @@ pub(super) fn delivered(
     user: &UserId,
     delivery: &NotificationDelivery,
 ) -> Result<(), StorageError> {
-    let NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown } = delivery;
+    let NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed } = delivery;
     if let Some(shown) = shown {
         let mut inbox = load_inbox(scope, user)?;
         inbox.delivered.retain(|known| known.entry.subject != shown.entry.subject);
@@ -106,7 +108,7 @@ pub(super) fn delivered(
         scope.rows.save(table::INBOX, user, &inbox)?;
     }
     if queued(scope, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {
-        tried(scope, user, (subject, *seq), reached, *again_after_ms)?;
+        tried(scope, user, (subject, *seq), reached, *again_after_ms, u32::from(!*is_postponed))?;
     }
     Ok(())
 }

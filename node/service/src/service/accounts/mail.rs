@@ -103,11 +103,16 @@ impl Service {
         Ok(users)
     }
 
-    /// Makes a reset link that is to be sent to a user's confirmed address. `None`: the user's present link stays.
+    /// Makes a reset link that is to be sent to a user's confirmed address. `None`: the user's present link stays, or
+    /// `admit` does not agree.
     ///
     /// A link that is made between the read and the command is replaced. That gives nobody access, and it can be made again.
-    pub async fn reset_link_by_mail(&self, user: UserId) -> Result<Option<MailedLink>, ServiceError> {
-        if self.keeps_reset_link(&user).await? {
+    pub async fn reset_link_by_mail(
+        &self,
+        user: UserId,
+        admit: impl FnOnce() -> bool,
+    ) -> Result<Option<MailedLink>, ServiceError> {
+        if self.keeps_reset_link(&user).await? || !admit() {
             return Ok(None);
         }
         let mail = self.readers().of_user(&user).await?.mail(&user).await?;

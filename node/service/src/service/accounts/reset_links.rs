@@ -20,6 +20,8 @@ use crate::validity::current;
 
 /// For how long a link is valid that a user has asked for.
 const OWN_LINK_MS: u64 = 3_600_000;
+/// The same until the SMTP server has taken its mail. The shorter time is what marks such a link.
+const UNSENT_LINK_MS: u64 = 50 * 60_000;
 /// The same for one of an admin or an operator, who has to get it to the user first.
 const STAFF_LINK_MS: u64 = 24 * 3_600_000;
 /// For how long a mailed link is not replaced by another. Less than it is valid, because the mail may be lost.
@@ -62,7 +64,22 @@ impl Service {
     pub(super) async fn keeps_reset_link(&self, user: &UserId) -> Result<bool, ServiceError> {
         let Some(reset) = self.usable_reset_link(user, None).await? else { return Ok(false) };
         let is_mailed = matches!(reset.maker, ResetLinkMaker::Mail(_));
-        Ok(!is_mailed || self.now_ms().abs_diff(reset.link.made_ms) < MAILED_KEPT_MS)
+        let was_taken = reset.link.for_ms != UNSENT_LINK_MS;
+        Ok(!is_mailed || (was_taken && self.now_ms().abs_diff(reset.link.made_ms) < MAILED_KEPT_MS))
+    }
+
+    /// The SMTP server has taken the mail with this link. From now on it holds the next one back.
+    pub async fn reset_link_was_mailed(&self, link: &str) -> Result<(), ServiceError> {
+        let code = AccountLinkCode::parse(link).filter(|_| self.0.cluster.supports(Since::RetriedMail));
+        let Some(code) = code else { return Ok(()) };
+        let op = AccountLinkOp::ResetMailed { hash: code.hash(), for_ms: OWN_LINK_MS };
+        self.change_user(&code.user, AccountOp::Link(op)).await
+    }
+
+    /// Whether a link is known to be valid no longer.
+    pub async fn has_reset_link_ended(&self, link: &str) -> bool {
+        let Some(code) = AccountLinkCode::parse(link) else { return true };
+        matches!(self.usable_reset_link(&code.user, Some(code.hash())).await, Ok(None))
     }
 
     /// Replaces a user's reset link. The caller has checked the maker's right.
@@ -73,7 +90,11 @@ impl Service {
     ) -> Result<NewResetLink, ServiceError> {
         self.check_format(Since::ResetLinks)?;
         let code = AccountLinkCode::new(user.clone());
-        let for_ms = if maker.staff().is_some() { STAFF_LINK_MS } else { OWN_LINK_MS };
+        let for_ms = match maker {
+            ResetLinkMaker::Admin { .. } | ResetLinkMaker::Operator(_) => STAFF_LINK_MS,
+            ResetLinkMaker::Mail(_) if self.0.cluster.supports(Since::RetriedMail) => UNSENT_LINK_MS,
+            ResetLinkMaker::Mail(_) | ResetLinkMaker::Device(_) => OWN_LINK_MS,
+        };
         let expires_ms = self.now_ms().saturating_add(for_ms);
         let op = AccountLinkOp::MakeReset { hash: code.hash(), for_ms, maker };
         self.change_user(user, AccountOp::Link(op)).await?;

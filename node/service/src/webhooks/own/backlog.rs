@@ -10,6 +10,7 @@ use madang_actors::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use tokio::time::Instant;
 
+use crate::destination::{RequestEnd, SendWindow, WindowLimits};
 use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after, with_jitter};
 
 /// The rooms in which one webhook has a turn at the same time. Each shard has its [`shard_share`].
@@ -37,24 +38,15 @@ pub(super) enum WebhookTurnEnd {
 /// At most one entry for each webhook and room.
 pub(super) struct WebhookBacklog {
     owners: BTreeMap<UserId, OwnerBacklog>,
-    rooms_at_once: usize,
+    limits: WindowLimits,
 }
 
-#[derive(Default)]
 struct OwnerBacklog {
     rooms: BTreeMap<RoomId, WaitingRoom>,
     /// The rooms that have no turn now, by when it comes.
     due: BTreeSet<(Instant, RoomId)>,
-    /// `None`: the receiver has asked for no pause.
-    throttle: Option<WebhookThrottle>,
-}
-
-#[derive(Clone, Copy)]
-struct WebhookThrottle {
-    /// No turn begins before.
-    until: Instant,
-    /// The turns that may run at the same time.
-    at_once: usize,
+    /// Counts turns.
+    window: SendWindow,
 }
 
 #[derive(Clone, Copy)]
@@ -78,7 +70,7 @@ enum TurnState {
 impl WebhookBacklog {
     /// For one of so many shards.
     pub(super) fn new(shards: u16) -> Self {
-        Self { owners: BTreeMap::new(), rooms_at_once: shard_share(ROOMS_AT_ONCE, shards) }
+        Self { owners: BTreeMap::new(), limits: WindowLimits::fixed(shard_share(ROOMS_AT_ONCE, shards)) }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -87,7 +79,11 @@ impl WebhookBacklog {
 
     /// A room has new events. The pause after a failure goes on.
     pub(super) fn wake(&mut self, owner: &UserId, room: RoomId, now: Instant) {
-        let backlog = self.owners.entry(owner.clone()).or_default();
+        let backlog = self.owners.entry(owner.clone()).or_insert_with(|| OwnerBacklog {
+            rooms: BTreeMap::new(),
+            due: BTreeSet::new(),
+            window: SendWindow::new(self.limits),
+        });
         match backlog.rooms.get(&room).copied() {
             None => backlog.put(room, 0, TurnState::Due(now)),
             Some(WaitingRoom { failures, turn }) => match turn {
@@ -101,7 +97,7 @@ impl WebhookBacklog {
     /// Ends all pauses of a webhook: it has a new address.
     pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
         if let Some(backlog) = self.owners.get_mut(owner) {
-            backlog.throttle = None;
+            backlog.window = SendWindow::new(self.limits);
             backlog.hurry(now);
         }
     }
@@ -110,7 +106,7 @@ impl WebhookBacklog {
     pub(super) fn begin(&mut self, now: Instant) -> Vec<(UserId, RoomId)> {
         let mut begun = Vec::new();
         for (owner, backlog) in &mut self.owners {
-            while let Some((_, room)) = backlog.next(self.rooms_at_once).filter(|(at, _)| *at <= now) {
+            while let Some((_, room)) = backlog.next().filter(|(at, _)| *at <= now) {
                 backlog.put(room, backlog.failures(room), TurnState::Running);
                 begun.push((owner.clone(), room));
             }
@@ -120,7 +116,7 @@ impl WebhookBacklog {
 
     /// When the next turn begins, unless one ends or an event comes before.
     pub(super) fn next_at(&self) -> Option<Instant> {
-        self.owners.values().filter_map(|backlog| backlog.next(self.rooms_at_once)).map(|(at, _)| at).min()
+        self.owners.values().filter_map(|backlog| backlog.next()).map(|(at, _)| at).min()
     }
 
     pub(super) fn end(&mut self, owner: &UserId, room: RoomId, end: WebhookTurnEnd, now: Instant) {
@@ -138,19 +134,18 @@ impl WebhookBacklog {
                     // The receiver is back.
                     backlog.hurry(now);
                 }
-                if let Some(throttle) = backlog.throttle.as_mut().filter(|throttle| throttle.until <= now) {
-                    throttle.at_once = throttle.at_once.saturating_add(1);
-                }
+                // A fixed window does not depend on how long it took.
+                backlog.window.end(RequestEnd::Responded, (Duration::ZERO, 1), now);
                 backlog.put(room, 0, TurnState::Due(now));
             }
             (WebhookTurnEnd::Failed(wait), _) => {
                 if !wait.is_zero() {
-                    backlog.pause(now + with_jitter(wait, room));
+                    backlog.window.pause(now + with_jitter(wait, room));
                 }
                 backlog.put(room, more, TurnState::Due(now + pause));
             }
             (WebhookTurnEnd::Paused(wait), _) => {
-                backlog.pause(now + wait);
+                backlog.window.pause(now + wait);
                 backlog.put(room, failures, TurnState::Due(now));
             }
             (WebhookTurnEnd::Held, _) => backlog.put(room, more, TurnState::Held(now + pause)),
@@ -166,19 +161,9 @@ impl WebhookBacklog {
 
 impl OwnerBacklog {
     /// The room whose turn is next, if one more may run.
-    fn next(&self, rooms_at_once: usize) -> Option<(Instant, RoomId)> {
+    fn next(&self) -> Option<(Instant, RoomId)> {
         let (at, room) = *self.due.first()?;
-        let (at, at_once) = match self.throttle {
-            Some(WebhookThrottle { until, at_once }) => (at.max(until), at_once.min(rooms_at_once)),
-            None => (at, rooms_at_once),
-        };
-        (self.rooms.len() < self.due.len() + at_once).then_some((at, room))
-    }
-
-    /// A longer pause goes on.
-    fn pause(&mut self, until: Instant) {
-        let until = self.throttle.map_or(until, |before| before.until.max(until));
-        self.throttle = Some(WebhookThrottle { until, at_once: 1 });
+        (self.rooms.len() < self.due.len() + self.window.size()).then_some((self.window.open_at(at), room))
     }
 
     fn failures(&self, room: RoomId) -> u32 {

@@ -1,0 +1,130 @@
+//! The rule for requests that leave the cluster: to push services, webhooks, the moderation hook, mail and the bucket.
+//!
+//! A request first waits for a place at its destination. Its timeout begins afterwards, and one that finds no place was not
+//! tried. `window` decides how many places there are: more for a slow destination, and none while it has asked for a pause.
+//! Each node has its own windows, in memory. The sender bounds how many requests wait, and decides what is repeated.
+
+mod window;
+
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::{Notify, Semaphore};
+use tokio::time::{Instant, sleep, timeout_at};
+
+pub(crate) use window::SendWindow;
+pub use window::{RequestEnd, WindowLimits};
+
+/// A service outside the cluster.
+pub struct Destination {
+    load: Mutex<DestinationLoad>,
+    /// Held by the request that is next. Never closed.
+    line: Semaphore,
+    /// Held by the one request of a crowd that stands in `line`. Never closed.
+    crowd: Semaphore,
+    /// Wakes the request that is next.
+    ended: Notify,
+}
+
+struct DestinationLoad {
+    window: SendWindow,
+    in_flight: usize,
+}
+
+/// The right to send one request. Dropping it gives it back.
+pub struct RequestPlace<'d> {
+    destination: &'d Destination,
+    /// The requests in flight, with this one.
+    in_flight: usize,
+}
+
+impl Destination {
+    /// One of which nothing is known yet.
+    pub fn new(limits: WindowLimits) -> Self {
+        let load = Mutex::new(DestinationLoad { window: SendWindow::new(limits), in_flight: 0 });
+        Self { load, line: Semaphore::new(1), crowd: Semaphore::new(1), ended: Notify::new() }
+    }
+
+    /// Waits for a place, in the order of arrival. `None`: there is none `until` then, which a longer pause shows at once.
+    pub async fn place(&self, until: Instant) -> Option<RequestPlace<'_>> {
+        let in_line = async {
+            let _next = self.line.acquire().await;
+            loop {
+                match self.try_place() {
+                    Ok(place) => return Some(place),
+                    Err(Duration::ZERO) => self.ended.notified().await,
+                    Err(pause) if Instant::now() + pause > until => return None,
+                    Err(pause) => sleep(pause).await,
+                }
+            }
+        };
+        timeout_at(until, in_line).await.ok()?
+    }
+
+    /// The same for one of very many requests, which others may pass.
+    pub(crate) async fn place_in_crowd(&self, until: Instant) -> Option<RequestPlace<'_>> {
+        let _in_line = timeout_at(until, self.crowd.acquire()).await.ok()?;
+        self.place(until).await
+    }
+
+    /// What is left of its pause.
+    pub(crate) fn paused_for(&self) -> Duration {
+        let now = Instant::now();
+        self.load.lock().window.open_at(now) - now
+    }
+
+    /// Errors: what is left of the pause; zero: all places are taken.
+    fn try_place(&self) -> Result<RequestPlace<'_>, Duration> {
+        let (mut load, now) = (self.load.lock(), Instant::now());
+        let pause = load.window.open_at(now) - now;
+        if !pause.is_zero() || load.in_flight >= load.window.size() {
+            return Err(pause);
+        }
+        load.in_flight += 1;
+        Ok(RequestPlace { destination: self, in_flight: load.in_flight })
+    }
+}
+
+impl RequestPlace<'_> {
+    /// Makes the request, which has a timeout of its own, and tells the window how it has ended.
+    pub async fn send<'u, T>(
+        self,
+        request: impl Future<Output = T>,
+        end_of: impl FnOnce(&T) -> RequestEnd<'u>,
+    ) -> T {
+        let left_at = Instant::now();
+        let result = request.await;
+        let (end, now) = (end_of(&result), Instant::now());
+        self.destination.load.lock().window.end(end, (now - left_at, self.in_flight), now);
+        result
+    }
+}
+
+impl Drop for RequestPlace<'_> {
+    fn drop(&mut self) {
+        self.destination.load.lock().in_flight -= 1;
+        self.destination.ended.notify_one();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_request_waits_for_one_of_a_crowd_at_most() {
+        let (to, until) =
+            (Destination::new(WindowLimits::fixed(1)), Instant::now() + Duration::from_secs(3_600));
+        let mut held = to.place(until).await;
+        let of_crowd = || to.place_in_crowd(until).boxed();
+        let mut waiting = [of_crowd(), of_crowd(), of_crowd(), to.place(until).boxed()];
+        assert!(waiting.iter_mut().all(|request| request.as_mut().now_or_never().is_none()));
+        for next in [0, 3, 1, 2] {
+            drop(held);
+            held = waiting[next].as_mut().now_or_never().unwrap();
+        }
+        assert!(held.is_some());
+    }
+}

@@ -1,0 +1,235 @@
+//! The push services as destinations: FCM, APNs, the webhook, and each host of Web Push.
+//!
+//! A notification waits in memory only for a limited time, and not through a long pause. It then goes back to the stored
+//! queue, so that a service that is slow or paused leaves the memory to the others.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_model::row::{NotificationReason, PushAddress};
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout_at};
+
+use super::delivery::PAUSE_MAX;
+use super::{PushGateway, PushMessage, PushOutcome, WebPushHost};
+use crate::destination::{Destination, RequestEnd, WindowLimits};
+
+/// The requests in flight to a service of which nothing is known.
+const FIRST_IN_FLIGHT: usize = 64;
+/// The hosts that users may run share one of so many requests of Web Push, up to [`FIRST_IN_FLIGHT`]: each may need a socket.
+const OTHERS_SHARE: usize = 4;
+/// With so many destinations, those that are not in use are forgotten.
+const KNOWN_MAX: usize = 4_096;
+/// For how long a notification is postponed that has found all places taken.
+pub(super) const BUSY_PAUSE: Duration = Duration::from_secs(5);
+/// For so long a postponed notification counts as backlog. It has had its next turn by then.
+const HELD_FOR: Duration = Duration::from_secs(90);
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum PushServiceKey {
+    Fcm,
+    Apns,
+    Webhook,
+    Web(WebPushHost),
+}
+
+impl PushServiceKey {
+    fn is_of_users(&self) -> bool {
+        matches!(self, Self::Web(WebPushHost::Other(_)))
+    }
+}
+
+/// The push services of a node.
+pub(super) struct PushDestinations {
+    gateway: Arc<dyn PushGateway>,
+    limits: WindowLimits,
+    known: Mutex<BTreeMap<PushServiceKey, Arc<Destination>>>,
+    /// The requests that all hosts of Web Push may have together. Never closed.
+    web: Semaphore,
+    /// The same for those that users may run.
+    others: Semaphore,
+    /// The time of the oldest notification that was postponed, and until when that counts.
+    held: Mutex<Option<(u64, Instant)>>,
+}
+
+impl PushDestinations {
+    pub(super) fn new(gateway: Arc<dyn PushGateway>, max: usize, timeout: Duration) -> Self {
+        Self {
+            gateway,
+            limits: WindowLimits { first: FIRST_IN_FLIGHT, max, timeout },
+            known: Mutex::default(),
+            web: Semaphore::new(max),
+            others: Semaphore::new((max / OTHERS_SHARE).clamp(1, FIRST_IN_FLIGHT)),
+            held: Mutex::default(),
+        }
+    }
+
+    /// Waits for a place, and sends the notification if it then `is_still_due`. Errors: nothing was sent, and it should
+    /// come again after this time.
+    pub(super) async fn send(
+        &self,
+        push: PushMessage,
+        is_still_due: impl Future<Output = bool>,
+    ) -> Result<PushOutcome, Duration> {
+        let key = match &push.address {
+            // It has no other way, and shows what waits when it connects.
+            PushAddress::Page => return Ok(PushOutcome::Taken),
+            PushAddress::Fcm(_) => PushServiceKey::Fcm,
+            PushAddress::Apns(_) => PushServiceKey::Apns,
+            PushAddress::Webhook(_) => PushServiceKey::Webhook,
+            PushAddress::Web { endpoint, .. } => PushServiceKey::Web(self.gateway.web_host(endpoint)),
+        };
+        let (destination, until) = (self.destination(&key), Instant::now() + self.limits.timeout);
+        let place = match push.reason {
+            NotificationReason::Everybody => destination.place_in_crowd(until).await,
+            _ => destination.place(until).await,
+        };
+        let postpone = || self.postpone(&key, &destination, push.at_ms);
+        let place = place.ok_or_else(postpone)?;
+        let shares = async {
+            let of_others = if key.is_of_users() { Some(self.others.acquire().await) } else { None };
+            (
+                of_others,
+                if matches!(key, PushServiceKey::Web(_)) { Some(self.web.acquire().await) } else { None },
+            )
+        };
+        let _shares = timeout_at(until, shares).await.map_err(|_| postpone())?;
+        if !is_still_due.await {
+            return Err(Duration::ZERO);
+        }
+        if !destination.paused_for().is_zero() {
+            return Err(postpone());
+        }
+        let user = push.to.clone();
+        let sent = place.send(self.gateway.send(push), |outcome| match outcome {
+            PushOutcome::Taken | PushOutcome::Gone | PushOutcome::Refused { .. } => RequestEnd::Responded,
+            PushOutcome::Later { after: None, .. } | PushOutcome::Denied { .. } => RequestEnd::Failed,
+            PushOutcome::Later { after: Some(pause), .. } => match key {
+                PushServiceKey::Apns | PushServiceKey::Webhook => RequestEnd::Later(PAUSE_MAX.min(*pause)),
+                // They say the same of one device that gets too much, which any user can cause.
+                PushServiceKey::Fcm | PushServiceKey::Web(_) => {
+                    RequestEnd::LaterFor(&user, PAUSE_MAX.min(*pause))
+                }
+            },
+        });
+        Ok(sent.await)
+    }
+
+    /// The time of the oldest notification that waits for its service, milliseconds since the epoch.
+    pub(super) fn oldest_held_ms(&self) -> Option<u64> {
+        self.held.lock().filter(|(_, until)| Instant::now() < *until).map(|(at_ms, _)| at_ms)
+    }
+
+    /// A host that a user runs causes no backlog: no operator could end it.
+    fn postpone(&self, key: &PushServiceKey, destination: &Destination, at_ms: u64) -> Duration {
+        if !key.is_of_users() && self.oldest_held_ms().is_none_or(|oldest_ms| at_ms <= oldest_ms) {
+            *self.held.lock() = Some((at_ms, Instant::now() + HELD_FOR));
+        }
+        destination.paused_for().max(BUSY_PAUSE)
+    }
+
+    fn destination(&self, key: &PushServiceKey) -> Arc<Destination> {
+        let mut known = self.known.lock();
+        if let Some(destination) = known.get(key) {
+            return Arc::clone(destination);
+        }
+        if known.len() >= KNOWN_MAX {
+            known.retain(|key, to| {
+                Arc::strong_count(to) > 1 || !(key.is_of_users() || to.paused_for().is_zero())
+            });
+        }
+        Arc::clone(known.entry(key.clone()).or_insert_with(|| Arc::new(Destination::new(self.limits))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::{pending, ready};
+
+    use futures_util::FutureExt;
+    use futures_util::future::{BoxFuture, join_all};
+    use madang_model::row::PushLanguage;
+
+    use super::*;
+    use crate::notifications::{PushText, PushWays};
+    use crate::test_values::user;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    /// Hosts that do what their names say. Counts their requests.
+    #[derive(Default)]
+    struct NamedHosts(Mutex<usize>);
+
+    impl PushGateway for NamedHosts {
+        fn ways(&self) -> PushWays {
+            PushWays::default()
+        }
+
+        fn check(&self, _: &PushAddress) -> Result<(), String> {
+            Ok(())
+        }
+
+        fn web_host(&self, endpoint: &str) -> WebPushHost {
+            if endpoint == "common" {
+                WebPushHost::Common(endpoint.into())
+            } else {
+                WebPushHost::Other(endpoint.into())
+            }
+        }
+
+        fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
+            *self.0.lock() += 1;
+            match push.id.as_str() {
+                "busy" => ready(PushOutcome::Later { after: Some(10 * MINUTE), why: String::new() }).boxed(),
+                "silent" | "mute" => pending().boxed(),
+                _ => ready(PushOutcome::Taken).boxed(),
+            }
+        }
+    }
+
+    async fn send(to: &PushDestinations, host: &str, name: &str) -> Result<PushOutcome, Duration> {
+        let none = String::new;
+        let push = PushMessage {
+            address: PushAddress::Web { endpoint: host.to_owned(), p256dh: none(), auth: none() },
+            to: user(name),
+            id: host.to_owned(),
+            tag: none(),
+            text: PushText { title: none(), body: none(), language: PushLanguage::default() },
+            reason: NotificationReason::Direct,
+            room: None,
+            seq: None,
+            thread: None,
+            path: none(),
+            badge: 0,
+            at_ms: 1,
+            change: None,
+            ended: Vec::new(),
+        };
+        to.send(push, ready(true)).await
+    }
+
+    #[tokio::test]
+    async fn a_host_of_web_push_pauses_only_itself() {
+        let to = PushDestinations::new(Arc::new(NamedHosts::default()), 8, MINUTE);
+        for name in ["eve", "eve", "jun", "mia", "minji", "sora"] {
+            assert!(matches!(send(&to, "busy", name).await, Ok(PushOutcome::Later { .. })), "{name}");
+        }
+        assert!(send(&to, "busy", "hana").await.is_err_and(|pause| pause > 9 * MINUTE));
+        for host in ["other", "common"] {
+            assert_eq!(send(&to, host, "eve").await, Ok(PushOutcome::Taken));
+        }
+        assert_eq!(to.oldest_held_ms(), None);
+    }
+
+    #[tokio::test]
+    async fn services_that_users_run_take_a_part_of_the_requests_only() {
+        let hosts = Arc::new(NamedHosts::default());
+        let to = PushDestinations::new(hosts.clone(), 8, MINUTE);
+        let mut stuck = join_all(["silent", "mute"].repeat(5).into_iter().map(|host| send(&to, host, "eve")));
+        assert!((&mut stuck).now_or_never().is_none());
+        assert_eq!(*hosts.0.lock(), 2);
+        assert_eq!(send(&to, "common", "jun").await, Ok(PushOutcome::Taken));
+    }
+}
