@@ -132,7 +132,19 @@ features! {
         /// Sessions are reauthenticated, changes of an account are announced, and wrong passwords are counted.
         GuardedAccounts,
         /// A product decides who may delete an account, set a picture or a status, change messages, and upload.
-        FinerPermits;
+        FinerPermits,
+        /// A notification that has found no place at its push service uses no try.
+        PostponedPushes,
+        /// META remembers the addresses of gateways, whose pages outlive them.
+        GatewayAddresses,
+        /// Raft entries have a lane of their own.
+        SlowLinks,
+        /// A feed is streamed, and continues from its position at any replica.
+        ContinuedFeeds,
+        /// A node with the data prepares what was uploaded through a gateway.
+        FarFiles,
+        /// A reset link whose mail has failed holds back no other.
+        RetriedMail;
 }
 
 impl Since {
