@@ -1,6 +1,7 @@
 //! Rate limits per user on this node, for all transports: one for most operations, and stricter ones for those
 //! that are expensive or can annoy others.
 
+use std::fmt::{self, Write};
 use std::hash::Hash;
 use std::num::NonZeroU32;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -9,7 +10,7 @@ use std::time::Duration;
 use governor::clock::{Clock, DefaultClock};
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
-use madang_model::id::UserId;
+use madang_model::id::{RoomId, UserId};
 use madang_protocol::operation::Pace;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::service::caller::Caller;
@@ -29,6 +30,9 @@ pub struct UserRateLimits {
     requests: UserRateLimit,
     reports: UserRateLimit,
     passwords: UserRateLimit,
+    commits: UserRateLimit<(UserId, RoomId)>,
+    /// With its burst. `None`: requests are not measured.
+    bytes: Option<(UserRateLimit, NonZeroU32)>,
 }
 
 impl UserRateLimits {
@@ -71,11 +75,35 @@ impl UserRateLimits {
                 per_minute(*password_changes_per_minute),
                 format!("limits.password_changes_per_minute is {password_changes_per_minute}"),
             ),
+            commits: UserRateLimit::new(
+                per_second(limits.commits_per_second),
+                format!("limits.commits_per_second is {}", limits.commits_per_second),
+            ),
+            bytes: per_second(limits.bytes_per_second).map(|quota| {
+                let rule = format!("limits.bytes_per_second is {}", limits.bytes_per_second);
+                (UserRateLimit::new(Some(quota), rule), quota.burst_size())
+            }),
         }
     }
 
-    /// Counts a request against the limit of its kind. Errors: `rate_limited` with the waiting time.
+    /// Counts a request against its limits. Errors: `rate_limited` with the waiting time.
     pub fn check(&self, caller: &Caller, request: &Request) -> Result<(), ApiError> {
+        let operation = request.operation();
+        self.check_pace(caller, request)?;
+        // By user too, since nobody has checked yet that the caller is a member.
+        if let Request::Commit(commit) = request {
+            self.commits.check(&(caller.user.clone(), commit.room), operation, NonZeroU32::MIN)?;
+        }
+        match &self.bytes {
+            Some((bytes, burst)) if !operation.only_reads() => {
+                let user = if caller.is_key() { &UserId::of_server() } else { &caller.user };
+                bytes.check(user, operation, size_bytes(request).min(*burst))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_pace(&self, caller: &Caller, request: &Request) -> Result<(), ApiError> {
         let operation = request.operation();
         let own = match operation.pace() {
             Pace::Parts => return Ok(()),
@@ -113,6 +141,21 @@ fn weight(request: &Request) -> NonZeroU32 {
     NonZeroU32::MIN.saturating_add(u32::try_from(invited).unwrap_or(u32::MAX))
 }
 
+/// About the size of a request as JSON. Its debug form has the same names and values, for every operation and transport.
+fn size_bytes(request: &Request) -> NonZeroU32 {
+    let mut count = WrittenLength(NonZeroU32::MIN);
+    write!(count, "{request:?}").map_or(NonZeroU32::MAX, |()| count.0)
+}
+
+struct WrittenLength(NonZeroU32);
+
+impl Write for WrittenLength {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.0 = self.0.saturating_add(u32::try_from(text.len()).unwrap_or(u32::MAX));
+        Ok(())
+    }
+}
+
 /// Raises the burst, so that a room with the highest number of invitations can be created after a pause,
 /// however low the limit is.
 fn with_full_room_burst(quota: Quota) -> Quota {
@@ -133,19 +176,19 @@ const BURST_SECONDS: NonZeroU32 = match NonZeroU32::new(10) {
 };
 
 /// One limit of all users.
-struct UserRateLimit {
-    limit: RateLimit<UserId>,
+struct UserRateLimit<K: Hash + Eq + Clone = UserId> {
+    limit: RateLimit<K>,
     /// The limit as text, for errors.
     rule: String,
 }
 
-impl UserRateLimit {
+impl<K: Hash + Eq + Clone> UserRateLimit<K> {
     fn new(quota: Option<Quota>, rule: String) -> Self {
         Self { limit: RateLimit::new(quota), rule }
     }
 
-    fn check(&self, user: &UserId, operation: Operation, weight: NonZeroU32) -> Result<(), ApiError> {
-        self.limit.check(user, weight).map_err(|over| match over {
+    fn check(&self, key: &K, operation: Operation, weight: NonZeroU32) -> Result<(), ApiError> {
+        self.limit.check(key, weight).map_err(|over| match over {
             OverLimit::Never { most } => {
                 let what =
                     format!("`{}` asks for {weight} things at once; {most} are allowed", operation.name());
@@ -247,6 +290,44 @@ mod tests {
         assert_eq!(asked, 10);
         assert!(paces.check(&bot, &me()).unwrap_err().message.ends_with("bot_commands_per_second is 1"));
         paces.check(&user("minji"), &me()).unwrap();
+    }
+
+    const ROOMS: [&str; 2] = ["01ARZ3NDEKTSV4RRFFQ69G5FAV", "01ARZ3NDEKTSV4RRFFQ69G5FAW"];
+
+    fn restart(room: &str, welcome: &str) -> Request {
+        let fields =
+            json!({ "room": room, "cid": "c", "previous": 0, "roster": {}, "group": "", "welcome": welcome });
+        ask(Operation::Commit, fields)
+    }
+
+    #[test]
+    fn the_bytes_of_a_user_are_counted_over_all_operations_that_write() {
+        let (room, text) = (ROOMS[0], "가".repeat(1_000));
+        let requests = [
+            ask(Operation::Send, json!({ "room": room, "cid": "c", "text": text })),
+            ask(Operation::Send, json!({ "room": room, "cid": "c", "text": "a", "custom": { "a": text } })),
+            ask(Operation::Edit, json!({ "room": room, "seq": 1, "text": text })),
+            restart(room, &text),
+        ];
+        for request in &requests {
+            assert!((3_000..3_600).contains(&size_bytes(request).get()), "{request:?}");
+            let paces = UserRateLimits::new(&Limits { bytes_per_second: 100, ..Limits::default() });
+            paces.check(&user("minji"), &requests[0]).unwrap();
+            let error = paces.check(&user("minji"), request).unwrap_err();
+            assert!(error.message.ends_with("limits.bytes_per_second is 100"), "{error}");
+            paces.check(&user("minji"), &me()).unwrap();
+            paces.check(&user("jun"), request).unwrap();
+        }
+    }
+
+    #[test]
+    fn a_client_that_restarts_a_group_without_end_holds_up_no_other_room_and_no_other_user() {
+        let paces = UserRateLimits::new(&Limits::default());
+        let request = restart(ROOMS[0], "");
+        let error = (0..100).find_map(|_| paces.check(&user("minji"), &request).err()).unwrap();
+        assert!(error.message.ends_with("limits.commits_per_second is 3"), "{error}");
+        paces.check(&user("minji"), &restart(ROOMS[1], "")).unwrap();
+        paces.check(&user("jun"), &request).unwrap();
     }
 
     #[test]

@@ -1373,7 +1373,8 @@ macro_rules! for_each_operation {
                 /// `stale_epoch` if `previous`, or the group or epoch of `commit`, is not the room's; `commit_needed` if `roster` has a
                 /// device that may not be in the group, or if it is no restart and the caller's device is not in the group;
                 /// `bad_request` if a value is malformed, `roster` lacks the caller's device, `welcome` is missing or needless, or
-                /// `group` is not a new id for this room; `too_large` if `commit` and `welcome` together have more than 512 KiB;
+                /// `group` is not a new id for this room; `too_large` if `commit` and `welcome` together have more than 512 KiB,
+                /// or more than 32 KiB and 4 KiB for each device of `roster`;
                 /// `switched_off` if `safety.secret_rooms` is off.
                 Commit "commit" [POST "/v1/rooms/{room}/commits" 201] (SubmitCommit => Sent)
                     Service::commit { closed: Nothing, way_in: No, place: Entry, in_room, repeatable };

@@ -364,9 +364,9 @@ async fn a_pair_has_a_plain_and_a_secret_direct_room_and_a_block_holds_in_both()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_commit_may_be_larger_than_a_frame_also_at_a_gateway() {
+async fn a_commit_may_be_larger_than_a_frame_but_not_than_its_roster_needs_also_at_a_gateway() {
     let node = TestNode::start().await;
-    let gateway = node.gateway(|_| {}).await;
+    let gateway = node.gateway(|config| config.limits.frame_bytes_max = 32 * 1024).await;
     let mut chat = SecretChat::in_group(&gateway).await;
     let restart = chat.restart("k", chat.first, &FakeGroup::new(&chat.room, 2));
     let of = |bytes: usize| with(restart.clone(), json!({ "welcome": welcome(bytes) }));
@@ -375,12 +375,22 @@ async fn a_commit_may_be_larger_than_a_frame_also_at_a_gateway() {
         refusal["title"] == "too_large" && refusal["detail"].as_str().unwrap().contains("524288"),
         "{refusal}"
     );
+    let refusal = json_of(chat.post_commit(&gateway, of(500 * 1024)).await).await;
+    assert!(refusal["detail"].as_str().unwrap().contains("40960"), "{refusal}");
+    // The largest one reaches the room, which alone knows that these are no members.
+    let users: Vec<String> = (0..1_001).map(|number| format!("user{number}")).collect();
+    let users: Vec<&str> = ["minji"].into_iter().chain(users.iter().map(String::as_str)).collect();
+    let largest = with(of(500 * 1024), json!({ "roster": devices(&users[..120]) }));
+    assert_eq!(json_of(chat.post_commit(&gateway, largest).await).await["title"], "commit_needed");
+    let mut crowded = of(100);
+    users[1..].iter().for_each(|user| crowded["roster"][*user] = json!([]));
+    assert_eq!(json_of(chat.post_commit(&gateway, crowded).await).await["title"], "too_large");
     assert_eq!(chat.state().await["last_seq"], chat.first);
 
-    let seq = json_of(chat.post_commit(&gateway, of(500 * 1024)).await).await["seq"].take();
+    let seq = json_of(chat.post_commit(&gateway, of(39 * 1024)).await).await["seq"].take();
     let url = gateway.url(&format!("/v1/rooms/{}/commits/{seq}", chat.room));
     let logged = json_of(Http::new().get(url).bearer_auth(&chat.jun.token).send().await.unwrap()).await;
-    assert!(logged["welcome"] == welcome(500 * 1024), "{}", logged["detail"]);
+    assert!(logged["welcome"] == welcome(39 * 1024), "{}", logged["detail"]);
     let claim = with(chat.claim(&["jun"]), json!({ "previous": seq }));
     assert_eq!(chat.minji.ask("claim_key_packages", claim).await["packages"][0]["user"], "jun");
 }

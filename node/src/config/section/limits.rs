@@ -41,6 +41,13 @@ section! {
         /// Like `commands_per_second`, but for a bot. It is lower by default, because a bot's program may have a bug.
         /// 0: no limit.
         bot_commands_per_second: u32 = 100, number("commands per second", 0, 1_000_000), Restart, Cluster;
+        /// How many bytes one user's requests to one node may have per second, on average, over all operations that change
+        /// something. Uploads are not counted, and all server keys together count as one user. A burst may be ten times as
+        /// large, and a single larger request uses up the whole burst. Set it where nodes share a slow line. 0: no limit.
+        bytes_per_second: u32 = 0, number("bytes per second", 0, 256 * MIB), Restart, Cluster;
+        /// How many commits one user may send to one secret room through one node per second, on average. A burst may be
+        /// ten times as large. 0: no limit.
+        commits_per_second: u32 = 3, number("commits per second", 0, 1_000_000), Restart, Cluster;
         /// How many parts of live messages one user may send to one node per second, on average. All server keys
         /// together count as one user. 0: no limit.
         parts_per_second: u32 = 1_000, number("parts per second", 0, 1_000_000), Restart, Cluster;

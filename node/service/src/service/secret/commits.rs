@@ -18,6 +18,10 @@ use crate::service::{Service, ServiceError};
 
 /// A commit and its welcome together at most. Links between nodes carry 1 MiB, of which a batch may take a quarter.
 const COMMIT_BYTES_MAX: u64 = 512 * 1024;
+/// What a commit needs whatever its roster: it may remove all devices of a full room.
+const COMMIT_BASE_BYTES: u64 = 32 * 1024;
+/// What a device adds at most: the largest key package, its leaf and its path in the tree, and its secrets.
+const COMMIT_DEVICE_BYTES: u64 = 4 * 1024;
 /// All devices of a full room.
 const ROSTER_KEYS_MAX: u64 = SECRET_PLACES_MAX * SECRET_DEVICES_MAX as u64;
 /// The id of the room, and 16 random bytes.
@@ -94,13 +98,16 @@ impl Service {
 
 fn commit_op(caller: &Caller, request: SubmitCommit) -> Result<SecretOp, ServiceError> {
     let SubmitCommit { room: _, cid, previous, mut roster, commit, welcome, group } = request;
+    check_at_most("the number of users in field `roster`", roster.len(), ROSTER_KEYS_MAX)?;
     roster.retain(|_, keys| !keys.is_empty());
-    let count = roster.values().map(BTreeSet::len).sum();
+    let count: usize = roster.values().map(BTreeSet::len).sum();
     check_at_most("the number of keys in field `roster`", count, ROSTER_KEYS_MAX)?;
     let commit = commit.map(|text| from_base64("commit", &text)).transpose()?;
     let welcome = welcome.map(|text| from_base64("welcome", &text)).transpose()?;
     let bytes = commit.iter().chain(&welcome).map(Bytes::len).sum();
     check_at_most("the size of `commit` and `welcome` together in bytes", bytes, COMMIT_BYTES_MAX)?;
+    let needed = COMMIT_BASE_BYTES + COMMIT_DEVICE_BYTES * count as u64;
+    check_at_most("the size of `commit` and `welcome` in bytes, for a roster of this size,", bytes, needed)?;
     if let Some(welcome) = &welcome {
         mls::welcome(welcome).map_err(|why| bad_field("welcome", &why))?;
     }
