@@ -2,9 +2,9 @@
 //! node.
 //!
 //! An upload is written to all nodes that hold the room's shard while it arrives, so any node can continue it.
-//! Once complete, it is prepared (type, previews, no location) on the node that took its end. The service adds
-//! it to the room after a majority has all its bytes on stable storage. Afterwards every node fetches what it
-//! lacks and removes what nobody names (`reconciler`).
+//! Once complete, it is prepared (type, previews, no location) on one of them. The service adds it to the room after a
+//! majority has all its bytes on stable storage. Afterwards every node fetches what it lacks and removes what nobody
+//! names (`reconciler`).
 //!
 //! With a bucket, the file is put there instead, and a room names it once the store has confirmed. Files on disks
 //! are moved there after a while (`bucket_reconciler`), also those from before there was a bucket.
@@ -12,17 +12,20 @@
 //! Guarantees: what [`ClusterFiles::complete`] answers is on stable storage on a majority, or in the bucket; a file
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
-//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `open_uploads`, `uploads`,
-//! `complete`, `pictures`, `copies`, `part_cache`, `reading`, `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`;
-//! `bucket`, `unnamed_objects`, `bucket_reconciler`.
+//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `jobs`, `turns`, `window`,
+//! `transfer`; `open_uploads`, `uploads`, `upload_writer`, `complete`, `pictures`, `copies`; `part_cache`, `fetches`,
+//! `reading`; `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`; `bucket`, `unnamed_objects`,
+//! `bucket_reconciler`.
 
 mod bucket;
 mod bucket_reconciler;
 mod complete;
 mod copies;
 mod error;
+mod fetches;
 mod for_backups;
 mod handoff;
+mod jobs;
 mod missing;
 mod named_files;
 mod nodes;
@@ -33,8 +36,12 @@ pub(crate) mod pictures;
 mod reading;
 mod reconciler;
 mod threads;
+mod transfer;
+mod turns;
 mod unnamed_objects;
+mod upload_writer;
 mod uploads;
+mod window;
 mod wire;
 
 use std::sync::Arc;
@@ -42,12 +49,15 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use madang_cluster::{Cluster, FileCount, NodeFiles, ServiceId};
+use madang_model::id::FileId;
+use madang_model::row::FileHash;
 use madang_storage::FileStore;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 
 use bucket::FilesInBucket;
+use jobs::FileJobs;
 use missing::MissingFiles;
 use threads::FileThreads;
 
@@ -61,12 +71,13 @@ pub(crate) use open_uploads::UploadExcess;
 pub(crate) use part_cache::{HitCounts, PartCache};
 pub use reading::FileReader;
 pub use reconciler::REMOVED_AFTER;
-pub use uploads::{UploadProgress, UploadWriter};
+pub use upload_writer::UploadWriter;
+pub use uploads::UploadProgress;
 pub use wire::UploadAbout;
 
-/// How many parts of files may be on their way to other nodes at the same time. More would delay other
-/// requests, which wait in the same queue.
-const PARTS_AT_ONCE: usize = 8;
+/// How many parts all downloads together may read ahead, and how many all uploads may write ahead. Beyond that each goes
+/// on part by part.
+const PARTS_AHEAD: usize = 128;
 /// Larger files are no pictures, as a rule. They are prepared in a place of their own, so that pictures need not wait
 /// until they are hashed.
 const PICTURE_BYTES_MAX: u64 = 32 << 20;
@@ -84,7 +95,13 @@ struct FilesShared {
     store: FileStore,
     bucket: Option<FilesInBucket>,
     removed_after: Duration,
-    parts: Semaphore,
+    queues: transfer::TransferQueues,
+    turns: turns::RequestTurns,
+    read_ahead: Arc<Semaphore>,
+    write_ahead: Arc<Semaphore>,
+    /// Parts for readers, by file and offset.
+    fetches: FileJobs<(FileHash, u64), Arc<fetches::FetchedPart>>,
+    completions: FileJobs<FileId, CompleteUpload>,
     /// One file is prepared at a time: a picture takes up to 300 MB of memory and a core.
     preparing: FairTurn,
     /// The same for files above [`PICTURE_BYTES_MAX`].
@@ -150,7 +167,12 @@ impl ClusterFiles {
             store,
             bucket: bucket.map(FilesInBucket::new),
             removed_after,
-            parts: Semaphore::new(PARTS_AT_ONCE),
+            queues: transfer::TransferQueues::default(),
+            turns: turns::RequestTurns::default(),
+            read_ahead: Arc::new(Semaphore::new(PARTS_AHEAD)),
+            write_ahead: Arc::new(Semaphore::new(PARTS_AHEAD)),
+            fetches: FileJobs::default(),
+            completions: FileJobs::default(),
             preparing: FairTurn::default(),
             preparing_large: FairTurn::default(),
             threads: FileThreads::start(),

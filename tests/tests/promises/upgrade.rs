@@ -4,10 +4,12 @@
 use std::path::Path;
 use std::time::Duration;
 
+use madang_loadtest::accounts::patiently;
 use madang_loadtest::meters::counted;
 use madang_test_support::{ask_until, wait_for};
 use madang_tests::checker;
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
+use madang_tests::people::{LIMIT, Person};
 use madang_tests::release::{PREVIOUS, Release};
 use madang_tests::workload::{Chat, Workload, read_back};
 use serde_json::{Value, json};
@@ -107,6 +109,23 @@ pub(crate) async fn replace_a_node_and_add_one(cluster: &mut TestCluster, chat: 
     assert_eq!(cluster.restart_ended(), Vec::<String>::new());
 }
 
+/// A file of several parts is uploaded at each node and at a gateway of this release, and read at all of them.
+async fn share_files(cluster: &mut TestCluster) {
+    cluster.add_gateways(1).await;
+    let urls = [cluster.urls(), vec![cluster.gateway_mut(0).url()]].concat();
+    let minji = Person::sign_up(&urls[0], "minji").await;
+    let room = minji.open_room(&urls[0], "files").await;
+    let clients: Vec<_> = urls.iter().map(|url| minji.http(url)).collect();
+    for (number, uploader) in clients.iter().enumerate() {
+        let bytes = (0..251).collect::<Vec<u8>>().repeat(4_000 + number);
+        let file = patiently(LIMIT, || uploader.upload(&room, "a.bin", bytes.clone())).await.unwrap().file;
+        for reader in &clients {
+            assert!(patiently(LIMIT, || reader.download(&room, &file)).await.unwrap() == bytes);
+        }
+    }
+    assert!(cluster.gateway_mut(0).stop().await.success());
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_while_people_talk() {
     let Some(old) = Release::find(PREVIOUS) else { return };
@@ -115,6 +134,9 @@ async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_whi
         // It reports the version that `deploy/release-before.sh` has built it with.
         assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 12).await;
         restart(&mut cluster, node, None, &chat).await;
+        if node == 0 {
+            share_files(&mut cluster).await;
+        }
     }
     roll(&mut cluster, Some(&old.madang), &chat).await;
     roll(&mut cluster, None, &chat).await;

@@ -5,18 +5,24 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures_util::StreamExt;
-use madang_bucket::{Bucket, BucketError, BucketRead};
+use madang_bucket::{Bucket, BucketError, BucketRead, SILENCE_MAX};
 use madang_model::row::{FileHash, StoredFile};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
-use tokio::sync::Semaphore;
+use tokio::time::Instant;
 
-use super::{FilesError, FilesShared, PART_BYTES};
+use super::transfer::first_part_bytes;
+use super::{FilesError, FilesShared};
+use crate::destination::{Destination, RequestEnd, WindowLimits};
 
 /// How many files are put into the bucket at the same time. Each takes the memory of one part.
-const PUTS_AT_ONCE: usize = 4;
+const PUTS: WindowLimits = WindowLimits { first: 4, max: 16, timeout: SILENCE_MAX };
+/// How long a file waits for the others.
+const PUT_WAIT_MAX: Duration = Duration::from_secs(3_600);
+/// The pause of all puts if the store still asks for fewer requests after the retries of one.
+const THROTTLED_FOR: Duration = Duration::from_secs(1);
 /// What a remembered file takes beside its bytes, about.
 const CACHE_ENTRY_BYTES: usize = 200;
 
@@ -36,7 +42,7 @@ pub struct FileBucket {
 /// The same with what this node keeps of it.
 pub(super) struct FilesInBucket {
     pub(super) options: FileBucket,
-    puts: Semaphore,
+    puts: Destination,
     /// Files of one part: previews, as a rule, which a whole room reads at the same time.
     small: Cache<FileHash, Bytes>,
 }
@@ -46,34 +52,43 @@ impl FilesInBucket {
         let weight =
             |_: &FileHash, bytes: &Bytes| u32::try_from(bytes.len() + CACHE_ENTRY_BYTES).unwrap_or(u32::MAX);
         let small = Cache::builder().max_capacity(options.cache_bytes_max).weigher(weight).build();
-        Self { options, puts: Semaphore::new(PUTS_AT_ONCE), small }
+        Self { options, puts: Destination::new(PUTS), small }
     }
 }
 
 /// A file that is read from the bucket.
 pub(super) struct ReadFromBucket {
     stream: BucketRead,
-    left: u64,
-    /// For whole files: their hash so far.
-    hash: Option<Sha256>,
-    expected: FileHash,
+    hash: FileHash,
+    /// What is not returned yet.
+    rest: Range<u64>,
+    /// What has arrived of that.
+    received: Bytes,
 }
 
 impl ReadFromBucket {
-    /// The next bytes. The last ones of a whole file come only if all are what they should be.
-    pub(super) async fn next(&mut self) -> Result<Bytes, BucketError> {
-        let Some(part) = self.stream.next().await.transpose()? else {
-            return Err(damaged(&self.expected));
-        };
-        self.left = self.left.saturating_sub(part.len() as u64);
-        if let Some(hash) = &mut self.hash {
-            hash.update(&part);
-            if self.left == 0 && FileHash(hash.clone().finalize().into()) != self.expected {
-                return Err(damaged(&self.expected));
-            }
-        }
-        Ok(part)
+    pub(super) fn has_more(&self) -> bool {
+        !self.rest.is_empty()
     }
+
+    /// The next part.
+    pub(super) async fn next(&mut self) -> Result<Bytes, BucketError> {
+        let bytes = first_part_bytes(&self.rest);
+        let mut part = Vec::with_capacity(bytes);
+        while part.len() < bytes {
+            if self.received.is_empty() {
+                self.received = self.stream.next().await.ok_or_else(|| damaged(&self.hash))??;
+            }
+            part.extend_from_slice(&self.received.split_to(self.received.len().min(bytes - part.len())));
+        }
+        self.rest.start += bytes as u64;
+        Ok(part.into())
+    }
+}
+
+/// Compares what was read of a whole object with its name.
+pub(super) fn check_hash(found: Sha256, expected: &FileHash) -> Result<(), BucketError> {
+    if FileHash(found.finalize().into()) == *expected { Ok(()) } else { Err(damaged(expected)) }
 }
 
 fn damaged(hash: &FileHash) -> BucketError {
@@ -91,8 +106,11 @@ impl FilesShared {
 
     async fn put_now(&self, stored: StoredFile) -> Result<(), FilesError> {
         let Some(to) = &self.bucket else { return Ok(()) };
-        // Never closed.
-        let _place = to.puts.acquire().await;
+        let Some(place) = to.puts.place(Instant::now() + PUT_WAIT_MAX).await else {
+            return Err(FilesError::Unavailable {
+                why: "the store of files is busy: try again later".to_owned(),
+            });
+        };
         let StoredFile { hash, bytes } = stored;
         let mut upload = to.options.bucket.upload(&hash.to_string(), bytes);
         let part_bytes = usize::try_from(upload.part_bytes()).unwrap_or(usize::MAX);
@@ -109,6 +127,13 @@ impl FilesShared {
             }
             self.noted(upload.finish().await)
         };
+        let sent = place.send(sent, |sent| match sent {
+            Ok(()) => RequestEnd::Responded,
+            Err(FilesError::Store { why }) if madang_bucket::is_throttled(why) => {
+                RequestEnd::Later(THROTTLED_FOR)
+            }
+            Err(_) => RequestEnd::Failed,
+        });
         let sent = sent.await;
         match &sent {
             Ok(()) => _ = self.counters.put.fetch_add(1, Ordering::Relaxed),
@@ -125,17 +150,16 @@ impl FilesShared {
         Ok(result?)
     }
 
-    /// Begins to read a range of a file that is larger than one part; `None`: the bucket does not have it.
+    /// Begins to read a range of a file; `None`: the bucket does not have it.
     pub(super) async fn read_bucket(
         &self,
         stored: StoredFile,
         range: Range<u64>,
     ) -> Result<Option<ReadFromBucket>, FilesError> {
         let Some(from) = &self.bucket else { return Ok(None) };
-        let left = range.end.saturating_sub(range.start);
-        let hash = (left == stored.bytes).then(Sha256::new);
+        let (hash, rest) = (stored.hash, range.clone());
         let stream = self.noted(from.options.bucket.read(&stored.hash.to_string(), range).await)?;
-        Ok(stream.map(|stream| ReadFromBucket { stream, left, hash, expected: stored.hash }))
+        Ok(stream.map(|stream| ReadFromBucket { stream, hash, rest, received: Bytes::new() }))
     }
 
     /// A whole file of one part, from memory if it was read lately.
@@ -145,11 +169,8 @@ impl FilesShared {
             return Ok(Some(known));
         }
         let Some(mut read) = self.read_bucket(stored, 0..stored.bytes).await? else { return Ok(None) };
-        let mut whole = BytesMut::with_capacity(PART_BYTES);
-        while read.left > 0 {
-            whole.extend_from_slice(&self.noted(read.next().await)?);
-        }
-        let whole = whole.freeze();
+        let whole = self.noted(read.next().await)?;
+        self.noted(check_hash(Sha256::new_with_prefix(&whole), &stored.hash))?;
         from.small.insert(stored.hash, whole.clone());
         Ok(Some(whole))
     }

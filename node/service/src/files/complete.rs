@@ -5,6 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use futures_util::stream::FuturesUnordered;
+use futures_util::{FutureExt, StreamExt};
 use madang_media::{
     MediaKind, MediaLimits, PreparedFile, UploadedFile, file_name, may_have_location, prepare,
 };
@@ -13,16 +15,19 @@ use madang_model::row::{FileDetails, FileKind, FilePreview, FileRow, PreviewSize
 use madang_storage::FileStore;
 use tokio::time::Instant;
 
+use super::jobs::{FileJob, detach};
 use super::nodes::{Holders, too_few};
 use super::wire::{FileReply, FileRequest, UploadAbout};
 use super::{ClusterFiles, FilesError, FilesShared, PICTURE_BYTES_MAX};
 
-/// How long other nodes may take to store a small file …
+/// Before format 13 a node does not say that its copy has failed. How long it may then take to store a small file …
 const STORED_WITHIN: Duration = Duration::from_secs(30);
-/// … and how many bytes a second they store at least.
+/// … and how many bytes a second it stores at least.
 const STORED_BYTES_PER_SECOND: u64 = 2 << 20;
 /// How long until other nodes are asked again whether they have stored a file.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
+/// The pauses after which a node that has failed to store a file is asked again. A broken link returns meanwhile.
+const RETRY_AFTER: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(2)];
 
 /// What has become of an upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,19 +47,14 @@ impl From<FileRow> for CompleteUpload {
 
 impl ClusterFiles {
     /// Prepares an upload whose bytes are all there. Returns once the bucket has the file and its previews, or without
-    /// one a majority of the room's nodes, on stable storage. A repeat does the same again.
+    /// one a majority of the room's nodes, on stable storage. The work goes on if the caller leaves, and a repeat waits for it.
     pub async fn complete(&self, file: FileId, about: &UploadAbout) -> Result<CompleteUpload, FilesError> {
-        let path = self.0.whole_upload(file, about).await?;
-        let complete = self.0.prepare(path, about).await?;
         let holders = self.0.holders(&about.room);
-        for stored in complete.details.stored() {
-            if self.0.bucket.is_some() {
-                self.0.put(*stored).await?;
-                continue;
-            }
-            // The other nodes have the same upload, so they need not fetch what was not changed.
-            self.0.spread(&holders, stored, Some(file), vec![self.0.cluster.node_id()]).await?;
-        }
+        let complete = if self.0.delegates_to(&holders) {
+            self.0.complete_elsewhere(&holders, file, about).await?
+        } else {
+            self.0.complete_here(file, about.clone()).await?
+        };
         self.0.counters.uploaded.fetch_add(1, Ordering::Relaxed);
         Ok(complete)
     }
@@ -79,6 +79,51 @@ impl ClusterFiles {
 }
 
 impl FilesShared {
+    /// Lets the nearest node that has the whole upload complete it, or the next if that fails.
+    async fn complete_elsewhere(
+        self: &Arc<Self>,
+        holders: &Holders,
+        file: FileId,
+        about: &UploadAbout,
+    ) -> Result<CompleteUpload, FilesError> {
+        let (mut lengths, mut failures) = (self.upload_lengths(holders, file).await, Vec::new());
+        lengths.retain(|(_, bytes)| *bytes >= about.bytes);
+        for (node, _) in lengths {
+            match self.ask(node, FileRequest::Complete { file, about: about.clone() }).await {
+                Ok(FileReply::Completed { details, may_have_location }) => {
+                    return Ok(CompleteUpload { details: *details, may_have_location });
+                }
+                // All nodes use the same store.
+                Err(error @ FilesError::Store { .. }) => return Err(error),
+                reply => failures.push((node, reply)),
+            }
+        }
+        Err(too_few(failures))
+    }
+
+    pub(super) fn complete_here(
+        self: &Arc<Self>,
+        file: FileId,
+        about: UploadAbout,
+    ) -> FileJob<CompleteUpload> {
+        let files = Arc::clone(self);
+        let work = async move {
+            let path = files.whole_upload(file, &about).await?;
+            let complete = files.prepare(path, &about).await?;
+            let holders = files.holders(&about.room);
+            for stored in complete.details.stored() {
+                if files.bucket.is_some() {
+                    files.put(*stored).await?;
+                    continue;
+                }
+                // The other nodes have the same upload, so they need not fetch what was not changed.
+                files.spread(&holders, stored, Some(file), vec![files.cluster.node_id()]).await?;
+            }
+            Ok(complete)
+        };
+        self.completions.join_detached(file, work.boxed())
+    }
+
     /// Where this node has the whole upload. Fetches what is missing: the upload may have arrived through
     /// another node.
     async fn whole_upload(
@@ -88,31 +133,25 @@ impl FilesShared {
     ) -> Result<PathBuf, FilesError> {
         let me = self.cluster.node_id();
         self.ask(me, FileRequest::Begin { file, about: about.clone() }).await?;
-        let others: Vec<u64> = self.holders(&about.room).0.into_iter().filter(|node| *node != me).collect();
-        let mut at =
-            self.blocking(move |store| Ok(store.upload(&file)?.map_or(0, |upload| upload.bytes))).await?;
+        let mut others = self.nearest_first(self.holders(&about.room).0);
+        others.retain(|node| *node != me);
+        let mut others = others.into_iter();
         // A client that still sends the end to another node is refused here.
         let writer = self.new_writer();
-        while at < about.bytes {
-            let mut grown = at;
-            for node in &others {
-                if let Ok(FileReply::Part(Some(part))) =
-                    self.ask(*node, FileRequest::ReadUpload { file, at }).await
-                    && !part.is_empty()
-                {
-                    let FileReply::Length(Some(written)) = self.append(file, writer, at, part).await? else {
-                        return Err(FilesError::NoUpload);
-                    };
-                    grown = written;
-                    break;
-                }
+        loop {
+            let at =
+                self.blocking(move |store| Ok(store.upload(&file)?.map_or(0, |upload| upload.bytes))).await?;
+            if at >= about.bytes {
+                return Ok(self.store.upload_path(&file));
             }
-            if grown == at {
+            let Some(source) = others.next() else {
                 return Err(FilesError::Unavailable { why: "no node has the whole upload".to_owned() });
+            };
+            match self.copy_upload((source, me), (file, writer), at..about.bytes).await {
+                Ok(()) | Err(FilesError::Unavailable { .. }) => {}
+                Err(error) => return Err(error),
             }
-            at = grown;
         }
-        Ok(self.store.upload_path(&file))
     }
 
     async fn prepare(&self, path: PathBuf, about: &UploadAbout) -> Result<CompleteUpload, FilesError> {
@@ -144,18 +183,43 @@ impl FilesShared {
         let deadline =
             Instant::now() + STORED_WITHIN + Duration::from_secs(stored.bytes / STORED_BYTES_PER_SECOND);
         let request = FileRequest::Keep { stored: *stored, upload, from };
-        loop {
-            let replies = self.ask_all(&holders.0, &request).await;
-            let kept = replies.iter().filter(|(_, reply)| matches!(reply, Ok(FileReply::Done))).count();
+        let mut asked = FuturesUnordered::new();
+        for &node in &holders.0 {
+            asked.push(self.store_at(node, &request, deadline).map(move |reply| (node, reply)));
+        }
+        let (mut kept, mut failures) = (0, Vec::new());
+        while let Some(reply) = asked.next().await {
+            match reply {
+                (_, Ok(FileReply::Done)) => kept += 1,
+                failure => failures.push(failure),
+            }
             // The others go on, and a missing file is fetched later.
             if kept >= holders.majority() {
                 return Ok(());
             }
-            let may_work = replies.iter().any(|(_, reply)| matches!(reply, Ok(FileReply::Working)));
-            if !may_work || Instant::now() >= deadline {
-                return Err(too_few(replies));
-            }
-            tokio::time::sleep(ASK_AGAIN_AFTER).await;
+        }
+        Err(too_few(failures))
+    }
+
+    /// Repeats a `Keep` for as long as the node works on it.
+    async fn store_at(
+        self: &Arc<Self>,
+        node: u64,
+        keep: &FileRequest,
+        deadline: Instant,
+    ) -> Result<FileReply, FilesError> {
+        let mut retries = RETRY_AFTER.into_iter();
+        loop {
+            let (files, keep) = (Arc::clone(self), keep.clone());
+            // Detached, so that it reaches the node also if a majority responds before it has left.
+            let pause = match detach(async move { files.ask(node, keep).await }).await {
+                Ok(FileReply::Working) if self.has_far_files() || Instant::now() < deadline => {
+                    ASK_AGAIN_AFTER
+                }
+                Err(error @ FilesError::Unavailable { .. }) => retries.next().ok_or(error)?,
+                reply => return reply,
+            };
+            tokio::time::sleep(pause).await;
         }
     }
 }

@@ -1,40 +1,37 @@
 //! Gets files that this node should have: from an upload that arrived here too, or from another node.
 
-use std::collections::HashSet;
 use std::io::Write;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
+use futures_util::FutureExt;
 use madang_model::id::FileId;
 use madang_model::row::{FileHash, StoredFile};
-use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
-use super::wire::{FileReply, FileRequest};
+use super::jobs::{FileJob, FileJobs};
+use super::transfer::{RemoteFile, RemoteParts};
+use super::turns::TurnSubject;
+use super::wire::FileReply;
 use super::{COPIES_AT_ONCE, FilesError, FilesShared};
+
+/// How long the response to `Keep` waits for the copy.
+const KEEP_WAITS: Duration = Duration::from_millis(500);
 
 /// The files that are being fetched.
 pub(super) struct CopyJobs {
-    running: Mutex<HashSet<FileHash>>,
+    running: FileJobs<FileHash, bool>,
     places: Semaphore,
+    /// For uploads that catch up. Their clients wait, so they do not queue behind complete files.
+    pub(super) upload_places: Semaphore,
 }
 
 impl Default for CopyJobs {
     fn default() -> Self {
-        Self { running: Mutex::default(), places: Semaphore::new(COPIES_AT_ONCE) }
-    }
-}
-
-/// Marks a file as being fetched, until it is dropped.
-struct CopyJob {
-    files: Arc<FilesShared>,
-    hash: FileHash,
-}
-
-impl Drop for CopyJob {
-    fn drop(&mut self) {
-        self.files.copies.running.lock().remove(&self.hash);
+        let [places, upload_places] = [COPIES_AT_ONCE; 2].map(Semaphore::new);
+        Self { running: FileJobs::default(), places, upload_places }
     }
 }
 
@@ -50,15 +47,28 @@ impl FilesShared {
             return Ok(FileReply::Done);
         }
         self.blocking(move |store| Ok(store.check_space(stored.bytes)?)).await?;
-        if self.copies.running.lock().insert(stored.hash) {
-            let job = CopyJob { files: Arc::clone(&self), hash: stored.hash };
-            tokio::spawn(async move {
-                if let Err(error) = job.files.get(stored, upload, &from).await {
-                    tracing::warn!(hash = %stored.hash, %error, "a file could not be fetched yet");
-                }
-            });
+        let files = Arc::clone(&self);
+        let work = async move {
+            let got = files.get(stored, upload, &from).await;
+            got.map(|()| true).inspect_err(|error| {
+                tracing::warn!(hash = %stored.hash, %error, "a file could not be fetched yet");
+            })
+        };
+        let job = self.copies.running.join_detached(stored.hash, work.boxed());
+        // Older releases wait for the responses of all nodes, also of the slowest.
+        if self.has_far_files()
+            && let Ok(is_here) = tokio::time::timeout(KEEP_WAITS, job).await
+            && is_here?
+        {
+            return Ok(FileReply::Done);
         }
         Ok(FileReply::Working)
+    }
+
+    /// Like [`Self::fetch`], but waits for a copy that is under way.
+    pub(super) fn fetch_once(self: &Arc<Self>, stored: StoredFile, from: &[u64]) -> FileJob<bool> {
+        let (files, from) = (Arc::clone(self), from.to_vec());
+        self.copies.running.join(stored.hash, async move { files.fetch(stored, &from).await }.boxed())
     }
 
     async fn get(
@@ -69,6 +79,8 @@ impl FilesShared {
     ) -> Result<(), FilesError> {
         let StoredFile { hash, bytes } = stored;
         if let Some(file) = upload {
+            // The upload is removed as soon as a majority has the file.
+            let _turn = self.turns.take(TurnSubject::Upload(file)).await;
             let kept = self.working(move |store| {
                 let is_whole = store.upload(&file)?.is_some_and(|upload| upload.bytes == bytes);
                 // Other bytes stay until the reconciler finds that nobody names them.
@@ -86,11 +98,7 @@ impl FilesShared {
 
     /// Fetches a file from the first of these nodes that has it; false: all have responded that they do not. Errors: the
     /// last copy that broke off.
-    pub(super) async fn fetch(
-        self: &Arc<Self>,
-        stored: StoredFile,
-        from: &[u64],
-    ) -> Result<bool, FilesError> {
+    async fn fetch(self: &Arc<Self>, stored: StoredFile, from: &[u64]) -> Result<bool, FilesError> {
         let (me, mut outcome) = (self.cluster.node_id(), Ok(false));
         // Never closed.
         let _place = self.copies.places.acquire().await;
@@ -122,13 +130,9 @@ impl FilesShared {
         copied: PathBuf,
     ) -> Result<bool, FilesError> {
         let StoredFile { hash, bytes } = stored;
-        let mut at = 0;
+        let (mut at, mut parts) = (0, RemoteParts::new(node, RemoteFile::Stored(hash), 0..bytes));
         while at < bytes || at == 0 {
-            let reply = self.ask(node, FileRequest::Read { hash, at }).await;
-            let part = match reply {
-                Ok(FileReply::Part(Some(part))) if bytes == 0 || !part.is_empty() => part,
-                other => return other.map(|_| false),
-            };
+            let Some(part) = parts.next(self).await? else { return Ok(false) };
             at += part.len() as u64;
             let path = copied.clone();
             self.working(move |store| {

@@ -1,15 +1,27 @@
 //! Asks the nodes that hold the files of a room or a user.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use futures_util::future::join_all;
+use bytes::Bytes;
+use futures_util::future::{BoxFuture, join_all};
 use madang_actors::wire;
-use madang_cluster::ServiceId;
+use madang_cluster::{ClusterError, ServiceId};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId};
 
 use super::wire::{FileReply, FileRequest};
 use super::{FilesError, FilesShared};
 use crate::splits;
+
+/// How long a node may take to pass one piece on.
+const RELAYED_WITHIN: Duration = Duration::from_secs(120);
+/// How long it may work on a whole upload: as long as uploads are kept. Its own requests have their deadlines, and its
+/// death breaks the link.
+const WORKED_WITHIN: Duration = Duration::from_secs(24 * 3600);
+
+/// What each of some nodes has responded.
+pub(super) type NodeReplies = Vec<(u64, Result<FileReply, FilesError>)>;
 
 /// The nodes that hold the files of a shard.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,6 +43,24 @@ impl FilesShared {
         Holders(splits::holders(&self.cluster.meta().borrow(), shard))
     }
 
+    /// Whether all nodes know the requests of format 13, and write the pieces of an upload in the order of their arrival.
+    pub(super) fn has_far_files(&self) -> bool {
+        self.cluster.supports(Since::FarFiles)
+    }
+
+    /// Whether one of these nodes relays and prepares an upload for this one.
+    pub(super) fn delegates_to(&self, holders: &Holders) -> bool {
+        self.has_far_files() && !holders.0.contains(&self.cluster.node_id())
+    }
+
+    /// Linked nodes first, and of them those in this node's region. Among equals, each machine has its own order.
+    pub(super) fn nearest_first(&self, mut nodes: Vec<u64>) -> Vec<u64> {
+        let (me, regions) = (self.cluster.node_id(), self.cluster.regions());
+        let linked = self.cluster.peers().borrow().clone();
+        nodes.sort_by_key(|node| (!linked.contains(node), regions.get(node) != regions.get(&me), node ^ me));
+        nodes
+    }
+
     /// These nodes, then all others that can be reached: after a move, a file may still be where its room was.
     pub(super) fn and_all_others(&self, mut nodes: Vec<u64>) -> Vec<u64> {
         let linked = self.cluster.peers().borrow().clone();
@@ -48,31 +78,46 @@ impl FilesShared {
         if node == self.cluster.node_id() {
             return self.answer(request).await;
         }
-        let odd = |error: wire::WireError| FilesError::Unavailable { why: error.to_string() };
-        // Never closed.
-        let _place = self.parts.acquire().await;
-        let answer =
-            self.cluster.request(node, ServiceId::FILES, wire::write(&request).map_err(odd)?).await?;
-        match wire::read(&answer).map_err(odd)? {
-            FileReply::Full(why) => Err(FilesError::Full { why }),
-            FileReply::Superseded => Err(FilesError::Superseded),
-            reply => Ok(reply),
-        }
+        decode(self.send(node, &request).await)
+    }
+
+    /// Queues a request to another node during the call.
+    pub(super) fn send(
+        &self,
+        node: u64,
+        request: &FileRequest,
+    ) -> BoxFuture<'static, Result<Bytes, ClusterError>> {
+        let payload = match wire::write(request) {
+            Ok(payload) => payload,
+            Err(error) => {
+                return Box::pin(std::future::ready(Err(ClusterError::Unavailable {
+                    why: error.to_string(),
+                })));
+            }
+        };
+        let limit = match request {
+            FileRequest::Relay { .. } => RELAYED_WITHIN,
+            FileRequest::CatchUp { .. } | FileRequest::Complete { .. } => WORKED_WITHIN,
+            _ => return self.cluster.request(node, ServiceId::FILES, payload),
+        };
+        self.cluster.request_within(node, ServiceId::FILES, payload, limit)
     }
 
     /// Asks several nodes at the same time.
-    pub(super) async fn ask_all(
-        self: &Arc<Self>,
-        nodes: &[u64],
-        request: &FileRequest,
-    ) -> Vec<(u64, Result<FileReply, FilesError>)> {
+    pub(super) async fn ask_all(self: &Arc<Self>, nodes: &[u64], request: &FileRequest) -> NodeReplies {
         join_all(nodes.iter().map(|node| async move { (*node, self.ask(*node, request.clone()).await) }))
             .await
     }
 }
 
+/// The reply in another node's response.
+pub(super) fn decode(response: Result<Bytes, ClusterError>) -> Result<FileReply, FilesError> {
+    let reply = wire::read::<FileReply>(&response?);
+    reply.map_err(|error| FilesError::Unavailable { why: error.to_string() })?.into_result()
+}
+
 /// The error if too few nodes have done something: the first reason that is not about the network alone.
-pub(super) fn too_few(replies: Vec<(u64, Result<FileReply, FilesError>)>) -> FilesError {
+pub(super) fn too_few(replies: NodeReplies) -> FilesError {
     let mut errors: Vec<FilesError> = replies.into_iter().filter_map(|(_, reply)| reply.err()).collect();
     let told = errors.iter().position(|error| !matches!(error, FilesError::Unavailable { .. })).unwrap_or(0);
     let unreachable =

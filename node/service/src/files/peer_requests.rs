@@ -4,13 +4,15 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, OptionFuture};
 use madang_actors::wire;
 use madang_cluster::PeerService;
-use madang_model::row::StoredFile;
+use tokio::sync::OwnedMutexGuard;
 
+use super::jobs::FileFuture;
+use super::turns::TurnSubject;
 use super::wire::{FileReply, FileRequest, UploadAbout};
-use super::{FilesError, FilesShared, PART_BYTES};
+use super::{CompleteUpload, FilesError, FilesShared, PART_BYTES};
 
 /// Answers other nodes. The reference is weak, because the cluster holds this handler and the files hold the
 /// cluster.
@@ -18,15 +20,13 @@ pub(super) struct FilesForPeers(pub(super) Weak<FilesShared>);
 
 impl PeerService for FilesForPeers {
     fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
-        let files = self.0.upgrade();
+        let reply = match (self.0.upgrade(), wire::read(&payload)) {
+            (Some(files), Ok(request)) => Ok(files.answer(request)),
+            (None, _) => Err("this node is stopping".to_owned()),
+            (_, Err(error)) => Err(error.to_string()),
+        };
         async move {
-            let files = files.ok_or("this node is stopping")?;
-            let request = wire::read(&payload).map_err(|error| error.to_string())?;
-            let reply = match files.answer(request).await {
-                Err(FilesError::Full { why }) => FileReply::Full(why),
-                Err(FilesError::Superseded) => FileReply::Superseded,
-                reply => reply.map_err(|error| error.to_string())?,
-            };
+            let reply = FileReply::from_result(reply?.await).map_err(|error| error.to_string())?;
             wire::write(&reply).map_err(|error| error.to_string())
         }
         .boxed()
@@ -34,16 +34,28 @@ impl PeerService for FilesForPeers {
 }
 
 impl FilesShared {
-    /// Carries out a request on this node.
-    pub(super) fn answer(
-        self: &Arc<Self>,
-        request: FileRequest,
-    ) -> BoxFuture<'static, Result<FileReply, FilesError>> {
+    /// Carries out a request on this node. Order: the pieces of one file are handled in the order of the calls.
+    pub(super) fn answer(self: &Arc<Self>, request: FileRequest) -> FileFuture<FileReply> {
+        let subject = match &request {
+            FileRequest::Append { file, .. } | FileRequest::RemoveUpload(file) => {
+                Some(TurnSubject::Upload(*file))
+            }
+            FileRequest::Relay { file, .. } => Some(TurnSubject::Relay(*file)),
+            FileRequest::Read { hash, .. } => Some(TurnSubject::Stored(*hash)),
+            _ => None,
+        };
+        let (files, turn) =
+            (Arc::clone(self), OptionFuture::from(subject.map(|subject| self.turns.take(subject))));
         // Boxed: to answer, this node may ask others in the same way.
-        Arc::clone(self).answered(request).boxed()
+        async move { files.answered(request, turn.await).await }.boxed()
     }
 
-    async fn answered(self: Arc<Self>, request: FileRequest) -> Result<FileReply, FilesError> {
+    async fn answered(
+        self: Arc<Self>,
+        request: FileRequest,
+        turn: Option<OwnedMutexGuard<()>>,
+    ) -> Result<FileReply, FilesError> {
+        let limited = |bytes_max: Option<usize>| bytes_max.unwrap_or(PART_BYTES).min(PART_BYTES);
         match request {
             FileRequest::Begin { file, about } => {
                 // Refused before the first byte: in the middle of an upload, a refusal looks like a broken line.
@@ -64,8 +76,23 @@ impl FilesShared {
                 Ok(FileReply::Upload(told))
             }
             FileRequest::Append { file, writer, at, bytes } => self.append(file, writer, at, bytes).await,
-            FileRequest::ReadUpload { file, at } => {
-                let part = self.blocking(move |store| Ok(store.read_upload(&file, at, PART_BYTES)?)).await?;
+            FileRequest::Relay { file, writer, at, bytes, nodes } => {
+                let replies = self.begin_appends(&nodes, (file, writer), at, &bytes).await;
+                drop(turn);
+                let reached = |(node, reply)| Some((node, FileReply::from_result(reply).ok()?));
+                Ok(FileReply::Relayed(replies.await.into_iter().filter_map(reached).collect()))
+            }
+            FileRequest::CatchUp { file, writer, source, range } => {
+                self.copy_upload((source, self.cluster.node_id()), (file, writer), range).await?;
+                Ok(FileReply::Done)
+            }
+            FileRequest::Complete { file, about } => {
+                let CompleteUpload { details, may_have_location } = self.complete_here(file, about).await?;
+                Ok(FileReply::Completed { details: Box::new(details), may_have_location })
+            }
+            FileRequest::ReadUpload { file, at, bytes_max } => {
+                let bytes_max = limited(bytes_max);
+                let part = self.blocking(move |store| Ok(store.read_upload(&file, at, bytes_max)?)).await?;
                 Ok(FileReply::Part(part.map(Bytes::from)))
             }
             FileRequest::RemoveUpload(file) => {
@@ -73,8 +100,8 @@ impl FilesShared {
                 Ok(FileReply::Done)
             }
             FileRequest::Keep { stored, upload, from } => self.keep(stored, upload, from).await,
-            FileRequest::Read { hash, at } => {
-                Ok(FileReply::Part(self.read_here(StoredFile { hash, bytes: 0 }, at).await?))
+            FileRequest::Read { hash, at, bytes_max } => {
+                Ok(FileReply::Part(self.read_here(hash, at, limited(bytes_max)).await?))
             }
             FileRequest::Missing => {
                 Ok(FileReply::Missing(self.missing.lock().hashes().into_iter().collect()))

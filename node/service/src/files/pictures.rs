@@ -1,9 +1,10 @@
 //! The pictures of users and rooms. The node that takes one in makes a thumbnail of it, which is all that is kept: on a
 //! majority of the nodes that hold their shard, or in the bucket.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use madang_media::{MediaLimits, Thumbnail, is_heic, thumbnail, thumbnail_within};
 use madang_model::id::{FileId, ShardId, UserId};
 use madang_model::row::{PictureRow, StoredFile};
@@ -24,9 +25,7 @@ impl ClusterFiles {
             Ok(store.begin_upload(&picture, &[])?)
         });
         begun.await?;
-        let (nodes, writer) = (vec![self.0.cluster.node_id()], self.0.new_writer());
-        let (files, holders, waiting) = (self.clone(), Holders(nodes.clone()), BytesMut::new());
-        Ok(UploadWriter { files, file: picture, holders, nodes, writer, at: 0, waiting })
+        Ok(UploadWriter::new(Arc::clone(&self.0), picture, Holders(vec![self.0.cluster.node_id()]), 0))
     }
 
     /// Makes the thumbnail of a picture that has arrived. Returns once it is on stable storage where the shard is, or in

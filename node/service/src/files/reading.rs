@@ -1,33 +1,41 @@
-//! Reads files on any node: from its disk, from the bucket, or from another node.
+//! Reads files on any node: from its disk, or else part by part from `fetches`, some parts ahead of the client.
 
+use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
+use futures_util::FutureExt;
 use madang_model::id::ShardId;
-use madang_model::row::StoredFile;
+use madang_model::row::{FileHash, StoredFile};
+use sha2::{Digest, Sha256};
 
-use super::bucket::ReadFromBucket;
+use super::bucket::check_hash;
+use super::fetches::{PartFetch, PartFetcher};
+use super::jobs::has_failed;
 use super::part_cache::PartCache;
-use super::wire::{FileReply, FileRequest};
+use super::transfer::TransferDirection;
 use super::{ClusterFiles, FilesError, FilesShared, PART_BYTES};
+
+/// How many parts a reader fetches at a time until it has had to wait.
+const FIRST_PARTS: usize = 4;
 
 /// Reads a range of a file, while it is used.
 pub struct FileReader {
-    files: Arc<FilesShared>,
-    /// The shard whose rows name the file.
-    shard: ShardId,
-    stored: StoredFile,
+    fetcher: PartFetcher,
     at: u64,
     to: u64,
     /// Read when the file was opened.
     first: Option<Bytes>,
-    /// The rest comes from the bucket.
-    stream: Option<ReadFromBucket>,
-    /// Another node had the last part.
-    is_elsewhere: bool,
-    cache: Option<PartCache>,
+    /// The last part that was fetched. `None`: the file has been on this node's disk so far.
+    last: Option<PartFetch>,
+    /// The parts that follow it.
+    ahead: VecDeque<PartFetch>,
+    /// Grows whenever the client has to wait, so a slow client takes little memory.
+    parts_max: usize,
+    /// For a whole file that may come from the bucket: its hash so far.
+    hash: Option<Sha256>,
 }
 
 impl ClusterFiles {
@@ -39,19 +47,15 @@ impl ClusterFiles {
         range: Range<u64>,
         cache: Option<PartCache>,
     ) -> Result<FileReader, FilesError> {
-        let files = Arc::clone(&self.0);
-        let (at, to) = (range.start, range.end);
-        let cache = cache.filter(|_| PartCache::takes(stored));
         let mut reader = FileReader {
-            files,
-            shard,
-            stored,
-            at,
-            to,
+            fetcher: PartFetcher { files: Arc::clone(&self.0), shard, stored, cache, node: None },
+            at: range.start,
+            to: range.end,
             first: None,
-            stream: None,
-            is_elsewhere: false,
-            cache,
+            last: None,
+            ahead: VecDeque::new(),
+            parts_max: FIRST_PARTS,
+            hash: None,
         };
         reader.first = reader.next().await?;
         Ok(reader)
@@ -70,85 +74,76 @@ impl FileReader {
         let mut part = self.part().await?;
         part.truncate(usize::try_from(self.to - self.at).unwrap_or(usize::MAX));
         if part.is_empty() {
-            let why = format!("the stored file {} is shorter than it should be", self.stored.hash);
+            let why = format!("the stored file {} is shorter than it should be", self.fetcher.stored.hash);
             return Err(FilesError::Unavailable { why });
         }
         self.at += part.len() as u64;
-        self.files.counters.read_bytes.fetch_add(part.len() as u64, Ordering::Relaxed);
+        self.verify(&part)?;
+        self.fetcher.files.counters.read_bytes.fetch_add(part.len() as u64, Ordering::Relaxed);
         Ok(Some(part))
     }
 
     async fn part(&mut self) -> Result<Bytes, FilesError> {
-        // An open stream cannot skip a part.
-        let cache = self.cache.as_ref().filter(|_| self.stream.is_none());
-        if let Some(part) = cache.and_then(|cache| cache.get(self.stored, self.at)) {
-            return Ok(part);
+        if self.last.is_none() {
+            let (files, stored) = (&self.fetcher.files, self.fetcher.stored);
+            if let Some(part) = files.read_here(stored.hash, self.at, PART_BYTES).await? {
+                return Ok(part);
+            }
+            if files.bucket.is_none() {
+                self.fetcher.node = self.fetcher.nodes().first().copied();
+            } else if (self.at, self.to) == (0, stored.bytes) && stored.bytes > PART_BYTES as u64 {
+                self.hash = Some(Sha256::new());
+            }
         }
-        let part = self.stored_part().await?;
-        if let Some(cache) = self.cache.as_ref().filter(|_| !part.is_empty()) {
-            cache.keep(self.stored, self.at, &part);
+        let skipped = self.at % PART_BYTES as u64;
+        let start = self.at - skipped;
+        // What has failed before it was needed may succeed now.
+        let fetch = self.ahead.pop_front().filter(|fetch| !has_failed(fetch));
+        let fetch = fetch.unwrap_or_else(|| self.fetcher.begin(start..self.to, None));
+        self.read_ahead(start);
+        self.parts_max += usize::from(fetch.clone().now_or_never().is_none());
+        let part = fetch.clone().await?;
+        self.last = Some(fetch);
+        // The cache names no node, and a file may move into the bucket.
+        if part.node.is_some() || self.fetcher.files.bucket.is_some() {
+            self.fetcher.node = part.node;
         }
-        Ok(part)
+        Ok(part.bytes.slice(usize::try_from(skipped).unwrap_or(0).min(part.bytes.len())..))
     }
 
-    async fn stored_part(&mut self) -> Result<Bytes, FilesError> {
-        if let Some(stream) = &mut self.stream {
-            return self.files.noted(stream.next().await);
+    /// Begins to fetch parts behind the one at `start`. Not from the bucket, which sends all in one response.
+    fn read_ahead(&mut self, start: u64) {
+        let (files, Some(node)) = (&self.fetcher.files, self.fetcher.node) else { return };
+        let parts = self.parts_max.min(files.parts_at_once(node, TransferDirection::In));
+        for at in (start..self.to).step_by(PART_BYTES).take(parts).skip(1 + self.ahead.len()) {
+            let Ok(memory) = Arc::clone(&files.read_ahead).try_acquire_owned() else { return };
+            self.ahead.push_back(self.fetcher.begin(at..self.to, Some(memory)));
         }
-        if let Some(part) = self.files.read_here(self.stored, self.at).await? {
-            return Ok(part);
-        }
-        if self.is_elsewhere
-            && let Ok(part) = self.files.read_elsewhere(self.shard, self.stored, self.at).await
-        {
-            return Ok(part);
-        }
-        let failure = match self.bucket_part().await {
-            Ok(Some(part)) => return Ok(part),
-            Ok(None) => None,
-            Err(error) => Some(error),
-        };
-        // Not in the bucket yet, or the store does not answer: the node that took the file in may have it.
-        let part = self.files.read_elsewhere(self.shard, self.stored, self.at).await;
-        self.is_elsewhere = part.is_ok();
-        part.map_err(|error| failure.unwrap_or(error))
     }
 
-    async fn bucket_part(&mut self) -> Result<Option<Bytes>, FilesError> {
-        if self.stored.bytes <= PART_BYTES as u64 {
-            let whole = self.files.read_small(self.stored).await?;
-            return Ok(
-                whole.map(|whole| whole.slice(usize::try_from(self.at).unwrap_or(0).min(whole.len())..))
-            );
+    /// The last bytes of a whole file come only if all are what they should be.
+    fn verify(&mut self, part: &[u8]) -> Result<(), FilesError> {
+        let PartFetcher { files, stored, cache, .. } = &self.fetcher;
+        if let Some(hash) = &mut self.hash {
+            hash.update(part);
         }
-        let Some(mut stream) = self.files.read_bucket(self.stored, self.at..self.to).await? else {
-            return Ok(None);
-        };
-        let part = self.files.noted(stream.next().await)?;
-        self.stream = Some(stream);
-        Ok(Some(part))
+        let Some(hash) = self.hash.take_if(|_| self.at == self.to) else { return Ok(()) };
+        let checked = files.noted(check_hash(hash, &stored.hash));
+        if let (Err(_), Some(cache)) = (&checked, cache) {
+            cache.forget(*stored);
+        }
+        checked
     }
 }
 
 impl FilesShared {
-    async fn read_elsewhere(
-        self: &Arc<Self>,
-        shard: ShardId,
-        stored: StoredFile,
+    /// Bytes from this node's disk; `None`: it does not have the file.
+    pub(super) async fn read_here(
+        &self,
+        hash: FileHash,
         at: u64,
-    ) -> Result<Bytes, FilesError> {
-        let hash = stored.hash;
-        let (me, nodes) = (self.cluster.node_id(), self.and_all_others(self.holders_of(shard).0));
-        for node in nodes.into_iter().filter(|node| *node != me) {
-            if let Ok(FileReply::Part(Some(part))) = self.ask(node, FileRequest::Read { hash, at }).await {
-                return Ok(part);
-            }
-        }
-        Err(FilesError::Unavailable { why: "no node that can be reached has the file".to_owned() })
-    }
-
-    /// A part from this node's disk; `None`: it does not have the file.
-    pub(super) async fn read_here(&self, stored: StoredFile, at: u64) -> Result<Option<Bytes>, FilesError> {
-        self.blocking(move |store| Ok(store.read(&stored.hash, at, PART_BYTES)?.map(Bytes::from))).await
+        bytes_max: usize,
+    ) -> Result<Option<Bytes>, FilesError> {
+        self.blocking(move |store| Ok(store.read(&hash, at, bytes_max)?.map(Bytes::from))).await
     }
 }

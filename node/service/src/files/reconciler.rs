@@ -181,7 +181,8 @@ impl FilesShared {
         from: &[u64],
     ) -> Result<bool, FilesError> {
         // It may have arrived while it was counted.
-        Ok(self.blocking(move |store| Ok(store.has(&stored.hash))).await? || self.fetch(stored, from).await?)
+        Ok(self.blocking(move |store| Ok(store.has(&stored.hash))).await?
+            || self.fetch_once(stored, from).await?)
     }
 
     /// Removes files that no row of this node named at `read_at`, and no other node lacks.

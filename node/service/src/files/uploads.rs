@@ -1,16 +1,18 @@
 //! Uploads while they arrive. Each node that holds the room writes the same bytes; what a majority has counts.
-//! A node that was away meanwhile gets what it misses with the next request that continues the upload.
+//! A node that was away meanwhile gets what it misses once a majority needs it, or else the complete file.
 
 use std::collections::HashMap;
-use std::sync::atomic::Ordering;
+use std::ops::Range;
+use std::sync::Arc;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use madang_model::id::{FileId, RoomId};
 use parking_lot::Mutex;
 
 use super::nodes::{Holders, too_few};
+use super::transfer::{RemoteFile, RemoteParts};
 use super::wire::{FileReply, FileRequest, UploadAbout};
-use super::{ClusterFiles, FilesError, FilesShared, PART_BYTES};
+use super::{ClusterFiles, FilesError, FilesShared, UploadWriter};
 
 /// The most uploads whose writer is remembered.
 const WRITERS_MAX: usize = 10_000;
@@ -66,102 +68,18 @@ impl ClusterFiles {
 
     /// Continues an upload at `at`. Every earlier writer of it is refused from now on.
     pub fn continue_upload(&self, room: &RoomId, file: FileId, at: u64) -> UploadWriter {
-        let (holders, writer) = (self.0.holders(room), self.0.new_writer());
-        let nodes = holders.0.clone();
-        UploadWriter { files: self.clone(), file, holders, nodes, writer, at, waiting: BytesMut::new() }
+        UploadWriter::new(Arc::clone(&self.0), file, self.0.holders(room), at)
     }
 
     /// Removes an upload from all nodes that hold the room.
     pub async fn remove_upload(&self, room: &RoomId, file: FileId) {
         let (mut nodes, me) = (self.0.holders(room).0, self.0.cluster.node_id());
-        // This node prepared the file, and has a copy of the upload for that.
+        // This node counts the upload, and has a copy if it has prepared the file.
         if !nodes.contains(&me) {
             nodes.push(me);
         }
         // Nodes that cannot be reached remove it after a day.
         self.0.ask_all(&nodes, &FileRequest::RemoveUpload(file)).await;
-    }
-}
-
-/// Writes an upload to the nodes that take it in.
-pub struct UploadWriter {
-    pub(super) files: ClusterFiles,
-    pub(super) file: FileId,
-    pub(super) holders: Holders,
-    /// The nodes that have everything so far.
-    pub(super) nodes: Vec<u64>,
-    pub(super) writer: u64,
-    pub(super) at: u64,
-    pub(super) waiting: BytesMut,
-}
-
-impl UploadWriter {
-    /// Writes the next bytes. Returns when at most one part waits, so that memory stays flat however fast the
-    /// client is.
-    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), FilesError> {
-        self.waiting.extend_from_slice(bytes);
-        while self.waiting.len() >= PART_BYTES {
-            let part = self.waiting.split_to(PART_BYTES).freeze();
-            self.write_part(part).await?;
-        }
-        Ok(())
-    }
-
-    /// Writes what waits. Answers how many bytes a majority has.
-    pub async fn flush(&mut self) -> Result<u64, FilesError> {
-        if !self.waiting.is_empty() {
-            let part = self.waiting.split().freeze();
-            self.write_part(part).await?;
-        }
-        Ok(self.at)
-    }
-
-    async fn write_part(&mut self, bytes: Bytes) -> Result<(), FilesError> {
-        let (at, length) = (self.at, bytes.len() as u64);
-        let part = FileRequest::Append { file: self.file, writer: self.writer, at, bytes };
-        let replies = self.files.0.ask_all(&self.nodes, &part).await;
-        if replies.iter().any(|(_, reply)| matches!(reply, Err(FilesError::Superseded))) {
-            return Err(FilesError::Superseded);
-        }
-        let (mut wrote, mut behind) = (Vec::new(), Vec::new());
-        for (node, reply) in &replies {
-            match reply {
-                Ok(FileReply::Length(Some(bytes))) if *bytes == at + length => wrote.push(*node),
-                Ok(FileReply::Length(Some(bytes))) if *bytes < at => behind.push((*node, *bytes)),
-                _ => {}
-            }
-        }
-        if let Some(source) = wrote.first().copied() {
-            for (node, has) in behind {
-                if self.catch_up(node, source, has, at + length).await {
-                    wrote.push(node);
-                }
-            }
-        }
-        // A node that cannot be reached now gets what it misses from the next writer, or the complete file.
-        self.nodes = wrote;
-        if self.nodes.len() < self.holders.majority() {
-            return Err(too_few(replies));
-        }
-        self.at += length;
-        self.files.0.counters.uploaded_bytes.fetch_add(length, Ordering::Relaxed);
-        Ok(())
-    }
-
-    /// Copies the bytes from `at` to `end` from the node `source` to one that was away. Answers whether it has
-    /// them.
-    async fn catch_up(&self, node: u64, source: u64, mut at: u64, end: u64) -> bool {
-        while at < end {
-            let read = self.files.0.ask(source, FileRequest::ReadUpload { file: self.file, at }).await;
-            let Ok(FileReply::Part(Some(bytes))) = read else { return false };
-            let next = at + bytes.len() as u64;
-            let part = FileRequest::Append { file: self.file, writer: self.writer, at, bytes };
-            match self.files.0.ask(node, part).await {
-                Ok(FileReply::Length(Some(length))) if length == next && next > at => at = next,
-                _ => return false,
-            }
-        }
-        true
     }
 }
 
@@ -191,6 +109,39 @@ impl FilesShared {
     /// The number of a new writer. Later ones have greater numbers; two in one millisecond differ by chance.
     pub(super) fn new_writer(&self) -> u64 {
         self.cluster.now_ms() << 16 | u64::from(rand::random::<u16>())
+    }
+
+    /// The nodes that respond and have an upload, the nearest first, each with its number of bytes.
+    pub(super) async fn upload_lengths(self: &Arc<Self>, holders: &Holders, file: FileId) -> Vec<(u64, u64)> {
+        let replies = self.ask_all(&self.nearest_first(holders.0.clone()), &FileRequest::Look(file)).await;
+        let length = |(node, reply)| match reply {
+            Ok(FileReply::Upload(Some((_, bytes)))) => Some((node, bytes)),
+            _ => None,
+        };
+        replies.into_iter().filter_map(length).collect()
+    }
+
+    /// Copies a range of an upload from one node to another. Either may be this one.
+    pub(super) async fn copy_upload(
+        self: &Arc<Self>,
+        (source, target): (u64, u64),
+        (file, writer): (FileId, u64),
+        Range { start: mut at, end }: Range<u64>,
+    ) -> Result<(), FilesError> {
+        let lacks = |node| FilesError::Unavailable { why: format!("node {node} lacks a part of the upload") };
+        let mut parts = RemoteParts::new(source, RemoteFile::Upload(file), at..end);
+        // Never closed.
+        let _place = self.copies.upload_places.acquire().await;
+        while at < end {
+            let bytes = parts.next(self).await?.ok_or_else(|| lacks(source))?;
+            let next = at + bytes.len() as u64;
+            match self.ask(target, FileRequest::Append { file, writer, at, bytes }).await? {
+                FileReply::Length(Some(length)) if length >= next => at = next,
+                FileReply::Length(None) => return Err(FilesError::NoUpload),
+                _ => return Err(lacks(target)),
+            }
+        }
+        Ok(())
     }
 
     /// Another node, or this one, writes the next part of an upload.

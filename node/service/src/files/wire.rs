@@ -1,10 +1,14 @@
 //! Requests about files between nodes, as MessagePack. The number of a variant (its serde name) and the order
 //! of fields never change.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 use madang_model::id::{FileId, RoomId, UserId};
-use madang_model::row::{FileHash, StoredFile};
+use madang_model::row::{FileDetails, FileHash, StoredFile};
 use serde::{Deserialize, Serialize};
+
+use super::FilesError;
 
 /// What is known about an upload when it begins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,7 +44,13 @@ pub(super) enum FileRequest {
     Append { file: FileId, writer: u64, at: u64, bytes: Bytes },
     /// A part of an upload.
     #[serde(rename = "4")]
-    ReadUpload { file: FileId, at: u64 },
+    ReadUpload {
+        file: FileId,
+        at: u64,
+        /// Less than a whole part. From format 13 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bytes_max: Option<usize>,
+    },
     /// The upload is not needed any more.
     #[serde(rename = "5")]
     RemoveUpload(FileId),
@@ -49,13 +59,28 @@ pub(super) enum FileRequest {
     Keep { stored: StoredFile, upload: Option<FileId>, from: Vec<u64> },
     /// A part of a stored file.
     #[serde(rename = "7")]
-    Read { hash: FileHash, at: u64 },
+    Read {
+        hash: FileHash,
+        at: u64,
+        /// Less than a whole part. From format 13 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bytes_max: Option<usize>,
+    },
     /// Which files do you still need from others?
     #[serde(rename = "8")]
     Missing,
     /// The same, and when did you look?
     #[serde(rename = "9")]
     Compared,
+    /// Send this `Append` to `nodes`, among which you may be. This request and those below exist from format 13 on.
+    #[serde(rename = "10")]
+    Relay { file: FileId, writer: u64, at: u64, bytes: Bytes, nodes: Vec<u64> },
+    /// Fetch this range of an upload from the node `source`.
+    #[serde(rename = "11")]
+    CatchUp { file: FileId, writer: u64, source: u64, range: Range<u64> },
+    /// Prepare and store an upload whose bytes are all there. A repeat waits for the same work.
+    #[serde(rename = "12")]
+    Complete { file: FileId, about: UploadAbout },
 }
 
 /// The answer.
@@ -88,11 +113,43 @@ pub(super) enum FileReply {
     /// The files that the node lacks, as of this version of META.
     #[serde(rename = "9")]
     Compared { version: u64, missing: Vec<FileHash> },
+    /// The responses of the nodes that `Relay` has reached.
+    #[serde(rename = "10")]
+    Relayed(Vec<(u64, FileReply)>),
+    /// The file that `Complete` has stored.
+    #[serde(rename = "11")]
+    Completed { details: Box<FileDetails>, may_have_location: bool },
+    /// The store of the bucket has failed during `Complete`.
+    #[serde(rename = "12")]
+    StoreFailed(String),
+}
+
+impl FileReply {
+    /// Makes replies of the errors that the other node must tell apart.
+    pub(super) fn from_result(result: Result<Self, FilesError>) -> Result<Self, FilesError> {
+        match result {
+            Err(FilesError::Full { why }) => Ok(Self::Full(why)),
+            Err(FilesError::Superseded) => Ok(Self::Superseded),
+            Err(FilesError::Store { why }) => Ok(Self::StoreFailed(why)),
+            result => result,
+        }
+    }
+
+    /// The reverse of [`Self::from_result`].
+    pub(super) fn into_result(self) -> Result<Self, FilesError> {
+        match self {
+            Self::Full(why) => Err(FilesError::Full { why }),
+            Self::Superseded => Err(FilesError::Superseded),
+            Self::StoreFailed(why) => Err(FilesError::Store { why }),
+            reply => Ok(reply),
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use madang_actors::wire::read;
+    use madang_model::row::FileKind;
 
     use super::*;
     use crate::test_values::check;
@@ -119,14 +176,23 @@ mod tests {
         let bytes = Bytes::from_static(b"x");
         let part = FileRequest::Append { file, writer: 1, at: 2, bytes: bytes.clone() };
         check(&part, &format!("81a13394{}0102c40178", id(7)));
-        check(&FileRequest::ReadUpload { file, at: 3 }, &format!("81a13492{}03", id(7)));
+        check(&FileRequest::ReadUpload { file, at: 3, bytes_max: None }, &format!("81a13492{}03", id(7)));
         check(&FileRequest::RemoveUpload(file), &format!("81a135{}", id(7)));
         let stored = StoredFile { hash: FileHash([9; 32]), bytes: 4 };
         let keep = FileRequest::Keep { stored, upload: Some(file), from: vec![1] };
         check(&keep, &format!("81a1369392{hash}04{}9101", id(7)));
-        check(&FileRequest::Read { hash: stored.hash, at: 3 }, &format!("81a13792{hash}03"));
+        check(&FileRequest::Read { hash: stored.hash, at: 3, bytes_max: None }, &format!("81a13792{hash}03"));
         check(&FileRequest::Missing, "a138");
         check(&FileRequest::Compared, "a139");
+        let piece = FileRequest::Read { hash: stored.hash, at: 3, bytes_max: Some(4) };
+        check(&piece, &format!("81a13793{hash}0304"));
+        let piece = FileRequest::ReadUpload { file, at: 3, bytes_max: Some(4) };
+        check(&piece, &format!("81a13493{}0304", id(7)));
+        let relay = FileRequest::Relay { file, writer: 1, at: 2, bytes: bytes.clone(), nodes: vec![3] };
+        check(&relay, &format!("81a2313095{}0102c401789103", id(7)));
+        let catch_up = FileRequest::CatchUp { file, writer: 1, source: 2, range: 3..4 };
+        check(&catch_up, &format!("81a2313194{}0102920304", id(7)));
+        check(&FileRequest::Complete { file, about: about.clone() }, &format!("81a2313292{}{told}", id(7)));
         check(&FileReply::Done, "a131");
         check(&FileReply::Upload(Some((about, 2))), &format!("81a13292{told}02"));
         check(&FileReply::Part(Some(bytes)), "81a133c40178");
@@ -137,6 +203,20 @@ mod tests {
         check(&FileReply::Length(Some(3)), "81a13803");
         let compared = FileReply::Compared { version: 5, missing: vec![stored.hash] };
         check(&compared, &format!("81a139920591{hash}"));
+        check(&FileReply::Relayed(vec![(2, FileReply::Superseded)]), "81a23130919202a135");
+        let details = Box::new(FileDetails {
+            name: "n".into(),
+            mime: "m".into(),
+            kind: FileKind::File,
+            original: stored,
+            previews: Vec::new(),
+            width: None,
+            height: None,
+            duration_ms: None,
+        });
+        let completed = FileReply::Completed { details, may_have_location: true };
+        check(&completed, &format!("81a231319298a16ea16da13392{hash}0490c0c0c0c3"));
+        check(&FileReply::StoreFailed("f".into()), "81a23132a166");
     }
 
     proptest::proptest! {

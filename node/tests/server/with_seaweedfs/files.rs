@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures_util::StreamExt;
+use futures_util::future::join_all;
 use madang_test_support::ask_until;
 use reqwest::header::RANGE;
 use reqwest::{Method, Response, StatusCode};
@@ -142,4 +143,37 @@ async fn a_file_uploaded_at_one_node_is_read_from_the_store_at_all() {
     for node in &nodes {
         assert!(read(node, &minji, &room, &file, None).await.bytes().await.unwrap() == body);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn readers_at_a_gateway_get_their_ranges_from_the_store_and_never_a_whole_damaged_file() {
+    let Some(store) = Seaweed::start().await else { return };
+    let node = TestNode::start_with(|config| store.set(config)).await;
+    let gateway = node.gateway(|config| store.set(config)).await;
+    let mut minji = gateway.newcomer("minji").await;
+    let room = minji.create_room("group", &[]).await;
+    let body = bytes(2_000_000);
+    let (file, _) = share(&gateway, &mut minji, &room, "c1", &body).await;
+    ask_until("the file to be in the store only", LIMIT, async || on_disk(node.folder()) == 0).await;
+    let bucket = store.bucket(&node.cluster_id());
+    let name = bucket.list().next().await.unwrap().unwrap().name;
+    let replace = async |bytes: Vec<u8>| {
+        let mut object = bucket.upload(&name, bytes.len() as u64);
+        object.write(bytes.into()).await.unwrap();
+        object.finish().await.unwrap();
+    };
+
+    replace([&[1], &body[1..]].concat()).await;
+    for _ in 0..2 {
+        let damaged = read(&gateway, &minji, &room, &file, None).await;
+        assert!(damaged.error_for_status().unwrap().bytes().await.is_err());
+    }
+    replace(body.clone()).await;
+    let ranges = [0..300_000, 0..body.len(), 0..body.len(), 262_143..262_145, 700_001..body.len()];
+    let reads = ranges.map(async |range| {
+        let header = format!("bytes={}-{}", range.start, range.end - 1);
+        let part = read(&gateway, &minji, &room, &file, Some(&header)).await;
+        assert!(part.bytes().await.unwrap() == body[range], "{header}");
+    });
+    join_all(reads).await;
 }

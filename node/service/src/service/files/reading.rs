@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use futures_util::future::join;
 use madang_cluster::Freshness;
 use madang_model::Since;
-use madang_model::id::{FileId, RoomId};
-use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{BotScope, FileRow, FileState, MemberState, RoomLife, SessionRow, StoredFile};
 use madang_protocol::files::{FileAddresses, GetFileAddresses};
 use madang_rules::command::Refusal;
 use madang_rules::room::evidence_room;
 
 use crate::auth::FileAddress;
 use crate::files::FileReader;
+use crate::readers::ShardReaders;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
@@ -35,14 +37,15 @@ impl Service {
         }
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
-        let row = match reader.file(&room, &file).await? {
+        let (row, is_joined) =
+            join(reader.file(&room, &file), readers.is_member_now(&caller.user, &room)).await;
+        let row = match row? {
             None if self.0.cluster.supports(Since::EndingRights) => {
                 reader.file(&evidence_room(&room), &file).await?
             }
             row => row,
         };
         let Some(row) = row else { return Err(Refusal::NoFile.into()) };
-        let is_joined = readers.joined(&caller.user, &room).await.is_ok();
         if let Some((cache, stamp)) = cache
             && is_joined
             && matches!(row.state, FileState::Sent { .. })
@@ -115,5 +118,20 @@ impl Service {
         range: Range<u64>,
     ) -> Result<FileReader, ServiceError> {
         Ok(self.0.files.open(self.0.cluster.slots().of_room(&room), stored, range, self.part_cache()).await?)
+    }
+}
+
+impl ShardReaders {
+    /// Whether [`Self::joined`] succeeds, found with one round trip from a gateway.
+    async fn is_member_now(&self, user: &UserId, room: &RoomId) -> bool {
+        if user.is_server() {
+            return self.joined(user, room).await.is_ok();
+        }
+        let Ok(reader) = self.of_room(room).await else { return false };
+        let (Ok(Some(room)), Ok(Some(member))) = join(reader.room(room), reader.member(room, user)).await
+        else {
+            return false;
+        };
+        room.life != RoomLife::Deleted && member.state == MemberState::Joined
     }
 }

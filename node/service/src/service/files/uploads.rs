@@ -1,5 +1,6 @@
 //! Uploads: who may begin them, how large they may be, and what becomes of them.
 
+use futures_util::future::join;
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::MemberState;
@@ -84,9 +85,10 @@ impl Service {
         file: FileId,
     ) -> Result<Option<UploadState>, ServiceError> {
         let readers = self.readers();
-        readers.joined(&caller.user, &room).await?;
-        let stored = readers.of_room(&room).await?.file(&room, &file).await?;
-        if let Some(row) = stored {
+        let reader = readers.of_room(&room).await?;
+        let (joined, stored) = join(readers.joined(&caller.user, &room), reader.file(&room, &file)).await;
+        joined?;
+        if let Some(row) = stored? {
             return Ok((row.user == caller.user).then(|| UploadState::Complete(Box::new(row.into()))));
         }
         let upload = self.0.files.upload(&room, file).await?;
