@@ -10,6 +10,7 @@ use madang_tests::people::{LIMIT, Person};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::line::Line;
+use crate::machine::Machine;
 use crate::script::{PASTED_BYTES, Script, ScriptSetup, SimCluster, millis, paste, secs};
 use crate::timeline::note_measured;
 
@@ -17,6 +18,8 @@ const LINE: Line = Line::new(millis(150), 100_000);
 const SHARD: ShardId = ShardId(0);
 const IDLE_USERS: usize = 400;
 const CONNECTS_AT_ONCE: usize = 50;
+/// By then a gateway has its links again.
+const SETTLES_WITHIN: Duration = secs(2);
 /// How many times longer a fault may delay a message when the idle users are there.
 const DEARER_MAX: f64 = 1.3;
 /// As many long messages as one user may send at once by default.
@@ -34,24 +37,40 @@ struct Conversation {
     listener: (ClientConnection, PushFeed),
 }
 
-fn one_gateway() -> ScriptSetup {
-    Script::nodes(3).shards(1).gateways(1).set("http.connections_max", 2_000)
+fn with_gateways(gateways: u8) -> ScriptSetup {
+    Script::nodes(3).shards(1).gateways(gateways).set("http.connections_max", 2_000)
 }
 
+/// The same faults strike two gateways, of which one has the idle users.
 fn idle_users_add_nothing_to_a_rolling_restart_or_to_a_cut_line() -> Script {
-    one_gateway().run(async |cluster| {
-        let ([gateway], mut talk) = (cluster.gateways::<1>(), Conversation::begin(cluster).await);
-        let alone = talk.delays_by_faults(cluster).await;
+    with_gateways(2).run(async |cluster| {
+        let [empty, gateway] = cluster.gateways();
+        let mut talks =
+            [Conversation::begin(cluster, empty).await, Conversation::begin(cluster, gateway).await];
         let (node_url, url, mut idle) = (cluster.any().url(), gateway.url(), Vec::new());
         let names: Vec<String> = (0..IDLE_USERS).map(|number| format!("idle{number}")).collect();
         for some in names.chunks(CONNECTS_AT_ONCE) {
             let connect = async |name: &String| Person::sign_up(&node_url, name).await.listen(&url).await;
             idle.extend(join_all(some.iter().map(connect)).await);
         }
-        let crowded = talk.delays_by_faults(cluster).await;
-        let figures = format!("a restart and a cut cost {alone:?}, and {crowded:?} with idle users");
-        note_measured(format_args!("{figures}"));
-        for (alone, crowded) in alone.into_iter().zip(crowded) {
+        // The node that a gateway reads from need not be the leader.
+        let restart = async {
+            for node in cluster.running() {
+                cluster.stop(node).await;
+                cluster.start_and_wait(node).await;
+                cluster.wait_until_balanced().await;
+                sleep(SETTLES_WITHIN).await;
+            }
+        };
+        let cut = async {
+            cluster.isolate_silently(&[empty, gateway]);
+            sleep(secs(2)).await;
+            cluster.heal();
+        };
+        let delays = [longest_delays(&mut talks, restart).await, longest_delays(&mut talks, cut).await];
+        for (fault, [alone, crowded]) in ["restart", "cut"].into_iter().zip(delays) {
+            let figures = format!("a {fault} costs {alone:?}, and {crowded:?} with idle users");
+            note_measured(format_args!("{figures}"));
             // A fault strikes at any moment of a send's round trip.
             assert!(crowded <= (alone + LINE.round_trip).mul_f64(DEARER_MAX), "{figures}");
         }
@@ -63,22 +82,49 @@ fn idle_users_add_nothing_to_a_rolling_restart_or_to_a_cut_line() -> Script {
 }
 
 fn a_busy_room_delays_others_at_a_far_gateway_only_by_its_time_on_the_line() -> Script {
-    one_gateway().run(async |cluster| {
-        let ([gateway], mut talk) = (cluster.gateways::<1>(), Conversation::begin(cluster).await);
+    with_gateways(1).run(async |cluster| {
+        let [gateway] = cluster.gateways();
+        let talk = Conversation::begin(cluster, gateway).await;
         let [writer, reader] = cluster.people(["writer", "reader"]).await;
         let (busy, url) = (cluster.room_of(&[&writer, &reader]).await, cluster.leader_of(SHARD).await.url());
         let _reading = reader.listen(&gateway.url()).await;
         cluster.set_lines_of(gateway, Line { round_trip: millis(250), ..LINE });
         let load = async { assert_eq!(paste(&writer, &url, &busy, PASTED).await, PASTED, "acks") };
-        let (longest, on_line) = (talk.longest_delay(load).await, LINE.time_for(PASTED * PASTED_BYTES));
+        let [longest] = longest_delays(&mut [talk], load).await;
+        let on_line = LINE.time_for(PASTED * PASTED_BYTES);
         note_measured(format_args!("the longest message took {longest:?}, the line {on_line:?}"));
         assert!(longest <= 2 * on_line + secs(1), "a message took {longest:?}, the line {on_line:?}");
     })
 }
 
+/// Talks during the trouble and a little longer. Returns each one's longest time from a send until its listener has it.
+async fn longest_delays<const N: usize>(
+    talks: &mut [Conversation; N],
+    trouble: impl Future<Output = ()>,
+) -> [Duration; N] {
+    let is_over = &Cell::new(false);
+    let trouble = async {
+        trouble.await;
+        sleep(SETTLES_WITHIN).await;
+        is_over.set(true);
+    };
+    let talking = talks.iter_mut().map(|talk| async move {
+        let mut longest = Duration::ZERO;
+        while !is_over.get() {
+            let began = Instant::now();
+            timeout(LIMIT, talk.exchange()).await.expect("the message arrives");
+            longest = longest.max(began.elapsed());
+        }
+        longest
+    });
+    let ((), delays) = tokio::join!(trouble, join_all(talking));
+    delays.try_into().expect("one for each")
+}
+
 impl Conversation {
-    async fn begin(cluster: SimCluster) -> Self {
-        let ([gateway], [minji, jun]) = (cluster.gateways::<1>(), cluster.people(["minji", "jun"]).await);
+    async fn begin(cluster: SimCluster, gateway: &'static Machine) -> Self {
+        let names = ["minji", "jun"].map(|name| format!("{name}{}", gateway.number));
+        let [minji, jun] = cluster.people(names.each_ref().map(String::as_str)).await;
         let (url, room) = (gateway.url(), cluster.room_of(&[&minji, &jun]).await);
         cluster.set_lines_of(gateway, LINE);
         Self {
@@ -86,43 +132,6 @@ impl Conversation {
             speaker: minji.connect(&url).await.expect("a connection"),
             listener: jun.listen(&url).await,
         }
-    }
-
-    /// The longest delay around a restart of each node, and around 2 s without the line. The node that the gateway reads
-    /// from need not be the leader.
-    async fn delays_by_faults(&mut self, cluster: SimCluster) -> [Duration; 2] {
-        let restart = async {
-            for node in cluster.running() {
-                cluster.stop(node).await;
-                cluster.start_and_wait(node).await;
-                cluster.wait_until_balanced().await;
-            }
-        };
-        let cut = async {
-            cluster.isolate_silently(&cluster.gateways::<1>());
-            sleep(secs(2)).await;
-            cluster.heal();
-        };
-        [self.longest_delay(restart).await, self.longest_delay(cut).await]
-    }
-
-    /// Talks during the trouble and a little longer. Returns the longest time from a send until the other one has it.
-    async fn longest_delay(&mut self, trouble: impl Future<Output = ()>) -> Duration {
-        let (is_over, mut longest) = (Cell::new(false), Duration::ZERO);
-        let trouble = async {
-            trouble.await;
-            sleep(secs(2)).await;
-            is_over.set(true);
-        };
-        let talk = async {
-            while !is_over.get() {
-                let began = Instant::now();
-                timeout(LIMIT, self.exchange()).await.expect("the message arrives");
-                longest = longest.max(began.elapsed());
-            }
-        };
-        tokio::join!(trouble, talk);
-        longest
     }
 
     async fn exchange(&mut self) {
