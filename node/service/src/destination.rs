@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, sleep, timeout_at};
 
-pub(crate) use window::SendWindow;
+pub(crate) use window::DestinationWindow;
 pub use window::{RequestEnd, WindowLimits};
 
 /// A service outside the cluster.
@@ -27,7 +27,7 @@ pub struct Destination {
 }
 
 struct DestinationLoad {
-    window: SendWindow,
+    window: DestinationWindow,
     in_flight: usize,
 }
 
@@ -41,7 +41,7 @@ pub struct RequestPlace<'d> {
 impl Destination {
     /// One of which nothing is known yet.
     pub fn new(limits: WindowLimits) -> Self {
-        let load = Mutex::new(DestinationLoad { window: SendWindow::new(limits), in_flight: 0 });
+        let load = Mutex::new(DestinationLoad { window: DestinationWindow::new(limits), in_flight: 0 });
         Self { load, line: Semaphore::new(1), crowd: Semaphore::new(1), ended: Notify::new() }
     }
 

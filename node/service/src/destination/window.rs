@@ -43,7 +43,7 @@ pub enum RequestEnd<'u> {
 
 /// The window of a destination. Each response moves it by one, so it doubles at most within a round trip.
 #[derive(Debug)]
-pub(crate) struct SendWindow {
+pub(crate) struct DestinationWindow {
     limits: WindowLimits,
     size: usize,
     paused_until: Option<Instant>,
@@ -51,7 +51,7 @@ pub(crate) struct SendWindow {
     told_to_wait: Vec<UserId>,
 }
 
-impl SendWindow {
+impl DestinationWindow {
     pub(crate) fn new(limits: WindowLimits) -> Self {
         let limits = WindowLimits { first: limits.first.min(limits.max), ..limits };
         Self { limits, size: limits.first, paused_until: None, told_to_wait: Vec::new() }
@@ -119,7 +119,8 @@ mod tests {
 
     /// Keeps the window full for a service that serves so many `at_once`. Returns its last size, and the longest request.
     fn under_load(takes_ms: u64, at_once: usize) -> (usize, Duration) {
-        let (mut window, mut now, mut longest) = (SendWindow::new(LIMITS), Instant::now(), Duration::ZERO);
+        let (mut window, mut now, mut longest) =
+            (DestinationWindow::new(LIMITS), Instant::now(), Duration::ZERO);
         let (mut free_at, mut sent) = (VecDeque::from(vec![now; at_once]), VecDeque::new());
         for _ in 0..20_000 {
             while sent.len() < window.size() {
@@ -150,7 +151,7 @@ mod tests {
 
     #[test]
     fn the_longest_pause_holds_and_then_each_response_allows_one_more() {
-        let (mut window, now) = (SendWindow::new(LIMITS), Instant::now());
+        let (mut window, now) = (DestinationWindow::new(LIMITS), Instant::now());
         for end in [RequestEnd::Later(60 * SECOND), RequestEnd::Later(SECOND), RequestEnd::Responded] {
             window.end(end, (SECOND, 3), now);
         }
@@ -163,7 +164,7 @@ mod tests {
     fn the_limits_of_single_users_pause_nobody_else() {
         // A letter: that user is told to wait. A dot: a success.
         for (ends, is_paused) in [("aaaaaaaa", false), ("abcd.efgh", false), ("abcde", true)] {
-            let (mut window, now) = (SendWindow::new(LIMITS), Instant::now());
+            let (mut window, now) = (DestinationWindow::new(LIMITS), Instant::now());
             for letter in ends.chars() {
                 let told = (letter != '.').then(|| user(&format!("user{letter}")));
                 let end =

@@ -10,7 +10,7 @@ use madang_actors::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use tokio::time::Instant;
 
-use crate::destination::{RequestEnd, SendWindow, WindowLimits};
+use crate::destination::{DestinationWindow, RequestEnd, WindowLimits};
 use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after, with_jitter};
 
 /// The rooms in which one webhook has a turn at the same time. Each shard has its [`shard_share`].
@@ -46,7 +46,7 @@ struct OwnerBacklog {
     /// The rooms that have no turn now, by when it comes.
     due: BTreeSet<(Instant, RoomId)>,
     /// Counts turns.
-    window: SendWindow,
+    window: DestinationWindow,
 }
 
 #[derive(Clone, Copy)]
@@ -82,7 +82,7 @@ impl WebhookBacklog {
         let backlog = self.owners.entry(owner.clone()).or_insert_with(|| OwnerBacklog {
             rooms: BTreeMap::new(),
             due: BTreeSet::new(),
-            window: SendWindow::new(self.limits),
+            window: DestinationWindow::new(self.limits),
         });
         match backlog.rooms.get(&room).copied() {
             None => backlog.put(room, 0, TurnState::Due(now)),
@@ -97,7 +97,7 @@ impl WebhookBacklog {
     /// Ends all pauses of a webhook: it has a new address.
     pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
         if let Some(backlog) = self.owners.get_mut(owner) {
-            backlog.window = SendWindow::new(self.limits);
+            backlog.window = DestinationWindow::new(self.limits);
             backlog.hurry(now);
         }
     }
