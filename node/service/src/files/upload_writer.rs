@@ -34,11 +34,11 @@ pub struct UploadWriter {
     /// How many bytes a majority has.
     at: u64,
     /// The parts that follow these.
-    under_way: VecDeque<SentPart>,
+    under_way: VecDeque<UnconfirmedPart>,
     waiting: BytesMut,
 }
 
-struct SentPart {
+struct UnconfirmedPart {
     bytes: Bytes,
     replies: Shared<BoxFuture<'static, NodeReplies>>,
     /// Its share of the memory for writing ahead. A part that is under way alone needs none.
@@ -101,7 +101,7 @@ impl UploadWriter {
             Some(relay) => self.begin_relayed(*relay, at, &bytes).await,
             None => self.files.begin_appends(&self.nodes, (self.file, self.writer), at, &bytes).await,
         };
-        self.under_way.push_back(SentPart { bytes, replies: replies.shared(), memory });
+        self.under_way.push_back(UnconfirmedPart { bytes, replies: replies.shared(), memory });
     }
 
     async fn begin_relayed(&self, relay: u64, at: u64, bytes: &Bytes) -> BoxFuture<'static, NodeReplies> {
