@@ -136,7 +136,10 @@ impl TestCluster {
 
     /// One more node, not started, whose seeds are the others. It gets the next host and disk if there are any.
     pub fn add_node(&mut self) -> &mut ClusterMember {
-        assert!(self.gateways.is_empty(), "the hosts of the gateways follow those of the nodes");
+        assert!(
+            self.gateways.is_empty() || self.network.is_none(),
+            "the hosts of the gateways follow those of the nodes"
+        );
         let (index, disk) = (self.len(), self.disks.pop());
         let node = self.next_member(disk);
         self.members.push(node);
