@@ -222,6 +222,12 @@ fn every_command_there_is_takes_part_in_the_properties() {
     for _ in 0..SEQUENCES {
         for command in commands().new_tree(&mut runner).unwrap().current() {
             missing.remove(kind(&command.op));
+            // Most commands on notifications come in pages.
+            if let Op::Notifications(page) = command.op {
+                for (user, op) in page {
+                    missing.remove(kind(&Op::User { user, op: AccountOp::Notification(op) }));
+                }
+            }
         }
     }
     assert!(missing.is_empty(), "never generated: {missing:?}");
