@@ -5,7 +5,7 @@
 //!
 //! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room),
 //! `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted and what is read),
-//! `waiting_commands` (how many commands wait), `actor`. The rate limits are those of [`crate::admission`], and the
+//! `waiting_commands` (how many commands wait), `large_sends`, `actor`. The rate limits are those of [`crate::admission`], and the
 //! cache is [`crate::newest_events`].
 
 mod mailbox;
@@ -18,6 +18,7 @@ mod typing_rate;
 
 mod machine;
 
+mod large_sends;
 mod waiting_commands;
 
 mod actor;

@@ -120,15 +120,18 @@ impl ClusterRouter {
         }
     }
 
-    /// Whether a group has committed anything within the time limit of a command. A node without a voter leaves that to the
-    /// leader, as long as it is linked to one.
+    /// Whether a group makes progress: it has committed something within the time limit of a command, or a majority responds
+    /// to its leader, so that a large entry may be on the line. Other nodes leave that to the leader while they are linked to it.
     pub(crate) fn is_committing(&self, group: u16) -> bool {
         let Ok(handle) = self.groups.get(group) else { return false };
         let limit = Duration::from_millis(self.groups.options().command_timeout_ms);
-        match (handle.leader_now(), handle.voter()) {
-            (Leader::Unknown, _) | (Leader::Here, None) => false,
-            (_, Some(here)) => here.group.applied().changed_at().is_some_and(|at| at.elapsed() < limit),
-            (Leader::Node(node), None) => self.peers.is_linked(node),
+        match handle.leader_now() {
+            Leader::Unknown => false,
+            Leader::Node(node) => self.peers.is_linked(node),
+            Leader::Here => handle.replica().is_some_and(|here| {
+                here.group.applied().changed_at().is_some_and(|at| at.elapsed() < limit)
+                    || (here.group.is_followed() && here.group.members().voters.len() > 1)
+            }),
         }
     }
 

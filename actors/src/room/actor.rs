@@ -11,6 +11,7 @@ use madang_rules::command::{Op, Outcome, Refusal, Reply};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
 use super::heat_report::{HeatReport, LOOK_EVERY, NextLook};
+use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
 use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::shared_reads::PageKey;
@@ -60,6 +61,7 @@ pub(crate) struct OwnerState {
     around: Arc<ShardContext>,
     machine: RoomMachine<PageReader>,
     in_flight: Arc<AtomicUsize>,
+    large_sends: LargeSends,
     heat: HeatReport,
     _active: ActiveRoom,
 }
@@ -78,7 +80,15 @@ impl Actor for Owner {
         let machine = RoomMachine::new(&around.options, around.budget.clone());
         let active = ActiveRoom::new(&around.counters);
         let warmth = HeatReport::new(room, around.board.clone());
-        Ok(OwnerState { room, around, machine, in_flight: Arc::default(), heat: warmth, _active: active })
+        Ok(OwnerState {
+            room,
+            around,
+            machine,
+            in_flight: Arc::default(),
+            large_sends: LargeSends::default(),
+            heat: warmth,
+            _active: active,
+        })
     }
 
     async fn handle(
@@ -149,6 +159,8 @@ impl OwnerState {
         if let Err(refused) = admitted {
             return answer.send(Err(refused));
         }
+        let op = Op::Room { room: self.room, user, op };
+        let Some(answer) = self.large_sends.enter(&op, answer) else { return };
         let counted = WaitingCommandGuard::new(&self.in_flight);
         let then = move |outcome: CommandAnswer| {
             drop((permit, counted));
@@ -158,7 +170,7 @@ impl OwnerState {
                 outcome => outcome.map_err(Into::into),
             });
         };
-        self.around.cluster.submit(self.around.shard, Op::Room { room: self.room, user, op }, Box::new(then));
+        self.around.cluster.submit(self.around.shard, op, Box::new(then));
     }
 
     fn let_in(&mut self, user: &UserId, now_us: u64) -> Result<(), ActorError> {

@@ -16,9 +16,11 @@ use tokio::time::{Instant, sleep_until};
 use super::network::RaftPeer;
 use super::types::TypeConfig;
 
-/// While as many entries or appends are in flight as the settings say, one more may follow after each such time.
+/// While as many entries are in flight as the settings say, one more may follow after each such time.
 pub(crate) const EXTRA_AFTER: Duration = Duration::from_millis(50);
-/// The most of these.
+/// The same for appends. It is shorter, since their entries may have waited already.
+const EXTRA_APPEND_AFTER: Duration = Duration::from_millis(20);
+/// The most of either.
 pub(crate) const EXTRA_MAX: usize = 32;
 /// From so many bytes in flight on, no append follows. Those of other groups would wait behind it.
 const IN_FLIGHT_BYTES_MAX: usize = 768 * 1024;
@@ -84,7 +86,7 @@ impl AppendStream<'_> {
                 && count < self.usual + EXTRA_MAX
                 && self.in_flight_bytes < IN_FLIGHT_BYTES_MAX;
             let (extra_at, requests) =
-                ((count >= self.usual).then_some(self.sent_at + EXTRA_AFTER), &mut self.requests);
+                ((count >= self.usual).then_some(self.sent_at + EXTRA_APPEND_AFTER), &mut self.requests);
             let next = async move {
                 if let Some(at) = extra_at {
                     sleep_until(at).await;

@@ -24,6 +24,8 @@ scripts![
     pasted_text_delays_others_only_by_its_time_on_the_line,
     text_that_is_pasted_at_a_follower_crosses_each_line_once,
     an_entry_of_the_largest_size_crosses_a_slow_line_once,
+    an_entry_may_be_on_the_line_for_longer_than_a_command_waits_in_silence,
+    a_retry_does_not_send_again_what_is_still_on_the_line,
     a_new_replica_catches_up_over_a_slow_line_while_people_talk,
 ];
 
@@ -55,17 +57,33 @@ fn text_that_is_pasted_at_a_follower_crosses_each_line_once() -> Script {
 }
 
 fn an_entry_of_the_largest_size_crosses_a_slow_line_once() -> Script {
+    send_largest_entry(LINE, 0)
+}
+
+fn an_entry_may_be_on_the_line_for_longer_than_a_command_waits_in_silence() -> Script {
+    send_largest_entry(Line::new(LINE.round_trip, 2_000), 0)
+}
+
+fn a_retry_does_not_send_again_what_is_still_on_the_line() -> Script {
+    send_largest_entry(Line::new(LINE.round_trip, 400), 2)
+}
+
+fn send_largest_entry(line: Line, retries_max: usize) -> Script {
     let setup = Script::nodes(3)
         .shards(1)
         .set("limits.text_bytes_max", LARGEST_BYTES)
         .set("limits.frame_bytes_max", 2 * LARGEST_BYTES)
         .set("limits.outbound_bytes_max", 2 * LARGEST_BYTES)
         .set("rooms.hot_tail_bytes_max", 2 * LARGEST_BYTES);
-    setup.run(async |cluster| {
+    setup.run(async move |cluster| {
         let (url, text) = (cluster.leader_of(SHARD).await.url(), "x".repeat(LARGEST_BYTES));
-        talk_beside(cluster, LINE, LARGEST_BYTES, async |person, room| {
+        talk_beside(cluster, line, LARGEST_BYTES, async |person, room| {
             let message = SendMessage { room, cid: "large", text: &text, after: None };
-            person.http(&url).send(message).await.expect("an ack");
+            let (http, mut retries) = (person.http(&url), 0);
+            while let Err(error) = http.send(message).await {
+                retries += 1;
+                assert!(error.is_temporary() && retries <= retries_max, "try {retries}: {error}");
+            }
         })
         .await;
     })
