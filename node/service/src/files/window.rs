@@ -57,9 +57,9 @@ impl TransferWindow {
         self.under_way == 0 || (self.under_way < self.bytes && !self.is_base_old(now))
     }
 
-    /// The size of the next piece. One that measures the round trip is small, so that the line's rate adds little.
+    /// The size of the next piece. Any that may measure the round trip is small, so that the line's rate adds little.
     pub(super) fn piece_bytes(&self, now: Instant) -> usize {
-        if self.under_way == 0 && (self.base.is_none() || self.is_base_old(now)) {
+        if self.base.is_none() || self.is_base_old(now) {
             return PIECE_BYTES_MIN;
         }
         (self.bytes / PIECES).next_power_of_two().clamp(PIECE_BYTES_MIN, PART_BYTES)
