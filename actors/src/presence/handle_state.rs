@@ -1,6 +1,6 @@
 //! What all handles of presence share.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use actix::Addr;
 use madang_model::id::UserId;
@@ -8,10 +8,11 @@ use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 
 use crate::presence::actor::{Registry, start_registry};
-use crate::presence::machine::AbsenceKind;
+use crate::presence::machine::{AbsenceKind, HomeView};
 use crate::presence::mailbox::{CheckPresence, CheckReason};
 use crate::presence::shared_state::PresenceCore;
 use crate::presence::thread::PresenceThread;
+use crate::views::VisiblePresence;
 
 pub(crate) struct PresenceShared {
     pub(crate) core: Arc<PresenceCore>,
@@ -30,6 +31,30 @@ impl PresenceShared {
 
     pub(crate) fn look_at(&self, users: Vec<UserId>, absence: AbsenceKind) {
         users.into_iter().for_each(|user| self.look(user, CheckReason::Connections(absence)));
+    }
+
+    /// The settings of any of these users may have changed. Few have, so only those get an actor.
+    pub(crate) fn look_at_rows(self: &Arc<Self>, users: Vec<UserId>) {
+        if users.is_empty() {
+            return;
+        }
+        let check = move |inner| Self::check_rows(inner, users.clone());
+        self.core.cluster.supervisor().start_on("presence settings", self, check).detach();
+    }
+
+    async fn check_rows(inner: Weak<Self>, users: Vec<UserId>) {
+        for user in users {
+            let Some(inner) = inner.upgrade() else { return };
+            let Some(seen) = inner.core.seen(&user) else { continue };
+            let row = inner.core.row(&user).await;
+            let shown = inner.core.announced(&user);
+            let by_row =
+                VisiblePresence::of(shown.state, shown.last_active_ms, &row, inner.core.cluster.now_ms());
+            if shown.state.attention().map(HomeView::Here) != Some(seen) || by_row != shown {
+                inner.look(user, CheckReason::Row);
+            }
+            tokio::task::coop::consume_budget().await;
+        }
     }
 
     pub(crate) fn look(&self, user: UserId, why: CheckReason) {

@@ -126,7 +126,7 @@ impl PresenceShared {
             telling.begin(Topic::Posted(id), epoch);
         });
         // Nobody has announced the settings that changed while there was no home.
-        looks.into_iter().for_each(|user| self.look(user, CheckReason::Row));
+        self.look_at_rows(looks);
         self.look_whether_whole(id);
         leases.into_iter().chain([lease]).for_each(|lease| self.wait(id, lease, self.core.options.grace_ms));
     }
