@@ -25,7 +25,7 @@ const RUNS_MAX: usize = 1_024;
 #[derive(Debug)]
 pub(super) struct LaggingRooms {
     rooms: BTreeMap<RoomId, RoomLag>,
-    /// What their pages may have together.
+    /// What their pages may have together. It begins small, because the first page waits behind the feed.
     bytes: usize,
 }
 
@@ -39,7 +39,7 @@ struct RoomLag {
 
 impl LaggingRooms {
     pub(super) fn new() -> Self {
-        Self { rooms: BTreeMap::new(), bytes: PAGE_BYTES / 2 }
+        Self { rooms: BTreeMap::new(), bytes: PAGE_BYTES / 8 }
     }
 
     /// The feed has deferred events that a listener lacks.
