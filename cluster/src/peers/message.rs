@@ -28,7 +28,7 @@ use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryResponse};
-use crate::replication::feed_history::FeedFrame;
+use crate::replication::feed_history::StreamedFrame;
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
 
@@ -223,7 +223,7 @@ pub(crate) enum PeerTold {
     Region(String),
     /// From the source of a stream. From format 13 on.
     #[serde(rename = "188")]
-    Feed { group: u16, frame: FeedFrame },
+    Feed { group: u16, frame: StreamedFrame },
     /// From its receiver. From format 13 on.
     #[serde(rename = "189")]
     CloseFeed { group: u16, stream: u64 },

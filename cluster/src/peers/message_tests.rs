@@ -21,7 +21,7 @@ use super::message::{
 };
 use super::quiet_heartbeats::GroupHeartbeat;
 use crate::reads::reader::{Query, QueryResponse};
-use crate::replication::feed_history::FeedFrame;
+use crate::replication::feed_history::StreamedFrame;
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -74,7 +74,7 @@ fn what_is_said_about_streamed_feeds_never_changes() {
     check(&PeerRequest::ControlFeed { group: 1, stream: 2, control }, "81a33138399301029403c0920405c3");
     check(&PeerAnswer::FeedNotKept, "a3313838");
     let events = vec![ShardEvent::Deferred(EventRun { room: RoomId([7; 16]), after_seq: 1, seq: 2, pos: 3 })];
-    let frame = FeedFrame { stream: 2, number: 3, entries: 4, pos: 5, addition: None, events };
+    let frame = StreamedFrame { stream: 2, number: 3, entries: 4, pos: 5, addition: None, events };
     let golden = format!("81a331383892019602030405c09181a331373194c410{}010203", "07".repeat(16));
     check(&PeerTold::Feed { group: 1, frame }, &golden);
     check(&PeerTold::CloseFeed { group: 1, stream: 2 }, "81a3313839920102");

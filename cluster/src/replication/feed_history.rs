@@ -24,7 +24,7 @@ pub(crate) type EntryEvents = (u64, Arc<[ShardEvent]>);
 
 /// A part of the history on its way to another node. From format 13 on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct FeedFrame {
+pub(crate) struct StreamedFrame {
     pub(crate) stream: u64,
     /// From 1, without gaps.
     pub(crate) number: u64,

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use crate::error::ClusterError;
 use crate::options::ClusterOptions;
 use crate::replication::batcher::Batcher;
-use crate::replication::feed_history::FeedFrame;
+use crate::replication::feed_history::StreamedFrame;
 use crate::replication::known_leader::{KnownLeader, Leader};
 use crate::replication::known_shards::KnownShards;
 use crate::replication::leader_calls::LeaderCalls;
@@ -66,7 +66,7 @@ pub(crate) struct GroupHandle {
     /// Notified when this node needs the events of one more room or user.
     pub(crate) topic_added: Notify,
     /// Takes the frames that another node streams to this one.
-    pub(crate) frames: Mutex<Option<mpsc::Sender<FeedFrame>>>,
+    pub(crate) frames: Mutex<Option<mpsc::Sender<StreamedFrame>>>,
     /// Whether this node has read rows elsewhere that may be older than its feed. Only a skip corrects what was made of them.
     pub(crate) has_read_stale: AtomicBool,
     /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.

@@ -21,7 +21,7 @@ use crate::peers::feed_request::{FeedControl, FeedOpening, TopicChange, topics_m
 use crate::peers::message::{PeerAnswer, PeerRequest, PeerTold};
 use crate::remote_reads::remote_feed::CONFIRM_EVERY;
 use crate::remote_reads::remote_read::who_to_ask;
-use crate::replication::feed_history::FeedFrame;
+use crate::replication::feed_history::StreamedFrame;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
 use crate::replication::raft::RaftGroup;
@@ -50,14 +50,14 @@ struct IncomingStream<'a> {
     shard: ShardId,
     source: u64,
     id: u64,
-    frames: mpsc::Receiver<FeedFrame>,
+    frames: mpsc::Receiver<StreamedFrame>,
     requests: FuturesOrdered<BoxFuture<'static, ControlResponse>>,
 }
 
 type ControlResponse = (Option<AskedConfirmation>, Result<PeerAnswer, ClusterError>);
 
 /// Hands a frame to the task of its shard, which notices if one is missing.
-pub(crate) fn take_frame(router: &ClusterRouter, group: u16, frame: FeedFrame) {
+pub(crate) fn take_frame(router: &ClusterRouter, group: u16, frame: StreamedFrame) {
     if let Ok(handle) = router.groups.get(group)
         && let Some(frames) = &*handle.frames.lock()
     {
@@ -167,7 +167,7 @@ impl<'a> IncomingStream<'a> {
         Ok(())
     }
 
-    fn take(&mut self, receiver: &mut FeedReceiver, frame: FeedFrame) -> Result<(), ClusterError> {
+    fn take(&mut self, receiver: &mut FeedReceiver, frame: StreamedFrame) -> Result<(), ClusterError> {
         if frame.stream != self.id {
             return Ok(());
         }

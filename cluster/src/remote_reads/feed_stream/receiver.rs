@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 use crate::peers::feed_request::{FeedControl, FeedTopic, TopicAddition, TopicChange};
 use crate::remote_reads::feed_filter::topic_of;
-use crate::replication::feed_history::{FeedFrame, weight_of_all};
+use crate::replication::feed_history::{StreamedFrame, weight_of_all};
 
 /// Frames are acknowledged at once when they have so many bytes. Fewer wait for the next request.
 const ACKNOWLEDGED_FROM_BYTES: usize = 16 * 1024;
@@ -98,8 +98,8 @@ impl FeedReceiver {
     }
 
     /// The batch that a frame makes, which may be empty. `None`: a frame or a request was lost, so the stream is useless.
-    pub(super) fn take(&mut self, frame: FeedFrame) -> Option<Vec<ShardEvent>> {
-        let FeedFrame { number, entries, pos, addition, mut events, .. } = frame;
+    pub(super) fn take(&mut self, frame: StreamedFrame) -> Option<Vec<ShardEvent>> {
+        let StreamedFrame { number, entries, pos, addition, mut events, .. } = frame;
         let awaited = self.pending.front().map(|pending| pending.addition.number);
         if number != self.received + 1 || addition.is_some() && addition != awaited {
             return None;

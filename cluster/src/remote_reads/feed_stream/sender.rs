@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::window::FeedWindow;
 use crate::peers::feed_request::{FeedControl, FeedTopic, TopicChange};
 use crate::remote_reads::feed_filter::{TopicSet, is_wanted, pos_of, topic_of};
-use crate::replication::feed_history::{FeedFrame, FeedHistory, weight};
+use crate::replication::feed_history::{FeedHistory, StreamedFrame, weight};
 
 /// A frame with so many bytes takes no further entry.
 const FRAME_BYTES: usize = 64 * 1024;
@@ -23,12 +23,12 @@ pub(super) struct FeedSender {
     topics: TopicSet,
     window: FeedWindow,
     /// The frame that is being made.
-    next: FeedFrame,
+    next: StreamedFrame,
     next_bytes: usize,
     /// Where it has the last run of each deferred room.
     runs: BTreeMap<RoomId, usize>,
     /// The frames that are ready to be sent.
-    pub(super) frames: Vec<FeedFrame>,
+    pub(super) frames: Vec<StreamedFrame>,
     /// When the receiver last sent a request.
     pub(super) heard_at: Instant,
 }
@@ -36,7 +36,7 @@ pub(super) struct FeedSender {
 impl FeedSender {
     /// A stream that begins after so many entries.
     pub(super) fn new(stream: u64, entries: u64, topics: TopicSet, now: Instant) -> Self {
-        let next = FeedFrame { stream, number: 1, entries, pos: 0, addition: None, events: Vec::new() };
+        let next = StreamedFrame { stream, number: 1, entries, pos: 0, addition: None, events: Vec::new() };
         let (window, runs, frames) = Default::default();
         Self { topics, window, next, next_bytes: 0, runs, frames, heard_at: now }
     }
@@ -97,7 +97,7 @@ impl FeedSender {
     /// Ends the frame, even without events: it says how far the stream has come.
     pub(super) fn end_frame(&mut self) {
         let next =
-            FeedFrame { number: self.next.number + 1, addition: None, events: Vec::new(), ..self.next };
+            StreamedFrame { number: self.next.number + 1, addition: None, events: Vec::new(), ..self.next };
         self.frames.push(std::mem::replace(&mut self.next, next));
         self.next_bytes = 0;
         self.runs.clear();
