@@ -13,7 +13,7 @@ use crate::latency::{Latencies, LatencySummary};
 use crate::scenario::{Aside, Crowd, join_room};
 
 pub(super) const TALKERS: usize = 20;
-const TALK_EVERY: Duration = Duration::from_millis(200);
+pub(super) const TALK_EVERY: Duration = Duration::from_millis(200);
 /// How long signing up, and an ack, may take.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Sign-ups at a time.

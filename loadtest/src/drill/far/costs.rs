@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use anyhow::ensure;
 use tokio::time::sleep;
 
 use super::conversation::TalkingPeople;
@@ -11,7 +12,7 @@ use super::relayed_cluster::{APART, RelayedCluster};
 use super::{FarArgs, LIMIT};
 use crate::client::{HttpClient, NodeUrls};
 use crate::drill::DrillSetting;
-use crate::drill::background_senders::{TALKERS, Talkers};
+use crate::drill::background_senders::{TALK_EVERY, TALKERS, Talkers};
 use crate::drill::caught_up::Level;
 use crate::drill::holder_process::HolderGroup;
 use crate::drill::setting::QUICK_SETUP;
@@ -82,6 +83,10 @@ async fn cpu_percent(
     eprintln!(
         "{gateways} gateways: {percent:.1} % of a core for {} messages, ack p50 {} µs",
         acks.count, acks.p50_us
+    );
+    ensure!(
+        Duration::from_micros(acks.p50_us) < TALK_EVERY,
+        "the senders have fallen behind, so CPU times cannot be compared. Run this on a machine with idle cores"
     );
     Ok(percent)
 }
