@@ -120,8 +120,8 @@ impl ClusterRouter {
         }
     }
 
-    /// Whether a group makes progress: it has committed something within the time limit of a command, or a majority responds
-    /// to its leader, so that a large entry may be on the line. Other nodes leave that to the leader while they are linked to it.
+    /// Whether a group makes progress: within the time limit of a command it has committed something, or a majority has
+    /// responded to its leader, so that a large entry may be on the line. Other nodes leave that to a leader that is linked.
     pub(crate) fn is_committing(&self, group: u16) -> bool {
         let Ok(handle) = self.groups.get(group) else { return false };
         let limit = Duration::from_millis(self.groups.options().command_timeout_ms);
@@ -130,7 +130,7 @@ impl ClusterRouter {
             Leader::Node(node) => self.peers.is_linked(node),
             Leader::Here => handle.replica().is_some_and(|here| {
                 here.group.applied().changed_at().is_some_and(|at| at.elapsed() < limit)
-                    || (here.group.is_followed() && here.group.members().voters.len() > 1)
+                    || (here.group.was_followed_within(limit) && here.group.members().voters.len() > 1)
             }),
         }
     }

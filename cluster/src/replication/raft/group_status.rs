@@ -120,11 +120,16 @@ impl RaftGroup {
     /// Whether this node leads and recently had the acknowledgement of a majority. Sufficient for planning,
     /// but not for reads: another leader may exist already.
     pub(crate) fn is_followed(&self) -> bool {
+        self.was_followed_within(self.vote_delay)
+    }
+
+    /// The same, if that acknowledgement may be as old as `age_max`.
+    pub(crate) fn was_followed_within(&self, age_max: Duration) -> bool {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let heard = metrics.last_quorum_acked.map(|acked| acked.into_inner());
         let heard = heard.max(self.quiescence.accepted_at(term_of(&metrics.vote), self.me));
-        let lately = heard.is_some_and(|heard| heard + self.vote_delay > TokioInstant::now());
+        let lately = heard.is_some_and(|heard| heard + age_max > TokioInstant::now());
         let alone = metrics.membership_config.membership().voter_ids().all(|voter| voter == self.me);
         self.leads(&metrics) && (alone || lately)
     }
