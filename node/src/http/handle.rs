@@ -89,8 +89,10 @@ async fn carry_out(
         let body = read_body_for(Some(route.operation), http, body, state).await?;
         let request = Request::read_parsed(route.operation, tree(route, http, &body)?, &body)?;
         let written = || {
-            let tree = tree(route, http, &body).ok()?.to_string();
-            Some(WrittenRequest::Parsed { tree, body: String::from_utf8_lossy(&body).into_owned() })
+            let tree = tree(route, http, &body).ok()?;
+            // Only `custom` is read from the body. All else would cross the line twice.
+            let body = tree.get("custom").map_or("{}".into(), |_| String::from_utf8_lossy(&body));
+            Some(WrittenRequest::Parsed { tree: tree.to_string(), body: body.into_owned() })
         };
         state.dispatch.dispatch_written(caller, request, &written)
     };

@@ -16,8 +16,8 @@ use crate::timeline::note_measured;
 
 const LINE: Line = Line::new(millis(150), 100_000);
 const SHARD: ShardId = ShardId(0);
-const IDLE_USERS: usize = 400;
-const CONNECTS_AT_ONCE: usize = 50;
+const IDLE_USERS: usize = 800;
+const CONNECTS_AT_ONCE: usize = 100;
 /// By then a gateway has its links again.
 const SETTLES_WITHIN: Duration = secs(2);
 /// How many times longer a fault may delay a message when the idle users are there.
@@ -28,6 +28,7 @@ const PASTED: usize = 500;
 scripts![
     idle_users_add_nothing_to_a_rolling_restart_or_to_a_cut_line,
     a_busy_room_delays_others_at_a_far_gateway_only_by_its_time_on_the_line,
+    text_that_is_posted_at_a_gateway_crosses_its_line_once,
 ];
 
 /// Two people at the gateway, in a room of their own.
@@ -94,6 +95,16 @@ fn a_busy_room_delays_others_at_a_far_gateway_only_by_its_time_on_the_line() -> 
         let on_line = LINE.time_for(PASTED * PASTED_BYTES);
         note_measured(format_args!("the longest message took {longest:?}, the line {on_line:?}"));
         assert!(longest <= 2 * on_line + secs(1), "a message took {longest:?}, the line {on_line:?}");
+    })
+}
+
+fn text_that_is_posted_at_a_gateway_crosses_its_line_once() -> Script {
+    with_gateways(1).run(async |cluster| {
+        let ([gateway], [minji]) = (cluster.gateways::<1>(), cluster.people(["minji"]).await);
+        let (room, bytes, count) = (cluster.room_of(&[&minji]).await, cluster.count_bytes(), 20);
+        assert_eq!(paste(&minji, &gateway.url(), &room, count).await, count, "acks");
+        let times = bytes.on_busiest_line() as f64 / (count * PASTED_BYTES) as f64;
+        assert!((1.0..=1.3).contains(&times), "{times:.2} times the useful bytes have crossed");
     })
 }
 
