@@ -1,12 +1,14 @@
 //! Delivers changes of users whose rows are in this shard: their room lists and sessions. A
-//! task beside the audience sends them one after the other, because a room must be read before it can be
+//! task beside the audience sends those of one user in order, because a room must be read before it can be
 //! shown. The feed's progress goes through the same queue, so that no hub gets a position before the changes
 //! that it covers.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use futures_util::future::join_all;
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_cluster::ClusterError;
 use madang_model::Since;
@@ -26,7 +28,7 @@ use crate::outbound::Close;
 use crate::presence::{ConnectedUsers, PresenceHandle};
 use crate::views::{RoomViewer, Unreadable};
 
-/// Users whose rooms are corrected at the same time.
+/// Users whose rooms are followed at the same time. On a gateway each takes several round trips.
 const FOLLOWED_AT_ONCE: usize = 32;
 
 /// What the task depends on.
@@ -186,14 +188,36 @@ struct Task {
 impl Task {
     async fn run(self, mut news: mpsc::Receiver<UserEvent>) {
         loop {
+            let mut batch = Vec::new();
             tokio::select! {
-                news = news.recv() => match news {
-                    Some(UserEvent::Moved(moved)) => self.parts.pass_on(moved).await,
-                    Some(UserEvent::Reached(through)) => self.reached(through).await,
-                    None => return,
+                count = news.recv_many(&mut batch, FOLLOWED_AT_ONCE) => match count {
+                    0 => return,
+                    _ => self.send(batch).await,
                 },
                 () = self.catch_up.wake.notified() => self.set_right().await,
             }
+        }
+    }
+
+    /// Sends the changes of different users side by side, and then the newest position.
+    async fn send(&self, batch: Vec<UserEvent>) {
+        let (mut by_user, mut newest) = (BTreeMap::<UserId, Vec<RoomListChange>>::new(), None);
+        for event in batch {
+            match event {
+                UserEvent::Moved(moved) => by_user.entry(moved.user.clone()).or_default().push(moved),
+                UserEvent::Reached(through) => newest = Some(through),
+            }
+        }
+        let sends: Vec<_> = by_user.into_values().map(|changes| self.send_in_order(changes)).collect();
+        join_all(sends).await;
+        if let Some(through) = newest {
+            self.reached(through).await;
+        }
+    }
+
+    async fn send_in_order(&self, changes: Vec<RoomListChange>) {
+        for moved in changes {
+            self.parts.pass_on(moved).await;
         }
     }
 
