@@ -99,11 +99,11 @@ fn after_a_true_skip_and_a_split_all_users_are_looked_up_together() -> Script {
         let (ending, _feed) = sora.listen(&far).await;
         let some_join = async || {
             let room = cluster.room_of(&[&minji]).await;
-            join_all(crowd.iter().take(5).map(|person| person.join(&url, &room))).await;
+            join_all(crowd.iter().take(30).map(|person| person.join(&url, &room))).await;
         };
         let mut are_told = async |after: &str| {
             let began = Instant::now();
-            for (_, feed) in idle.iter_mut().take(5) {
+            for (_, feed) in idle.iter_mut().take(30) {
                 wait_for(feed, |push| matches!(push, ServerPush::RoomAdded(_))).await;
             }
             note_measured(format_args!("new rooms are pushed {:?} after {after}", began.elapsed()));
@@ -146,7 +146,10 @@ fn a_room_that_is_too_busy_for_the_line_is_shed_and_delays_no_end_of_a_right() -
             tokio::join!(listen(&reader), listen(&kicked), listen(&sora), listen(&jun));
         let is_over = Cell::new(false);
         let trouble = async {
-            assert_eq!(paste(&writer, &url, &busy, 400).await, 400);
+            // In portions, or the other room would wait behind them in the raft log, and not on the line.
+            for _ in 0..20 {
+                assert_eq!(paste(&writer, &url, &busy, 20).await, 20);
+            }
             post(&writer, &url, &format!("/v1/rooms/{busy}/kick"), json!({ "user": "kicked" }))
                 .await
                 .expect("a kick");
