@@ -22,6 +22,9 @@ const BYTES_MAX: usize = 16 * PART_BYTES;
 const PIECES: usize = 6;
 /// After this time the window is emptied, and the round trip is measured again: the route may have changed.
 const BASE_VALID_FOR: Duration = Duration::from_secs(10);
+/// A link packs the pieces that are ready together into one frame, so the first may take as long as several. A round trip that is
+/// this much longer than the one before is therefore measured again, with one piece alone.
+const BASE_RISE_MAX: Duration = Duration::from_millis(300);
 /// The rest of a longer round trip is taken for a queue that others fill.
 const BASE_MAX: Duration = Duration::from_millis(700);
 
@@ -32,6 +35,10 @@ pub(super) struct TransferWindow {
     under_way: usize,
     /// The shortest round trip of a piece, and when it was measured.
     base: Option<(Duration, Instant)>,
+    /// The round trip before that.
+    former_base: Duration,
+    /// Whether it has risen by more than [`BASE_RISE_MAX`], and is not confirmed yet.
+    is_base_in_doubt: bool,
     /// When the first piece arrived since the window was last empty.
     arriving_since: Option<Instant>,
 }
@@ -47,14 +54,22 @@ pub(super) struct SentPiece {
 
 impl Default for TransferWindow {
     fn default() -> Self {
-        Self { bytes: FIRST_BYTES, under_way: 0, base: None, arriving_since: None }
+        Self {
+            bytes: FIRST_BYTES,
+            under_way: 0,
+            base: None,
+            former_base: Duration::ZERO,
+            is_base_in_doubt: false,
+            arriving_since: None,
+        }
     }
 }
 
 impl TransferWindow {
     /// Whether another piece may leave.
     pub(super) fn is_open(&self, now: Instant) -> bool {
-        self.under_way == 0 || (self.under_way < self.bytes && !self.is_base_old(now))
+        self.under_way == 0
+            || (self.under_way < self.bytes && !self.is_base_in_doubt && !self.is_base_old(now))
     }
 
     /// The size of the next piece. Any that may measure the round trip is small, so that the line's rate adds little.
@@ -72,7 +87,7 @@ impl TransferWindow {
 
     pub(super) fn on_sent(&mut self, bytes: usize, now: Instant) -> SentPiece {
         if self.under_way == 0 && self.is_base_old(now) {
-            self.base = None;
+            self.former_base = self.base.take().map_or(Duration::ZERO, |(base, _)| base);
         }
         self.arriving_since.take_if(|_| self.under_way == 0);
         self.under_way += bytes;
@@ -87,6 +102,10 @@ impl TransferWindow {
     pub(super) fn on_crossed(&mut self, piece: SentPiece, now: Instant) {
         self.under_way -= piece.bytes;
         let took = now - piece.at;
+        if self.base.is_none() {
+            self.is_base_in_doubt =
+                !self.is_base_in_doubt && took.min(BASE_MAX) > self.former_base + BASE_RISE_MAX;
+        }
         self.base.take_if(|(base, _)| took <= *base);
         let base = self.base.get_or_insert((took.min(BASE_MAX), now)).0;
         // The first round trip after a pause has delivered nothing, and does not count against the rate.
@@ -100,7 +119,7 @@ impl TransferWindow {
     }
 
     fn is_base_old(&self, now: Instant) -> bool {
-        self.base.is_some_and(|(_, at)| now - at >= BASE_VALID_FOR)
+        self.base.is_some_and(|(_, at)| self.is_base_in_doubt || now - at >= BASE_VALID_FOR)
     }
 }
 
@@ -130,6 +149,20 @@ mod tests {
             *now = at;
             window.on_crossed(piece, at);
         }
+    }
+
+    #[test]
+    fn pieces_that_arrive_in_one_frame_do_not_make_a_slow_line_look_far() {
+        let (mut window, began) = (TransferWindow::default(), Instant::now());
+        let [arrived, again] = [1_200, 1_480].map(|ms| began + Duration::from_millis(ms));
+        for piece in [began; 8].map(|at| window.on_sent(PIECE_BYTES_MIN, at)) {
+            window.on_crossed(piece, arrived);
+        }
+        let alone = window.on_sent(window.piece_bytes(arrived), arrived);
+        assert!(!window.is_open(arrived));
+        window.on_crossed(alone, again);
+        window.on_sent(PIECE_BYTES_MIN, again);
+        assert!(window.is_open(again) && window.base == Some((again - arrived, again)));
     }
 
     #[test]
