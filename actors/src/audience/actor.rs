@@ -40,6 +40,8 @@ use crate::session_ends::SessionEnds;
 
 /// Events in one page that heals a gap.
 const PAGE_EVENTS: usize = 200;
+/// Its bytes for each event of the gap. It reads beyond the gap, where the feed may be bringing the same events.
+const PAGE_BYTES_EACH: usize = 32 * 1024;
 /// Rooms whose newest seq is read at once.
 const TAILS_AT_ONCE: usize = 1_000;
 /// From this retry delay on a failed read is logged as a warning: right after the start no shard can be read.
@@ -425,7 +427,8 @@ impl AudienceState {
                 myself.send_after(Duration::from_millis(wait_ms), move || AudienceMessage::Retry(room));
             }
             Heal::Read { room, after } => {
-                let bytes_max = self.lagging.ask(&room, Instant::now());
+                let gap = self.audience.table.lock().count_after(&room, after).clamp(1, PAGE_EVENTS);
+                let bytes_max = self.lagging.ask(&room, Instant::now()).min(gap * PAGE_BYTES_EACH);
                 self.counters.heal_read();
                 let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
                 tokio::spawn(async move {

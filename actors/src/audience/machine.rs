@@ -198,6 +198,12 @@ impl AudienceMachine {
         })
     }
 
+    /// How many events of a room are known to follow this seq.
+    pub(super) fn count_after(&self, room: &RoomId, seq: u64) -> usize {
+        let count = self.rooms.get(room).map_or(0, |room| room.target.saturating_sub(seq));
+        usize::try_from(count).unwrap_or(usize::MAX)
+    }
+
     /// All rooms: their newest seqs must be read because the feed skipped or the actor is new.
     pub(super) fn all_rooms(&mut self) -> Vec<RoomId> {
         self.rooms.keys().copied().collect()
