@@ -103,6 +103,10 @@ impl TransferWindow {
         self.under_way -= piece.bytes;
         let took = now - piece.at;
         if self.base.is_none() {
+            // The window has grown with the wrong round trip, and all of it would now leave at once.
+            if self.is_base_in_doubt && took + QUEUE_DELAY < self.former_base {
+                self.bytes = PIECE_BYTES_MIN;
+            }
             self.is_base_in_doubt =
                 !self.is_base_in_doubt && took.min(BASE_MAX) > self.former_base + BASE_RISE_MAX;
         }
@@ -163,6 +167,7 @@ mod tests {
         window.on_crossed(alone, again);
         window.on_sent(PIECE_BYTES_MIN, again);
         assert!(window.is_open(again) && window.base == Some((again - arrived, again)));
+        assert!(window.bytes <= 2 * PIECE_BYTES_MIN, "{window:?}");
     }
 
     #[test]
