@@ -146,10 +146,7 @@ fn a_room_that_is_too_busy_for_the_line_is_shed_and_delays_no_end_of_a_right() -
             tokio::join!(listen(&reader), listen(&kicked), listen(&sora), listen(&jun));
         let is_over = Cell::new(false);
         let trouble = async {
-            // In portions, or the other room would wait behind them in the raft log, and not on the line.
-            for _ in 0..20 {
-                assert_eq!(paste(&writer, &url, &busy, 20).await, 20);
-            }
+            assert_eq!(paste(&writer, &url, &busy, 400).await, 400);
             post(&writer, &url, &format!("/v1/rooms/{busy}/kick"), json!({ "user": "kicked" }))
                 .await
                 .expect("a kick");
