@@ -5,6 +5,7 @@
 //! that calls it, and all of consensus with it.
 
 mod gateways;
+mod jobs;
 mod live_key;
 mod settings;
 

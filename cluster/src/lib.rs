@@ -10,7 +10,7 @@
 //!
 //! Never here: passwords in clear, client JSON, rate limits, presence.
 //!
-//! Each module uses only those before it: [`replication`], `reads` (the rows of a shard), `peers` (requests between
+//! Each module uses only those before it: `jobs`, [`replication`], `reads` (the rows of a shard), `peers` (requests between
 //! nodes), `clock`, `router` (commands to the leader of a group), `remote_reads`, `leader_tasks`, `backup`, `integrity`,
 //! [`placement`], `membership`, `node_parts`, `operators`, `peer_requests`, `start`, [`Cluster`].
 
@@ -25,6 +25,7 @@ mod error;
 #[cfg(test)]
 mod failover_tests;
 mod integrity;
+mod jobs;
 mod leader_tasks;
 mod membership;
 
@@ -49,6 +50,7 @@ pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 #[doc(hidden)]
 pub use integrity::replica_check::name_program;
+pub use jobs::{Job, JobReport, JobReports, JobRun, Jobs};
 pub use leader_tasks::shard_changes::ShardChanges;
 pub use madang_link::is_gateway;
 pub use madang_model::disk_space::{DiskSpace, DiskState};

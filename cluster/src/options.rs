@@ -9,6 +9,8 @@ use madang_link::LinkOptions;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_supervision::TaskSupervisor;
 
+use crate::jobs::Jobs;
+
 /// Room for a raft entry and its envelope besides the largest message, in bytes.
 pub const ENTRY_BYTES: usize = 1 << 20;
 
@@ -52,6 +54,8 @@ pub struct ClusterOptions {
     pub compare_every_ms: u64,
     /// Whether [`crate::Cluster::report_files_by`] will be called. Until then the node counts as lacking its files.
     pub reports_files: bool,
+    /// Where the background jobs of this node report their progress.
+    pub jobs: Jobs,
     /// The options of each raft group.
     pub raft: RaftOptions,
     /// How this node finds the others, and what it reports about itself.
@@ -205,6 +209,7 @@ impl Default for ClusterOptions {
             disk_check: DiskCheckOptions::default(),
             compare_every_ms: 60_000,
             reports_files: false,
+            jobs: Jobs::default(),
             raft: RaftOptions::default(),
             peers: PeerOptions::default(),
             fault_switch: FaultSwitch::None,

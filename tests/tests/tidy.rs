@@ -51,7 +51,7 @@ const HOMES: [(&str, &[&str]); 12] = [
 
 /// The modules of the cluster crate from the bottom up: one may use only those before it.
 const CLUSTER_MODULES: &str = "
-    error options replication reads peers clock router remote_reads leader_tasks backup integrity placement
+    error jobs options replication reads peers clock router remote_reads leader_tasks backup integrity placement
     membership node_parts operators peer_requests start cluster lib";
 
 /// The same for the actors.

@@ -49,6 +49,8 @@ impl ServiceId {
     pub const OPERATIONS: Self = Self(43);
     /// How far background work is behind, for operators.
     pub const BACKLOGS: Self = Self(169);
+    /// The progress of background jobs, for operators.
+    pub const JOBS: Self = Self(170);
     /// The settings of the cluster that each machine names.
     pub const SETTINGS: Self = Self(44);
 }
