@@ -538,7 +538,7 @@ macro_rules! for_each_operation {
                 /// the raft log for up to 20 times `raft.checkpoint_ms` (20 minutes), and its words stay in the search
                 /// index for up to a day. It stays in the database until the file that holds it is compacted, which
                 /// takes minutes in a small cluster and about 30 days in a large one. An attached file is deleted one
-                /// or two hours later. Older backups keep the message.
+                /// or two hours later. A backup folder keeps the message for some weeks.
                 ///
                 /// Who: The sender; with `product.protect_sent` or `product.closed`, not if a server key has sent it
                 /// in that user's name. Except in direct rooms, also
