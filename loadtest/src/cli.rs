@@ -31,6 +31,7 @@ use futures_util::future::LocalBoxFuture;
 use tokio::signal::unix::{SignalKind, signal};
 
 use self::scenario::Scene;
+use crate::age::{self, AgeArgs};
 use crate::client::trust;
 use crate::fetch_storm::{self, FetchStormArgs};
 use crate::history::{self, HistoryArgs};
@@ -92,6 +93,8 @@ enum ScenarioArgs {
     /// Fill rooms with messages, then search for rare words, common words and parts of Korean words. Exits with 1 if a
     /// message is not found, or is found by a user who is not in its room
     Search(Scene<MessageSearchArgs>),
+    /// Fill a data folder with a year of history, in steps, for `drill aged`. It starts a node of its own
+    Age(AgeArgs),
     /// Start a cluster on this machine, put load on it, and kill, restart or overload its nodes. Exits with 1 if a
     /// message is lost
     Drill(drill::DrillArgs),
@@ -161,6 +164,17 @@ impl ScenarioArgs {
             Self::MixedDay(scene) => scene.run(knobs, mixed_day::run).await,
             Self::Media(scene) => scene.run(knobs, media::run).await,
             Self::Search(scene) => scene.run(knobs, search::run).await,
+            Self::Age(args) => {
+                let missing = tokio::select! {
+                    missing = age::run(&args) => missing?,
+                    _ = tokio::signal::ctrl_c() => bail!("interrupted; the same command continues"),
+                };
+                match missing {
+                    0 => println!("{} is complete", args.folder.display()),
+                    _ => println!("{missing} messages are still missing; the same command continues"),
+                }
+                Ok(RunOutcome::Clean)
+            }
             Self::Drill(args) => args.run(knobs).await,
             Self::Measure(args) => args.run().await,
             Self::Compare(args) => args.run(),

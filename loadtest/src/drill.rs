@@ -29,6 +29,7 @@ mod populated_cluster;
 mod push_service;
 mod slack_export;
 
+pub mod aged;
 pub mod cost;
 pub mod everybody;
 pub mod failover;

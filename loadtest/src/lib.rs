@@ -12,6 +12,7 @@
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod accounts;
+pub mod age;
 pub mod benchmark_page;
 pub mod chat;
 pub mod checker;

@@ -47,6 +47,12 @@ pub fn peak_memory_bytes(pid: u32) -> Option<u64> {
     parse_status(&std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?, "VmHWM:")
 }
 
+/// The bytes that a process has caused to be written to disks.
+pub(crate) fn written_bytes(pid: u32) -> Option<u64> {
+    let counts = std::fs::read_to_string(format!("/proc/{pid}/io")).ok()?;
+    counts.lines().find_map(|line| line.strip_prefix("write_bytes: "))?.parse().ok()
+}
+
 /// The inode of the TCP socket with these two ends, if a process has it open.
 pub(crate) fn socket_inode(local: SocketAddrV4, remote: SocketAddrV4) -> Option<u64> {
     let hex = |end: SocketAddrV4| format!("{:08X}:{:04X}", u32::from_ne_bytes(end.ip().octets()), end.port());

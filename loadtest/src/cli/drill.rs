@@ -7,9 +7,9 @@ use clap::{Args, Subcommand};
 
 use super::row::RowArgs;
 use crate::drill::{
-    DrillFigures, DrillReport, DrillSetting, cost, everybody, failover, far, gateways, grow, headline, idle,
-    life, lists, live, members, notifications, proportion, recovery, rolling, scale, slow, split, steady,
-    storm,
+    DrillFigures, DrillReport, DrillSetting, aged, cost, everybody, failover, far, gateways, grow, headline,
+    idle, life, lists, live, members, notifications, proportion, recovery, rolling, scale, slow, split,
+    steady, storm,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
@@ -69,6 +69,8 @@ enum DrillName {
     Far(DrillCommand<far::FarArgs>),
     /// Compare the CPU time and memory of three nodes with few connections on gateways and with many
     Gateways(DrillCommand<gateways::GatewaysArgs>),
+    /// Compare the start, search, sends, backups and a new replica with a short history and with a long one
+    Aged(DrillCommand<aged::AgedDrillArgs>),
 }
 
 // A drill's own flags, and those that all drills have.
@@ -109,6 +111,7 @@ impl DrillArgs {
             DrillName::Poll(command) => command.run(row, knobs, proportion::poll).await,
             DrillName::Far(command) => command.run(row, knobs, far::run).await,
             DrillName::Gateways(command) => command.run(row, knobs, gateways::run).await,
+            DrillName::Aged(command) => command.run(row, knobs, aged::run).await,
         }
     }
 }

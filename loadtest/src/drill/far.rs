@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 
+pub(super) use self::findings::median;
 use super::DrillSetting;
 use crate::flag_values::{number, whole_ms, whole_seconds};
 pub use findings::{FarFigures, FarReport};

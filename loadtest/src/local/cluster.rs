@@ -151,6 +151,15 @@ impl LocalCluster {
         Ok(())
     }
 
+    /// From its next start on a node keeps its data in this folder, which stays when the cluster goes.
+    pub(crate) fn use_folder(&mut self, index: usize, folder: &Path) -> anyhow::Result<()> {
+        self.node(index)?.relaunch(|mut launch| {
+            folder.clone_into(&mut launch.data_dir);
+            launch
+        });
+        Ok(())
+    }
+
     /// From its next start on the others reach a node at this address, such as that of a relay.
     pub(crate) fn advertise(&mut self, index: usize, peer: &str) -> anyhow::Result<()> {
         peer.clone_into(self.peers.get_mut(index).context("no such node")?);

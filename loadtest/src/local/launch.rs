@@ -19,7 +19,7 @@ pub const TLS_KEY: &str = "MADANG_HTTP__TLS_KEY";
 #[derive(Clone, Debug)]
 pub struct Launch {
     program: PathBuf,
-    data_dir: PathBuf,
+    pub(super) data_dir: PathBuf,
     pub(super) http: String,
     pub(super) ready_file: PathBuf,
     pub(super) log: PathBuf,
