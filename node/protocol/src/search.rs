@@ -67,7 +67,8 @@ pub struct FoundMessages {
     /// Where the next page begins; absent on the last one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
-    /// Present and true if some rooms could not be searched, or not all of their messages are indexed yet.
+    /// Present and true if some rooms could not be searched, or not all of their messages are indexed yet. Also if the
+    /// time for the search was over: it then continues at `next`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub partial: bool,

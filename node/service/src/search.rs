@@ -5,7 +5,8 @@
 //! it missed from the logs. Never here: who may read a room.
 //!
 //! Reading order: `share` (which nodes index a shard), `documents` (what the index gets of an event), `in_step`,
-//! `inheritance` (what a split hands on), `follower` (feeds one shard), `wire`, `asking` (asks the nodes), `peer_requests`.
+//! `inheritance` (what a split hands on), `follower` (feeds one shard), `upkeep`, `wire`,
+//! `asking` (asks the nodes), `peer_requests`.
 
 mod asking;
 mod documents;
@@ -14,10 +15,11 @@ mod in_step;
 mod inheritance;
 mod peer_requests;
 mod share;
+mod upkeep;
 mod wire;
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use madang_cluster::{Cluster, DiskState, ServiceId};
@@ -34,12 +36,20 @@ pub use asking::MessageHits;
 pub(crate) use documents::indexed;
 pub use wire::{MessageHit, MessageSearch, SearchedContent, WordOptions};
 
-/// How often the index writes what waits, if it is due.
-const TICK: Duration = Duration::from_secs(1);
 /// How long a node that stops waits for the index. After an import a commit may take longer than its service manager waits.
 const LAST_COMMIT_WITHIN: Duration = Duration::from_secs(10);
-/// How long the index waits after a write that failed, while the disk is full.
-const ON_FULL_DISK_AGAIN_AFTER: Duration = Duration::from_secs(60);
+
+/// What the index may cost.
+#[derive(Debug, Clone, Copy)]
+pub struct SearchBudgets {
+    /// After so long a query stops, and says where it goes on.
+    pub query_within: Duration,
+    /// The pause between two checks of its files. Zero: they are checked only after a start.
+    pub check_every: Duration,
+    pub check_bytes_per_second: u64,
+    /// How fast it reads from the logs what it has missed.
+    pub build_bytes_per_second: u64,
+}
 
 /// Searches for messages in the whole cluster. Clones share everything.
 #[derive(Clone)]
@@ -48,9 +58,12 @@ pub struct ClusterSearch(Arc<SearchShared>);
 struct SearchShared {
     cluster: Cluster,
     index: Arc<SearchIndex>,
+    budgets: SearchBudgets,
     in_step: Mutex<ShardsInStep>,
     /// Held from a look at the index's positions until they are changed.
     feeding: tokio::sync::Mutex<FedShards>,
+    /// Interrupts the followers, which subscribe while they hold `feeding`.
+    clearing: tokio::sync::watch::Sender<()>,
     /// Starts the followers of new shards.
     new_shards: Mutex<Option<TaskGuard>>,
     /// The bytes of text that were offered to the index since the disk is full.
@@ -81,13 +94,15 @@ pub struct SearchMetrics {
 impl ClusterSearch {
     /// Serves `index`, also to other nodes, and feeds it. Must be called on a tokio runtime. In the simulator the index
     /// stays empty: its library has threads of its own. So does that of a gateway.
-    pub fn start(cluster: Cluster, index: SearchIndex) -> Self {
+    pub fn start(cluster: Cluster, index: SearchIndex, budgets: SearchBudgets) -> Self {
         let (index, counters) = (Arc::new(index), SearchCounters::default());
         let in_step = Mutex::default();
         let shared = Arc::new(SearchShared {
             cluster: cluster.clone(),
             index,
+            budgets,
             in_step,
+            clearing: tokio::sync::watch::Sender::new(()),
             feeding: tokio::sync::Mutex::default(),
             new_shards: Mutex::default(),
             bytes_on_full_disk: AtomicUsize::new(0),
@@ -109,7 +124,7 @@ impl ClusterSearch {
                 .detach();
         };
         *shared.new_shards.lock() = Some(cluster.known_shards().for_each(cluster.supervisor(), follow));
-        cluster.supervisor().start_on("search writer", &shared, write_when_due).detach();
+        cluster.supervisor().start_on("search writer", &shared, upkeep::run).detach();
         Self(shared)
     }
 
@@ -134,27 +149,6 @@ impl ClusterSearch {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         let SearchCounters { searches, indexed, behind } = &self.0.counters;
         SearchMetrics { searches: read(searches), indexed: read(indexed), behind: read(behind) }
-    }
-}
-
-async fn write_when_due(search: Weak<SearchShared>) {
-    let mut failed_at: Option<Instant> = None;
-    loop {
-        tokio::time::sleep(TICK).await;
-        let Some(shared) = search.upgrade() else { return };
-        if shared.is_disk_full() {
-            // What broke off takes the space that the log needs, and so would the next try.
-            if let Err(error) = shared.on_index(SearchIndex::remove_leftovers).await {
-                tracing::debug!(%error, "leftovers of the search index stay");
-            }
-            if failed_at.is_some_and(|at| at.elapsed() < ON_FULL_DISK_AGAIN_AFTER) {
-                continue;
-            }
-        }
-        if let Err(error) = shared.on_index(|index| index.tick(Instant::now())).await {
-            tracing::warn!(%error, "the search index is written later");
-            failed_at = Some(Instant::now());
-        }
     }
 }
 

@@ -190,3 +190,67 @@ async fn a_search_that_finds_nothing_is_repeated_in_another_form_on_all_its_page
         assert_eq!([&first, &second].map(|page| page["searched_for"].as_str()), [searched_for; 2], "{text}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_search_without_time_stops_and_its_pages_miss_nothing_in_any_form() {
+    let nodes = TestNode::start_three(|config| {
+        config.limits.search_ms = 0;
+        config.limits.searches_per_minute = 0;
+    })
+    .await;
+    let gateway = nodes[0].gateway(|config| config.limits.searches_per_minute = 0).await;
+    let mut minji = gateway.newcomer("minji").await;
+    minji.ask("set_profile", json!({ "display_name": "Sue Park" })).await;
+    for number in 0..8 {
+        let room = minji.create_room("group", &[]).await;
+        // The last has the terms of the queries in another order, so each form has candidates that are no hits.
+        for (cid, text) in
+            [("a", "road map"), ("b", "실회의실 ends"), ("c", "hi @minji"), ("d", "map road 회읫 a 실회")]
+        {
+            let text = format!("{text} {number}");
+            minji
+                .ask(
+                    "send",
+                    json!({ "room": room, "cid": cid, "text": text, "mentions": { "users": ["minji"] } }),
+                )
+                .await;
+        }
+    }
+    // What waits for a commit is searched whole.
+    ask_until("the index is committed", LIMIT, async || {
+        let page = minji.ask("search", json!({ "text": "road", "limit": 100 })).await;
+        page["partial"] == true && page["next"].is_string()
+    })
+    .await;
+    for who in [&mut minji, &mut nodes[1].again("minji").await] {
+        for (text, part, count) in [
+            ("road", "road", 16),
+            ("roadmap", "road map", 8),
+            ("park", "@minji", 8),
+            ("실회읫", "ends", 8),
+            ("zebra road", "road", 16),
+            ("\"hi road\"", "", 0),
+        ] {
+            let (mut fields, mut found) =
+                (json!({ "text": text, "limit": 100, "other_forms": true }), Vec::new());
+            loop {
+                let page = who.ask("search", fields).await;
+                found.extend(page["found"].as_array().unwrap().iter().map(|found| found["event"].clone()));
+                assert_eq!(page["partial"] == true, page["next"].is_string(), "{text}: {page}");
+                if page["next"].is_null() {
+                    break;
+                }
+                fields = json!({ "text": text, "limit": 100, "next": page["next"] });
+            }
+            assert!(
+                found.is_sorted_by(|a, b| a != b && a["at_ms"].as_u64() >= b["at_ms"].as_u64()),
+                "{text}"
+            );
+            assert!(
+                found.iter().all(|event| event["text"].as_str().unwrap().contains(part)),
+                "{text}: {found:?}"
+            );
+            assert_eq!(found.len(), count, "{text}");
+        }
+    }
+}

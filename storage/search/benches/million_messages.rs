@@ -151,7 +151,7 @@ impl<'a> Feeder<'a> {
     fn apply(&mut self, shard: usize) {
         let changes = std::mem::take(&mut self.batches[shard]);
         let started = Instant::now();
-        let position = IndexPosition { copy: 0, place: self.seqs.iter().sum() };
+        let position = IndexPosition { copy: 0, place: self.seqs.iter().sum(), catch_up: None };
         self.index.apply(shard as u16, position, changes, started).expect("the index takes it");
         self.applying += started.elapsed();
     }

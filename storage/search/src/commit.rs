@@ -4,16 +4,17 @@
 //! commit is still in memory.
 
 use std::fs;
-use std::io::{Error, ErrorKind};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
 use std::time::Instant;
 
 use tantivy::directory::MmapDirectory;
-use tantivy::directory::error::{OpenDirectoryError, OpenReadError, OpenWriteError};
-use tantivy::error::DataCorruption;
-use tantivy::indexer::IndexWriterOptions;
-use tantivy::{Index, IndexWriter, TantivyError};
+use tantivy::index::SegmentMeta;
+use tantivy::indexer::{IndexWriterOptions, MergePolicy, NoMergePolicy};
+use tantivy::{FutureResult, Index, IndexWriter};
 
+use crate::damage::{damaged, guarded, is_damage};
 use crate::error::SearchError;
 use crate::merge_policy::TieredMerges;
 use crate::options::IndexOptions;
@@ -28,10 +29,15 @@ use crate::segment_writer::write_segments;
 /// The index on the disk.
 pub(crate) struct CommittedIndex {
     index: Index,
+    pub(crate) folder: PathBuf,
     fields: IndexFields,
     writer_bytes: usize,
     writer: Option<IndexWriter>,
-    purge: Purge,
+    /// The merge that runs, and when it began.
+    pub(crate) merge: Option<(FutureResult<Option<SegmentMeta>>, Instant)>,
+    /// Whether a tier may have become full.
+    has_new_segments: bool,
+    pub(crate) purge: Purge,
 }
 
 /// An index, how far it was fed, and what a search sees.
@@ -54,45 +60,63 @@ impl CommittedIndex {
             }
         }
         let path = folder.join(current);
-        match Self::open_checked(&path, options, now) {
-            Err(error) if !is_refused(&error) => {
+        match guarded(|| Self::open_in(&path, options, now)) {
+            Err(error) if is_damage(&error) => {
                 tracing::warn!(folder = %path.display(), %error, "the search index is damaged; starting an empty one");
                 fs::remove_dir_all(&path)?;
-                Ok(Self::open_checked(&path, options, now)?)
+                Ok(Self::open_in(&path, options, now)?)
             }
             opened => Ok(opened?),
         }
     }
 
-    fn open_checked(path: &Path, options: &IndexOptions, now: Instant) -> tantivy::Result<OpenedIndex> {
+    fn open_in(path: &Path, options: &IndexOptions, now: Instant) -> tantivy::Result<OpenedIndex> {
         fs::create_dir_all(path)?;
         let (fields, builder) = IndexFields::new();
         let index = builder.open_or_create(MmapDirectory::open(path)?)?;
-        if let Some(file) = index.validate_checksum()?.into_iter().next() {
-            return Err(DataCorruption::new(file, "wrong checksum".to_owned()).into());
-        }
         let metas = index.load_metas()?;
         let positions = match &metas.payload {
             Some(text) => positions::read(text),
             None => metas.segments.is_empty().then(ShardPositions::new),
         };
-        let no_positions = || DataCorruption::comment_only("no positions of the shards");
-        let positions = positions.ok_or_else(no_positions)?;
-        let mut purge = Purge::new(options.purge_after);
-        if metas.segments.iter().any(|segment| segment.num_deleted_docs() > 0) {
-            purge.hurry(now);
-        }
-        let mut committed = Self { index, fields, writer_bytes: options.writer_bytes, writer: None, purge };
+        let positions = positions.ok_or_else(|| damaged("no positions of the shards"))?;
+        let segments = SegmentView::open_all(&index, path, fields, &[])?;
+        let purge = Purge::open(path, options, &segments, now);
+        let (folder, writer_bytes) = (path.to_owned(), options.writer_bytes);
+        let mut committed = Self {
+            index,
+            folder,
+            fields,
+            writer_bytes,
+            writer: None,
+            merge: None,
+            has_new_segments: false,
+            purge,
+        };
         committed.writer = Some(committed.new_writer()?);
-        let segments = committed.segments(&[])?;
         Ok((committed, positions, segments))
+    }
+
+    /// Begins again with an empty folder.
+    pub(crate) fn clear(&mut self, options: &IndexOptions, now: Instant) -> tantivy::Result<()> {
+        // It would go on writing there.
+        if let Some((merge, _)) = self.merge.take() {
+            let _ = merge.wait();
+        }
+        self.writer = None;
+        if self.folder.exists() {
+            fs::remove_dir_all(&self.folder)?;
+        }
+        *self = Self::open_in(&self.folder, options, now)?.0;
+        Ok(())
     }
 
     fn new_writer(&self) -> tantivy::Result<IndexWriter> {
         // It gets whole segments, so its own thread for documents stays idle.
         let options = IndexWriterOptions::builder().num_worker_threads(1).num_merge_threads(1).build();
         let writer = self.index.writer_with_options(options)?;
-        writer.set_merge_policy(Box::new(TieredMerges));
+        // The library would merge segments that nobody has checked.
+        writer.set_merge_policy(Box::new(NoMergePolicy));
         Ok(writer)
     }
 
@@ -102,11 +126,12 @@ impl CommittedIndex {
     }
 
     /// Writes all changes and positions, or nothing.
-    pub(crate) fn commit(&mut self, pending: &PendingChanges, now: Instant) -> tantivy::Result<()> {
+    pub(crate) fn commit(&mut self, pending: &PendingChanges) -> tantivy::Result<()> {
         let mut writer = self.take_writer()?;
         let written = write_segments(&self.index, self.fields, pending.newest_first(), self.writer_bytes)?;
         let deletes = !pending.forgotten().is_empty() || !pending.replaced().is_empty();
         if deletes {
+            SegmentView::check_deletions(&self.index, &self.folder)?;
             writer.delete_query(Box::new(ReplacedMessages::new(&self.fields, pending, &written)))?;
         }
         written.into_iter().try_for_each(|segment| writer.add_segment(segment))?;
@@ -114,18 +139,30 @@ impl CommittedIndex {
         prepared.set_payload(&positions::write(pending.positions()));
         prepared.commit()?;
         self.writer = Some(writer);
-        if deletes {
-            self.purge.deleted(pending.since().unwrap_or(now));
-        }
+        self.has_new_segments = true;
         Ok(())
     }
 
-    /// Removes deleted words from the disk when it is time.
-    pub(crate) fn purge(&mut self, now: Instant) -> tantivy::Result<()> {
-        match &mut self.writer {
-            Some(writer) => self.purge.tick(writer, now),
-            None => Ok(()),
+    /// Starts the next merge, unless one is running: of a full tier, or else of a segment that is to be purged.
+    pub(crate) fn merge_next(&mut self, segments: &[SegmentView], now: Instant) -> tantivy::Result<()> {
+        self.purge.save()?;
+        let (Some(writer), None) = (&mut self.writer, &self.merge) else { return Ok(()) };
+        let mut merged = Vec::new();
+        if std::mem::take(&mut self.has_new_segments) {
+            let merges = TieredMerges.compute_merge_candidates(&self.index.searchable_segment_metas()?);
+            merged.extend(merges.into_iter().take(1).flat_map(|merge| merge.0));
         }
+        if merged.is_empty() {
+            merged.extend(self.purge.take_next(segments, now)?);
+        }
+        if !merged.is_empty() {
+            segments
+                .iter()
+                .filter(|segment| merged.contains(&segment.id()))
+                .try_for_each(SegmentView::check)?;
+            self.merge = Some((writer.merge(&merged), now));
+        }
+        Ok(())
     }
 
     /// Removes files that belong to no segment.
@@ -136,25 +173,27 @@ impl CommittedIndex {
         Ok(())
     }
 
-    /// What a search sees; `before` is what it saw until now.
-    pub(crate) fn segments(&self, before: &[SegmentView]) -> tantivy::Result<Vec<SegmentView>> {
-        SegmentView::open_all(&self.index, self.fields, before)
+    /// What a search sees; `before` is what it saw until now. What was committed meanwhile came at `since` or later.
+    pub(crate) fn segments(
+        &mut self,
+        before: &[SegmentView],
+        mut since: Instant,
+        now: Instant,
+    ) -> tantivy::Result<Vec<SegmentView>> {
+        if let Some((merge, began)) = &mut self.merge {
+            // Its result has the words of what was deleted while it ran.
+            since = since.min(*began);
+            if let Poll::Ready(merged) = Pin::new(merge).poll(&mut Context::from_waker(Waker::noop())) {
+                self.merge = None;
+                match merged {
+                    Ok(_) => self.has_new_segments = true,
+                    Err(_) => self.purge.pause(now),
+                }
+            }
+        }
+        let mut segments = SegmentView::open_all(&self.index, &self.folder, self.fields, before)?;
+        SegmentView::keep_filters(&mut segments)?;
+        self.purge.note(&segments, since);
+        Ok(segments)
     }
-}
-
-/// Whether the system refused to read or write. An index with any other error is damaged.
-fn is_refused(error: &TantivyError) -> bool {
-    let error = match error {
-        TantivyError::LockFailure(..) => return true,
-        TantivyError::IoError(error)
-        | TantivyError::OpenDirectoryError(OpenDirectoryError::IoError { io_error: error, .. })
-        | TantivyError::OpenReadError(OpenReadError::IoError { io_error: error, .. })
-        | TantivyError::OpenWriteError(OpenWriteError::IoError { io_error: error, .. }) => error,
-        _ => return false,
-    };
-    is_of_system(error)
-}
-
-fn is_of_system(error: &Error) -> bool {
-    error.raw_os_error().is_some() && error.kind() != ErrorKind::NotFound
 }

@@ -12,6 +12,12 @@ pub enum SearchError {
         /// What the index answered.
         what: String,
     },
+    /// The index is of no use until it is [cleared](crate::SearchIndex::clear).
+    #[error("the search index is damaged: {what}")]
+    Damaged {
+        /// What was found.
+        what: String,
+    },
     /// Another process (or another handle of this one) has the folder open.
     #[error("{} is in use by another process", path.display())]
     InUse {

@@ -142,6 +142,9 @@ fn a_damaged_index_or_one_of_another_version_starts_empty() {
                 "cut off" => fs::write(&file, &fs::read(&file).unwrap()[..len / 2]).unwrap(),
                 _ => fs::remove_file(&file).unwrap(),
             });
+            if matches!(test.index().check(u64::MAX), Err(SearchError::Damaged { .. })) {
+                test.index().clear(test.now).unwrap();
+            }
             assert_eq!(test.index().position(SHARD), None, "{damage}: {ending}");
             assert_eq!(test.find("apple"), [0; 0]);
             committed(&test);
@@ -343,12 +346,42 @@ fn restarts_do_not_keep_the_words_of_removed_messages() {
     test.commit();
     test.pass(Duration::from_hours(23));
     test.reopen_after(|_| {});
-    assert_eq!(on_disk(&test), ["kept", "xylophone"]);
-    test.pass(Duration::from_hours(1));
+    test.pass(Duration::from_mins(50));
+    test.settle();
+    assert_eq!(on_disk(&test), ["kept", "xylophone"], "a restart makes nothing due");
+    test.pass(Duration::from_mins(11));
     let started = Instant::now();
     while on_disk(&test) != ["kept"] {
         assert!(started.elapsed() < Duration::from_secs(20), "the words are still on the disk");
         std::thread::yield_now();
+    }
+}
+
+#[test]
+fn purging_takes_the_oldest_deletion_first_and_keeps_its_budget_across_restarts() {
+    // Each segment has more than half of the budget.
+    const BUDGET: u64 = 40_000;
+    let mut test = TestIndex::new(IndexOptions { purge_bytes_per_day: BUDGET, ..IndexOptions::default() });
+    let text = "kept and some more words which are in each of them ".repeat(20);
+    for (first, word) in [(1000, "balloon"), (2000, "xylophone"), (3000, "zeppelin")] {
+        test.feed(
+            1,
+            (first + 1..first + 150).map(|seq| added(seq, &text)).chain([added(first, word)]).collect(),
+        );
+        test.commit();
+    }
+    for seq in [2000, 3000, 1000, 2001] {
+        test.feed(2, vec![removed(seq)]);
+        test.commit();
+        test.pass(Duration::from_mins(1));
+    }
+    for left in [&["balloon", "kept", "zeppelin"][..], &["balloon", "kept"], &["kept"]] {
+        test.now += Duration::from_hours(24);
+        let written = test.settle();
+        assert!((BUDGET / 2..=BUDGET).contains(&written), "{written}");
+        test.reopen_after(|_| ());
+        test.now += Duration::from_hours(23);
+        assert_eq!((test.settle(), &on_disk(&test)[..]), (0, left));
     }
 }
 

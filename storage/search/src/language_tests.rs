@@ -226,8 +226,8 @@ fn who_is_mentioned_is_listed_by_room_and_found_by_name() {
         [("jisu", "김지수"), ("jun", "Jun Park")].map(|(user, name)| (user.to_owned(), name.to_owned()));
     let reading = WordReading { names: names.into(), ..WordReading::default() };
     for _ in ["waiting", "committed"] {
-        assert_eq!(test.index().mentioned(vec![ROOM]).unwrap(), ["jisu", "jun"]);
-        assert_eq!(test.index().mentioned([9, 5, 4, 2].map(|room| [room; 16]).into()).unwrap(), ["mina"]);
+        assert_eq!(test.mentioned(&[ROOM]), ["jisu", "jun"]);
+        assert_eq!(test.mentioned(&[9, 5, 4, 2].map(|room| [room; 16])), ["mina"]);
         for (words, expected) in
             [("지수", &[2, 1][..]), ("@김지수님 안녕", &[1]), ("\"jun park\" 봤어", &[2]), ("park 안녕", &[])]
         {

@@ -17,6 +17,7 @@
 //! - a commit holds messages and the positions up to which they were fed, or neither;
 //! - a message that [`SearchIndex::apply`] took is found at once, whether it is committed or not;
 //! - the text itself is not stored, and the words of removed and edited messages leave the disk in bounded time;
+//! - damage is never copied, so its checksum stays wrong until [`SearchIndex::check`] comes to it;
 //! - a search and the marks in a message agree: both look at the terms of the text that [`fold`] makes.
 //!
 //! Not here: rights, the text of hits, ranking. Only this crate names `tantivy`, and no type of it is public.
@@ -24,7 +25,7 @@
 //! Reading order: `message`, `query`, `fold`, `korean`, `english`, `terms`, `trigrams`, `spelling`, `pattern`,
 //! `mentions`, `marks`, `rewording`,
 //! then `options`, `pending`, `schema`, `inversion`, `segment_writer`, `replaced`, `merge_policy`, `commit`, `purge`,
-//! `postings`, `segment`, `index`.
+//! `sealed`, `damage`, `check`, `room_filter`, `segment`, `postings`, `conditions`, `scan`, `index`.
 
 mod error;
 mod message;
@@ -42,7 +43,10 @@ mod spelling;
 mod terms;
 mod trigrams;
 
+mod check;
 mod commit;
+mod conditions;
+mod damage;
 mod inversion;
 mod merge_policy;
 mod pending;
@@ -50,12 +54,19 @@ mod positions;
 mod postings;
 mod purge;
 mod replaced;
+mod room_filter;
+mod scan;
 mod schema;
+mod sealed;
 mod segment;
 mod segment_writer;
 
 mod index;
 
+#[cfg(test)]
+mod cost_tests;
+#[cfg(test)]
+mod damage_tests;
 #[cfg(test)]
 mod index_tests;
 #[cfg(test)]
@@ -63,14 +74,16 @@ mod language_tests;
 #[cfg(test)]
 mod test_index;
 
+pub use check::IndexCheckStep;
 pub use error::SearchError;
 pub use index::SearchIndex;
 pub use marks::WordMatcher;
-pub use message::{ContentKind, IndexChange, IndexPosition, IndexedMessage};
+pub use message::{ContentKind, IndexCatchUp, IndexChange, IndexPosition, IndexedMessage};
 pub use options::IndexOptions;
 pub use pattern::may_be_unfinished;
+pub use purge::IndexPurgeStep;
 pub use query::{
     MENTIONED_MAX, PAGE_HITS_MAX, QUERY_BYTES_MAX, QUERY_ROOMS_MAX, QUERY_TERMS_MAX, RoomRange, SearchHit,
-    SearchPage, SearchQuery, WordReading,
+    SearchHost, SearchPage, SearchQuery, WordReading,
 };
 pub use rewording::Rewording;

@@ -59,13 +59,28 @@ impl IndexChange {
     }
 }
 
-/// How far a shard was fed. The caller gives the two numbers their meaning; the index only stores them.
+/// How far a shard was fed. The caller gives the numbers their meaning; the index only stores them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct IndexPosition {
     /// Which copy of the shard, or which generation of its feed.
     pub copy: u64,
     /// The place in that feed.
     pub place: u64,
+    /// How far the caller is with what it has missed behind that place.
+    pub catch_up: Option<IndexCatchUp>,
+}
+
+/// A place in the rooms' logs, which are read in the order of the rooms, each from new to old.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct IndexCatchUp {
+    /// The place in the feed that is reached when all rooms are read.
+    pub goal: u64,
+    /// The room that was read last.
+    pub room: [u8; 16],
+    /// The oldest of its events that was read.
+    pub seq: u64,
+    /// How many events were read so far.
+    pub events: u64,
 }
 
 /// What is unique about a message.

@@ -19,6 +19,8 @@ pub struct IndexOptions {
     /// How long the words of a removed or edited message may stay on the disk, before their part of the index
     /// is written anew.
     pub purge_after: Duration,
+    /// The most bytes that are written anew for that in 24 hours. Beyond it, words stay longer.
+    pub purge_bytes_per_day: u64,
     /// Memory in which a commit is prepared; a commit that needs more writes several segments. It is free between
     /// commits.
     pub writer_bytes: usize,
@@ -32,6 +34,7 @@ impl Default for IndexOptions {
             pending_messages_max: 40_000,
             pending_bytes_max: 24 << 20,
             purge_after: Duration::from_hours(24),
+            purge_bytes_per_day: 1 << 30,
             writer_bytes: 40 << 20,
         }
     }

@@ -31,6 +31,22 @@ pub(crate) struct PendingMessage {
 }
 
 impl PendingMessage {
+    pub(crate) fn new(shard: u16, message: IndexedMessage) -> Self {
+        let IndexedMessage { user, text, mentions, has, .. } = message;
+        let shown: BTreeSet<&String> =
+            mentions_in(&text, &mentions).into_iter().map(|(_, user)| user).collect();
+        let mentions = shown.into_iter().cloned().collect();
+        let folded = fold(&text);
+        let trigrams = Trigrams::of(&folded);
+        Self { shard, user, has, folded, trigrams, mentions }
+    }
+
+    pub(crate) fn has_words(&self, patterns: &[Pattern]) -> bool {
+        // First what is quick for all patterns: a common word takes long to confirm.
+        patterns.iter().all(|it| it.may_be_in(&self.trigrams) || self.names(it))
+            && patterns.iter().all(|it| self.names(it) || it.is_in(&self.folded))
+    }
+
     /// Whether it mentions somebody in whose name the pattern is.
     fn names(&self, pattern: &Pattern) -> bool {
         self.mentions.iter().any(|user| pattern.users.contains(user))
@@ -55,14 +71,12 @@ impl PreparedChange {
                 return Self { key: MessageKey { room, seq }, message: None, is_replacing: true };
             }
         };
-        let IndexedMessage { room, seq, at_ms, user, text, mentions, has } = message;
-        let shown: BTreeSet<&String> =
-            mentions_in(&text, &mentions).into_iter().map(|(_, user)| user).collect();
-        let mentions = shown.into_iter().cloned().collect();
-        let folded = fold(&text);
-        let trigrams = Trigrams::of(&folded);
-        let message = Box::new(PendingMessage { shard, user, has, folded, trigrams, mentions });
-        Self { key: MessageKey { room, seq }, message: Some((at_ms, message)), is_replacing }
+        let key = MessageKey { room: message.room, seq: message.seq };
+        Self {
+            key,
+            message: Some((message.at_ms, Box::new(PendingMessage::new(shard, message)))),
+            is_replacing,
+        }
     }
 }
 
@@ -171,10 +185,10 @@ impl PendingChanges {
         &self.positions
     }
 
-    /// Offers who is mentioned in some rooms, which are in order.
-    pub(crate) fn mentioned(&self, rooms: &[[u8; 16]], mentioned: &mut MentionedUsers) {
+    /// Offers who is mentioned in the messages that a search covers.
+    pub(crate) fn mentioned(&self, request: &SearchRequest<'_>, mentioned: &mut MentionedUsers) {
         for (hit, message) in self.newest_first() {
-            for user in message.mentions.iter().filter(|_| rooms.binary_search(&hit.room).is_ok()) {
+            for user in message.mentions.iter().filter(|_| request.covers(hit)) {
                 mentioned.offer(hit.room, user);
             }
         }
@@ -189,9 +203,7 @@ impl PendingChanges {
             let matches = request.covers(hit)
                 && request.user.is_none_or(|user| user == message.user)
                 && request.has.iter().all(|kind| message.has.contains(kind))
-                // First what is quick for all patterns: a common word takes long to confirm.
-                && request.patterns.iter().all(|it| it.may_be_in(&message.trigrams) || message.names(it))
-                && request.patterns.iter().all(|it| message.names(it) || it.is_in(&message.folded));
+                && message.has_words(&request.patterns);
             if matches {
                 newest.offer(*hit);
             }

@@ -1,33 +1,45 @@
 //! How far each shard was fed, as the text that a commit carries.
 //!
-//! Shape: a checksum of the rest, then `shard copy place` for each shard, separated by semicolons.
+//! Shape: a checksum of the rest, then `shard copy place` for each shard, separated by semicolons. While a shard
+//! catches up, `goal room seq events` follow, which releases before format 13 pass over.
 
 use std::collections::BTreeMap;
 
-use crate::message::IndexPosition;
+use crate::message::{IndexCatchUp, IndexPosition};
+use crate::sealed::{seal, unseal};
 
 /// The last position of each shard.
 pub(crate) type ShardPositions = BTreeMap<u16, IndexPosition>;
 
 pub(crate) fn write(positions: &ShardPositions) -> String {
-    let shard = |(shard, at): (&u16, &IndexPosition)| format!("{shard} {} {}", at.copy, at.place);
-    let shards = positions.iter().map(shard).collect::<Vec<_>>().join(";");
-    format!("{:08x};{shards}", crc32c::crc32c(shards.as_bytes()))
+    let shard = |(shard, at): (&u16, &IndexPosition)| {
+        let catch_up = at
+            .catch_up
+            .map(|it| format!(" {} {:x} {} {}", it.goal, u128::from_be_bytes(it.room), it.seq, it.events));
+        format!("{shard} {} {}{}", at.copy, at.place, catch_up.unwrap_or_default())
+    };
+    seal(&positions.iter().map(shard).collect::<Vec<_>>().join(";"))
 }
 
 /// `None` if the text is damaged.
 pub(crate) fn read(text: &str) -> Option<ShardPositions> {
-    let (checksum, shards) = text.split_once(';')?;
-    if u32::from_str_radix(checksum, 16).ok()? != crc32c::crc32c(shards.as_bytes()) {
-        return None;
-    }
     let shard = |text: &str| {
         let mut numbers = text.split(' ');
         let shard = numbers.next()?.parse().ok()?;
         let copy = numbers.next()?.parse().ok()?;
-        Some((shard, IndexPosition { copy, place: numbers.next()?.parse().ok()? }))
+        let place = numbers.next()?.parse().ok()?;
+        let catch_up = numbers.next().and_then(|goal| {
+            let room = u128::from_str_radix(numbers.next()?, 16).ok()?.to_be_bytes();
+            Some(IndexCatchUp {
+                goal: goal.parse().ok()?,
+                room,
+                seq: numbers.next()?.parse().ok()?,
+                events: numbers.next()?.parse().ok()?,
+            })
+        });
+        Some((shard, IndexPosition { copy, place, catch_up }))
     };
-    shards.split(';').filter(|text| !text.is_empty()).map(shard).collect()
+    unseal(text)?.split(';').filter(|text| !text.is_empty()).map(shard).collect()
 }
 
 #[cfg(test)]
@@ -36,8 +48,12 @@ mod tests {
 
     #[test]
     fn positions_are_read_as_written_and_damage_is_noticed() {
-        let at = |copy, place| IndexPosition { copy, place };
-        for positions in [ShardPositions::new(), [(0, at(0, 0)), (65535, at(7, u64::MAX))].into()] {
+        let at = |copy, place| IndexPosition { copy, place, catch_up: None };
+        let behind = IndexPosition {
+            catch_up: Some(IndexCatchUp { goal: 9, room: [1; 16], seq: 4, events: 2 }),
+            ..at(0, 0)
+        };
+        for positions in [ShardPositions::new(), [(0, behind), (65535, at(7, u64::MAX))].into()] {
             assert_eq!(read(&write(&positions)), Some(positions));
         }
         let text = write(&[(3, at(1, 28))].into());

@@ -9,85 +9,96 @@ use tantivy::{DocId, DocSet, TERMINATED};
 
 /// Of so many documents of a segment, a term in one is common: its list is read as far as a search needs.
 const COMMON_SHARE: u32 = 64;
+/// Of up to so many terms, all lists are read only as far as a search needs.
+pub(crate) const FEW_TERMS_MAX: usize = 16;
+/// Fewer documents than this share of a segment are sorted faster than they are found in a set of bits.
+const LISTED_SHARE: u32 = 1024;
+/// No message has a term so often. The library would ask for memory for each of its positions.
+const POSITIONS_MAX: u32 = 1 << 22;
 
-/// The first document from `doc` on that is in all sets.
-pub(crate) fn next_in_all<D: DocSet>(sets: &mut [D], mut doc: DocId) -> DocId {
-    'again: loop {
-        for set in sets.iter_mut() {
-            let found = next_in(set, doc);
-            if found == TERMINATED {
-                return TERMINATED;
-            }
-            if found > doc {
-                doc = found;
-                continue 'again;
-            }
-        }
-        return doc;
-    }
+/// A set of documents that is asked about them in order.
+pub(crate) trait DocCursor {
+    /// `doc` if it is in the set. Otherwise a later one, before which the set has no further document. That one need
+    /// not be in the set, so no call walks through documents that nobody asks about.
+    fn next_from(&mut self, doc: DocId) -> DocId;
+
+    /// The most documents that it has.
+    fn size(&self) -> u32;
 }
 
-fn next_in(set: &mut (impl DocSet + ?Sized), doc: DocId) -> DocId {
-    match set.doc() < doc {
-        true => set.seek(doc),
-        false => set.doc(),
-    }
-}
+/// Documents that one condition of a search admits.
+pub(crate) type Condition = Box<dyn DocCursor>;
 
-/// The documents that hold at least one of many terms. Lists of common terms are read as far as a search
-/// needs; all others together are short, and become one set of bits.
-pub(crate) struct AnyTerm {
-    common: Vec<SegmentPostings>,
-    rare: DocBits,
-    doc: DocId,
-}
-
-impl AnyTerm {
-    pub(crate) fn open(terms: &InvertedIndexReader, infos: &[TermInfo], max_doc: DocId) -> io::Result<Self> {
-        let mut common = Vec::new();
-        let mut rare = DocBits::new(max_doc);
-        let mut reader = DocReader::new(terms);
-        for info in infos {
-            match info.doc_freq > max_doc / COMMON_SHARE {
-                true => common.push(terms.read_postings_from_terminfo(info, IndexRecordOption::Basic)?),
-                false => reader.read(info, |doc| rare.insert(doc))?,
-            }
-        }
-        Ok(Self::new(common, rare))
-    }
-
-    fn new(common: Vec<SegmentPostings>, rare: DocBits) -> Self {
-        let mut any = Self { common, rare, doc: 0 };
-        any.doc = any.next_from(0);
-        any
-    }
-
+impl DocCursor for Condition {
     fn next_from(&mut self, doc: DocId) -> DocId {
-        let rare = self.rare.next_from(doc);
-        self.common.iter_mut().map(|postings| next_in(postings, doc)).fold(rare, DocId::min)
+        (**self).next_from(doc)
+    }
+
+    fn size(&self) -> u32 {
+        (**self).size()
     }
 }
 
-impl DocSet for AnyTerm {
-    fn advance(&mut self) -> DocId {
-        match self.doc {
-            TERMINATED => TERMINATED,
-            doc => self.seek(doc + 1),
+impl DocCursor for SegmentPostings {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        // A damaged list may lead back.
+        if self.doc() < doc { self.seek(doc).max(doc) } else { self.doc() }
+    }
+
+    fn size(&self) -> u32 {
+        self.size_hint()
+    }
+}
+
+/// They are in order.
+impl DocCursor for Vec<DocId> {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        self.get(self.partition_point(|listed| *listed < doc)).copied().unwrap_or(TERMINATED)
+    }
+
+    fn size(&self) -> u32 {
+        u32::try_from(self.len()).unwrap_or(u32::MAX)
+    }
+}
+
+pub(crate) struct AllDocs;
+
+impl DocCursor for AllDocs {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        doc
+    }
+
+    fn size(&self) -> u32 {
+        TERMINATED
+    }
+}
+
+/// The documents that hold at least one of some terms. Lists of common terms are read as far as a search needs; all
+/// others together are short, and become one set.
+pub(crate) fn any_term(
+    terms: &InvertedIndexReader,
+    infos: &[TermInfo],
+    max_doc: DocId,
+) -> io::Result<Condition> {
+    let is_common = |info: &TermInfo| infos.len() <= FEW_TERMS_MAX || info.doc_freq > max_doc / COMMON_SHARE;
+    let (common, rare): (Vec<_>, Vec<_>) = infos.iter().cloned().partition(is_common);
+    let common: Condition = Box::new(AnyOf::open(terms, &common, IndexRecordOption::Basic)?);
+    let mut reader = DocReader::new(terms);
+    let rare: Condition = match rare.iter().map(|info| info.doc_freq).fold(0, u32::saturating_add) {
+        0 => return Ok(common),
+        count if count < max_doc / LISTED_SHARE => {
+            let mut docs = Vec::new();
+            rare.iter().try_for_each(|info| reader.read(info, |doc| docs.push(doc)))?;
+            docs.sort_unstable();
+            Box::new(docs)
         }
-    }
-
-    fn seek(&mut self, target: DocId) -> DocId {
-        self.doc = self.next_from(target);
-        self.doc
-    }
-
-    fn doc(&self) -> DocId {
-        self.doc
-    }
-
-    fn size_hint(&self) -> u32 {
-        self.common.iter().map(DocSet::size_hint).fold(self.rare.len, u32::saturating_add)
-    }
+        _ => {
+            let mut docs = DocBits::new(max_doc);
+            rare.iter().try_for_each(|info| reader.read(info, |doc| docs.insert(doc)))?;
+            Box::new(docs)
+        }
+    };
+    Ok(Box::new(AnyOf(vec![common, rare])))
 }
 
 /// Reads the documents of many terms with one buffer.
@@ -123,11 +134,13 @@ impl<'a> DocReader<'a> {
 struct DocBits {
     words: Vec<u64>,
     len: u32,
+    /// What it has answered last.
+    next: Option<DocId>,
 }
 
 impl DocBits {
     fn new(max_doc: DocId) -> Self {
-        Self { words: vec![0; max_doc as usize / 64 + 1], len: 0 }
+        Self { words: vec![0; max_doc as usize / 64 + 1], len: 0, next: None }
     }
 
     fn insert(&mut self, doc: DocId) {
@@ -141,7 +154,7 @@ impl DocBits {
         self.words.get(doc as usize / 64).is_some_and(|word| word & (1 << (doc % 64)) != 0)
     }
 
-    fn next_from(&self, doc: DocId) -> DocId {
+    fn first_from(&self, doc: DocId) -> DocId {
         let mut mask = u64::MAX << (doc % 64);
         for (index, word) in self.words.iter().enumerate().skip(doc as usize / 64) {
             let found = word & mask;
@@ -155,102 +168,97 @@ impl DocBits {
     }
 }
 
-/// The documents that are in at least one of a few sets.
-pub(crate) struct AnyOf<D> {
-    sets: Vec<D>,
-    doc: DocId,
-}
+impl DocCursor for DocBits {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        let next = self.next.filter(|next| *next >= doc).unwrap_or_else(|| self.first_from(doc));
+        *self.next.insert(next)
+    }
 
-impl<D: DocSet> AnyOf<D> {
-    pub(crate) fn new(sets: Vec<D>) -> Self {
-        Self { doc: sets.iter().map(DocSet::doc).min().unwrap_or(TERMINATED), sets }
+    fn size(&self) -> u32 {
+        self.len
     }
 }
+
+/// The documents that are in at least one of a few sets.
+pub(crate) struct AnyOf<D>(pub(crate) Vec<D>);
 
 impl AnyOf<SegmentPostings> {
-    /// Where the terms stand in the current document, in order, with `offset` added.
-    fn positions(&mut self, offset: u32, positions: &mut Vec<u32>) {
+    pub(crate) fn open(
+        terms: &InvertedIndexReader,
+        infos: &[TermInfo],
+        option: IndexRecordOption,
+    ) -> io::Result<Self> {
+        infos
+            .iter()
+            .map(|info| terms.read_postings_from_terminfo(info, option))
+            .collect::<Result<_, _>>()
+            .map(Self)
+    }
+
+    /// Where the terms stand in a document, in order, with `offset` added.
+    fn positions(&mut self, doc: DocId, offset: u32, positions: &mut Vec<u32>) {
         positions.clear();
-        for postings in self.sets.iter_mut().filter(|postings| postings.doc() == self.doc) {
-            let is_first = positions.is_empty();
-            postings.append_positions_with_offset(offset, positions);
-            if !is_first {
-                positions.sort_unstable();
+        for postings in &mut self.0 {
+            if postings.next_from(doc) == doc && postings.term_freq() <= POSITIONS_MAX {
+                postings.append_positions_with_offset(offset, positions);
             }
         }
+        positions.sort_unstable();
     }
 }
 
-impl<D: DocSet> DocSet for AnyOf<D> {
-    fn advance(&mut self) -> DocId {
-        match self.doc {
-            TERMINATED => TERMINATED,
-            doc => self.seek(doc + 1),
+impl<D: DocCursor> DocCursor for AnyOf<D> {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        let mut first = TERMINATED;
+        for set in &mut self.0 {
+            first = first.min(set.next_from(doc));
+            if first == doc {
+                break;
+            }
         }
+        first
     }
 
-    fn seek(&mut self, target: DocId) -> DocId {
-        self.doc = self.sets.iter_mut().map(|set| next_in(set, target)).fold(TERMINATED, DocId::min);
-        self.doc
-    }
-
-    fn doc(&self) -> DocId {
-        self.doc
-    }
-
-    fn size_hint(&self) -> u32 {
-        self.sets.iter().map(DocSet::size_hint).fold(0, u32::saturating_add)
+    fn size(&self) -> u32 {
+        self.0.iter().map(DocCursor::size).fold(0, u32::saturating_add)
     }
 }
 
 /// The documents in which terms stand at given distances.
 pub(crate) struct Phrase {
-    postings: Vec<AnyOf<SegmentPostings>>,
-    /// For each of `postings`, how far it is before the end of the phrase.
-    to_end: Vec<u32>,
-    /// If the phrase has an open end: all terms that may be its last one.
-    last: Option<Vec<SegmentPostings>>,
-    doc: DocId,
+    /// Each with its offset in the phrase, the rarest first.
+    postings: Vec<(u32, AnyOf<SegmentPostings>)>,
+    /// If the phrase has a wide end: all terms that may be its last one.
+    last: Option<AnyOf<SegmentPostings>>,
+    /// The offset of its last term.
+    end: u32,
     /// Ends of the phrase in the current document.
     ends: Vec<u32>,
     positions: Vec<u32>,
 }
 
 impl Phrase {
-    /// `postings` have their offset in the phrase, `last` stands at `end`.
     pub(crate) fn new(
         mut postings: Vec<(u32, AnyOf<SegmentPostings>)>,
-        last: Option<Vec<SegmentPostings>>,
+        last: Option<AnyOf<SegmentPostings>>,
         end: u32,
     ) -> Self {
-        postings.sort_by_key(|(_, postings)| postings.size_hint());
-        let (offsets, postings): (Vec<_>, Vec<_>) = postings.into_iter().unzip();
-        let to_end = offsets.into_iter().map(|offset| end.saturating_sub(offset)).collect();
-        let mut phrase = Self { postings, to_end, last, doc: 0, ends: Vec::new(), positions: Vec::new() };
-        phrase.seek(0);
-        phrase
+        postings.sort_by_key(|(_, postings)| postings.size());
+        Self { postings, last, end, ends: Vec::new(), positions: Vec::new() }
     }
 
-    /// Whether the phrase stands in the document at which all `postings` are.
-    fn occurs(&mut self) -> bool {
-        let mut lists = self.postings.iter_mut().zip(&self.to_end);
-        if let Some((first, to_end)) = lists.next() {
-            first.positions(*to_end, &mut self.ends);
+    /// Whether the phrase stands in a document that all `postings` have.
+    fn occurs(&mut self, doc: DocId) -> bool {
+        let closed =
+            self.postings.iter_mut().map(|(offset, terms)| (self.end.saturating_sub(*offset), terms));
+        let mut lists = closed.chain(self.last.as_mut().map(|terms| (0, terms)));
+        if let Some((to_end, first)) = lists.next() {
+            first.positions(doc, to_end, &mut self.ends);
         }
-        for (postings, to_end) in lists {
-            postings.positions(*to_end, &mut self.positions);
+        lists.all(|(to_end, terms)| {
+            terms.positions(doc, to_end, &mut self.positions);
             keep_common(&mut self.ends, &self.positions);
-            if self.ends.is_empty() {
-                return false;
-            }
-        }
-        let Some(last) = &mut self.last else { return true };
-        last.iter_mut().any(|postings| {
-            if next_in(postings, self.doc) != self.doc {
-                return false;
-            }
-            postings.positions_with_offset(0, &mut self.positions);
-            self.positions.iter().any(|position| self.ends.binary_search(position).is_ok())
+            !self.ends.is_empty()
         })
     }
 
@@ -261,12 +269,15 @@ impl Phrase {
         terms: &InvertedIndexReader,
         last: &[TermInfo],
         max_doc: DocId,
-    ) -> io::Result<AnyTerm> {
-        let (mut docs, mut ends) = (DocBits::new(max_doc), Vec::new());
-        while self.doc != TERMINATED {
-            docs.insert(self.doc);
-            ends.extend(self.ends.iter().map(|end| (self.doc, *end)));
-            self.advance();
+    ) -> io::Result<Condition> {
+        let (mut docs, mut ends, mut doc) = (DocBits::new(max_doc), Vec::new(), 0);
+        while doc < max_doc {
+            let next = self.next_from(doc);
+            if next == doc {
+                docs.insert(doc);
+                ends.extend(self.ends.iter().map(|end| (doc, *end)));
+            }
+            doc = next.max(doc + 1);
         }
         let (mut found, mut reader, mut both) = (DocBits::new(max_doc), DocReader::new(terms), Vec::new());
         for info in last {
@@ -275,42 +286,27 @@ impl Phrase {
             if both.is_empty() {
                 continue;
             }
-            let mut postings =
-                terms.read_postings_from_terminfo(info, IndexRecordOption::WithFreqsAndPositions)?;
+            let mut term =
+                AnyOf::open(terms, std::slice::from_ref(info), IndexRecordOption::WithFreqsAndPositions)?;
             for doc in both.iter().copied() {
-                next_in(&mut postings, doc);
-                postings.positions(&mut self.positions);
+                term.positions(doc, 0, &mut self.positions);
                 if self.positions.iter().any(|position| ends.binary_search(&(doc, *position)).is_ok()) {
                     found.insert(doc);
                 }
             }
         }
-        Ok(AnyTerm::new(Vec::new(), found))
+        Ok(Box::new(found))
     }
 }
 
-impl DocSet for Phrase {
-    fn advance(&mut self) -> DocId {
-        match self.doc {
-            TERMINATED => TERMINATED,
-            doc => self.seek(doc + 1),
-        }
+impl DocCursor for Phrase {
+    fn next_from(&mut self, doc: DocId) -> DocId {
+        let later = self.postings.iter_mut().map(|(_, terms)| terms.next_from(doc)).find(|next| *next > doc);
+        later.unwrap_or_else(|| if self.occurs(doc) { doc } else { doc + 1 })
     }
 
-    fn seek(&mut self, target: DocId) -> DocId {
-        self.doc = next_in_all(&mut self.postings, target);
-        while self.doc != TERMINATED && !self.occurs() {
-            self.doc = next_in_all(&mut self.postings, self.doc + 1);
-        }
-        self.doc
-    }
-
-    fn doc(&self) -> DocId {
-        self.doc
-    }
-
-    fn size_hint(&self) -> u32 {
-        self.postings.first().map_or(0, DocSet::size_hint)
+    fn size(&self) -> u32 {
+        self.postings.first().map_or(0, |(_, terms)| terms.size())
     }
 }
 

@@ -1,10 +1,11 @@
 //! What is asked, and what is answered.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use crate::error::SearchError;
-use crate::message::{ContentKind, MessageKey};
+use crate::message::{ContentKind, IndexedMessage, MessageKey};
 use crate::pattern::{Pattern, parse};
 
 /// The most bytes that the words of a query have.
@@ -63,6 +64,28 @@ pub struct SearchQuery {
     pub limit: usize,
     /// `next` of the page before.
     pub next: Option<SearchHit>,
+    /// Whether the page is to say who is mentioned.
+    pub lists_mentioned: bool,
+}
+
+/// What a search asks of its caller while it runs.
+pub trait SearchHost {
+    /// Whether it is to stop, and say where it goes on.
+    fn is_late(&self) -> bool;
+
+    /// A message as it is now. Without it the search finds the same, but short words cost more.
+    fn message(&self, hit: &SearchHit) -> Option<IndexedMessage>;
+}
+
+/// Has any time, and no messages.
+impl SearchHost for () {
+    fn is_late(&self) -> bool {
+        false
+    }
+
+    fn message(&self, _: &SearchHit) -> Option<IndexedMessage> {
+        None
+    }
 }
 
 /// The key of a message that was found. Newer hits are greater.
@@ -77,6 +100,11 @@ pub struct SearchHit {
 }
 
 impl SearchHit {
+    /// It is greater than the hits before a time, and than no others.
+    fn first_at(at_ms: u64) -> Self {
+        Self { at_ms, room: [0; 16], seq: 0 }
+    }
+
     pub(crate) fn key(&self) -> MessageKey {
         MessageKey { room: self.room, seq: self.seq }
     }
@@ -89,6 +117,13 @@ pub struct SearchPage {
     pub hits: Vec<SearchHit>,
     /// Where the next page begins; `None` on the last one.
     pub next: Option<SearchHit>,
+    /// Whether the time was over before the page was full. All that is newer than `next` has been searched.
+    pub is_stopped: bool,
+    /// If it was asked for: who is mentioned in the rooms, at least in the time that the page covers. At most
+    /// [`MENTIONED_MAX`]. The message of one may be gone.
+    pub mentioned: Vec<String>,
+    /// The work in the committed index. A step is a lookup in a dictionary, a look at a candidate, or what takes as long.
+    pub steps: usize,
 }
 
 /// A query, checked and prepared once for all parts of the index.
@@ -101,11 +136,13 @@ pub(crate) struct SearchRequest<'a> {
     from_ms: u64,
     /// Every hit is less than this.
     before: SearchHit,
+    pub(crate) host: &'a dyn SearchHost,
+    pub(crate) steps: Cell<usize>,
 }
 
 impl<'a> SearchRequest<'a> {
     /// `None` if nothing can be found.
-    pub(crate) fn new(query: &'a SearchQuery) -> Result<Option<Self>, SearchError> {
+    pub(crate) fn new(query: &'a SearchQuery, host: &'a dyn SearchHost) -> Result<Option<Self>, SearchError> {
         if query.rooms.len() > QUERY_ROOMS_MAX {
             return Err(SearchError::TooManyRooms { limit: QUERY_ROOMS_MAX });
         }
@@ -116,9 +153,11 @@ impl<'a> SearchRequest<'a> {
         let asked = |range: &&RoomRange| query.room.is_none_or(|room| room == range.room);
         let mut rooms: Vec<_> = query.rooms.iter().filter(asked).map(seqs).collect();
         rooms.sort_unstable_by_key(|(room, _)| *room);
-        let end = SearchHit { at_ms: query.to_ms.unwrap_or(u64::MAX), room: [0; 16], seq: 0 };
+        let end = SearchHit::first_at(query.to_ms.unwrap_or(u64::MAX));
         let request = Self {
             rooms,
+            host,
+            steps: Cell::new(0),
             user: query.user.as_deref(),
             has: &query.has,
             from_ms: query.from_ms.unwrap_or(0),
@@ -132,9 +171,13 @@ impl<'a> SearchRequest<'a> {
         Ok((!request.rooms.is_empty() && query.limit > 0).then_some(request))
     }
 
+    pub(crate) fn count(&self, steps: usize) {
+        self.steps.set(self.steps.get() + steps);
+    }
+
     /// The latest time that a hit may have.
     pub(crate) fn newest_ms(&self) -> u64 {
-        self.before.at_ms
+        self.before.at_ms.saturating_sub(u64::from(self.before == SearchHit::first_at(self.before.at_ms)))
     }
 
     /// The earliest time that a hit may have.
@@ -174,11 +217,12 @@ fn seqs(range: &RoomRange) -> (u128, RangeInclusive<u64>) {
 pub(crate) struct NewestHits {
     hits: BTreeSet<SearchHit>,
     limit: usize,
+    stopped: Option<SearchHit>,
 }
 
 impl NewestHits {
     pub(crate) fn new(limit: usize) -> Self {
-        Self { hits: BTreeSet::new(), limit }
+        Self { hits: BTreeSet::new(), limit, stopped: None }
     }
 
     pub(crate) fn offer(&mut self, hit: SearchHit) {
@@ -194,10 +238,21 @@ impl NewestHits {
         self.hits.len() > self.limit && self.hits.first().is_some_and(|oldest| at_ms < oldest.at_ms)
     }
 
+    /// Leaves this time and all before it to the next page.
+    pub(crate) fn stop_at(&mut self, at_ms: u64) {
+        self.hits.retain(|hit| hit.at_ms > at_ms);
+        self.stopped = Some(SearchHit::first_at(at_ms + 1));
+    }
+
     pub(crate) fn into_page(self) -> SearchPage {
         let has_more = self.hits.len() > self.limit;
         let hits: Vec<_> = self.hits.into_iter().rev().take(self.limit).collect();
         let next = hits.last().copied().filter(|_| has_more);
-        SearchPage { hits, next }
+        SearchPage {
+            hits,
+            next: next.or(self.stopped),
+            is_stopped: self.stopped.is_some(),
+            ..SearchPage::default()
+        }
     }
 }

@@ -11,6 +11,7 @@ use tantivy::query::{ConstScorer, EnableScoring, Explanation, Query, Scorer, Wei
 use tantivy::schema::IndexRecordOption;
 use tantivy::{DocId, DocSet, Score, TERMINATED, TantivyError, Term};
 
+use crate::damage::{damaged, guarded};
 use crate::pending::PendingChanges;
 use crate::schema::{IndexFields, Label, SEQ};
 
@@ -54,6 +55,9 @@ impl ReplacedMessages {
         }
         found.sort_unstable();
         found.dedup();
+        if found.last().is_some_and(|doc| *doc >= segment.max_doc()) {
+            return Err(damaged("a message behind the end of its segment"));
+        }
         Ok(found)
     }
 }
@@ -74,7 +78,8 @@ impl Query for ReplacedMessages {
 
 impl Weight for ReplacedMessages {
     fn scorer(&self, segment: &SegmentReader, boost: Score) -> tantivy::Result<Box<dyn Scorer>> {
-        let documents = FoundDocuments { documents: self.documents(segment)?, next: 0 };
+        // A panic on this thread of the library would end the process.
+        let documents = FoundDocuments { documents: guarded(|| self.documents(segment))?, next: 0 };
         Ok(Box::new(ConstScorer::new(documents, boost)))
     }
 

@@ -56,6 +56,27 @@ impl TestIndex {
         self.index().tick(self.now).unwrap();
     }
 
+    /// Ticks until no merge runs, and returns the bytes that were purged.
+    pub(crate) fn settle(&self) -> u64 {
+        let (started, mut written) = (Instant::now(), 0);
+        loop {
+            written += self.index().tick(self.now).unwrap().written;
+            if !self.index().is_merging() {
+                return written;
+            }
+            assert!(started.elapsed() < Duration::from_secs(60), "the merges do not end");
+            std::thread::yield_now();
+        }
+    }
+
+    pub(crate) fn mentioned(&self, rooms: &[[u8; 16]]) -> Vec<String> {
+        let rooms = rooms.iter().copied().map(whole).collect();
+        self.index()
+            .search(&SearchQuery { rooms, lists_mentioned: true, ..query("nothing") })
+            .unwrap()
+            .mentioned
+    }
+
     /// The numbers of the messages that are found, from new to old.
     pub(crate) fn find(&self, words: &str) -> Vec<u64> {
         self.find_as(words, &WordReading::default())
@@ -85,7 +106,7 @@ impl TestIndex {
 }
 
 pub(crate) fn position(place: u64) -> IndexPosition {
-    IndexPosition { copy: 7, place }
+    IndexPosition { copy: 7, place, catch_up: None }
 }
 
 pub(crate) fn message(seq: u64, text: &str) -> IndexedMessage {

@@ -28,7 +28,8 @@ fn a_full_disk_loses_nothing_and_the_index_goes_on_with_space() {
     let index = SearchIndex::open(&disk.mount, options.clone(), now).unwrap();
     let mut taken = 0;
     let refused = loop {
-        match index.apply(1, IndexPosition { copy: 0, place: taken + 500 }, batch(taken), now) {
+        match index.apply(1, IndexPosition { copy: 0, place: taken + 500, catch_up: None }, batch(taken), now)
+        {
             Ok(()) => taken += 500,
             Err(error) => break error,
         }

@@ -121,6 +121,65 @@ async fn a_search_index_that_hangs_does_not_keep_the_node_from_ending_and_catche
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_serves_before_its_search_index_is_checked_and_a_rebuild_goes_on_after_a_restart() {
+    const MESSAGES: usize = 600;
+    let dir = tempfile::tempdir().unwrap();
+    let node = Node::start(dir.path(), &[]).await;
+    let host = Person::sign_up(&node.url, "host").await;
+    let rooms = [host.open_room(&node.url, "one").await, host.open_room(&node.url, "two").await];
+    let text = "persimmon a b c d e f g h i j k l m n o p ".repeat(90);
+    let send = async |node: &Node, numbers: std::ops::Range<usize>| {
+        let http = host.http(&node.url);
+        for number in numbers {
+            let send = SendMessage {
+                room: &rooms[number % 2],
+                cid: &format!("c{number}"),
+                text: &text,
+                after: None,
+            };
+            http.send(send).await.unwrap();
+        }
+    };
+    let has_indexed = async |node: &Node, count: usize| {
+        ask_until(&format!("exactly {count} messages are indexed"), LIMIT, async || {
+            let metrics = reqwest::get(format!("{}/metrics", node.url)).await.unwrap().text().await.unwrap();
+            metrics.contains(&format!("madang_search_indexed_total {count}\n"))
+        })
+        .await;
+    };
+    send(&node, 0..MESSAGES).await;
+    has_indexed(&node, MESSAGES).await;
+    node.stop().await;
+    let files = fs::read_dir(dir.path().join("search/messages-3")).unwrap().map(|file| file.unwrap().path());
+    let largest = files.max_by_key(|file| file.metadata().unwrap().len()).unwrap();
+    let mut bytes = fs::read(&largest).unwrap();
+    bytes[100_000] ^= 1;
+    fs::write(largest, bytes).unwrap();
+
+    // The check takes seconds, and the rebuild pauses after its first page of 200.
+    let slow = [
+        ("MADANG_STORAGE__CHECK_BYTES_PER_SECOND", "200000"),
+        ("MADANG_STORAGE__SEARCH_BUILD_BYTES_PER_SECOND", "65536"),
+    ];
+    let node = Node::start(dir.path(), &slow).await;
+    assert!(!node.log().contains("search index is damaged"), "the start has read the index");
+    has_indexed(&node, 200).await;
+    send(&node, MESSAGES..MESSAGES + 2).await;
+    node.stop().await;
+
+    let node = Node::start(dir.path(), &[]).await;
+    has_indexed(&node, MESSAGES + 2 - 200).await;
+    let (http, mut query, mut found) =
+        (host.http(&node.url), json!({ "text": "persimmon", "limit": 100 }), 0);
+    while query.get("next") != Some(&Value::Null) {
+        let page: Value = http.request(Method::GET, "/v1/search", &query, None::<&Value>).await.unwrap();
+        found += page["found"].as_array().unwrap().len();
+        query["next"] = page["next"].clone();
+    }
+    assert_eq!(found, MESSAGES + 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_second_node_on_the_same_folder_is_refused_and_the_first_goes_on() {
     let dir = tempfile::tempdir().unwrap();
     let (data, other_name) = (dir.path().join("data"), dir.path().join("link"));

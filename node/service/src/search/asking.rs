@@ -16,7 +16,7 @@ use super::{ClusterSearch, SearchShared};
 use crate::splits;
 
 /// How long a node may take to answer.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
 
 /// What was found.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -27,8 +27,25 @@ pub struct MessageHits {
     pub more: bool,
     /// Whether some rooms could not be searched now, or not all of their messages.
     pub partial: bool,
-    /// Who is mentioned in the rooms, if that was asked.
+    /// If the time was over before the page was full: where the search goes on.
+    pub stopped_at: Option<MessageHit>,
+    /// Who is mentioned in the rooms, at least in the time that the page covers, if that was asked.
     pub mentioned: Vec<UserId>,
+}
+
+impl MessageHits {
+    /// Where the next page begins.
+    pub fn next(&self) -> Option<MessageHit> {
+        self.stopped_at.or(self.hits.last().copied().filter(|_| self.more))
+    }
+
+    /// Leaves what is older than `at` to the next page, unless this one ends before.
+    pub fn stop_at(&mut self, at: Option<MessageHit>) {
+        if at > self.next() {
+            self.hits.retain(|hit| Some(*hit) >= at);
+            self.stopped_at = at;
+        }
+    }
 }
 
 impl ClusterSearch {
@@ -36,7 +53,7 @@ impl ClusterSearch {
     pub async fn search(&self, asked: MessageSearch) -> Result<MessageHits, String> {
         let mut waiting = asked.rooms.clone();
         let (mut found, mut asked_before) = (MessageHits::default(), Vec::new());
-        let mut lists = Vec::new();
+        let (mut lists, mut stopped_at) = (Vec::new(), None);
         // Behind a node that does not answer, or whose index is not in step, another one is asked, once.
         for _ in 0..2 {
             let (asking, mut left) = self.0.divide(&waiting, &asked_before);
@@ -58,6 +75,12 @@ impl ClusterSearch {
                         found.more |= more;
                         !partial
                     }
+                    Some(SearchReply::Stopped { hits, at, partial, mentioned }) => {
+                        lists.push(mentioned);
+                        found.hits.extend(hits);
+                        stopped_at = stopped_at.max(Some(at));
+                        !partial
+                    }
                     Some(SearchReply::Refused(why)) => return Err(why),
                     None => false,
                 };
@@ -73,7 +96,9 @@ impl ClusterSearch {
         }
         found.partial = !waiting.is_empty();
         found.mentioned = first_of_each(&lists);
-        Ok(newest(found, asked.limit))
+        let mut found = newest(found, asked.limit);
+        found.stop_at(stopped_at);
+        Ok(found)
     }
 }
 

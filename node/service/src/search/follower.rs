@@ -5,12 +5,12 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use madang_cluster::{ClusterError, ShardReader};
+use madang_cluster::{ClusterError, Job, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
 use madang_rules::event::{RoomEvent, ShardEvent};
 use madang_rules::slots::SlotMap;
-use madang_search::{IndexChange, SearchError};
+use madang_search::{IndexCatchUp, IndexChange, IndexPosition, SearchError};
 
 use super::SearchShared;
 use super::documents::{IndexStep, current, step};
@@ -45,6 +45,13 @@ enum FollowError {
 /// The node's map when positions were last handed on to new shards, and the map by which the index is fed since.
 #[derive(Debug, Default)]
 pub(super) struct FedShards(Option<(SlotMap, SlotMap)>);
+
+/// How far the index is with a shard.
+#[derive(Debug, Clone, Copy, Default)]
+struct IndexedPlace {
+    pos: u64,
+    catch_up: Option<IndexCatchUp>,
+}
 
 #[derive(Default)]
 struct EventsToIndex(Vec<Arc<RoomEvent>>);
@@ -114,7 +121,11 @@ impl SearchShared {
         spare: &mut SpareIndex,
         lag: &mut IndexLag<'_>,
     ) -> Result<bool, FollowError> {
-        self.inherit(&mut *self.feeding.lock().await).await?;
+        let mut clearing = {
+            let mut fed = self.feeding.lock().await;
+            self.inherit(&mut fed).await?;
+            self.clearing.subscribe()
+        };
         // A replica that is not open or does not vote yet may soon be needed.
         let holders = splits::holders(&self.cluster.meta().borrow(), shard);
         let is_placed = self.cluster.holds(shard) || holders.contains(&self.cluster.node_id());
@@ -123,8 +134,13 @@ impl SearchShared {
             return Ok(true);
         }
         if self.indexes(shard, spare) {
-            return self.follow(shard, spare, lag).await.map(|()| true);
+            tokio::select! {
+                followed = self.follow(shard, spare, lag) => followed?,
+                _ = clearing.changed() => self.in_step.lock().set(shard, FollowState::Behind),
+            }
+            return Ok(true);
         }
+        drop(clearing);
         lag.end();
         self.forget(shard).await.map(|()| false)
     }
@@ -199,11 +215,12 @@ impl SearchShared {
     async fn take(&self, shard: ShardId, events: &[Arc<RoomEvent>]) -> Result<(), FollowError> {
         let reader = self.cluster.reader_now(shard)?;
         let changes = changes(&reader, events.iter().map(Arc::as_ref)).await?;
-        let place = events.iter().map(|event| event.row.pos).max().unwrap_or_default();
+        let pos = events.iter().map(|event| event.row.pos).max().unwrap_or_default();
+        let place = IndexedPlace { pos, catch_up: None };
         if !events.iter().any(|event| removes_range(event)) {
             return self.apply(shard, place, changes).await;
         }
-        let known = self.index.position(shard.0).map_or(0, |position| position.place);
+        let known = self.place(shard);
         self.apply(shard, known, changes).await?;
         self.remove_ranges(shard, events, known).await?;
         self.apply(shard, place, Vec::new()).await
@@ -214,7 +231,7 @@ impl SearchShared {
         &self,
         shard: ShardId,
         events: &[Arc<RoomEvent>],
-        known: u64,
+        known: IndexedPlace,
     ) -> Result<(), FollowError> {
         for event in events {
             if let IndexStep::RemoveRange(seqs) = step(event) {
@@ -229,7 +246,7 @@ impl SearchShared {
         &self,
         shard: ShardId,
         (room, seqs): (RoomId, Range<u64>),
-        known: u64,
+        known: IndexedPlace,
     ) -> Result<(), FollowError> {
         for from in seqs.clone().step_by(GATHERED_MAX) {
             let some = from..seqs.end.min(from + GATHERED_MAX as u64);
@@ -243,14 +260,15 @@ impl SearchShared {
     async fn apply(
         &self,
         shard: ShardId,
-        place: u64,
+        place: IndexedPlace,
         mut changes: Vec<IndexChange>,
     ) -> Result<(), FollowError> {
         self.wait_for_space(&changes).await;
         let mut fed = self.feeding.lock().await;
         let slots = self.inherit(&mut fed).await?;
         changes.retain(|change| slots.of_room(&RoomId(change.room())) == shard);
-        let (count, position) = (changes.len() as u64, position(slots, place));
+        let count = changes.len() as u64;
+        let position = IndexPosition { catch_up: place.catch_up, ..position(slots, place.pos) };
         self.on_index(move |index| index.apply(shard.0, position, changes, Instant::now())).await?;
         self.counters.indexed.fetch_add(count, Ordering::Relaxed);
         Ok(())
@@ -271,40 +289,59 @@ impl SearchShared {
         }
     }
 
-    /// Reads from the logs what came behind the index's position. The position moves only once all is read.
+    /// Reads from the logs what came behind the index's position.
     async fn read_missed(&self, shard: ShardId) -> Result<(), FollowError> {
         self.counters.behind.fetch_add(1, Ordering::Relaxed);
         let _behind = UndoneOnDrop(|| _ = self.counters.behind.fetch_sub(1, Ordering::Relaxed));
-        self.read_behind(shard).await
+        let reader = self.cluster.reader_now(shard)?;
+        if let Some(begun) = self.place(shard).catch_up {
+            self.read_up_to(shard, &reader, begun.goal).await?;
+        }
+        let newest = reader.log_ends(Vec::new()).await?.pos;
+        if newest > self.place(shard).pos {
+            self.read_up_to(shard, &reader, newest).await?;
+        }
+        Ok(())
     }
 
-    async fn read_behind(&self, shard: ShardId) -> Result<(), FollowError> {
-        let known = self.index.position(shard.0).map_or(0, |position| position.place);
-        let reader = self.cluster.reader_now(shard)?;
-        let newest = reader.log_ends(Vec::new()).await?.pos;
-        if newest <= known {
-            return Ok(());
+    /// The position moves only once all rooms are read. Until then the index keeps the last page beside it.
+    async fn read_up_to(&self, shard: ShardId, reader: &ShardReader, goal: u64) -> Result<(), FollowError> {
+        let (run, mut place) = (self.cluster.jobs().start(Job::IndexBuild), self.place(shard));
+        let known = place.pos;
+        let (mut missed, mut wanted, mut events) =
+            (MissedPages::after(reader, known), known + 1..=u64::MAX, 0);
+        if let Some(begun) = place.catch_up {
+            missed.resume(RoomId(begun.room), begun.seq);
+            // Newer events are read afterwards, in all rooms.
+            (wanted, events) = (known + 1..=goal, begun.events);
         }
-        let mut missed = MissedPages::after(&reader, known);
         while let Some(page) = missed.next_page().await? {
-            let new: Vec<_> = page.events.iter().filter(|event| event.row.pos > known).cloned().collect();
-            self.remove_ranges(shard, &new, known).await?;
+            let Some(first) = page.events.first() else { continue };
+            let new: Vec<_> =
+                page.events.iter().filter(|event| wanted.contains(&event.row.pos)).cloned().collect();
+            self.remove_ranges(shard, &new, place).await?;
             if new.iter().any(|event| event.row.body == EventBody::RoomDeleted) {
                 missed.skip_room();
                 continue;
             }
-            let changes = changes(&reader, new.iter().map(Arc::as_ref)).await?;
-            self.apply(shard, known, changes).await?;
             // What has expired since then, and perhaps also the notice of it, is not in the log any more.
-            if let Some(first) = page.events.first()
-                && !page.more
-                && first.row.pos > known
-                && known > 0
-            {
-                self.remove_range(shard, (first.room, 1..first.seq), known).await?;
+            if !page.more && first.row.pos > known && known > 0 {
+                self.remove_range(shard, (first.room, 1..first.seq), place).await?;
             }
+            let changes = changes(reader, new.iter().map(Arc::as_ref)).await?;
+            events += new.len() as u64;
+            place.catch_up = Some(IndexCatchUp { goal, room: first.room.0, seq: first.seq, events });
+            self.apply(shard, place, changes).await?;
+            run.progress(events, goal.saturating_sub(known));
+            let bytes: usize = page.events.iter().map(|event| event.approx_bytes()).sum();
+            run.pace(bytes as u64, self.budgets.build_bytes_per_second).await;
         }
-        self.apply(shard, newest, Vec::new()).await
+        self.apply(shard, IndexedPlace { pos: goal, catch_up: None }, Vec::new()).await
+    }
+
+    fn place(&self, shard: ShardId) -> IndexedPlace {
+        let position = self.index.position(shard.0);
+        position.map(|at| IndexedPlace { pos: at.place, catch_up: at.catch_up }).unwrap_or_default()
     }
 }
 

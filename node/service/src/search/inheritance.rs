@@ -13,7 +13,7 @@ use crate::splits::holding;
 
 /// The position at this place of a shard's feed.
 pub(super) fn position(slots: SlotMap, place: u64) -> IndexPosition {
-    IndexPosition { copy: if slots.has_grown() { slots.shards().into() } else { 0 }, place }
+    IndexPosition { copy: if slots.has_grown() { slots.shards().into() } else { 0 }, place, catch_up: None }
 }
 
 /// The map by which the index is fed: that of the node, unless the index knew a newer one before a crash. Also the positions
@@ -29,7 +29,9 @@ pub(super) fn inherit(
         let (parent, then) = (ShardId(*shard), map_of(at));
         if then.range(parent) != slots.range(parent) {
             let new = slots.all().filter(|new| holding(then, *new) == parent && !stored.contains_key(&new.0));
-            inherited.extend(new.chain([parent]).map(|shard| (shard.0, position(slots, at.place))));
+            inherited.extend(new.chain([parent]).map(|shard| {
+                (shard.0, IndexPosition { catch_up: at.catch_up, ..position(slots, at.place) })
+            }));
         }
     }
     (slots, inherited)
@@ -41,7 +43,8 @@ mod tests {
 
     /// Positions are shard, copy and place. The cluster began with two shards.
     fn check(shards: u16, stored: &[(u16, u64, u64)], expected: &[(u16, u64, u64)]) {
-        let at = |&(shard, copy, place): &(u16, u64, u64)| (shard, IndexPosition { copy, place });
+        let catch_up = Some(madang_search::IndexCatchUp { goal: 30, room: [1; 16], seq: 2, events: 3 });
+        let at = |&(shard, copy, place): &(u16, u64, u64)| (shard, IndexPosition { copy, place, catch_up });
         let (_, found) = inherit(SlotMap::new(2).with_shards(shards), &stored.iter().map(at).collect());
         assert_eq!(found, expected.iter().map(at).collect::<Vec<_>>());
     }
@@ -60,7 +63,7 @@ mod tests {
 
     #[test]
     fn the_map_of_the_index_never_goes_back() {
-        let stored = [(0, IndexPosition { copy: 5, place: 10 })].into();
+        let stored = [(0, IndexPosition { copy: 5, place: 10, catch_up: None })].into();
         assert_eq!(inherit(SlotMap::new(2), &stored), (SlotMap::new(2).with_shards(5), Vec::new()));
     }
 }

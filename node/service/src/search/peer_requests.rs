@@ -1,5 +1,6 @@
 //! Answers searches from this node's index.
 
+use std::collections::BTreeSet;
 use std::sync::Weak;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
@@ -8,12 +9,16 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::wire;
-use madang_cluster::PeerService;
+use madang_cluster::{Cluster, PeerService};
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
-use madang_search::{ContentKind, RoomRange, SearchError, SearchHit, SearchIndex, SearchQuery};
+use madang_search::{
+    ContentKind, IndexedMessage, RoomRange, SearchError, SearchHit, SearchHost, SearchQuery,
+};
 
-use super::SearchShared;
+use super::asking::ANSWERED_WITHIN;
 use super::wire::{MessageHit, MessageSearch, SearchReply};
+use super::{SearchShared, indexed};
 
 /// Answers other nodes. The reference is weak, because the cluster holds this handler and the search holds the
 /// cluster.
@@ -36,28 +41,51 @@ impl SearchShared {
     /// Searches this node's index.
     pub(super) async fn answer(&self, asked: MessageSearch) -> Result<SearchReply, SearchError> {
         self.counters.searches.fetch_add(1, Ordering::Relaxed);
-        // Looked at first: what the index gets meanwhile is only found in addition.
-        let partial = {
-            let (slots, now, mut in_step) = (self.cluster.slots(), Instant::now(), self.in_step.lock());
-            asked.rooms.iter().any(|room| !in_step.has(slots, slots.of_room(room), now))
+        let (slots, may_stop) = (self.cluster.slots(), self.cluster.supports(Since::SearchBudgets));
+        let mut shards = BTreeSet::new();
+        shards.extend(asked.rooms.iter().map(|room| slots.of_room(room)));
+        // Before, since what the index gets meanwhile is only found in addition. And after, since it may be cleared.
+        let is_behind = || shards.iter().any(|shard| !self.is_in_step(*shard));
+        let (was_behind, lists_mentioned) = (is_behind(), asked.options.lists_mentioned);
+        let within = if may_stop { self.budgets.query_within } else { ANSWERED_WITHIN };
+        let (host, query) =
+            (RunningSearch { cluster: self.cluster.clone(), until: Instant::now() + within }, query(asked));
+        let page = match self.on_index(move |index| index.search_for(&host, &query)).await {
+            Ok(page) => page,
+            Err(
+                error @ (SearchError::Disk { .. } | SearchError::Damaged { .. } | SearchError::InUse { .. }),
+            ) => return Err(error),
+            Err(refused) => return Ok(SearchReply::Refused(refused.to_string())),
         };
-        let listed = asked.options.lists_mentioned.then(|| asked.rooms.iter().map(|room| room.0).collect());
-        let query = query(asked);
-        let search = move |index: &SearchIndex| {
-            Ok((index.search(&query)?, listed.map(|rooms| index.mentioned(rooms)).transpose()?))
-        };
-        match self.on_index(search).await {
-            Ok((page, mentioned)) => {
-                let hit =
-                    |hit: SearchHit| MessageHit { at_ms: hit.at_ms, room: RoomId(hit.room), seq: hit.seq };
-                let (hits, more) = (page.hits.into_iter().map(hit).collect(), page.next.is_some());
-                let Some(mentioned) = mentioned else { return Ok(SearchReply::Hits { hits, more, partial }) };
-                let mentioned = mentioned.iter().filter_map(|user| UserId::parse(user).ok()).collect();
-                Ok(SearchReply::HitsAndMentioned { hits, more, partial, mentioned })
-            }
-            Err(error @ (SearchError::Disk { .. } | SearchError::InUse { .. })) => Err(error),
-            Err(refused) => Ok(SearchReply::Refused(refused.to_string())),
-        }
+        tracing::debug!(steps = page.steps, is_stopped = page.is_stopped, "searched the index");
+        let hit = |hit: SearchHit| MessageHit { at_ms: hit.at_ms, room: RoomId(hit.room), seq: hit.seq };
+        let (hits, more) = (page.hits.into_iter().map(hit).collect(), page.next.is_some());
+        let mentioned = page.mentioned.iter().filter_map(|user| UserId::parse(user).ok()).collect();
+        let partial = was_behind || is_behind() || (page.is_stopped && !may_stop);
+        Ok(match page.next.filter(|_| page.is_stopped && may_stop) {
+            Some(at) => SearchReply::Stopped { hits, at: hit(at), partial, mentioned },
+            None if lists_mentioned => SearchReply::HitsAndMentioned { hits, more, partial, mentioned },
+            None => SearchReply::Hits { hits, more, partial },
+        })
+    }
+}
+
+struct RunningSearch {
+    cluster: Cluster,
+    until: Instant,
+}
+
+impl SearchHost for RunningSearch {
+    fn is_late(&self) -> bool {
+        Instant::now() >= self.until
+    }
+
+    /// Only from this node's rows, which answer without a wait.
+    fn message(&self, hit: &SearchHit) -> Option<IndexedMessage> {
+        let room = RoomId(hit.room);
+        let shard = Some(self.cluster.slots().of_room(&room)).filter(|shard| self.cluster.votes(*shard))?;
+        let event = self.cluster.reader_now(shard).ok()?.event(&room, hit.seq).now_or_never()?.ok()??;
+        indexed(&event)
     }
 }
 
@@ -68,6 +96,7 @@ fn query(asked: MessageSearch) -> SearchQuery {
         words,
         reading: options.reading(),
         rooms: rooms.into_iter().map(whole).collect(),
+        lists_mentioned: options.lists_mentioned,
         room: None,
         user: user.map(|user| user.to_string()),
         from_ms,

@@ -108,6 +108,9 @@ pub(super) enum SearchReply {
     /// Hits, and who is mentioned in the rooms. Only for those who ask for that.
     #[serde(rename = "3")]
     HitsAndMentioned { hits: Vec<MessageHit>, more: bool, partial: bool, mentioned: Vec<UserId> },
+    /// The time was over: nothing before `at` has been searched. From format 13 on.
+    #[serde(rename = "4")]
+    Stopped { hits: Vec<MessageHit>, at: MessageHit, partial: bool, mentioned: Vec<UserId> },
 }
 
 #[cfg(test)]
@@ -153,6 +156,9 @@ mod tests {
         let hits = |partial| SearchReply::Hits { hits: vec![hit], more: true, partial };
         check(&hits(false), &format!("81a13192919301{id}02c3"));
         check(&hits(true), &format!("81a13193919301{id}02c3c3"));
+        let stopped =
+            SearchReply::Stopped { hits: Vec::new(), at: hit, partial: false, mentioned: Vec::new() };
+        check(&stopped, &format!("81a13494909301{id}02c290"));
         check(&SearchReply::Refused("r".into()), "81a132a172");
     }
 

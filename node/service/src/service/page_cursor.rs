@@ -105,39 +105,67 @@ impl PageCursor for MessageHit {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SearchCursor {
     pub(super) behind: MessageHit,
-    /// `None` in cursors that every release reads: the words are searched as they were typed.
-    pub(super) repeat: Option<SearchRepeat>,
+    pub(super) stage: SearchStage,
 }
 
-/// The form in which a search was repeated. It holds for all pages.
+/// How the words of a search are read. Once that has found something, it holds for all pages.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct SearchRepeat {
-    /// Whether the typed words are read loosely. If not, `searched_for` takes their place.
-    pub(super) is_loose: bool,
-    pub(super) searched_for: String,
+pub(super) struct SearchStage {
+    pub(super) form: SearchForm,
+    /// The form to try last. It is a later one only while nothing has been found.
+    pub(super) last_form: SearchForm,
+    /// From [`SearchForm::Loose`] on. After that form, it takes the place of the typed words.
+    pub(super) searched_for: Option<String>,
+}
+
+/// The forms of a search, in the order in which they are tried.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum SearchForm {
+    Typed = 0,
+    /// 이사 may become 이상.
+    Unfinished = 1,
+    /// With other spaces and endings.
+    Loose = 2,
+    /// The same keys on a Korean keyboard.
+    Hangul = 3,
+    /// Without the rarest word.
+    Shorter = 4,
+}
+
+impl SearchForm {
+    pub(super) const ALL: [Self; 5] =
+        [Self::Typed, Self::Unfinished, Self::Loose, Self::Hangul, Self::Shorter];
 }
 
 impl PageCursor for SearchCursor {
     fn write(&self) -> Vec<u8> {
+        let SearchStage { form, last_form, searched_for } = &self.stage;
         let mut bytes = self.behind.write();
-        if let Some(SearchRepeat { is_loose, searched_for }) = &self.repeat {
-            bytes.push(u8::from(*is_loose));
-            bytes.extend(searched_for.bytes());
+        match (form, form == last_form) {
+            (SearchForm::Typed, true) => {}
+            (SearchForm::Hangul | SearchForm::Shorter, true) => bytes.push(0),
+            (SearchForm::Loose, true) => bytes.push(1),
+            // From format 13 on.
+            _ => bytes.extend([2, *form as u8, *last_form as u8]),
         }
+        bytes.extend(searched_for.iter().flat_map(|words| words.bytes()));
         bytes
     }
 
     fn read(bytes: &mut &[u8]) -> Option<Self> {
         let behind = <MessageHit as PageCursor>::read(bytes)?;
-        let repeat = match take::<1>(bytes) {
-            None => None,
-            Some([form @ (0 | 1)]) => {
-                let searched_for = rest(bytes).filter(|words| !words.is_empty())?.to_owned();
-                Some(SearchRepeat { is_loose: form == 1, searched_for })
-            }
+        let [form, last_form] = match take::<1>(bytes) {
+            None => [Some(SearchForm::Typed); 2],
+            Some([0]) => [Some(SearchForm::Shorter); 2],
+            Some([1]) => [Some(SearchForm::Loose); 2],
+            Some([2]) => take::<2>(bytes)?.map(|form| SearchForm::ALL.get(usize::from(form)).copied()),
             Some(_) => return None,
         };
-        Some(Self { behind, repeat })
+        let searched_for = match form? >= SearchForm::Loose {
+            true => Some(rest(bytes).filter(|words| !words.is_empty())?.to_owned()),
+            false => None,
+        };
+        Some(Self { behind, stage: SearchStage { form: form?, last_form: last_form?, searched_for } })
     }
 }
 

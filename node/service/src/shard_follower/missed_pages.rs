@@ -7,6 +7,8 @@ use madang_model::id::RoomId;
 
 /// Rooms, and events of one room, that are read at once.
 const READ_AT_ONCE: usize = 200;
+/// The first page of a room, of which mostly only a few events are new.
+const NEWEST_AT_ONCE: usize = 16;
 /// Bytes of events that are read at once.
 const READ_BYTES_MAX: usize = 1 << 20;
 
@@ -28,12 +30,22 @@ impl<'r> MissedPages<'r> {
         Self { reader, pos, listed: None, rooms: VecDeque::new(), older: None }
     }
 
+    /// Goes on behind the page that began with this event.
+    pub(crate) fn resume(&mut self, room: RoomId, seq: u64) {
+        (self.listed, self.older) = (Some(room), Some((room, LogPage::Before(seq))));
+    }
+
     /// `None`: all rooms are read.
     pub(crate) async fn next_page(&mut self) -> Result<Option<EventPage>, ClusterError> {
         loop {
             let next = self.older.take().or_else(|| Some((self.rooms.pop_front()?, LogPage::Newest)));
             if let Some((room, page)) = next {
-                let page = self.reader.events(&room, page, READ_AT_ONCE, READ_BYTES_MAX).await?;
+                let limit = if self.pos > 0 && matches!(page, LogPage::Newest) {
+                    NEWEST_AT_ONCE
+                } else {
+                    READ_AT_ONCE
+                };
+                let page = self.reader.events(&room, page, limit, READ_BYTES_MAX).await?;
                 self.older = page_before(&page, self.pos).map(|older| (room, older));
                 return Ok(Some(page));
             }

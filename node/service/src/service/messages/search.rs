@@ -19,7 +19,7 @@ use tokio::task::coop;
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, WordOptions, indexed};
 use crate::service::caller::Caller;
-use crate::service::page_cursor::{SearchCursor, SearchRepeat};
+use crate::service::page_cursor::{SearchCursor, SearchForm, SearchStage};
 use crate::service::{Completeness, Service, ServiceError, page_cursor, responses};
 
 /// Names that are read at the same time.
@@ -38,7 +38,7 @@ impl Service {
     ) -> Result<FoundMessages, ServiceError> {
         let limit = Operation::Search.page_items(request.limit);
         let cursor = page_cursor::parse::<SearchCursor>(request.next.as_deref())?;
-        let (before, mut repeat) = cursor.map_or((None, None), |cursor| (Some(cursor.behind), cursor.repeat));
+        let before = cursor.as_ref().map(|cursor| cursor.behind);
         let SearchMessages { text: words, room, from, has, after_ms, before_ms, other_forms, .. } = request;
         let has = has.map(|has| match has {
             HasContent::Image => SearchedContent::Image,
@@ -68,59 +68,65 @@ impl Service {
             before,
             options: WordOptions::default(),
         };
-        let MessageHits { hits, more, partial, .. } = match other_forms == Some(true) || repeat.is_some() {
-            true => self.hits_in_any_form(&mut search, &mut repeat).await?,
-            false => self.hits_as_meant(&mut search).await?,
-        };
-        let words = matcher(&search)?;
-        let (events, completeness) = self.found_events(caller, &hits).await?;
-        let partial = partial || completeness.is_partial();
+        let may_repeat = other_forms == Some(true) && self.0.cluster.supports(Since::RepeatedSearches);
+        let last_form = if may_repeat { SearchForm::Shorter } else { SearchForm::Unfinished };
+        let first = SearchStage { form: SearchForm::Typed, last_form, searched_for: None };
+        let mut stage = cursor.map_or(first, |cursor| cursor.stage);
+        let hits = self.hits_in_any_form(&mut search, &mut stage).await?;
+        let words = matcher(&in_form(&search, &stage))?;
+        let (events, completeness) = self.found_events(caller, &hits.hits).await?;
+        let partial = hits.partial || hits.stopped_at.is_some() || completeness.is_partial();
         let found = events.iter().filter_map(|event| matched(event, &words, has)).collect();
-        if let Some(repeat) = repeat.as_mut().filter(|repeat| repeat.is_loose && before.is_none())
+        if (stage.form, stage.last_form) == (SearchForm::Loose, SearchForm::Shorter)
             && let Some(message) = events.first().and_then(|event| indexed(event))
             && let Some(typed) = Rewording::of(&search.words)
         {
-            repeat.searched_for = typed.as_in(&message.text);
+            stage.searched_for = Some(typed.as_in(&message.text));
         }
-        let searched_for = repeat.as_ref().map(|repeat| repeat.searched_for.clone());
-        let next =
-            hits.last().filter(|_| more).map(|hit| page_cursor::text(&SearchCursor { behind: *hit, repeat }));
+        let is_settled = !hits.hits.is_empty() || (search.before.is_some() && stage.form == stage.last_form);
+        let searched_for = stage.searched_for.clone().filter(|_| is_settled);
+        if stage.form == SearchForm::Unfinished && !self.0.cluster.supports(Since::SearchBudgets) {
+            stage.form = SearchForm::Typed;
+        }
+        if is_settled || hits.partial {
+            stage.last_form = stage.form;
+        }
+        let next = hits.next().map(|behind| page_cursor::text(&SearchCursor { behind, stage }));
         Ok(FoundMessages { found, next, partial, searched_for })
     }
 
-    /// Searches as `repeat` says. A first page that is certainly empty is tried with other spaces and endings, then as
-    /// Hangul, then without its rarest word. Leaves in `search` and `repeat` what has found the hits.
+    /// Searches as `stage` says. If that form has certainly found nothing on any page, the next one begins at the newest
+    /// message. Leaves in `search` and `stage` what was tried last.
     async fn hits_in_any_form(
         &self,
         search: &mut MessageSearch,
-        repeat: &mut Option<SearchRepeat>,
+        stage: &mut SearchStage,
     ) -> Result<MessageHits, ServiceError> {
-        if let Some(repeat) = repeat {
-            *search = repeated(search, repeat);
-            return self.hits(search.clone()).await;
-        }
-        let found = self.hits_as_meant(search).await?;
-        let is_empty = search.before.is_none() && found.hits.is_empty() && !found.partial;
-        let typed = search.words.clone();
-        let may_repeat = is_empty && self.0.cluster.supports(Since::RepeatedSearches);
-        let Some(rewording) = Rewording::of(&typed).filter(|_| may_repeat) else { return Ok(found) };
-        for form in [SearchForm::Loose, SearchForm::Hangul, SearchForm::Shorter] {
-            let words = match form {
-                SearchForm::Loose => Some(typed.clone()),
-                SearchForm::Hangul => rewording.as_hangul(),
-                SearchForm::Shorter => self.without_rarest(search, rewording.omissions()).await?,
-            };
-            let Some(searched_for) = words else { continue };
-            let tried = SearchRepeat { is_loose: form == SearchForm::Loose, searched_for };
-            let other = repeated(search, &tried);
-            let hits = self.hits(other.clone()).await?;
-            if !hits.hits.is_empty() {
-                (*search, *repeat) = (other, Some(tried));
-                return Ok(hits);
+        let mut found = self.hits_in_form(search, stage).await?;
+        // Before format 13, a cursor does not say whether the last syllable was finished.
+        if stage.last_form == SearchForm::Typed && is_nothing(&found) && may_be_unfinished(&search.words) {
+            let mut from_the_top = MessageSearch { before: None, limit: 1, ..search.clone() };
+            if is_nothing(&self.hits_in_form(&mut from_the_top, stage).await?) {
+                (stage.form, stage.last_form) = (SearchForm::Unfinished, SearchForm::Unfinished);
+                return self.hits_in_form(search, stage).await;
             }
-            // Each further try would wait for the same node.
-            if hits.partial {
-                return Ok(hits);
+        }
+        let typed = search.words.clone();
+        let rewording = Rewording::of(&typed);
+        for form in SearchForm::ALL {
+            if form <= stage.form || form > stage.last_form || !is_nothing(&found) {
+                continue;
+            }
+            search.before = None;
+            let searched_for = match (form, &rewording) {
+                (SearchForm::Loose, Some(_)) => Some(typed.clone()),
+                (SearchForm::Hangul, Some(words)) => words.as_hangul(),
+                (SearchForm::Shorter, Some(words)) => self.without_rarest(search, words.omissions()).await?,
+                _ => None,
+            };
+            if searched_for.is_some() || (form == SearchForm::Unfinished && may_be_unfinished(&typed)) {
+                (stage.form, stage.searched_for) = (form, searched_for);
+                found = self.hits_in_form(search, stage).await?;
             }
         }
         Ok(found)
@@ -137,14 +143,26 @@ impl Service {
             let length = Reverse(words.chars().count());
             let options = WordOptions { is_unfinished: false, ..search.options.clone() };
             let alone = MessageSearch { words, limit: COUNTED_HITS_MAX, options, ..search.clone() };
-            Ok::<_, ServiceError>((self.hits(alone).await?.hits.len(), length, rest))
+            let found = self.hits(alone).await?;
+            Ok::<_, ServiceError>(((found.hits.len(), found.stopped_at), length, rest))
         });
         Ok(try_join_all(counts).await?.into_iter().min().map(|(.., rest)| rest))
     }
 
-    /// Searches for the words, also in the names of those who are mentioned. Leaves in `search` how they were read.
-    async fn hits_as_meant(&self, search: &mut MessageSearch) -> Result<MessageHits, ServiceError> {
-        search.options.lists_mentioned = !search.words.trim().is_empty();
+    /// Typed words are also searched in the names of those who are mentioned. Leaves in `search` how they were read.
+    async fn hits_in_form(
+        &self,
+        search: &mut MessageSearch,
+        stage: &SearchStage,
+    ) -> Result<MessageHits, ServiceError> {
+        if stage.searched_for.is_some() {
+            return self.hits(in_form(search, stage)).await;
+        }
+        search.options = WordOptions {
+            lists_mentioned: !search.words.trim().is_empty(),
+            is_unfinished: stage.form == SearchForm::Unfinished,
+            ..WordOptions::default()
+        };
         let mut found = self.hits(search.clone()).await?;
         search.options.lists_mentioned = false;
         let (names, lacks_names) = self.shown_names(std::mem::take(&mut found.mentioned)).await;
@@ -152,16 +170,10 @@ impl Service {
         let is_partial = found.partial || lacks_names;
         keep_names(search, &names)?;
         if !search.options.names.is_empty() {
+            // Nobody knows who is mentioned before that.
+            let stopped_at = found.stopped_at;
             found = self.hits(search.clone()).await?;
-        }
-        // 이사 may become 이상. So the last syllable counts as unfinished only if it finds nothing, on any page.
-        if found.hits.is_empty() && !found.partial && may_be_unfinished(&search.words) {
-            let from_the_top = MessageSearch { before: None, limit: 1, ..search.clone() };
-            if search.before.is_none() || self.hits(from_the_top).await?.hits.is_empty() {
-                search.options.is_unfinished = true;
-                keep_names(search, &names)?;
-                found = self.hits(search.clone()).await?;
-            }
+            found.stop_at(stopped_at);
         }
         found.partial |= is_partial;
         Ok(found)
@@ -217,19 +229,21 @@ impl Service {
     }
 }
 
-/// The forms in which a search is repeated.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SearchForm {
-    Loose,
-    Hangul,
-    Shorter,
+/// Whether there is certainly no hit from here on.
+fn is_nothing(found: &MessageHits) -> bool {
+    found.hits.is_empty() && !found.partial && found.stopped_at.is_none()
 }
 
-/// A search in another form. It finds only texts, and not the names of those who are mentioned.
-fn repeated(search: &MessageSearch, repeat: &SearchRepeat) -> MessageSearch {
-    let words = if repeat.is_loose { &search.words } else { &repeat.searched_for };
-    let options = WordOptions { is_loose: repeat.is_loose, ..WordOptions::default() };
-    MessageSearch { words: words.clone(), options, ..search.clone() }
+/// A search in its form. With other words it finds only texts, and not the names of those who are mentioned.
+fn in_form(search: &MessageSearch, stage: &SearchStage) -> MessageSearch {
+    let Some(searched_for) = &stage.searched_for else { return search.clone() };
+    let is_loose = stage.form == SearchForm::Loose;
+    let words = if is_loose { &search.words } else { searched_for };
+    MessageSearch {
+        words: words.clone(),
+        options: WordOptions { is_loose, ..WordOptions::default() },
+        ..search.clone()
+    }
 }
 
 fn refused(why: impl std::fmt::Display) -> ServiceError {

@@ -15,7 +15,7 @@ export default {
   'search.found': { one: '{n} message', other: '{n} messages' },
   'search.foundMore': 'Showing the latest {n} messages. Scroll down for more.',
   'search.instead': 'Showing results for “{words}”.',
-  'search.partial': 'Some rooms couldn’t be searched right now.',
+  'search.partial': 'Some messages haven’t been searched yet.',
   'search.filters': 'Filters',
   'search.reset': 'Clear filters',
   'search.room': 'Room',
