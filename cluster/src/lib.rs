@@ -44,7 +44,7 @@ mod start;
 mod test_meta;
 
 pub use backup::begin::too_old_for_backups;
-pub use backup::parts::{BackupRow, unpack_part};
+pub use backup::parts::{BackupChange, BackupRow, unpack_changes, unpack_part};
 pub use backup::row_check::{BackupCheck, meta_row, stored_files};
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
@@ -60,7 +60,7 @@ pub use operators::requests::NOT_A_MEMBER;
 pub use options::{
     ClusterOptions, DiskCheckOptions, ENTRY_BYTES, GatewayOptions, PeerOptions, RaftOptions, SplitOptions,
 };
-pub use peers::backup::{BackupCut, BackupPart};
+pub use peers::backup::{BackupContent, BackupCut, BackupPart, BackupPosition, BackupStage, BackupStep};
 pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
 pub use peers::feed_request::FeedTopic;
 #[doc(hidden)]

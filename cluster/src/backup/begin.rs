@@ -12,7 +12,7 @@ use madang_rules::command::{MetaOp, Outcome};
 
 use super::node_backups::NodeBackups;
 use crate::error::ClusterError;
-use crate::peers::backup::{BackupAnswer, BackupCut, BackupRequest};
+use crate::peers::backup::{BackupAnswer, BackupCut, BackupRequest, EVERY_NODE};
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
@@ -129,8 +129,27 @@ fn leader_of(router: &ClusterRouter, handle: &GroupHandle) -> Result<u64, Cluste
     }
 }
 
-/// Asks a node, which may be this one.
+/// Asks a node, which may be this one, or [`EVERY_NODE`].
 pub(crate) async fn ask(
+    router: &ClusterRouter,
+    backups: &Arc<NodeBackups>,
+    node: u64,
+    request: BackupRequest,
+) -> Result<BackupAnswer, ClusterError> {
+    if node != EVERY_NODE {
+        return ask_one(router, backups, node, request).await;
+    }
+    if router.meta.supports(Since::IncrementalBackups) {
+        let mut nodes = router.peers.linked();
+        nodes.insert(router.identity.node);
+        let answers =
+            join_all(nodes.into_iter().map(|node| ask_one(router, backups, node, request.clone()))).await;
+        answers.into_iter().try_for_each(|answer| answer.map(drop))?;
+    }
+    Ok(BackupAnswer::Done)
+}
+
+async fn ask_one(
     router: &ClusterRouter,
     backups: &Arc<NodeBackups>,
     node: u64,

@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use tokio::time::timeout;
 
 use super::cut::NodeCut;
+use super::tracking::track;
 use crate::error::ClusterError;
 use crate::peers::backup::{BackupAnswer, BackupRequest};
 use crate::remote_reads::read_barrier::current_here;
@@ -29,6 +30,8 @@ const IDLE_AFTER: Duration = Duration::from_secs(60);
 pub(crate) struct NodeBackups {
     paused: Mutex<Option<PausedGroups>>,
     cut: Mutex<Option<Arc<NodeCut>>>,
+    /// Held while the places of the journal are changed.
+    pub(super) tracking: Mutex<()>,
 }
 
 struct PausedGroups {
@@ -60,6 +63,16 @@ impl NodeBackups {
             BackupRequest::Mark { cut } => self.mark(router, cut).await.map(|()| BackupAnswer::Done),
             BackupRequest::Parts { cut, group, after } => {
                 self.cut(cut)?.parts(group, after).await.map(BackupAnswer::Parts)
+            }
+            BackupRequest::Step { cut, group, from } => {
+                let mut step = self.cut(cut)?.step(group, from.map(|from| *from)).await?;
+                let (holders, linked) = (router.meta.now().holders(GroupId(group)), router.peers.linked());
+                step.has_other_replica =
+                    holders.iter().any(|node| *node != router.identity.node && linked.contains(node));
+                Ok(BackupAnswer::Step(Box::new(step)))
+            }
+            BackupRequest::Track { by, stage } => {
+                track(router, self, Some((by, stage))).await.map(|()| BackupAnswer::Done)
             }
             BackupRequest::Part { cut, name, at } => self.cut(cut)?.part(&name, at).map(BackupAnswer::Part),
             BackupRequest::Keep { cut } => self.cut(cut)?.keep().map(|()| BackupAnswer::Done),
@@ -122,9 +135,13 @@ impl NodeBackups {
         let late =
             || ClusterError::Unavailable { why: "the shards went on before all had paused".to_owned() };
         let paused = self.paused.lock().take_if(|paused| paused.cut == cut).ok_or_else(late)?;
-        let groups = paused.groups.iter().map(|paused| paused.group).collect();
-        let fault = router.groups.options().fault_switch;
-        let marked = NodeCut::mark((cut, paused.by), router.groups.state().clone(), groups, fault).await?;
+        let groups = paused
+            .groups
+            .iter()
+            .map(|paused| (paused.group, paused.replica.group.state().layout()))
+            .collect();
+        let options = router.groups.options();
+        let marked = NodeCut::mark((cut, paused.by), router.groups.state().clone(), groups, options).await?;
         let groups = paused.groups.into_iter().map(|paused| {
             // Commands go on from here.
             drop(paused.pause);

@@ -9,6 +9,7 @@ use madang_model::row::FileHash;
 use madang_model::{GroupId, StorageError};
 use madang_rules::slots::hash;
 use madang_storage::StateView;
+use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
 use super::kept_rows::kept;
@@ -20,7 +21,7 @@ const PART_BYTES: u64 = 256 << 10;
 /// A part ends when it has reached this many bytes.
 const PART_BYTES_MAX: usize = 1 << 20;
 /// Once they have this many bytes together, no further part is read. They wait in memory until they are fetched.
-const PARTS_AT_ONCE_BYTES: usize = 4 << 20;
+pub(super) const PARTS_AT_ONCE_BYTES: usize = 4 << 20;
 /// A part with more bytes is none of ours: one of the largest size and the largest row have less.
 const UNPACKED_BYTES_MAX: u64 = 64 << 20;
 /// The kind of hash by which parts end.
@@ -31,51 +32,87 @@ const COMPRESSION: i32 = 3;
 /// A row of a backup: table and key, value.
 pub type BackupRow = (Bytes, Bytes);
 
+/// A row that has changed; `None`: it was deleted. A [`BackupRow`] has the same bytes as the change that writes it.
+pub type BackupChange = (Bytes, Option<Bytes>);
+
 /// A part with its compressed rows.
 pub(super) struct PackedPart {
     pub(super) about: BackupPart,
     pub(super) packed: Bytes,
 }
 
-/// Reads the parts of a group that follow the key `after`; none: that was all.
+/// Packs what a backup keeps of rows, which come in the order of their keys.
+pub(super) struct PartWriter {
+    parts: Vec<Result<PackedPart, StorageError>>,
+    rows: Vec<BackupChange>,
+    part_bytes: usize,
+    packed_bytes: usize,
+    enough_bytes: usize,
+}
+
+impl PartWriter {
+    pub(super) fn new(enough_bytes: usize) -> Self {
+        Self { parts: Vec::new(), rows: Vec::new(), part_bytes: 0, packed_bytes: 0, enough_bytes }
+    }
+
+    /// Adds a row. Breaks at the end of a part, once there are enough.
+    pub(super) fn row(&mut self, key: &[u8], value: &[u8]) -> ControlFlow<()> {
+        if let Some(value) = kept_value(key, value) {
+            self.add(key, Some(value));
+        }
+        if self.packed_bytes >= self.enough_bytes {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        }
+    }
+
+    pub(super) fn change(&mut self, key: &[u8], value: Option<&[u8]>) {
+        let value = value.and_then(|value| kept_value(key, value));
+        // A row that is left out whatever it holds, such as a session, needs no deletion.
+        if value.is_some() || kept_value(key, &[]).is_some() {
+            self.add(key, value);
+        }
+    }
+
+    pub(super) fn finish(mut self) -> Result<Vec<PackedPart>, StorageError> {
+        if !self.rows.is_empty() {
+            self.parts.push(pack(&self.rows));
+        }
+        self.parts.into_iter().collect()
+    }
+
+    fn add(&mut self, key: &[u8], value: Option<Bytes>) {
+        let bytes = key.len() + value.as_ref().map_or(0, Bytes::len);
+        self.rows.push((Bytes::copy_from_slice(key), value));
+        self.part_bytes += bytes;
+        if ends_part(key, bytes) || self.part_bytes >= PART_BYTES_MAX.min(self.enough_bytes) {
+            self.packed_bytes += std::mem::take(&mut self.part_bytes);
+            self.parts.push(pack(&std::mem::take(&mut self.rows)));
+        }
+    }
+}
+
+/// Reads the parts of a group that follow the key `after`; none: that was all. Fails at damage.
 pub(super) fn read(
     view: &StateView<'_>,
     group: GroupId,
     after: &[u8],
 ) -> Result<Vec<PackedPart>, StorageError> {
-    let (mut parts, mut rows, mut failed) = (Vec::new(), Vec::new(), None);
-    let (mut part_bytes, mut all_bytes) = (0, 0);
-    RowLayout::load(group, |key| view.get(key))?.scan_all(view, after, &mut |key, value| {
-        if GroupState::is_applied_row(key) {
-            // It changes with every entry, and the restored group gets its own.
-            return ControlFlow::Continue(());
-        }
-        // A row that cannot be read goes in as it is: the rest is worth a backup, and `verify` names it.
-        let value = Bytes::copy_from_slice(value);
-        let Some(value) = kept(key, value.clone()).unwrap_or(Some(value)) else {
-            return ControlFlow::Continue(());
-        };
-        let bytes = key.len() + value.len();
-        rows.push((Bytes::copy_from_slice(key), value));
-        part_bytes += bytes;
-        if !ends_part(key, bytes) && part_bytes < PART_BYTES_MAX {
-            return ControlFlow::Continue(());
-        }
-        all_bytes += std::mem::take(&mut part_bytes);
-        match pack(&std::mem::take(&mut rows)) {
-            Ok(part) => parts.push(part),
-            Err(error) => failed = Some(error),
-        }
-        let is_enough = failed.is_some() || all_bytes >= PARTS_AT_ONCE_BYTES;
-        if is_enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    })?;
-    if let Some(error) = failed {
-        return Err(error);
+    let mut writer = PartWriter::new(PARTS_AT_ONCE_BYTES);
+    RowLayout::load(group, |key| view.get(key))?
+        .scan_all(view, after, &mut |key, value| writer.row(key, value))?;
+    writer.finish()
+}
+
+fn kept_value(key: &[u8], value: &[u8]) -> Option<Bytes> {
+    if GroupState::is_applied_row(key) {
+        // It changes with every entry, and the restored group gets its own.
+        return None;
     }
-    if !rows.is_empty() {
-        parts.push(pack(&rows)?);
-    }
-    Ok(parts)
+    // A row that cannot be read goes in as it is: the rest is worth a backup, and `verify` names it.
+    let value = Bytes::copy_from_slice(value);
+    kept(key, value.clone()).unwrap_or(Some(value))
 }
 
 /// Whether a part ends after this row: one of `PART_BYTES` bytes would always do so.
@@ -83,7 +120,7 @@ fn ends_part(key: &[u8], bytes: usize) -> bool {
     hash(END_HASH, key) % PART_BYTES < bytes as u64
 }
 
-fn pack(rows: &[BackupRow]) -> Result<PackedPart, StorageError> {
+fn pack(rows: &[BackupChange]) -> Result<PackedPart, StorageError> {
     let odd = |error: &dyn std::fmt::Display| StorageError::Corrupt { what: format!("a part: {error}") };
     let bytes = rmp_serde::to_vec(rows).map_err(|error| odd(&error))?;
     let packed = Bytes::from(zstd::encode_all(bytes.as_slice(), COMPRESSION).map_err(|error| odd(&error))?);
@@ -98,6 +135,15 @@ fn pack(rows: &[BackupRow]) -> Result<PackedPart, StorageError> {
 
 /// The rows of a part.
 pub fn unpack_part(packed: &[u8]) -> io::Result<Vec<BackupRow>> {
+    unpack(packed)
+}
+
+/// The changes in a part of changes or of rows.
+pub fn unpack_changes(packed: &[u8]) -> io::Result<Vec<BackupChange>> {
+    unpack(packed)
+}
+
+fn unpack<T: DeserializeOwned>(packed: &[u8]) -> io::Result<T> {
     let mut bytes = Vec::new();
     zstd::Decoder::new(packed)?.take(UNPACKED_BYTES_MAX).read_to_end(&mut bytes)?;
     rmp_serde::from_slice(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))

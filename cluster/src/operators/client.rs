@@ -15,7 +15,9 @@ use madang_rules::meta::{NodeState, Tunables};
 
 use crate::backup::begin::too_old_for_backups;
 use crate::error::ClusterError;
-use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
+use crate::peers::backup::{
+    BackupAnswer, BackupCut, BackupPart, BackupPosition, BackupRequest, BackupStage, BackupStep, EVERY_NODE,
+};
 use crate::peers::clocks::{ClockReport, ClocksBefore, ExpiryCount};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;
@@ -207,6 +209,29 @@ impl Operator {
         match self.ask_for_backup(cut, group, request).await? {
             BackupAnswer::Parts(parts) => Ok(parts),
             other => Err(misfit(OperatorAnswer::Backup(other))),
+        }
+    }
+
+    /// What a copy of a group needs next, if it has `from`. The cluster needs format 13.
+    pub async fn backup_step(
+        &self,
+        cut: &BackupCut,
+        group: u16,
+        from: Option<BackupPosition>,
+    ) -> Result<BackupStep, ClusterError> {
+        let request = BackupRequest::Step { cut: cut.id, group, from: from.map(Box::new) };
+        match self.ask_for_backup(cut, group, request).await? {
+            BackupAnswer::Step(step) => Ok(*step),
+            other => Err(misfit(OperatorAnswer::Backup(other))),
+        }
+    }
+
+    /// Tells all nodes how far the backup for a place is, so that the next one can be incremental.
+    pub async fn track_backup(&self, by: u64, stage: BackupStage) -> Result<(), ClusterError> {
+        let request = BackupRequest::Track { by, stage };
+        match self.ask(&OperatorRequest::Backup { node: EVERY_NODE, request }).await? {
+            OperatorAnswer::Backup(_) => Ok(()),
+            other => Err(misfit(other)),
         }
     }
 

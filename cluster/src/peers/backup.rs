@@ -2,7 +2,12 @@
 
 use bytes::Bytes;
 use madang_model::row::FileHash;
+use madang_rules::reconcile::Losses;
+use madang_rules::split::HeldSlots;
 use serde::{Deserialize, Serialize};
+
+/// In place of a node's id: the request is for all nodes that can be reached.
+pub(crate) const EVERY_NODE: u64 = 0;
 
 /// A request to a node that leads groups. `cut` names the backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +31,89 @@ pub(crate) enum BackupRequest {
     /// The rows are not needed any more.
     #[serde(rename = "6")]
     End { cut: u64 },
+    /// What does a copy of a group need next? `None`: it has nothing. From format 13 on, in place of `Parts`.
+    #[serde(rename = "7")]
+    Step { cut: u64, group: u16, from: Option<Box<BackupPosition>> },
+    /// To any node: keep the journal of changed keys for this place. It has an effect from format 13 on.
+    #[serde(rename = "8")]
+    Track { by: u64, stage: BackupStage },
+}
+
+/// How far a backup is, for the nodes' journals.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BackupStage {
+    /// It is about to mark its moment.
+    #[serde(rename = "1")]
+    Planned,
+    #[serde(rename = "2")]
+    Marked { cut: u64 },
+    /// It is complete, and has so many entries of each group.
+    #[serde(rename = "3")]
+    Stored { entries: Vec<u64> },
+}
+
+/// What a copy of a group's rows has. Manifests store it by the names of its fields.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupPosition {
+    /// The newest cut that it has rows of.
+    pub(crate) cut: u64,
+    /// It has the changes by so many entries of the group's log.
+    pub entries: u64,
+    pub(crate) held: Option<HeldSlots>,
+    /// The release of the node.
+    pub(crate) release: String,
+    /// It lacks the rows from this key on.
+    pub unread: Option<Bytes>,
+}
+
+/// What a copy of a group's rows needs next.
+#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupStep {
+    pub content: BackupContent,
+    pub parts: Vec<BackupPart>,
+    /// What the copy has with these parts. `None` before format 13.
+    pub position: Option<BackupPosition>,
+    /// Whether it then has the rows of the cut.
+    pub is_last: bool,
+    /// About how much this step has read, in the unit of `left`.
+    pub read: u64,
+    pub left: u64,
+    /// What could not be read. Only the last step names the rooms and accounts.
+    pub losses: Losses,
+    /// Whether another running node holds the group.
+    pub has_other_replica: bool,
+}
+
+/// What is in the parts of a step.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BackupContent {
+    /// The copy begins anew with these rows.
+    #[default]
+    #[serde(rename = "1")]
+    FirstRows,
+    #[serde(rename = "2")]
+    FurtherRows,
+    /// They go on top of all rows, and of the changes before them.
+    #[serde(rename = "3")]
+    Changes,
+}
+
+impl BackupStep {
+    /// The progress of a complete group.
+    pub const WHOLE: u64 = 1 << 32;
+
+    /// The progress of the group after this step, if it was `before`.
+    pub fn progress(&self, before: u64) -> u64 {
+        let rest = u128::from(Self::WHOLE.saturating_sub(before));
+        let more = rest * u128::from(self.read) / u128::from(self.read.saturating_add(self.left).max(1));
+        // The changes of a copy that is resumed are little beside its unread rows.
+        let has_unread = self.position.as_ref().is_some_and(|position| position.unread.is_some());
+        match self.content {
+            _ if self.is_last => Self::WHOLE,
+            BackupContent::Changes if has_unread => before,
+            _ => before + u64::try_from(more).unwrap_or(0),
+        }
+    }
 }
 
 /// The answer.
@@ -38,6 +126,8 @@ pub(crate) enum BackupAnswer {
     Parts(Vec<BackupPart>),
     #[serde(rename = "3")]
     Part(Bytes),
+    #[serde(rename = "4")]
+    Step(Box<BackupStep>),
 }
 
 /// A part of a group's rows.
@@ -72,9 +162,12 @@ pub struct BackupCut {
 mod tests {
     use super::*;
 
+    fn hex<T: Serialize>(message: &T) -> String {
+        rmp_serde::to_vec(message).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+
     fn check<T: Serialize>(message: &T, golden: &str) {
-        let bytes = rmp_serde::to_vec(message).unwrap();
-        assert_eq!(bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>(), golden);
+        assert_eq!(hex(message), golden);
     }
 
     #[test]
@@ -87,6 +180,24 @@ mod tests {
         check(&BackupRequest::Part { cut: 1, name, at: 2 }, &format!("81a1349301{hash}02"));
         check(&BackupRequest::Keep { cut: 1 }, "81a1359101");
         check(&BackupRequest::End { cut: 1 }, "81a1369101");
+        let from = BackupPosition {
+            cut: 3,
+            entries: 4,
+            held: None,
+            release: "r".into(),
+            unread: Some(after.clone()),
+        };
+        check(
+            &BackupRequest::Step { cut: 1, group: 2, from: Some(Box::new(from)) },
+            "81a137930102950304c0a172c4016b",
+        );
+        check(&BackupRequest::Track { by: 1, stage: BackupStage::Planned }, "81a1389201a131");
+        check(&BackupStage::Marked { cut: 1 }, "81a1329101");
+        check(&BackupStage::Stored { entries: vec![1] }, "81a133919101");
+        check(&[BackupContent::FurtherRows, BackupContent::Changes], "92a132a133");
+        let step = BackupStep { is_last: true, read: 1, left: 2, ..BackupStep::default() };
+        let losses = hex(&step.losses);
+        check(&BackupAnswer::Step(Box::new(step)), &format!("81a13498a13190c0c30102{losses}c2"));
         check(&BackupAnswer::Done, "a131");
         let part = BackupPart { name, rows: 1, bytes: 2, last_key: after.clone() };
         check(&BackupAnswer::Parts(vec![part]), &format!("81a1329194{hash}0102c4016b"));

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use madang_model::id::ShardId;
 use tokio_util::sync::CancellationToken;
 
+use crate::backup::tracking;
 use crate::integrity::{disk_check, replica_check};
 use crate::leader_tasks::outbox::Delivering;
 use crate::leader_tasks::sweeper::Sweeping;
@@ -59,6 +60,8 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "replica check", router, move |router, stop| {
         replica_check::run(router, Arc::clone(&checks), stop)
     });
+    let backups = Arc::downgrade(&parts.backups);
+    start(router, "backup journal", router, move |router, stop| tracking::run(router, backups.clone(), stop));
     start(router, "feed confirmation", router, feed_confirmation::run);
     start(router, "split", router, split::run);
     start(router, "leftovers", &router.groups, leftovers::run);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
-use madang_storage::{LogStore, StateStore};
+use madang_storage::{LogStore, StateBatch, StateStore};
 use openraft::storage::RaftLogStorage;
 use openraft::vote::RaftLeaderId;
 use openraft::{EmptyNode, Membership};
@@ -14,6 +14,7 @@ use openraft::{EmptyNode, Membership};
 use super::group::unavailable;
 use super::group_state::{Applied, GroupState};
 use super::log::GroupLog;
+use super::row_layout::KeyPrefix;
 use super::types::{LogId, StoredMembership, Vote};
 use crate::error::ClusterError;
 
@@ -39,6 +40,14 @@ impl RestoredGroup {
     /// Writes rows: table and key, value.
     pub(crate) fn write(&self, rows: Vec<(Bytes, Bytes)>) -> Result<(), ClusterError> {
         Ok(self.state.stage(self.generation, rows)?)
+    }
+
+    /// Deletes rows, by table and key.
+    pub(crate) fn remove(&self, keys: &[Bytes]) -> Result<(), ClusterError> {
+        let prefix = KeyPrefix { generation: self.generation, ..self.state.layout().own }.bytes();
+        let mut batch = StateBatch::new();
+        keys.iter().for_each(|key| batch.delete(&[prefix.as_slice(), key].concat()));
+        Ok(self.state.store().write(batch)?)
     }
 
     /// Completes the group, with `replica` as its only voter. Returns its rows once they are durable.
