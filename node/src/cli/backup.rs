@@ -4,9 +4,11 @@
 //! named by the hash of their bytes, so backups in one folder share what has not changed. `target` is where they are
 //! (`folder`, `bucket`), `catalog` which backups it has and in which order, `lineage` whose they are. `progress` says
 //! how far a command is; `create`, `verify` and `restore` are the commands. Only `prune` removes backups and objects.
+//! `chain` says what an incremental backup builds on, and `rows` copies the rest.
 
 mod bucket;
 mod catalog;
+mod chain;
 mod create;
 mod folder;
 mod lineage;
@@ -14,6 +16,7 @@ mod manifest;
 mod progress;
 mod prune;
 mod restore;
+mod rows;
 mod target;
 mod verify;
 

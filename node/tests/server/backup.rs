@@ -1,7 +1,9 @@
 //! What `madang backup` and `madang verify` do to a folder: whose it is, what goes, what stays, and who may read it.
 
+mod damaged;
 mod fake_store;
 mod in_store;
+mod incremental;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
@@ -24,11 +26,17 @@ use crate::second_factor::{Authenticator, log_in};
 
 const SECRET: &str = "4f0c1d7be2a9483c9d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4";
 
+fn program(arguments: &[&str]) -> Command {
+    let mut program =
+        Command::new(std::env::var_os("MADANG_BIN").unwrap_or(env!("CARGO_BIN_EXE_madang").into()));
+    program.args(arguments).env("MADANG_PEER__SECRET", SECRET);
+    program
+}
+
 /// Runs the program with these variables. Answers what it said, as an error unless it was content.
 fn run_with(variables: &[(&str, &str)], arguments: &[&str]) -> Result<String, String> {
-    let mut program = Command::new(env!("CARGO_BIN_EXE_madang"));
-    program.args(arguments).env("MADANG_PEER__SECRET", SECRET).envs(variables.iter().copied());
-    let ended = tokio::task::block_in_place(|| program.output().unwrap());
+    let ended =
+        tokio::task::block_in_place(|| program(arguments).envs(variables.iter().copied()).output().unwrap());
     let said = String::from_utf8([ended.stdout, ended.stderr].concat()).unwrap();
     if ended.status.success() { Ok(said) } else { Err(said) }
 }

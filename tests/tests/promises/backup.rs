@@ -347,3 +347,69 @@ async fn a_damaged_part_is_named_and_the_next_backup_replaces_it() {
     let (done, said) = run(&["restore", backup, "--data-dir", data.path().to_str().unwrap()]);
     assert!(!done && said.contains("empty"), "nobody's data is overwritten: {said}");
 }
+
+mod older_releases {
+    use std::hash::{BuildHasher, RandomState};
+
+    use madang_tests::release::{FORMAT_5, FORMAT_11, PREVIOUS, Release};
+
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn the_backups_of_each_release_are_restored_and_their_folders_take_incremental_ones() {
+        for commit in [FORMAT_5, FORMAT_11, PREVIOUS] {
+            let Some(old) = Release::find(commit) else { return };
+            let secret = vec![("MADANG_PEER__SECRET".to_owned(), SECRET.to_owned())];
+            let mut cluster = TestCluster::prepare(1, Ground { settings: secret, ..Ground::default() });
+            cluster.node_mut(0).run_by(Some(&old.madang));
+            cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+            let (folder, url) = (TempDir::new().unwrap(), cluster.urls().remove(0));
+            let backup = folder.path().to_str().unwrap();
+            let (mut expected, bustle) = talk(&cluster).await;
+            bustle.end().await;
+            let ours = cluster.node(0).operator(&["backup", backup]);
+            let by_old =
+                Command::new(&old.madang).args(ours.get_args()).env("MADANG_PEER__SECRET", SECRET).output();
+            let said = String::from_utf8(by_old.unwrap().stdout).unwrap();
+            let oldest = (said.split_once(':').expect("a backup").0.to_owned(), expected.acked.clone());
+
+            cluster.node_mut(0).stop().await;
+            cluster.node_mut(0).run_by(None);
+            cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+            cluster.node(0).operate(&["backup", backup]);
+            cluster.node(0).operate(&["upgrade", "--finish"]);
+            let late = Person::sign_up(&url, "late").await;
+            late.join(&url, &expected.rooms[0]).await;
+            let mut newest = String::new();
+            // Enough for a chain, and then its changes.
+            for numbers in [0..20_u64, 20..21] {
+                for number in numbers {
+                    let noise = |word: u64| format!("{:x}", RandomState::new().hash_one(word));
+                    let (cid, text) = (format!("late-{number}"), (0..200).map(noise).collect::<String>());
+                    let message =
+                        SendMessage { room: &expected.rooms[0], cid: &cid, text: &text, after: None };
+                    let http = late.http(&url);
+                    let seq = patiently(LIMIT, || http.send(message)).await.unwrap().seq;
+                    expected.acked.entry("late".to_owned()).or_default().push((cid, seq));
+                }
+                newest = cluster.node(0).ask(&["backup", backup, "--keep", "4"]).unwrap();
+            }
+            let newest = (newest.split_once(':').unwrap().0.to_owned(), expected.acked.clone());
+            let by_old =
+                Command::new(&old.madang).args(["verify", backup, "--at", &newest.0]).output().unwrap();
+            assert!(String::from_utf8_lossy(&by_old.stderr).contains("use that release"), "{by_old:?}");
+
+            for (name, acked) in [oldest, newest] {
+                cluster.kill_all();
+                cluster.node(0).wipe();
+                let data_dir = cluster.node(0).data_dir().to_str().unwrap();
+                let (done, said) = run(&["restore", backup, "--at", &name, "--data-dir", data_dir]);
+                assert!(done, "{commit}: {said}");
+                cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+                expected.acked = acked;
+                expected.check(&url).await;
+                expected.people.push(late.clone());
+            }
+        }
+    }
+}

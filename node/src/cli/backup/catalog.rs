@@ -1,4 +1,4 @@
-//! What a place has beside its objects: manifests, and notes, which are empty files. Their names say all. Pure.
+//! What a place has beside its objects: manifests, and notes, by their names. Pure.
 //!
 //! Backups are ordered by the number in their names, since a clock may be wrong. Those of releases that wrote no number
 //! come first, by their time.
@@ -11,7 +11,7 @@ use crate::cli::operator::user::date;
 
 const MANIFEST: &str = "backup-";
 const END: &str = ".json";
-/// Before the name of a manifest: this backup was begun.
+/// Before the name of a manifest: this backup was begun. The note is empty, or has the manifest as far as it has come.
 const BEGUN: &str = "begun-";
 /// Before the name of an object: its bytes were found to have another hash.
 const DAMAGED: &str = "damaged-";

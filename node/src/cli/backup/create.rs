@@ -1,17 +1,16 @@
 //! `madang backup`: copies the rows and the files of a running cluster.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use indicatif::HumanBytes;
 use madang_cluster::{
-    BackupCut, BackupPart, Operator, meta_row, stored_files, too_old_for_backups, unpack_part,
+    BackupCut, BackupStage, ClusterError, Job, Jobs, Operator, meta_row, too_old_for_backups, unpack_part,
 };
 use madang_model::Since;
-use madang_model::id::ShardId;
+use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{FileHash, StoredFile, table};
 use madang_service::files::read_stored;
 
@@ -20,15 +19,17 @@ use super::lineage::BackupLineage;
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
 use super::prune::prune;
-use super::target::BackupTarget;
+use super::target::{BackupTarget, OtherBytesArrived};
+use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::contact::{ContactError, ContactFlags};
-use crate::cli::operator::{patiently, stopped, wait};
+use crate::cli::operator::{self, patiently, wait};
 use crate::cli::output::{CommandEnd, note, print};
 
-/// How often the nodes hear that the backup goes on. They keep the rows for five minutes.
-const KEPT_EVERY: Duration = Duration::from_secs(60);
+const AFTER_DAMAGE: &str = "If the damaged node is the only one, stop it and run `madang recover`, which also corrects \
+                            single flipped bits: see docs/operating/damage.md";
+const DAY_MS: u64 = 24 * 3_600_000;
 /// How many objects are fetched at the same time.
-const OBJECTS_AT_ONCE: usize = 4;
+pub(super) const OBJECTS_AT_ONCE: usize = 4;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct BackupArgs {
@@ -41,11 +42,19 @@ pub(in crate::cli) struct BackupArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     keep: Option<u16>,
 
+    /// Copy all rows again if the last full copy is this many days old. Only a full copy leaves out deleted messages. 0: now
+    #[arg(long, value_name = "DAYS", default_value_t = 30)]
+    full_every: u16,
+
+    /// Read at most this many MiB of compressed rows and of files per second. 0: no limit
+    #[arg(long, value_name = "MIB", default_value_t = 100)]
+    mib_per_second: u32,
+
     #[command(flatten)]
     contact: ContactFlags,
 }
 
-/// Exits with 1 if files were missing; everything else is in the backup then.
+/// Exits with 1 if files were missing, and with 3 if rows were damaged; everything else is in the backup then.
 pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
     let (target, lock) = BackupTarget::create(&args.place, &args.contact.config()?)?;
     let mut contact = args.contact.open()?;
@@ -55,28 +64,42 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
         for damaged in catalog.damaged() {
             known.remove(&damaged);
         }
-        let cut = patiently(async || node.begin_backup(lock.number).await).await?;
-        let (name, manifest) = (catalog.next_name(cut.at_ms), BackupManifest::new(&cut));
-        let mut backup =
-            RunningBackup { target: &target, node: &node, known, manifest, written: 0, kept: Instant::now() };
+        track(&node, lock.number, BackupStage::Planned).await;
+        let mut cut = patiently(async || node.begin_backup(lock.number).await).await?;
+        let name = catalog.next_name(cut.at_ms);
+        let mut backup = RunningBackup {
+            target: &target,
+            node: &node,
+            by: lock.number,
+            budget: BackupBudget {
+                spent: Jobs::default(),
+                bytes_per_second: u64::from(args.mib_per_second) << 20,
+            },
+            known,
+            name: name.clone(),
+            manifest: BackupManifest::new(&cut),
+            written: 0,
+            unsaved: 0,
+        };
         let copied = async {
-            let lineage = backup.begin(&cut, &catalog, &name).await?;
-            anyhow::Ok((lineage, backup.rows(&cut).await?))
+            let lineage = backup.begin(&cut, &catalog, u64::from(args.full_every) * DAY_MS).await?;
+            backup.rows(&mut cut).await.map(|()| lineage)
         };
         let copied = copied.await;
         if let Err(error) = node.end_backup(&cut).await {
             tracing::debug!(%error, "the nodes keep the rows for some minutes");
         }
-        let (mut lineage, files) = copied?;
-        backup.files(files).await?;
-        backup.end(&catalog, &name).await?;
-        print(&backup.summary(&name))?;
+        let mut lineage = copied?;
+        backup.files().await?;
+        backup.end(&catalog).await?;
+        print(&backup.summary())?;
         if let Some(keep) = args.keep {
             let removed = prune(&target, &mut lineage, &name, usize::from(keep)).await;
             let removed = removed
                 .with_context(|| format!("{name} is complete, but older backups could not be removed"))?;
             note(&format!("{removed} older backups were removed\n"));
         }
+        anyhow::ensure!(backup.manifest.losses().is_empty(), SavedWithLosses);
         Ok(if backup.manifest.missing.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
     })
 }
@@ -91,27 +114,60 @@ fn name_first_release(error: ContactError) -> anyhow::Error {
     }
 }
 
-struct RunningBackup<'b> {
-    target: &'b BackupTarget,
-    node: &'b Operator,
-    /// The objects that are there, and not known to be damaged.
-    known: BTreeMap<FileHash, u64>,
-    manifest: BackupManifest,
-    /// How many bytes were new.
-    written: u64,
-    kept: Instant,
+/// What to do after an error of a node. Damage cannot be passed over in META, or before format 13.
+pub(super) fn stopped(error: ClusterError) -> anyhow::Error {
+    // The nodes of all releases send their errors as text.
+    if error.to_string().contains("corrupt: ") {
+        anyhow::anyhow!("{error}\n{AFTER_DAMAGE}")
+    } else {
+        operator::stopped(error)
+    }
 }
 
-/// The files that rows name, each with a shard that does.
-type NamedInBackup = BTreeMap<FileHash, (u64, ShardId)>;
+/// Tells the nodes how far the backup is. Without that a later backup reads all rows, as it does with older releases.
+pub(super) async fn track(node: &Operator, by: u64, stage: BackupStage) {
+    if let Err(error) = node.track_backup(by, stage).await {
+        tracing::debug!(%error, "the next backup may be a full copy");
+    }
+}
+
+pub(super) struct RunningBackup<'b> {
+    pub(super) target: &'b BackupTarget,
+    pub(super) node: &'b Operator,
+    /// The number of the place.
+    pub(super) by: u64,
+    pub(super) budget: BackupBudget,
+    /// The objects that are there, and not known to be damaged.
+    pub(super) known: BTreeMap<FileHash, u64>,
+    pub(super) name: String,
+    pub(super) manifest: BackupManifest,
+    /// How many bytes were new.
+    pub(super) written: u64,
+    /// How many bytes of rows a run after a break would read again.
+    pub(super) unsaved: u64,
+}
+
+pub(super) struct BackupBudget {
+    spent: Jobs,
+    bytes_per_second: u64,
+}
+
+impl BackupBudget {
+    pub(super) async fn spend(&self, bytes: u64) {
+        self.spent.pace(Job::Backup, bytes, self.bytes_per_second).await;
+    }
+}
+
+/// The files that rows name: each with its size, a shard that names it, and the keys of these rows.
+type NamedInBackup = BTreeMap<FileHash, (u64, ShardId, Vec<Bytes>)>;
 
 impl RunningBackup<'_> {
     /// Refuses the place of another cluster, and notes in any other that this backup was begun.
     async fn begin(
-        &self,
+        &mut self,
         cut: &BackupCut,
         catalog: &BackupCatalog,
-        name: &str,
+        chain_ms_max: u64,
     ) -> anyhow::Result<BackupLineage> {
         let (node, mut rows) = (self.node, Vec::new());
         for part in
@@ -122,18 +178,27 @@ impl RunningBackup<'_> {
         }
         let mut lineage = BackupLineage::new(cut.cluster.clone(), meta_row(&rows)?);
         lineage.check(self.target, catalog).await?;
-        self.target.note(&begun_note(name)).await?;
-        self.forget(catalog.begun().filter(|earlier| *earlier != name).map(begun_note)).await;
+        if self.take_chains(catalog, chain_ms_max).await {
+            self.save().await?;
+        } else {
+            self.target.note(&begun_note(&self.name)).await?;
+        }
+        self.forget(catalog.begun().filter(|earlier| *earlier != self.name).map(begun_note)).await;
         Ok(lineage)
     }
 
-    /// Makes the backup count, in the place and, if no file is missing, in the cluster.
-    async fn end(&self, catalog: &BackupCatalog, name: &str) -> anyhow::Result<()> {
-        self.target.add(name, &self.manifest).await?;
+    /// Makes the backup count, in the place and, if nothing is missing, in the cluster.
+    async fn end(&mut self, catalog: &BackupCatalog) -> anyhow::Result<()> {
+        self.manifest.set_version();
+        self.target.add(&self.name, &self.manifest).await?;
+        let entries =
+            self.manifest.chains.iter().map(|chain| chain.position.as_ref().map_or(0, |at| at.entries));
+        track(self.node, self.by, BackupStage::Stored { entries: entries.collect() }).await;
         let objects = self.manifest.objects();
         let replaced = catalog.damaged().filter(|object| objects.contains_key(object));
-        self.forget(replaced.map(|object| damaged_note(&object)).chain([begun_note(name)])).await;
+        self.forget(replaced.map(|object| damaged_note(&object)).chain([begun_note(&self.name)])).await;
         if self.manifest.missing.is_empty()
+            && self.manifest.losses().is_empty()
             && Since::BackupTimes.is_in(self.manifest.format)
             && let Err(error) = patiently(async || self.node.note_backup().await).await
         {
@@ -151,86 +216,35 @@ impl RunningBackup<'_> {
         }
     }
 
-    /// Copies the rows of all groups. Answers the files that they name.
-    async fn rows(&mut self, cut: &BackupCut) -> anyhow::Result<NamedInBackup> {
-        let mut files = NamedInBackup::new();
-        let mut progress = BackupProgress::begin("rows", cut.nodes.len() as u64);
-        for group in (0_u16..).take(cut.nodes.len()) {
-            let (mut objects, mut after) = (Vec::new(), Bytes::new());
-            loop {
-                let parts = patiently(async || self.node.backup_parts(cut, group, after.clone()).await)
-                    .await
-                    .map_err(stopped)?;
-                let Some(last) = parts.last() else { break };
-                let next = last.last_key.clone();
-                self.store(cut, group, &parts).await?;
-                let shard = ShardId(group.saturating_sub(1));
-                for stored in self.named_in(&parts, &after).await? {
-                    files.insert(stored.hash, (stored.bytes, shard));
-                }
-                objects.extend(parts.into_iter().map(|part| {
-                    let BackupPart { name, rows, bytes, .. } = part;
-                    BackupObject { sha256: name, bytes, rows: Some(rows) }
-                }));
-                after = next;
-                progress.add(0, self.written);
-                if self.kept.elapsed() >= KEPT_EVERY {
-                    patiently(async || self.node.keep_backup(cut).await).await.map_err(stopped)?;
-                    self.kept = Instant::now();
+    async fn named_files(&self) -> anyhow::Result<NamedInBackup> {
+        let mut named = NamedInBackup::new();
+        for (shard, (full, chain)) in
+            (0..).zip(self.manifest.groups.iter().zip(&self.manifest.chains).skip(1))
+        {
+            for (key, files) in self.files_of(full, chain).await? {
+                for file in files {
+                    named
+                        .entry(file.hash)
+                        .or_insert((file.bytes, ShardId(shard), Vec::new()))
+                        .2
+                        .push(key.clone());
                 }
             }
-            self.manifest.groups.push(objects);
-            progress.add(1, self.written);
         }
-        Ok(files)
-    }
-
-    /// Stores those parts that are not there.
-    async fn store(&mut self, cut: &BackupCut, group: u16, parts: &[BackupPart]) -> anyhow::Result<()> {
-        let new: Vec<&BackupPart> =
-            parts.iter().filter(|part| self.known.get(&part.name) != Some(&part.bytes)).collect();
-        let (node, target) = (self.node, self.target);
-        let stored = stream::iter(new.clone()).map(|part| async move {
-            let bytes =
-                patiently(async || node.backup_part(cut, group, part).await).await.map_err(stopped)?;
-            let object = BackupObject { sha256: part.name, bytes: part.bytes, rows: None };
-            target.store(object, stream::iter([Ok(Bytes::from(bytes))])).await
-        });
-        stored.buffer_unordered(OBJECTS_AT_ONCE).try_collect::<()>().await?;
-        for part in new {
-            self.known.insert(part.name, part.bytes);
-            self.written += part.bytes;
-        }
-        Ok(())
-    }
-
-    /// The files that these parts name. `before` is the key before them.
-    async fn named_in(&self, parts: &[BackupPart], before: &[u8]) -> anyhow::Result<Vec<StoredFile>> {
-        let (mut found, mut first) = (Vec::new(), before.first().copied().unwrap_or(0));
-        for part in parts {
-            let last = part.last_key.first().copied().unwrap_or(u8::MAX);
-            if [table::id::FILE, table::id::PICTURE, table::id::ROOM_PICTURE]
-                .iter()
-                .any(|table| (first..=last).contains(table))
-            {
-                let object = BackupObject { sha256: part.name, bytes: part.bytes, rows: None };
-                found.extend(stored_files(&self.target.rows(&[object]).await?)?);
-            }
-            first = last;
-        }
-        Ok(found)
+        Ok(named)
     }
 
     /// Copies those files that are not there.
-    async fn files(&mut self, named: NamedInBackup) -> anyhow::Result<()> {
-        let mut progress = BackupProgress::begin("files", named.values().map(|(bytes, _)| bytes).sum());
-        let (node, target, known) = (self.node, self.target, &self.known);
-        let copies = stream::iter(named).map(|(sha256, (bytes, shard))| async move {
+    async fn files(&mut self) -> anyhow::Result<()> {
+        let named = self.named_files().await?;
+        let mut progress = BackupProgress::begin("files", named.values().map(|(bytes, ..)| bytes).sum());
+        let (node, target, budget, known) = (self.node, self.target, &self.budget, &self.known);
+        let copies = stream::iter(&named).map(|(&sha256, &(bytes, shard, _))| async move {
             let object = BackupObject { sha256, bytes, rows: None };
             if known.get(&sha256) == Some(&bytes) {
                 return anyhow::Ok((object, CopiedFile::Known));
             }
-            Ok((object, copy_file(node, target, shard, StoredFile { hash: sha256, bytes }).await?))
+            Ok((object, copy_file(node, target, budget, shard, StoredFile { hash: sha256, bytes }).await?))
         });
         let mut copies = std::pin::pin!(copies.buffer_unordered(OBJECTS_AT_ONCE));
         let (mut files, mut missing) = (Vec::new(), Vec::new());
@@ -242,7 +256,9 @@ impl RunningBackup<'_> {
                     files.push(object);
                 }
                 CopiedFile::Missing(why) => {
-                    note(&format!("the file {} is missing: {why}\n", object.sha256));
+                    let keys = named.get(&object.sha256).into_iter().flat_map(|(.., keys)| keys);
+                    let owners: String = keys.map(|key| format!("  {}\n", owner_of(key))).collect();
+                    note(&format!("the file {} is missing: {why}\n{owners}", object.sha256));
                     missing.push(object);
                 }
             }
@@ -254,15 +270,30 @@ impl RunningBackup<'_> {
         Ok(())
     }
 
-    fn summary(&self, name: &str) -> String {
-        let manifest = &self.manifest;
+    fn summary(&self) -> String {
+        let Self { name, manifest, .. } = self;
+        let lost = match manifest.losses() {
+            losses if losses.is_empty() => String::new(),
+            losses => format!(
+                "The backup is INCOMPLETE. The disk of a node is damaged, and rows of these could not be read:\n{losses}{AFTER_DAMAGE}\n"
+            ),
+        };
         let bytes = HumanBytes(manifest.objects().values().sum());
         let (rows, files, missing) = (manifest.rows(), manifest.files.len(), manifest.missing.len());
         let missing = if missing == 0 { String::new() } else { format!("; {missing} files are MISSING") };
         format!(
-            "{name}: {rows} rows and {files} files, {bytes}, of which {} are new{missing}\n",
+            "{name}: {rows} rows and {files} files, {bytes}, of which {} are new{missing}\n{lost}",
             HumanBytes(self.written)
         )
+    }
+}
+
+/// Whose the row of a file or a picture is.
+fn owner_of(key: &[u8]) -> String {
+    let rest = key.get(1..).unwrap_or_default();
+    match rest.first_chunk().filter(|_| key.first() != Some(&table::id::PICTURE)) {
+        Some(room) => format!("room {}", RoomId(*room)),
+        None => format!("account {}", String::from_utf8_lossy(rest)),
     }
 }
 
@@ -281,6 +312,7 @@ struct FileNotGiven(String);
 async fn copy_file(
     node: &Operator,
     target: &BackupTarget,
+    budget: &BackupBudget,
     shard: ShardId,
     stored: StoredFile,
 ) -> anyhow::Result<CopiedFile> {
@@ -289,13 +321,19 @@ async fn copy_file(
             return anyhow::Ok(None);
         }
         match patiently(async || read_stored(node, shard, stored, at).await).await {
-            Ok(bytes) if !bytes.is_empty() => Ok(Some((bytes.clone(), at + bytes.len() as u64))),
+            Ok(bytes) if !bytes.is_empty() => {
+                budget.spend(bytes.len() as u64).await;
+                Ok(Some((bytes.clone(), at + bytes.len() as u64)))
+            }
             Ok(_) => Err(FileNotGiven("it is shorter than it should be".to_owned()).into()),
             Err(error) => Err(FileNotGiven(error.to_string()).into()),
         }
     });
     match target.store(BackupObject { sha256: stored.hash, bytes: stored.bytes, rows: None }, pieces).await {
         Ok(()) => Ok(CopiedFile::New),
+        Err(error) if error.is::<OtherBytesArrived>() => {
+            Ok(CopiedFile::Missing(FileNotGiven("the node's copy is damaged".to_owned())))
+        }
         Err(error) => error.downcast().map(CopiedFile::Missing),
     }
 }

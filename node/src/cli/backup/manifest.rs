@@ -5,10 +5,15 @@ use std::collections::BTreeMap;
 use anyhow::bail;
 use madang_cluster::BackupCut;
 use madang_model::row::FileHash;
+use madang_rules::reconcile::Losses;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+use super::chain::BackupChain;
 
 /// The version of the manifest itself.
 const VERSION: u32 = 1;
+/// The version of one with changes or losses. Releases before 0.4.0 then neither restore it nor prune beside it.
+const VERSION_WITH_CHAINS: u32 = 2;
 
 /// One backup: the list of its objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,8 +27,11 @@ pub(super) struct BackupManifest {
     pub(super) at_ms: u64,
     /// The format of the rows.
     pub(super) format: u32,
-    /// The rows of each group in the order of their keys, META's first.
+    /// The full copy of each group in the order of its keys, META's first.
     pub(super) groups: Vec<Vec<BackupObject>>,
+    /// By group. Releases before 0.4.0 wrote none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) chains: Vec<BackupChain>,
     /// The uploaded files.
     pub(super) files: Vec<BackupObject>,
     /// Files that rows name, and no node had.
@@ -51,6 +59,7 @@ impl BackupManifest {
             at_ms: cut.at_ms,
             format: cut.format,
             groups: Vec::new(),
+            chains: Vec::new(),
             files: Vec::new(),
             missing: Vec::new(),
         }
@@ -61,7 +70,7 @@ impl BackupManifest {
             Ok(manifest) => manifest,
             Err(error) => bail!("{name} is damaged: {error}"),
         };
-        if manifest.version != VERSION {
+        if ![VERSION, VERSION_WITH_CHAINS].contains(&manifest.version) {
             bail!(
                 "{name} was made by madang {}, and this one cannot read it: use that release",
                 manifest.release
@@ -70,14 +79,46 @@ impl BackupManifest {
         Ok(manifest)
     }
 
+    /// Sets the lowest version whose readers restore it rightly.
+    pub(super) fn set_version(&mut self) {
+        let is_plain = self.chains.iter().all(|chain| chain.changes.is_empty() && chain.losses.is_empty());
+        self.version = if is_plain { VERSION } else { VERSION_WITH_CHAINS };
+    }
+
+    /// The parts of a group in the order in which they are restored.
+    pub(super) fn parts_of(&self, group: usize) -> impl Iterator<Item = &BackupObject> {
+        let changes = self.chains.get(group).map(|chain| &chain.changes);
+        self.groups.get(group).into_iter().chain(changes).flatten()
+    }
+
+    pub(super) fn part_count(&self) -> u64 {
+        self.groups
+            .iter()
+            .chain(self.chains.iter().map(|chain| &chain.changes))
+            .map(|parts| parts.len() as u64)
+            .sum()
+    }
+
+    /// What the cluster could not read.
+    pub(super) fn losses(&self) -> Losses {
+        let mut losses = Losses::default();
+        self.chains.iter().for_each(|chain| losses.merge(chain.losses.clone()));
+        losses
+    }
+
     /// All objects that it needs, once each, with their sizes.
     pub(super) fn objects(&self) -> BTreeMap<FileHash, u64> {
-        let all = self.groups.iter().flatten().chain(&self.files);
+        let all = self.parts().chain(&self.files);
         all.map(|object| (object.sha256, object.bytes)).collect()
     }
 
+    /// A row that has changed counts once more.
     pub(super) fn rows(&self) -> u64 {
-        self.groups.iter().flatten().filter_map(|part| part.rows).sum()
+        self.parts().filter_map(|part| part.rows).sum()
+    }
+
+    fn parts(&self) -> impl Iterator<Item = &BackupObject> {
+        (0..self.groups.len()).flat_map(|group| self.parts_of(group))
     }
 }
 
@@ -108,7 +149,7 @@ mod tests {
         );
         assert_eq!(serde_json::to_string(&manifest).unwrap(), json);
         assert_eq!(BackupManifest::parse("m", json.as_bytes()).unwrap(), manifest);
-        let later = json.replace(r#""version":1"#, r#""version":2"#);
+        let later = json.replace(r#""version":1"#, r#""version":3"#);
         assert!(
             BackupManifest::parse("m", later.as_bytes())
                 .unwrap_err()

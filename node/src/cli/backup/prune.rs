@@ -1,7 +1,8 @@
 //! `madang backup --keep`: the only place that removes backups and objects.
 //!
 //! A backup goes if it is known to be of this lineage, and enough of those have higher numbers. An object goes if every
-//! manifest was read, and none that stays names it. The backup that was just made always stays.
+//! manifest was read, and none that stays names it. The backup that was just made always stays, and so does
+//! the newest one without losses.
 
 use std::collections::BTreeSet;
 
@@ -30,15 +31,21 @@ pub(super) async fn prune(
         target.name()
     );
     let (mut needed, mut kept, mut old) = (BTreeSet::<FileHash>::new(), 0, Vec::new());
+    let mut has_whole = false;
     for name in backups {
         let backup = BackupManifest::parse(name, &target.read_manifest(name).await?)
             .with_context(|| format!("remove {name} yourself if it is of no use"))?;
+        let is_whole = backup.losses().is_empty();
         match lineage.has(target, &backup).await {
+            Ok(true) if kept >= keep && is_whole && !has_whole => {
+                note(&format!("{name} is kept: it is the newest backup that lacks no rows\n"));
+                has_whole = true;
+            }
             Ok(true) if kept >= keep => {
                 old.push(name);
                 continue;
             }
-            Ok(true) => kept += 1,
+            Ok(true) => (kept, has_whole) = (kept + 1, has_whole || is_whole),
             Ok(false) => note(&format!("{name} is kept: it belongs to another cluster\n")),
             Err(error) => note(&format!("{name} is kept: it may belong to another cluster: {error:#}\n")),
         }

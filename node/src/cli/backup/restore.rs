@@ -4,12 +4,13 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::Context;
-use madang_cluster::{Restore, meta_row, unpack_part};
+use madang_cluster::{Restore, meta_row, unpack_changes};
 use madang_storage::FileStore;
 
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
 use super::target::{BackupTarget, ChosenBackup};
+use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note, print};
 use crate::cli::replaces::ReplacesFlag;
@@ -50,20 +51,38 @@ pub(in crate::cli) fn restore(
             written += object.bytes;
             progress.add(object.bytes, written);
         };
-        for (group, parts) in (1_u16..).zip(shards) {
+        for group in (1_u16..).take(shards.len()) {
             let shard = restore.group(group)?;
-            for part in parts {
-                shard.write(unpack_part(&target.read(part).await?)?)?;
+            for part in manifest.parts_of(usize::from(group)) {
+                let (mut written, mut deleted) = (Vec::new(), Vec::new());
+                for (key, value) in unpack_changes(&target.read(part).await?)? {
+                    match value {
+                        Some(value) => written.push((key, value)),
+                        None => deleted.push(key),
+                    }
+                }
+                shard.write(written)?;
+                shard.remove(&deleted)?;
                 count(part);
             }
             shard.finish().await?;
         }
+        let losses = manifest.losses();
+        if !losses.is_empty() {
+            restore.mend(&losses)?;
+        }
         restore_files(&config, &target, &manifest, &mut count).await?;
         restore.finish().await?;
         drop(progress);
-        print(&report(&name, &manifest, &config.node.data_dir))
-    })?;
-    Ok(CommandEnd::Done)
+        print(&report(&name, &manifest, &config.node.data_dir))?;
+        if losses.is_empty() {
+            return Ok(CommandEnd::Done);
+        }
+        print(&format!(
+            "The backup is INCOMPLETE; `--at` chooses an older one. It lacks rows of:\n{losses}"
+        ))?;
+        Err(SavedWithLosses.into())
+    })
 }
 
 /// Puts the uploaded files onto the node's disk. It spreads them, or moves them to the store of the settings.

@@ -64,6 +64,13 @@ pub(super) enum BackupObjectError {
     Unread { name: FileHash, why: anyhow::Error },
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("{name} arrived with other bytes, whose hash is {found}")]
+pub(super) struct OtherBytesArrived {
+    name: FileHash,
+    found: FileHash,
+}
+
 impl BackupTarget {
     /// A place that has backups.
     pub(super) fn open(place: &str, config: &Config) -> anyhow::Result<Self> {
@@ -139,7 +146,7 @@ impl BackupTarget {
         Ok(json)
     }
 
-    /// Completes a backup: from now on it counts.
+    /// Stores a manifest. Under the name of a backup, that completes the backup.
     pub(super) async fn add(&self, name: &str, manifest: &BackupManifest) -> anyhow::Result<()> {
         let json = Bytes::from(serde_json::to_vec(manifest)?);
         let (bytes, json) = (json.len() as u64, stream::iter([Ok(json)]));
@@ -242,7 +249,7 @@ fn with_hash(
     stream::try_unfold((Box::pin(pieces), Sha256::new()), move |(mut pieces, mut hash)| async move {
         let Some(piece) = pieces.try_next().await? else {
             let found = FileHash(hash.finalize().into());
-            ensure!(found == name, "{name} arrived with other bytes, whose hash is {found}");
+            ensure!(found == name, OtherBytesArrived { name, found });
             return Ok(None);
         };
         hash.update(&piece);

@@ -5,20 +5,22 @@
 
 use std::collections::BTreeSet;
 
-use madang_cluster::{BackupCheck, unpack_part};
+use madang_cluster::{BackupCheck, unpack_changes};
 use madang_model::row::FileHash;
+use madang_rules::reconcile::Losses;
 
 use super::catalog::damaged_note;
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
 use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
+use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, print};
 
 /// After so many objects in a row that could not be read, the rest is not tried: each may take a minute.
 const UNREAD_IN_A_ROW_MAX: usize = 5;
 
-/// Exits with 1 if something is wrong, or could not be read.
+/// Exits with 1 if something is wrong, or could not be read, and with 3 if the backup was made of damaged rows.
 pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
     let target = BackupTarget::open(&chosen.place, &chosen.settings.layers()?.load()?.config)?;
     wait(async {
@@ -32,8 +34,9 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
             unread: Vec::new(),
             unread_in_a_row: 0,
         };
-        for (group, parts) in manifest.groups.iter().enumerate() {
-            check.group(group, parts).await;
+        let losses = manifest.losses();
+        for group in 0..manifest.groups.len() {
+            check.group(group, manifest.parts_of(group), &losses).await;
         }
         for file in &manifest.files {
             check.object(file, |_| ()).await;
@@ -41,7 +44,11 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
         let ObjectCheck { progress, wrong, unread, .. } = check;
         drop(progress);
         print(&report(&name, &manifest, &wrong, &unread))?;
-        Ok(if wrong.is_empty() && unread.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
+        match wrong.is_empty() && unread.is_empty() {
+            true if losses.is_empty() => Ok(CommandEnd::Done),
+            true => Err(SavedWithLosses.into()),
+            false => Ok(CommandEnd::Unhealthy),
+        }
     })
 }
 
@@ -58,7 +65,7 @@ struct ObjectCheck<'f> {
 }
 
 impl ObjectCheck<'_> {
-    async fn group(&mut self, group: usize, parts: &[BackupObject]) {
+    async fn group(&mut self, group: usize, parts: impl Iterator<Item = &BackupObject>, losses: &Losses) {
         let (mut rows, mut is_whole) = (BackupCheck::default(), true);
         for part in parts {
             let mut packed = Vec::new();
@@ -71,7 +78,8 @@ impl ObjectCheck<'_> {
         }
         // With a part missing, nothing would agree.
         if is_whole {
-            self.wrong.extend(rows.finish().into_iter().map(|why| format!("group {group}: {why}")));
+            self.wrong
+                .extend(rows.without(losses).finish().into_iter().map(|why| format!("group {group}: {why}")));
         }
     }
 
@@ -113,11 +121,11 @@ impl ObjectCheck<'_> {
 }
 
 fn check_part(part: &BackupObject, packed: &[u8], check: &mut BackupCheck) -> anyhow::Result<()> {
-    let rows = unpack_part(packed)?;
+    let rows = unpack_changes(packed)?;
     if let Some(expected) = part.rows.filter(|expected| *expected != rows.len() as u64) {
         anyhow::bail!("it has {} rows instead of {expected}", rows.len());
     }
-    Ok(rows.iter().try_for_each(|row| check.row(row))?)
+    Ok(rows.iter().try_for_each(|(key, value)| check.change(key, value.as_deref()))?)
 }
 
 fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[String]) -> String {
@@ -135,6 +143,8 @@ fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[Str
             "{name} is NOT VERIFIED:\n{list}Nothing was changed; try again. If a disk cannot read an object any \
              more, move that object out of the folder: the next backup stores it again\n"
         )
+    } else if !manifest.losses().is_empty() {
+        format!("{name} is INCOMPLETE. The cluster could not read rows of:\n{}{list}", manifest.losses())
     } else {
         format!("{name} is good: {rows} rows and {files} files\n{list}")
     }

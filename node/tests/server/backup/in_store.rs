@@ -1,6 +1,7 @@
 //! Backups in a store that fails, on a machine without a folder for temporary files.
 
 use super::fake_store::FakeStore;
+use super::incremental::fill;
 use super::{last_backup_s, run_with, with_secret};
 use crate::files::{json_of, send, upload};
 use crate::node::TestNode;
@@ -73,6 +74,25 @@ async fn a_store_that_fails_loses_nothing_to_verify() {
     assert!(both.store.objects().contains_key(&key));
     both.back_up("s3://b/m").unwrap();
     assert_eq!(both.store.objects()[&key], both.file);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pruning_that_breaks_off_leaves_each_backup_with_all_its_parts() {
+    let both = StoreAndNode::start(1_000).await;
+    fill(&both.node, 0..1, 0..4, 9_000).await;
+    both.back_up("s3://b/m").unwrap();
+    for (number, kept) in [(4, 2), (5, 1)] {
+        fill(&both.node, 0..1, number..number + 1, 10).await;
+        // First at a manifest, then among the objects.
+        let unneeded = format!("m/{}", "8".repeat(64));
+        let key = both.key_of_file().split("m/").next().unwrap().to_owned() + &unneeded;
+        both.store.content.lock().objects.insert(key, vec![1]);
+        both.store.fail("DELETE", if kept == 2 { "/backup-" } else { &unneeded }, 403, 1);
+        assert!(both.back_up("s3://b/m").unwrap_err().contains("could not be removed"));
+        let keys = both.store.objects().into_keys().filter(|key| key.contains("/backup-"));
+        let verify = |key: String| both.run(&["verify", "s3://b/m", "--at", key.rsplit('/').next().unwrap()]);
+        assert_eq!(keys.map(verify).collect::<Result<Vec<_>, _>>().unwrap().len(), kept);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
