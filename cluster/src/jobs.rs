@@ -44,6 +44,8 @@ jobs! {
     Retention "retention",
     /// Removes the rows of deleted rooms and accounts.
     Sweeping "sweeping",
+    /// Indexes the audit log, and removes old sends from it.
+    AuditLog "audit_log",
     /// Removes the leftovers of a split.
     SplitCleanup "split_cleanup",
     SnapshotTransfer "snapshot_transfer",

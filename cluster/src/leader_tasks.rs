@@ -4,6 +4,7 @@
 pub(crate) mod audit_log;
 pub(crate) mod expiry_count;
 pub(crate) mod outbox;
+mod paced_rows;
 pub(crate) mod retention;
 pub(crate) mod shard_changes;
 pub(crate) mod sweeper;

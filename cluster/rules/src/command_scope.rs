@@ -10,9 +10,9 @@ use madang_model::row::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::audit;
 use super::rows::RowSet;
 use super::time::{BACK_MAX_MS, ShardClock};
+use super::{audit, audit_index};
 use crate::command::{Refusal, StampedBy};
 use crate::event::{LogChange, RoomEvent, ShardEvent};
 use crate::slots::Slot;
@@ -209,7 +209,7 @@ impl CommandScope<'_, '_> {
         };
         self.counters.audit += 1;
         let key = (self.at_ms, self.counters.audit);
-        self.rows.save(table::AUDIT, key, &AuditRow { by, act })
+        audit_index::add(self.rows, key, &AuditRow { by, act })
     }
 
     /// The number of entries this shard has written to the audit log.

@@ -10,6 +10,7 @@
 
 pub mod account;
 mod audit;
+pub mod audit_index;
 pub mod command;
 pub mod command_scope;
 pub mod direct_room;

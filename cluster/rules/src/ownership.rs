@@ -11,7 +11,8 @@ use crate::slots::Slot;
 use crate::sweep::Swept;
 
 /// The tables whose rows belong to the raft group and to no slot, in ascending order. They stay with a shard that is split.
-pub const GROUP_TABLES: [u8; 3] = [table::id::SHARD, table::id::OUTBOX, table::id::AUDIT];
+pub const GROUP_TABLES: [u8; 4] =
+    [table::id::SHARD, table::id::OUTBOX, table::id::AUDIT, table::id::AUDIT_USER];
 
 /// The length of the time with which some keys begin.
 const TIME_BYTES: usize = size_of::<u64>();
@@ -65,6 +66,7 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
             SweepOp::Rows { under, .. } | SweepOp::Done { under } => slot_of_row(table::id::SWEEP, under),
             // Each of its rows is judged alone.
             SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected | SweepOp::Audit { .. } => None,
+            SweepOp::IndexAudit { .. } | SweepOp::TrimAudit { .. } | SweepOp::RetentionAt(_) => None,
         },
         // It checks the slot of each of its users.
         Op::Notifications(_) => None,

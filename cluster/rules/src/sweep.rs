@@ -8,7 +8,8 @@ use madang_model::row::table::{self, DeletedWith};
 
 use super::account::deletion;
 use super::command_scope::{CommandScope, CommandStop};
-use super::{room, time};
+use super::room::expiry::RETENTION_KEY;
+use super::{audit_index, room, time};
 use crate::command::{Refusal, SweepOp};
 
 /// Applies one step.
@@ -23,6 +24,9 @@ pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(
         SweepOp::ReportedFile { room, file, needed } => room::review_reported(scope, room, file, *needed),
         SweepOp::Expire { room, default } => room::expire(scope, room, *default),
         SweepOp::Audit { moved, removed } => audit(scope, moved, removed),
+        SweepOp::IndexAudit { entries, to } => Ok(audit_index::index(scope.rows, entries, *to)?),
+        SweepOp::TrimAudit { entries, to } => Ok(audit_index::trim(scope.rows, entries, *to)?),
+        SweepOp::RetentionAt(pass) => Ok(scope.rows.save(table::shard_rows(), RETENTION_KEY, pass)?),
         SweepOp::TimesCorrected => {
             time::end_correction(scope);
             Ok(())

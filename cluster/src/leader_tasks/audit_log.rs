@@ -1,24 +1,28 @@
-//! Sweeps the audit log. The shard's leader moves the entries of server keys out of the main part, so that the staff's
-//! entries are read without them, and removes their sends after `retention.audit_sends_days`.
+//! Keeps the audit log cheap to read. Once it is long, the shard's leader has it indexed by user, and the entries of server
+//! keys moved out of the main part. It removes their sends after `retention.audit_sends_days`. The shard stores how far both
+//! are (`cluster/rules/src/audit_index.rs`), so a new leader continues from there.
 //!
 //! Nothing is removed because there are many entries: a key could then erase its trail by sending.
 
-use std::sync::{Arc, Weak};
+use std::sync::Weak;
 use std::time::Duration;
 
 use madang_model::Since;
 use madang_model::id::ShardId;
 use madang_model::row::{AuditAction, AuditRow, ServerAct};
+use madang_rules::audit_index::{AUDIT_END, AUDIT_MARKS_KEY, AuditMarks};
 use madang_rules::command::{Op, SweepOp};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_storage::Direction;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use super::paced_rows::PacedRows;
 use super::retention;
 use super::shard_changes::ShardChanges;
 use crate::error::ClusterError;
-use crate::reads::reader::{AuditPosition, LocalReader, audit_between};
+use crate::jobs::Job;
+use crate::reads::reader::{AuditPosition, audit_between};
 use crate::router::ClusterRouter;
 
 const DAY_MS: u64 = 24 * 3_600_000;
@@ -29,15 +33,15 @@ const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// The pause between two steps, for what people do meanwhile.
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// How far this node is. Another leader reads the log from its beginning.
+/// What this node knows of its own rounds.
 #[derive(Default)]
 struct AuditProgress {
     /// The number of the newest entry at the last round.
     newest: u64,
-    /// The main part has no entry of a key before this position.
+    /// Before format 13: the main part has no entry of a key before this position.
     moved_to: AuditPosition,
-    /// The part of keys has no send before this position, whose time is the real one.
-    removed_to: AuditPosition,
+    /// Whether the format has the index. The switch to it causes a round.
+    indexes: bool,
     /// When the last round ended.
     round_at: Option<Instant>,
 }
@@ -68,21 +72,37 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, shard: ShardId, stop: Cance
 
 impl AuditProgress {
     async fn round(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<(), ClusterError> {
-        let newest =
-            rows(router, shard)?.own::<ShardCounters>(COUNTERS_KEY)?.map_or(0, |counters| counters.audit);
+        let rows = PacedRows::new(router, shard, Job::AuditLog);
+        let newest = rows.reader()?.own::<ShardCounters>(COUNTERS_KEY)?.map_or(0, |counters| counters.audit);
         let limits = router.meta.now().tunables.retention;
         let is_time = limits.audit_sends_days > 0
             && self.round_at.is_none_or(|at| at.elapsed() >= Duration::from_millis(limits.every_ms));
+        if !self.indexes && router.meta.supports(Since::AuditByUser) {
+            *self = Self { indexes: true, ..Self::default() };
+        }
         if !is_time && newest < self.newest.saturating_add(ENTRIES_PER_ROUND) {
             return Ok(());
         }
         if self.moved_to.0 > router.clock.now_ms() {
             // The clock was ahead, so newer entries have earlier times.
-            *self = Self::default();
+            self.moved_to = AuditPosition::default();
         }
+        let round = AuditRound { router, shard, rows, newest };
         while router.groups.leads(shard) {
-            // All are moved first, so that none arrives behind `removed_to`.
-            if !self.move_some(router, shard).await? && !self.remove_some(router, shard).await? {
+            let has_more = match round.rows.reader()?.own::<AuditMarks>(AUDIT_MARKS_KEY)? {
+                None if !self.indexes => round.move_some(&mut self.moved_to).await?,
+                // Older entries are read only after this step, so none is written behind the reader without its index.
+                None => round
+                    .propose(SweepOp::IndexAudit { entries: Vec::new(), to: (0, 0) })
+                    .await
+                    .map(|()| true)?,
+                Some(marks) if !marks.is_indexed() => {
+                    round.index_some(marks.indexed_to).await.map(|()| true)?
+                }
+                Some(marks) => round.trim_some(marks.trimmed_to).await?,
+            };
+            round.rows.pace().await;
+            if !has_more {
                 (self.newest, self.round_at) = (newest, Some(Instant::now()));
                 break;
             }
@@ -90,58 +110,75 @@ impl AuditProgress {
         }
         Ok(())
     }
+}
 
+/// One round in a shard that this node leads.
+struct AuditRound<'a> {
+    router: &'a ClusterRouter,
+    shard: ShardId,
+    rows: PacedRows<'a>,
+    /// The number of the newest entry.
+    newest: u64,
+}
+
+impl AuditRound<'_> {
     /// Answers whether more may be due.
-    async fn move_some(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
-        let main = oldest(router, shard, (self.moved_to, (AuditRow::KEYS_PART, 0)))?;
-        let moved: Vec<_> =
-            main.iter().filter(|(_, row)| row.is_of_key()).map(|(position, _)| *position).collect();
+    async fn move_some(&self, from: &mut AuditPosition) -> Result<bool, ClusterError> {
+        let main = self.oldest((*from, (AuditRow::KEYS_PART, 0)))?;
+        let moved = positions(&main, AuditRow::is_of_key);
         if !moved.is_empty() {
-            router
-                .propose(shard, Op::Sweep(SweepOp::Audit { moved, removed: Vec::new() }))
-                .await
-                .map(drop)?;
+            self.propose(SweepOp::Audit { moved, removed: Vec::new() }).await?;
         }
-        self.moved_to = main.last().map_or(self.moved_to, |(position, _)| *position);
+        *from = main.last().map_or(*from, |(position, _)| *position);
         Ok(main.len() == SweepOp::ROWS_MAX)
     }
 
+    async fn index_some(&self, from: AuditPosition) -> Result<(), ClusterError> {
+        // Each part has numbers up to the newest.
+        let before = if from.0 < AuditRow::KEYS_PART { 0 } else { self.newest };
+        self.rows.progress(before + from.1, 2 * self.newest);
+        let found = self.oldest((from, AUDIT_END))?;
+        let to = found.get(SweepOp::ROWS_MAX - 1).map_or(AUDIT_END, behind);
+        self.propose(SweepOp::IndexAudit { entries: positions(&found, |_| true), to }).await
+    }
+
     /// Answers whether more may be due. Like messages, entries are not removed while the clocks are in doubt.
-    async fn remove_some(&mut self, router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
-        let kept_ms = u64::from(router.meta.now().tunables.retention.audit_sends_days) * DAY_MS;
-        let Some(time) = retention::time(router).filter(|_| kept_ms > 0) else { return Ok(false) };
-        let from = (self.removed_to.0 | AuditRow::KEYS_PART, self.removed_to.1);
-        let old: Vec<_> = oldest(router, shard, (from, (u64::MAX, 0)))?
-            .into_iter()
-            .map(|((at_ms, number), row)| ((at_ms & !AuditRow::KEYS_PART, number), row))
-            .take_while(|((at_ms, _), _)| time.age_ms(*at_ms) >= kept_ms)
+    async fn trim_some(&self, from: AuditPosition) -> Result<bool, ClusterError> {
+        let kept_ms = u64::from(self.router.meta.now().tunables.retention.audit_sends_days) * DAY_MS;
+        let Some(time) = retention::time(self.router).filter(|_| kept_ms > 0) else { return Ok(false) };
+        let end = (time.now_ms.saturating_sub(kept_ms) | AuditRow::KEYS_PART, u64::MAX);
+        let found = self.oldest((from.max((AuditRow::KEYS_PART, 0)), end))?.into_iter();
+        let old: Vec<_> = found
+            .take_while(|((at_ms, _), _)| time.age_ms(at_ms & !AuditRow::KEYS_PART) >= kept_ms)
             .collect();
-        let removed: Vec<_> =
-            old.iter().filter(|(_, row)| is_send(row)).map(|(position, _)| *position).collect();
-        if !removed.is_empty() {
-            router
-                .propose(shard, Op::Sweep(SweepOp::Audit { moved: Vec::new(), removed }))
-                .await
-                .map(drop)?;
-        }
-        self.removed_to = old.last().map_or(self.removed_to, |(position, _)| *position);
+        let Some(to) = old.last().map(behind) else { return Ok(false) };
+        self.rows.progress(0, 0);
+        self.propose(SweepOp::TrimAudit { entries: positions(&old, is_send), to }).await?;
         Ok(old.len() == SweepOp::ROWS_MAX)
     }
+
+    /// As many entries of a range as one step takes.
+    fn oldest(
+        &self,
+        range: (AuditPosition, AuditPosition),
+    ) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
+        audit_between(&self.rows.reader()?, range, Direction::Ascending, SweepOp::ROWS_MAX)
+    }
+
+    async fn propose(&self, step: SweepOp) -> Result<(), ClusterError> {
+        self.router.propose(self.shard, Op::Sweep(step)).await.map(drop)
+    }
+}
+
+fn positions(entries: &[(AuditPosition, AuditRow)], is_wanted: fn(&AuditRow) -> bool) -> Vec<AuditPosition> {
+    entries.iter().filter(|(_, row)| is_wanted(row)).map(|(position, _)| *position).collect()
+}
+
+/// The first position after an entry.
+fn behind(((at_ms, number), _): &(AuditPosition, AuditRow)) -> AuditPosition {
+    (*at_ms, number + 1)
 }
 
 fn is_send(row: &AuditRow) -> bool {
     matches!(row.act, AuditAction::Server { act: ServerAct::MessageSent | ServerAct::MessageFinished, .. })
-}
-
-/// As many entries of a range as one step takes.
-fn oldest(
-    router: &ClusterRouter,
-    shard: ShardId,
-    range: (AuditPosition, AuditPosition),
-) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
-    audit_between(&rows(router, shard)?, range, Direction::Ascending, SweepOp::ROWS_MAX)
-}
-
-fn rows(router: &ClusterRouter, shard: ShardId) -> Result<LocalReader, ClusterError> {
-    Ok(LocalReader::new(Arc::clone(router.groups.shard(shard)?.here()?.group.state())))
 }

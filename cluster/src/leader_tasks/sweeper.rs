@@ -7,7 +7,6 @@
 mod position;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -19,8 +18,10 @@ use madang_rules::room::WAITING_FILE_MS;
 use madang_rules::sweep::Swept;
 use tokio::sync::Notify;
 
+use super::paced_rows::PacedRows;
 use super::time_correction;
 use crate::error::ClusterError;
+use crate::jobs::Job;
 use crate::leader_tasks::task::LeaderTask;
 use crate::reads::reader::LocalReader;
 use crate::replication::leader_calls::LeaderCalls;
@@ -47,7 +48,7 @@ impl LeaderTask for Sweeping {
     }
 
     async fn round(router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
-        let sweeper = Sweeper { router, shard };
+        let sweeper = Sweeper { router, shard, paced: PacedRows::new(router, shard, Job::Sweeping) };
         sweeper.round().await?;
         let rows = sweeper.rows()?;
         Ok(!rows.sweeps(None, 1)?.is_empty()
@@ -67,6 +68,7 @@ pub(crate) fn oldest_work_ms(router: &ClusterRouter) -> u64 {
 struct Sweeper<'a> {
     router: &'a ClusterRouter,
     shard: ShardId,
+    paced: PacedRows<'a>,
 }
 
 /// Whether a step leaves something to do.
@@ -159,18 +161,20 @@ impl Sweeper<'_> {
     /// Proposes a step, and waits until its effects are delivered. So at most the effects of one step are
     /// ahead of others in the outbox.
     async fn propose(&self, op: SweepOp) -> Result<(), ClusterError> {
+        // How many rows are left is known only by reading them.
+        self.paced.progress(0, 0);
         let done = self.router.propose(self.shard, Op::Sweep(op)).await?;
         if let Ok(Reply::Done { outbox }) = done
             && let Some(last) = outbox.iter().max()
         {
             self.router.settle(self.shard, *last).await;
         }
+        self.paced.pace().await;
         Ok(())
     }
 
     fn rows(&self) -> Result<LocalReader, ClusterError> {
-        let group = self.router.groups.shard(self.shard)?.here()?.group;
-        Ok(LocalReader::new(Arc::clone(group.state())))
+        self.paced.reader()
     }
 }
 

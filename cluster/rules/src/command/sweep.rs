@@ -5,6 +5,8 @@ use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{DefaultRetention, Switch};
 use serde::{Deserialize, Serialize};
 
+use crate::room::expiry::RetentionPass;
+
 /// One bounded step. Repeats change nothing, so a new leader continues where the previous one stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SweepOp {
@@ -86,6 +88,25 @@ pub enum SweepOp {
         /// Those of entries that are removed from that part; as many at most.
         removed: Vec<(u64, u64)>,
     },
+    /// Index entries of the audit log by user, and all later ones as they are written. Only from format 13 on.
+    #[serde(rename = "161")]
+    IndexAudit {
+        /// Their keys; at most [`Self::ROWS_MAX`].
+        entries: Vec<(u64, u64)>,
+        /// The key from which the next step reads.
+        to: (u64, u64),
+    },
+    /// Remove entries of server keys from an indexed audit log. Only from format 13 on.
+    #[serde(rename = "162")]
+    TrimAudit {
+        /// Their keys; at most [`Self::ROWS_MAX`].
+        entries: Vec<(u64, u64)>,
+        /// The key from which the next step reads.
+        to: (u64, u64),
+    },
+    /// Store how far retention is. Only from format 13 on.
+    #[serde(rename = "142")]
+    RetentionAt(RetentionPass),
 }
 
 /// One step of the deletion of an account.
@@ -131,7 +152,12 @@ impl SweepOp {
             Self::Rows { keys, .. } => keys.iter().map(|key| key.len() + 2).sum(),
             Self::Done { under } => under.len(),
             Self::CorrectTimes { keys, .. } => keys.iter().map(|key| key.len() + 2).sum(),
-            Self::TimesCorrected | Self::Expire { .. } | Self::ReportedFile { .. } => 0,
+            Self::TimesCorrected | Self::Expire { .. } | Self::ReportedFile { .. } | Self::RetentionAt(_) => {
+                0
+            }
+            Self::IndexAudit { entries, .. } | Self::TrimAudit { entries, .. } => {
+                size_of_val(entries.as_slice())
+            }
             Self::Files { files, .. } => files.len() * size_of::<FileId>(),
             Self::Audit { moved, removed } => (moved.len() + removed.len()) * size_of::<(u64, u64)>(),
             Self::Account { step, .. } => step.approx_bytes(),

@@ -6,7 +6,9 @@ use madang_model::row::{Row, Until};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{AccountOp, Command, ModerationOp, Op, PresenceOp, StaffOp, SweepOp};
+use crate::audit_index::AuditMarks;
 use crate::command_scope::ShardCounters;
+use crate::room::expiry::RetentionPass;
 
 const FOREVER: &str = "cfffffffffffffffff";
 
@@ -48,6 +50,10 @@ fn setting_times_right_keeps_its_bytes() {
     check(SweepOp::CorrectTimes { table: 3, keys: vec![Bytes::from_static(&[8])] }, "81a134920391c40108");
     check(SweepOp::TimesCorrected, "a135");
     check(SweepOp::Audit { moved: vec![(1, 2)], removed: Vec::new() }, "81a3313630929192010290");
+    check(SweepOp::IndexAudit { entries: vec![(1, 2)], to: (3, 4) }, "81a33136319291920102920304");
+    check(SweepOp::TrimAudit { entries: vec![(1, 2)], to: (3, 4) }, "81a33136329291920102920304");
+    check(AuditMarks { indexed_to: (1, 2), trimmed_to: (3, 4) }, "92920102920304");
+    check(SweepOp::RetentionAt(RetentionPass { after: None, rooms: 1, ended_ms: 2 }), "81a331343293c00102");
 }
 
 #[test]

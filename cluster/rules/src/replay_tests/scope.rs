@@ -4,9 +4,11 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::{DeletedWith, TableKey};
 use madang_model::row::{Effect, EffectTarget, table};
 
+use crate::audit_index::AUDIT_MARKS_KEY;
 use crate::command::{AccountOp, Op, OwnWebhookOp, ReindexOp, SweepOp};
 use crate::notice::NOTICED_KEY;
 use crate::room::evidence_room;
+use crate::room::expiry::RETENTION_KEY;
 use crate::rows::{FILES_KEY, MemoryBase, RowKey};
 
 /// Panics if the command changed a row outside its scope.
@@ -23,6 +25,9 @@ pub(super) fn check(before: &MemoryBase, after: &MemoryBase, op: &Op) {
 }
 
 fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
+    if table == table::id::AUDIT_USER || (table == table::id::SHARD && key == AUDIT_MARKS_KEY) {
+        return is_its_own(op, table::id::AUDIT, &[]);
+    }
     match op {
         Op::Room { room, .. } => {
             of_room(room, table, key) || of_files(room, table, key) || table == table::id::AUDIT
@@ -80,7 +85,10 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
             [table::id::OWN_WEBHOOKS, table::id::AUDIT].contains(&table)
                 || (table == table::id::OWN_WEBHOOK && key == owner.key_bytes())
         }
-        Op::Sweep(SweepOp::Audit { .. }) => table == table::id::AUDIT,
+        Op::Sweep(SweepOp::Audit { .. } | SweepOp::IndexAudit { .. } | SweepOp::TrimAudit { .. }) => {
+            table == table::id::AUDIT
+        }
+        Op::Sweep(SweepOp::RetentionAt(_)) => table == table::id::SHARD && key == RETENTION_KEY,
         Op::NameIdentity { identity, .. } => table == table::id::IDENTITY && key == identity.0,
         Op::Noticed(_) => table == table::id::SHARD && key == NOTICED_KEY,
         Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Split(_) | Op::Meta(_) => false,

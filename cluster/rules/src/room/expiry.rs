@@ -4,7 +4,10 @@
 
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId};
-use madang_model::row::{DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, table};
+use madang_model::row::{
+    DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, Row, table,
+};
+use serde::{Deserialize, Serialize};
 
 use super::{edits, files, live, message, pins, polls, reactions};
 use crate::command_scope::{CommandScope, CommandStop};
@@ -15,21 +18,51 @@ const DAY_MS: u64 = 24 * 3_600_000;
 /// What is younger stays, whatever the limits: clients may repeat it, or read on there.
 const ALWAYS_KEPT_MS: u64 = 3_600_000;
 
+/// Key of [`RetentionPass`] in [`table::SHARD`].
+pub const RETENTION_KEY: &[u8] = b"retention";
+
+/// How far the leader is in its pass over the shard's rooms. A new leader continues from there.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RetentionPass {
+    /// The last room that is done; `None`: the first room is next.
+    pub after: Option<RoomId>,
+    /// How many rooms are done.
+    pub rooms: u64,
+    /// When the pass ended, in milliseconds since the epoch; 0: it has not.
+    pub ended_ms: u64,
+}
+
+impl Row for RetentionPass {}
+
+/// What decides whether an event is due. None of it changes while the event exists.
+#[derive(Debug, Clone, Copy)]
+pub struct EventAge {
+    at_ms: u64,
+    messages: u64,
+    is_notice: bool,
+}
+
+impl From<&EventRow> for EventAge {
+    fn from(event: &EventRow) -> Self {
+        Self { at_ms: event.at_ms, messages: event.messages, is_notice: is_notice(event) }
+    }
+}
+
 /// Whether there is something to do for [`expire`] in a room with this oldest event.
-pub fn has_expired(room_row: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+pub fn has_expired(room_row: &RoomRow, oldest: EventAge, default: DefaultRetention, now_ms: u64) -> bool {
     let ExpiredLog { told, through, .. } = room_row.retention.expired;
     room_row.life != RoomLife::Deleted && (told < through || is_due(room_row, oldest, default, now_ms))
 }
 
 /// Whether an event is to be removed once it is the oldest of its room.
-pub fn is_due(room_row: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+pub fn is_due(room_row: &RoomRow, oldest: EventAge, default: DefaultRetention, now_ms: u64) -> bool {
     let keep = default.in_room(room_row.retention.own);
     let age_ms = now_ms.saturating_sub(oldest.at_ms);
     let newer = room_row.messages.saturating_sub(oldest.messages);
     let is_old = keep.days > 0 && age_ms >= keep.days.saturating_mul(DAY_MS);
     let is_beyond = keep.messages > 0 && newer >= keep.messages;
     // A notice that is all there is would be replaced by another one.
-    let is_alone = room_row.retention.expired.through + 1 == room_row.last_seq && is_notice(oldest);
+    let is_alone = room_row.retention.expired.through + 1 == room_row.last_seq && oldest.is_notice;
     age_ms >= ALWAYS_KEPT_MS && (is_old || is_beyond) && !is_alone
 }
 
@@ -75,7 +108,7 @@ fn next(
     default: DefaultRetention,
 ) -> Result<Option<EventRow>, StorageError> {
     let oldest = load(scope, room, room_row.retention.expired.through + 1)?;
-    Ok(oldest.filter(|oldest| is_due(room_row, oldest, default, scope.at_ms)))
+    Ok(oldest.filter(|oldest| is_due(room_row, oldest.into(), default, scope.at_ms)))
 }
 
 fn load(scope: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {

@@ -146,5 +146,8 @@ pub(super) fn sweep() -> impl Strategy<Value = SweepOp> {
         2 => set_right(),
         1 => Just(SweepOp::TimesCorrected),
         1 => (0..4_u64, 0..4_u64).prop_map(|entry| SweepOp::Audit { moved: vec![entry], removed: vec![(entry.0, 1)] }),
+        2 => (0..4_u64, 0..4_u64).prop_map(|to| SweepOp::IndexAudit { entries: vec![to], to }),
+        1 => (0..4_u64, 0..4_u64).prop_map(|to| SweepOp::TrimAudit { entries: vec![to], to }),
+        1 => Just(SweepOp::RetentionAt(Default::default())),
     ]
 }

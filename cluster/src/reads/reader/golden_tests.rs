@@ -137,6 +137,13 @@ fn queries_about_saved_messages_and_pictures_of_rooms() {
 }
 
 #[test]
+fn queries_about_the_audit_log() {
+    let user = UserId::parse("jun").unwrap();
+    check(&StaffQuery::AuditOf { user, before: (1, 2), limit: 3 }, "81a332333193a36a756e92010203");
+    check(&StaffResponse::AuditOf(Some(Vec::new())), "81a332333190");
+}
+
+#[test]
 fn queries_about_default_rooms() {
     let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
     check(&StaffQuery::DefaultRooms, "a3313132");

@@ -5,6 +5,7 @@
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use madang_model::StorageError;
 use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
@@ -33,12 +34,25 @@ pub(crate) struct LocalReader {
     copy: Option<u64>,
     /// Lists have only rows of these slots; `None`: all rows.
     slots: Option<SlotRange>,
+    /// Where the bytes of single rows and of lists are added up.
+    bytes_read: Option<Arc<AtomicU64>>,
 }
 
 impl LocalReader {
     pub(crate) fn new(state: Arc<GroupState>) -> Self {
         let (store, copy) = (state.store().clone(), state.copy());
-        Self { slots: state.layout().slots(), state, store, copy }
+        Self { slots: state.layout().slots(), state, store, copy, bytes_read: None }
+    }
+
+    /// A reader that adds the bytes of single rows and of lists to `bytes`.
+    pub(crate) fn counting(self, bytes: Arc<AtomicU64>) -> Self {
+        Self { bytes_read: Some(bytes), ..self }
+    }
+
+    fn count(&self, key: &[u8], row: &[u8]) {
+        if let Some(bytes) = &self.bytes_read {
+            bytes.fetch_add((key.len() + row.len()) as u64, Ordering::Relaxed);
+        }
     }
 
     /// A reader of the rows that the shard has by this map, which may know of a split that is not applied here yet.
@@ -71,12 +85,22 @@ impl LocalReader {
 
     /// A reader that fails with `NotInMemory` instead of waiting for the disk.
     pub(super) fn in_memory(&self) -> Self {
-        Self { state: Arc::clone(&self.state), store: self.store.in_memory(), ..*self }
+        Self { state: Arc::clone(&self.state), store: self.store.in_memory(), bytes_read: None, ..*self }
     }
 
     /// A room's row.
     pub(crate) fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, ClusterError> {
         self.load(table::ROOM, room)
+    }
+
+    /// The rows of the shard's rooms by id, after this one, deleted ones included.
+    pub(crate) fn room_rows(
+        &self,
+        after: Option<RoomId>,
+        limit: usize,
+    ) -> Result<Vec<(RoomId, RoomRow)>, ClusterError> {
+        let after = after.as_ref().map(|room| room.0.as_slice());
+        self.list(table::ROOM, &[], after, limit, |key, row| Ok((room_id(key)?, RoomRow::decode(row)?)))
     }
 
     /// The newest seq of each room; 0 if it does not exist.
@@ -272,6 +296,7 @@ impl LocalReader {
     ) -> Result<Option<R>, ClusterError> {
         let (table, key) = table.row_key(key);
         let row = self.store.get(&self.state.key(table, &key))?;
+        self.count(&key, row.as_deref().unwrap_or_default());
         self.check_rows_are_here()?;
         Ok(row.map(|bytes| R::decode(&bytes)).transpose()?)
     }
@@ -342,6 +367,7 @@ impl LocalReader {
             &filter,
             &mut |key, value| match read(key, value) {
                 Ok(row) => {
+                    self.count(key, value);
                     rows.push(row);
                     ControlFlow::Continue(())
                 }

@@ -2,10 +2,12 @@
 
 use madang_model::StorageError;
 use madang_model::id::{ReportId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     AuditRow, DefaultRoomsRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, TeamLogo,
     table,
 };
+use madang_rules::audit_index::{AUDIT_MARKS_KEY, AuditMarks};
 use madang_storage::{Direction, KeyRange};
 
 use super::LocalReader;
@@ -52,6 +54,12 @@ reads! {
         wire: "5" Audit { before: Option<AuditPosition>, limit: usize } => "5" Audit,
         scope: of_shard(), many_rows: true,
         read: |local| audit(local, *before, *limit);
+
+    /// The same with only the entries that name a user. `None`: there is no index for that yet. Only from format 13 on.
+    pub fn audit_of(user: &UserId, before: AuditPosition, limit: usize) -> Option<Vec<(AuditPosition, AuditRow)>>,
+        wire: "231" AuditOf { user: UserId, before: AuditPosition, limit: usize } => "231" AuditOf,
+        scope: of_shard(), many_rows: true,
+        read: |local| audit_of(local, user, *before, *limit);
 
     /// Suspended users by user id, after `after`. Only in the staff shard.
     pub fn suspensions(after: Option<UserId>, limit: usize) -> Vec<(UserId, SuspensionRow)>,
@@ -146,6 +154,33 @@ pub(crate) fn audit(
     audit_between(local, ((before.0 & AuditRow::KEYS_PART, 0), before), Direction::Descending, limit)
 }
 
+fn audit_of(
+    local: &LocalReader,
+    user: &UserId,
+    mut before: AuditPosition,
+    limit: usize,
+) -> Result<Option<Vec<(AuditPosition, AuditRow)>>, ClusterError> {
+    if user.is_server() || !local.own::<AuditMarks>(AUDIT_MARKS_KEY)?.is_some_and(|marks| marks.is_indexed())
+    {
+        return Ok(None);
+    }
+    let key_of = |(at_ms, number): AuditPosition| {
+        local.state().key(table::AUDIT_USER, &(user, at_ms, number).key_bytes())
+    };
+    let mut entries = Vec::new();
+    // An entry may be removed between the two reads, and a short list would mean that none follows.
+    while entries.len() < limit {
+        let range = KeyRange { from: key_of((before.0 & AuditRow::KEYS_PART, 0)), to: key_of(before) };
+        let found =
+            local.walk(&range, Direction::Descending, limit - entries.len(), |key, _| audit_position(key))?;
+        let Some(last) = found.last() else { break };
+        before = *last;
+        let rows = local.load_all(table::AUDIT, found.iter().copied())?;
+        entries.extend(found.into_iter().zip(rows).filter_map(|(at, row)| Some((at, row?))));
+    }
+    Ok(Some(entries))
+}
+
 /// The entries from `from` on and before `to`.
 pub(crate) fn audit_between(
     local: &LocalReader,
@@ -158,13 +193,14 @@ pub(crate) fn audit_between(
         [whole.as_slice(), &at_ms.to_be_bytes(), &number.to_be_bytes()].concat()
     };
     let range = KeyRange { from: key_of(from), to: key_of(to) };
-    local.walk(&range, direction, limit, |key, bytes| {
-        let key = key.get(whole.len()..).unwrap_or_default();
-        let (at_ms, number) = key.split_first_chunk::<8>().ok_or_else(|| odd_key(key))?;
-        let number: [u8; 8] = number.try_into().map_err(|_| odd_key(key))?;
-        let at = (u64::from_be_bytes(*at_ms), u64::from_be_bytes(number));
-        Ok((at, AuditRow::decode(bytes)?))
-    })
+    local.walk(&range, direction, limit, |key, bytes| Ok((audit_position(key)?, AuditRow::decode(bytes)?)))
+}
+
+/// The position with which a key ends.
+fn audit_position(key: &[u8]) -> Result<AuditPosition, StorageError> {
+    let (rest, number) = key.split_last_chunk().ok_or_else(|| odd_key(key))?;
+    let at_ms = rest.last_chunk().ok_or_else(|| odd_key(key))?;
+    Ok((u64::from_be_bytes(*at_ms), u64::from_be_bytes(*number)))
 }
 
 fn place(key: &[u8]) -> Result<ReportPosition, StorageError> {

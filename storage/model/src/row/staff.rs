@@ -184,6 +184,11 @@ impl AuditRow {
 
     /// Whether the user has acted, or is the one whom the action concerns.
     pub fn names(&self, wanted: &UserId) -> bool {
+        self.named().any(|user| user == wanted)
+    }
+
+    /// Who has acted, and whom the action concerns. Entries are indexed by these, so they never change for an action.
+    pub fn named(&self) -> impl Iterator<Item = &UserId> {
         let concerned = match &self.act {
             AuditAction::Appointed { user, .. }
             | AuditAction::Suspended { user, .. }
@@ -200,7 +205,7 @@ impl AuditRow {
             | AuditAction::Invited { .. }
             | AuditAction::InvitationRevoked { .. } => None,
         };
-        self.by == *wanted || concerned == Some(wanted)
+        std::iter::once(&self.by).chain(concerned)
     }
 }
 

@@ -27,6 +27,8 @@ tables! {
     OUTBOX = 10: u64 => OutboxRow, slot: Group;
     /// By time and number. The entries of server keys are moved to [`AuditRow::KEYS_PART`].
     AUDIT = 48: (u64, u64) => AuditRow, slot: Group;
+    /// The keys of [`AUDIT`], by each user whom the entry names.
+    AUDIT_USER = 52: (&UserId, u64, u64) => (), slot: Group;
 
     // Rooms and their messages. A number after the room is a seq.
 

@@ -1,13 +1,15 @@
-//! Promise: retention removes nothing because a clock is wrong.
+//! Promise: retention removes nothing because a clock is wrong, and it reads little besides what it removes.
 
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use madang_cluster::{ClockReport, ClocksBefore, RetentionPause};
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::SendMessage;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{BotScope, RoomKind, RoomLife};
 use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
+use madang_service::service::backlogs::request_jobs;
 use madang_service::service::import::client::{ImportOutcome, change_room};
 use madang_service::service::operators::client::create_key;
 use madang_test_support::{ask_until, wait_for};
@@ -20,7 +22,7 @@ use tokio::time::sleep;
 use crate::machine::Machine;
 use crate::neighbours::text;
 use crate::operator::operator_at;
-use crate::script::{Script, SimCluster, get, metric, request, secs};
+use crate::script::{Script, SimCluster, get, metric, millis, request, secs};
 
 const WRONG_S: u64 = 400 * 86_400;
 const WRONG_MS: i64 = WRONG_S as i64 * 1_000;
@@ -36,6 +38,9 @@ scripts![
     a_wrong_clock_and_a_right_one_do_not_meet_half_way,
     data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay,
     the_audit_log_loses_only_old_sends_of_keys_and_only_if_asked,
+    a_new_leader_continues_a_pass_where_it_was,
+    a_pass_that_removes_nothing_reads_one_row_of_each_room,
+    a_long_audit_log_is_read_neither_for_one_user_nor_after_a_restart,
 ];
 
 fn a_clock_that_is_ahead_for_seconds_removes_nothing() -> Script {
@@ -194,6 +199,100 @@ fn the_audit_log_loses_only_old_sends_of_keys_and_only_if_asked() -> Script {
     })
 }
 
+fn a_new_leader_continues_a_pass_where_it_was() -> Script {
+    Script::nodes(3).shards(1).run(async |cluster| {
+        let mut scene = Scene::begin(cluster).await;
+        cluster.tune(&[("retention.every_ms", 3_600_000)]).await;
+        let rooms = join_all((1..=40).map(|id| scene.import_into(RoomId([id; 16])))).await;
+        let leader = cluster.leader_of_room(&rooms[0]).await;
+        scene.node = cluster.running().into_iter().find(|node| node.url() != leader.url()).unwrap();
+        // A step and its pause take half a second.
+        cluster.slow_syncs(millis(100));
+        cluster.tune(&[("retention.every_ms", 1_000)]).await;
+        sleep(secs(14)).await;
+        let report = request_jobs(&operator_at(leader)).await.unwrap()["retention"];
+        assert!(report.running == 1 && report.total == 40 && report.done > 0, "{report:?}");
+        cluster.tune(&[("retention.every_ms", 3_600_000)]).await;
+        cluster.kill(leader);
+        cluster.slow_syncs(Duration::ZERO);
+        sleep(secs(10)).await;
+        assert_eq!(scene.messages(&rooms[39]).await, 1, "the pass was interrupted");
+        let passed = scene.import_into(RoomId(1_u128.to_be_bytes())).await;
+        sleep(secs(60)).await;
+        assert_eq!(join_all(rooms.iter().map(|room| scene.messages(room))).await, [0; 40]);
+        assert_eq!(scene.messages(&passed).await, 1, "it waits for the next pass");
+    })
+}
+
+fn a_pass_that_removes_nothing_reads_one_row_of_each_room() -> Script {
+    Script::nodes(1).shards(1).run(async |cluster| {
+        let scene = Scene::begin(cluster).await;
+        let of_ten_passes = async || {
+            sleep(secs(10)).await;
+            let before = rows_read(scene.node).await;
+            sleep(secs(10)).await;
+            rows_read(scene.node).await - before
+        };
+        let idle = of_ten_passes().await;
+        for _ in 0..30 {
+            scene.say().await;
+        }
+        let read = of_ten_passes().await - idle;
+        assert!((150..400).contains(&read), "{read} rows for 30 rooms");
+    })
+}
+
+fn a_long_audit_log_is_read_neither_for_one_user_nor_after_a_restart() -> Script {
+    let setup = Script::nodes(1).shards(1).set("safety.admins", "minji");
+    let setup = setup.set("limits.bot_commands_per_second", 0).set("limits.room_sends_per_second", 0);
+    setup.run(async |cluster| {
+        let (node, [minji, _]) = (cluster.any(), cluster.people(["minji", "jun"]).await);
+        let scopes = [BotScope::Rooms, BotScope::Send].into_iter().collect();
+        let key = create_key(&cluster.operator(), "shop".to_owned(), scopes).await.unwrap().unwrap();
+        let (url, shop) = (node.url(), Person { user: "shop".to_owned(), token: key.token });
+        let call = async |method: Method, path: &str, body: Value| {
+            request(&shop, &url, method, path, body).await.unwrap()
+        };
+        let room = text(&call(Method::POST, "/v1/server/rooms", json!({ "title": "Order 7" })).await["room"]);
+        let [member, messages] =
+            ["members/jun", "messages"].map(|end| format!("/v1/server/rooms/{room}/{end}"));
+        // One entry from before the index, and one from after it.
+        call(Method::POST, &member, json!({})).await;
+        for round in 0..22 {
+            let send = |number: u32| {
+                call(Method::POST, &messages, json!({ "cid": format!("c{round}-{number}"), "text": "a" }))
+            };
+            join_all((0..50).map(send)).await;
+        }
+        sleep(secs(12)).await;
+        shop.http(&url)
+            .request::<Value>(Method::DELETE, &member, &Value::Null, None::<&Value>)
+            .await
+            .unwrap();
+        sleep(secs(12)).await;
+        cluster.stop(node).await;
+        cluster.start_and_wait(node).await;
+        sleep(secs(12)).await;
+        let bytes = request_jobs(&cluster.operator()).await.unwrap()["audit_log"].bytes;
+        assert!((1..1_000).contains(&bytes), "{bytes} bytes after a restart");
+
+        let before = rows_read(node).await;
+        let page =
+            async |query: &str| get(&minji, &url, &format!("/v1/audit?user=jun&{query}")).await.unwrap();
+        let first = page("limit=1").await;
+        let second = page(&format!("limit=1&by=keys&next={}", text(&first["next"]))).await;
+        let found = json!([first["entries"][0]["deed"], second["entries"][0]["deed"], second["next"]]);
+        assert_eq!(found, json!(["member_removed", "member_added", null]));
+        assert_eq!(page("by=staff").await["entries"], json!([]));
+        let read = rows_read(node).await - before;
+        assert!(read < 100, "{read} rows for three pages");
+    })
+}
+
+async fn rows_read(node: &Machine) -> u64 {
+    metric(node, "madang_rows_read_total").await
+}
+
 /// A cluster that keeps messages for a year, and somebody at its first node.
 struct Scene {
     node: &'static Machine,
@@ -232,7 +331,11 @@ impl Scene {
 
     /// Returns the new room that has it.
     async fn import_an_old_message(&self) -> String {
-        let (room, user) = (RoomId(rand::random()), UserId::parse(&self.minji.user).unwrap());
+        self.import_into(RoomId(rand::random())).await
+    }
+
+    async fn import_into(&self, room: RoomId) -> String {
+        let user = UserId::parse(&self.minji.user).unwrap();
         let message = ImportedMessage {
             user: user.clone(),
             cid: Cid::parse("old").unwrap(),

@@ -1,4 +1,5 @@
-//! Reads the audit log. Each shard has a main part, and a part to which its leader moves the entries of server keys.
+//! Reads the audit log. Each shard has a main part, a part with the entries of server keys, and once the log is long, an
+//! index by user.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,13 +18,15 @@ use crate::service::page_cursor::AuditCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
 
-/// The entries of each part that a page with a filter looks at.
+/// The entries of each part that a page with a filter looks at, without an index.
 const FILTERED_MAX: usize = 1_000;
 /// Rooms whose titles are read at the same time.
 const READS_AT_ONCE: usize = 16;
 
 /// Time, shard and number: the order of the whole log.
 type AuditOrder = (u64, u16, u64);
+/// Entries, newest first, and how many were asked for.
+type AuditList<T> = (Vec<(AuditOrder, T)>, usize);
 
 impl Service {
     /// The audit log of the whole cluster, newest first. Only for the staff.
@@ -36,16 +39,26 @@ impl Service {
         let reads_keys = by != Some(AuditActor::Staff) && self.0.cluster.supports(Since::BoundedAudit);
         // In this order an entry that is moved meanwhile is read twice, and never missed.
         let parts: &[u64] = if reads_keys { &[0, AuditRow::KEYS_PART] } else { &[0] };
+        let indexed_user = user.as_ref().filter(|_| self.0.cluster.supports(Since::AuditByUser));
         let readers = &self.readers();
         let of_shard = |shard: ShardId| async move {
             let (at_ms, number) = before.map_or((u64::MAX, 0), |before| before_in(shard, before));
             let (reader, mut lists) = (readers.of(shard).await?, Vec::new());
             for part in parts {
-                let rows =
-                    reader.audit(Some((at_ms.min(!AuditRow::KEYS_PART) | part, number)), read_max).await?;
+                let before = (at_ms.min(!AuditRow::KEYS_PART) | part, number);
+                let indexed = match indexed_user {
+                    Some(user) => reader.audit_of(user, before, limit + 1).await?,
+                    None => None,
+                };
+                let (rows, read_max) = match indexed {
+                    // The main part of an indexed log has no entries of keys.
+                    Some(_) if by == Some(AuditActor::Keys) && *part == 0 => continue,
+                    Some(rows) => (rows, limit + 1),
+                    None => (reader.audit(Some(before), read_max).await?, read_max),
+                };
                 let ordered =
                     rows.into_iter().map(|(at, row)| ((at.0 & !AuditRow::KEYS_PART, shard.0, at.1), row));
-                lists.push(ordered.collect::<Vec<_>>());
+                lists.push((ordered.collect::<Vec<_>>(), read_max));
             }
             Ok(lists)
         };
@@ -54,7 +67,7 @@ impl Service {
             by.is_none_or(|by| row.is_of_key() == (by == AuditActor::Keys))
                 && user.as_ref().is_none_or(|user| row.names(user))
         };
-        let (found, next) = merged(lists, (read_max, limit), is_wanted);
+        let (found, next) = merged(lists, limit, is_wanted);
         let rooms: BTreeSet<RoomId> = found.iter().filter_map(|(_, row)| row.room()).collect();
         let titles = titles(readers, rooms).await?;
         let entry = |((at_ms, ..), row): (AuditOrder, AuditRow)| AuditEntry {
@@ -85,15 +98,16 @@ async fn titles(
     Ok(found.into_iter().flatten().filter(|(_, title)| !title.is_empty()).collect())
 }
 
-/// A page from lists that are each newest first, and the position before which the next one begins. A list of `read_max`
-/// entries may go on, so the page ends with it at the latest.
+/// A page from these lists, and the position before which the next one begins. A full list may go on, so the page ends with
+/// it at the latest.
 fn merged<T>(
-    lists: Vec<Vec<(AuditOrder, T)>>,
-    (read_max, limit): (usize, usize),
+    lists: Vec<AuditList<T>>,
+    limit: usize,
     is_wanted: impl Fn(&T) -> bool,
 ) -> (Vec<(AuditOrder, T)>, Option<AuditOrder>) {
-    let read_to = lists.iter().filter_map(|list| list.get(read_max - 1)).map(|(order, _)| *order).max();
-    let mut found: Vec<_> = lists.into_iter().flatten().collect();
+    let read_to =
+        lists.iter().filter_map(|(list, read_max)| list.get(read_max - 1)).map(|(order, _)| *order).max();
+    let mut found: Vec<_> = lists.into_iter().flat_map(|(list, _)| list).collect();
     found.retain(|(order, row)| Some(*order) >= read_to && is_wanted(row));
     found.sort_unstable_by_key(|(order, _)| Reverse(*order));
     found.dedup_by_key(|(order, _)| *order);
@@ -131,9 +145,9 @@ mod tests {
     fn a_page_ends_where_a_list_may_go_on_and_has_a_moved_entry_once() {
         let list =
             |times: &[u64]| -> Vec<(AuditOrder, u64)> { times.iter().map(|at| ((*at, 0, 0), *at)).collect() };
-        let lists = || vec![list(&[9, 8, 6]), list(&[8, 2])];
-        assert_eq!(merged(lists(), (3, 5), |at| at % 2 == 0), (list(&[8, 6]), Some((6, 0, 0))));
-        assert_eq!(merged(lists(), (3, 2), |_| true), (list(&[9, 8]), Some((8, 0, 0))));
-        assert_eq!(merged(lists(), (4, 4), |_| true), (list(&[9, 8, 6, 2]), None));
+        let lists = |read_max: usize| vec![(list(&[9, 8, 6]), read_max), (list(&[8, 2]), read_max)];
+        assert_eq!(merged(lists(3), 5, |at| at % 2 == 0), (list(&[8, 6]), Some((6, 0, 0))));
+        assert_eq!(merged(lists(3), 2, |_| true), (list(&[9, 8]), Some((8, 0, 0))));
+        assert_eq!(merged(lists(4), 4, |_| true), (list(&[9, 8, 6, 2]), None));
     }
 }
