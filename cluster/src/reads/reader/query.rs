@@ -35,6 +35,8 @@ use crate::error::ClusterError;
 pub(super) const FEW_ROWS: usize = 32;
 /// So many events of a page are read on the calling thread too, if no disk is needed: they stand side by side.
 const PAGE_EVENTS: usize = 64;
+/// The same for the records of sends, which are smaller.
+const PAGE_SENDS: usize = 256;
 
 reads! {
     Query => QueryResponse;
@@ -219,13 +221,13 @@ reads! {
 }
 
 impl Query {
-    /// Runs the query on this node's rows. Reads of many rows run on a blocking thread, except for a page of a log
-    /// that is in memory.
+    /// Runs the query on this node's rows. Reads of many rows run on a blocking thread, except for a short read of
+    /// one room that is in memory.
     pub(crate) async fn run(&self, local: &LocalReader) -> Result<QueryResponse, ClusterError> {
         if !self.reads_many_rows() {
             return self.read(local);
         }
-        if matches!(self, Self::Events { limit, .. } if *limit <= PAGE_EVENTS) {
+        if self.is_short() {
             match self.read(&local.in_memory()) {
                 Err(ClusterError::Storage(StorageError::NotInMemory)) => {}
                 found => return found,
@@ -241,6 +243,18 @@ impl Query {
         match madang_system::blocking(move || query.read(&local)).await {
             Ok(found) => found,
             Err(error) => Err(ClusterError::Unavailable { why: format!("a read failed: {error}") }),
+        }
+    }
+
+    /// Whether the read takes less time in memory than moving it to another thread.
+    fn is_short(&self) -> bool {
+        match self {
+            Self::Events { limit, .. } | Self::Votes(VotesQuery::Polls { limit, .. }) => {
+                *limit <= PAGE_EVENTS
+            }
+            Self::EventsAt { seqs, .. } => 2 * seqs.len() <= FEW_ROWS,
+            Self::Rooms(RoomsQuery::Sends { limit, .. }) => *limit <= PAGE_SENDS,
+            _ => false,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::TableKey;
-use madang_model::row::{EventBody, EventRow, Everybody, Row, ThreadMark, table};
+use madang_model::row::{EventBody, EventRow, Everybody, MemberRow, RoomRow, Row, ThreadMark, table};
 use madang_storage::{Direction, KeyRange, RoomPageLimit};
 use serde::{Deserialize, Serialize};
 
@@ -88,6 +88,22 @@ reads! {
         wire: "211" WithThreads(user: UserId, rooms: Vec<RoomId>) => "211" WithThreads,
         scope: of_rooms(rooms), many_rows: rooms.len() > FEW_ROWS,
         read: |local| rooms_with_threads(local, user, rooms);
+
+    /// For each of these rooms its row and that of the user, if both exist. Only from format 13 on.
+    pub fn memberships(user: &UserId, rooms: Vec<RoomId>) -> Vec<Option<(RoomRow, MemberRow)>>,
+        wire: "212" Memberships(user: UserId, rooms: Vec<RoomId>) => "212" Memberships,
+        scope: of_rooms(rooms), many_rows: 2 * rooms.len() > FEW_ROWS,
+        read: |local| memberships(local, user, rooms);
+}
+
+fn memberships(
+    local: &LocalReader,
+    user: &UserId,
+    rooms: &[RoomId],
+) -> Result<Vec<Option<(RoomRow, MemberRow)>>, ClusterError> {
+    let heads = local.load_all(table::ROOM, rooms)?;
+    let rows = local.load_all(table::MEMBER, rooms.iter().map(|room| (room, user)))?;
+    Ok(heads.into_iter().zip(rows).map(|(head, row)| head.zip(row)).collect())
 }
 
 fn rooms_with_threads(
@@ -251,6 +267,11 @@ mod tests {
             assert_eq!(hex(&query), format!("81a331313281a13193{id}a36a756e{golden}"));
         }
         assert_eq!(hex(&UnreadQuery::NewestReplies(room, vec![1])), format!("81a13292{id}9101"));
+        assert_eq!(
+            hex(&UnreadQuery::Memberships(by.clone(), vec![room])),
+            format!("81a332313292a36a756e91{id}")
+        );
+        assert_eq!(hex(&UnreadResponse::Memberships(vec![None])), "81a332313291c0");
         let message = CountableMessage { seq: 2, by, thread: Some(1), mentions_user: true };
         let response = QueryResponse::Unread(UnreadResponse::Messages(Some(vec![message])));
         assert_eq!(hex(&response), "81a331313281a131919402a36a756e01c3");

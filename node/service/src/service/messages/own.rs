@@ -61,10 +61,10 @@ impl Service {
         limit: usize,
     ) -> Result<(Vec<Arc<RoomEvent>>, Option<Cid>), ServiceError> {
         let reader = readers.of_room(room).await?;
-        if reader.room(room).await?.is_none_or(|row| row.life == RoomLife::Deleted) {
+        let sent = reader.sends(room, user, after, limit).await?;
+        if sent.is_empty() || reader.room(room).await?.is_none_or(|row| row.life == RoomLife::Deleted) {
             return Ok((Vec::new(), None));
         }
-        let sent = reader.sends(room, user, after, limit).await?;
         let seqs = sent.iter().map(|(_, seq)| *seq).collect();
         let events = reader.events_at(room, seqs, self.0.options.history_bytes_max).await?;
         // The page may be full before all sends were read.

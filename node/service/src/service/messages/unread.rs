@@ -1,8 +1,11 @@
 //! The unread messages of a user in all rooms. `crate::unread_counts` counts those of each room.
 
+use std::collections::BTreeMap;
+
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberRow, MemberState, RoomLife, UnreadCounts};
+use madang_model::Since;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{MemberRow, MemberState, RoomLife, RoomRow, UnreadCounts};
 use madang_protocol::accounts::Empty;
 use madang_protocol::people::Unread;
 use tokio::task::coop;
@@ -13,6 +16,11 @@ use crate::service::{Service, ServiceError};
 
 /// Rooms that are read at the same time.
 pub(super) const READS_AT_ONCE: usize = 32;
+/// Rooms of a shard whose rows one query reads.
+const ROOMS_PER_QUERY: usize = 64;
+
+/// The row of a room, and that of a user in it.
+type MembershipRows = (RoomRow, MemberRow);
 
 /// A joined room, and what is unread there.
 pub(super) struct CountedRoom {
@@ -48,7 +56,7 @@ impl ShardReaders {
         user: &UserId,
         room: &RoomId,
     ) -> Result<Option<UnreadCounts>, ServiceError> {
-        Ok(self.counted_room(user, *room, |_| true).await?.map(|counted| counted.counts))
+        Ok(self.counted_room(user, *room, None, |_| true).await?.map(|counted| counted.counts))
     }
 
     /// The rooms that a user has joined, by the user's list.
@@ -65,23 +73,52 @@ impl ShardReaders {
         joined: Vec<RoomId>,
         is_wanted: fn(&MemberRow) -> bool,
     ) -> Result<Vec<CountedRoom>, ServiceError> {
-        let counted = joined.into_iter().map(|room| async move {
+        let counted = self.memberships(user, joined).await.into_iter().map(|(room, rows)| async move {
             coop::consume_budget().await;
-            self.if_available(self.shard_of(&room), self.counted_room(user, room, is_wanted)).await
+            self.if_available(self.shard_of(&room), self.counted_room(user, room, rows, is_wanted)).await
         });
         let counted: Vec<_> = stream::iter(counted).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         Ok(counted.into_iter().flatten().flatten().collect())
+    }
+
+    /// The rooms with their rows, from a few queries. A room without them is to be read alone: that follows a split, and
+    /// tells a row that does not exist from one that a stale replica lacks.
+    async fn memberships(&self, user: &UserId, rooms: Vec<RoomId>) -> Vec<(RoomId, Option<MembershipRows>)> {
+        if !self.supports(Since::BatchedMemberships) {
+            return rooms.into_iter().map(|room| (room, None)).collect();
+        }
+        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
+        for room in rooms {
+            by_shard.entry(self.shard_of(&room)).or_default().push(room);
+        }
+        let mut reads = Vec::new();
+        for (&shard, rooms) in &by_shard {
+            for rooms in rooms.chunks(ROOMS_PER_QUERY) {
+                reads.push(async move {
+                    let read = async {
+                        Ok::<_, ServiceError>(self.of(shard).await?.memberships(user, rooms.to_vec()).await?)
+                    };
+                    let found = self.if_available(shard, read).await;
+                    let mut rows = found.ok().flatten().into_iter().flatten();
+                    rooms.iter().map(|room| (*room, rows.next().flatten())).collect::<Vec<_>>()
+                });
+            }
+        }
+        stream::iter(reads).buffer_unordered(READS_AT_ONCE).concat().await
     }
 
     async fn counted_room(
         &self,
         user: &UserId,
         room: RoomId,
+        mut rows: Option<MembershipRows>,
         is_wanted: fn(&MemberRow) -> bool,
     ) -> Result<Option<CountedRoom>, ServiceError> {
-        let reader = self.of_room(&room).await?;
-        let (head, row) = (reader.room(&room).await?, reader.member(&room, user).await?);
-        let (Some(head), Some(row)) = (head, row) else { return Ok(None) };
+        if rows.is_none() {
+            let reader = self.of_room(&room).await?;
+            rows = reader.room(&room).await?.zip(reader.member(&room, user).await?);
+        }
+        let Some((head, row)) = rows else { return Ok(None) };
         if head.life == RoomLife::Deleted || row.state != MemberState::Joined || !is_wanted(&row) {
             return Ok(None);
         }
