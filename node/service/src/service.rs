@@ -271,7 +271,7 @@ impl Service {
         let requests = Arc::new(operators::OperatorRequests::of(&service));
         service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
-        service.0.cluster.serve(ServiceId::BACKLOGS, Arc::new(backlogs::BacklogRequests::of(&service)));
+        service.serve_backlogs();
         service
     }
 

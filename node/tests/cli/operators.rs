@@ -23,6 +23,7 @@ fn a_well_node_is_shown_and_ends_the_command_with_0() {
     );
 
     assert!(status.out.contains("\nbacklog of sweeping: none\n"), "{}", status.out);
+    assert_eq!(report["jobs"]["1"]["backup"]["running"], 0, "{report}");
     assert_eq!(report["backlog_ages_ms"]["1"]["webhooks"], 0, "{report}");
 
     let ring = run(&["ring", "--node", node.peer()]);

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::{Mutex, mpsc};
 
+use madang_cluster::Job;
 use madang_service::service::backlogs::BACKLOGS;
 use madang_test_support::ask_until;
 use madang_test_support::certificate::Issued;
@@ -73,6 +74,25 @@ async fn each_backlog_has_an_alert_and_a_row_in_the_manual_and_is_0_on_a_quiet_n
         assert!(rules.contains(&format!("madang_backlog_age_seconds{{backlog=\"{name}\"}}")), "{name}");
         assert!(manual.contains(&format!("\n| `{name}` |")), "{name}");
         ask_until(name, LIMIT, async || backlog_age_s(&node, name).await == 0).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_job_has_a_row_in_the_manual_and_shows_in_the_metrics() {
+    let (node, manual) = (TestNode::start().await, file("docs/operating/monitoring.md"));
+    let section = manual.split("\n## ").find(|section| section.starts_with("Background jobs")).unwrap();
+    let listed: BTreeSet<&str> =
+        section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next()).collect();
+    assert_eq!(listed, Job::ALL.iter().map(|job| job.name()).collect::<BTreeSet<_>>());
+    let run = node.cluster().jobs().start(Job::Backup);
+    run.progress(1, 4);
+    run.count(7);
+    let exported = checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap();
+    for (metric, value) in [("bytes_total", "7"), ("running", "1"), ("progress_ratio", "0.25")] {
+        assert!(
+            exported.contains(&format!("\nmadang_job_{metric}{{name=\"backup\"}} {value}\n")),
+            "{metric}"
+        );
     }
 }
 

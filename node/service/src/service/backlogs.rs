@@ -1,5 +1,5 @@
 //! The background jobs that can fall behind, and the age of the oldest work of each on this node. The metric and
-//! `madang status` follow from [`BACKLOGS`].
+//! `madang status` follow from [`BACKLOGS`]. Operators request these ages here, and the progress of the node's other jobs.
 
 use std::collections::BTreeMap;
 use std::future::ready;
@@ -8,7 +8,9 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_actors::wire::{WireError, read, write};
-use madang_cluster::{ClusterError, Operator, PeerService, ServiceId};
+use madang_cluster::{ClusterError, JobReports, Operator, PeerService, ServiceId};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use super::command_line::respond;
 use super::{Service, ServiceShared};
@@ -39,27 +41,42 @@ impl Service {
     pub fn backlog_ages(&self) -> BacklogAges {
         BACKLOGS.iter().map(|job| (job.name.to_owned(), (job.oldest_work_ms)(self))).collect()
     }
+
+    /// How far the background jobs of this node are.
+    pub fn job_reports(&self) -> JobReports {
+        self.0.cluster.jobs().report()
+    }
+
+    /// From now on operators can request both.
+    pub(super) fn serve_backlogs(&self) {
+        let (cluster, shared) = (&self.0.cluster, Arc::downgrade(&self.0));
+        cluster.serve(ServiceId::BACKLOGS, Arc::new(BacklogRequests(shared.clone(), Self::backlog_ages)));
+        cluster.serve(ServiceId::JOBS, Arc::new(BacklogRequests(shared, Self::job_reports)));
+    }
 }
 
 /// Requests the backlogs of a node, as an operator. Older releases refuse it.
 pub async fn request(node: &Operator) -> Result<BacklogAges, ClusterError> {
+    request_from(node, ServiceId::BACKLOGS).await
+}
+
+/// The same for the progress of its jobs.
+pub async fn request_jobs(node: &Operator) -> Result<JobReports, ClusterError> {
+    request_from(node, ServiceId::JOBS).await
+}
+
+async fn request_from<T: DeserializeOwned>(node: &Operator, service: ServiceId) -> Result<T, ClusterError> {
     let unreadable = |error: WireError| ClusterError::Unavailable { why: error.to_string() };
-    let response = node.request(ServiceId::BACKLOGS, write(&()).map_err(unreadable)?).await?;
+    let response = node.request(service, write(&()).map_err(unreadable)?).await?;
     read(&response).map_err(unreadable)
 }
 
-/// The handler of that request.
-pub(super) struct BacklogRequests(Weak<ServiceShared>);
+/// The handler of one of these requests.
+struct BacklogRequests<T>(Weak<ServiceShared>, fn(&Service) -> T);
 
-impl BacklogRequests {
-    pub(super) fn of(service: &Service) -> Self {
-        Self(Arc::downgrade(&service.0))
-    }
-}
-
-impl PeerService for BacklogRequests {
+impl<T: Serialize + Send + 'static> PeerService for BacklogRequests<T> {
     fn request(&self, _: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
-        respond(&self.0, &payload, |service, (): ()| ready(Ok(service.backlog_ages())))
+        respond(&self.0, &payload, |service, (): ()| ready(Ok((self.1)(&service))))
     }
 }
 
@@ -72,5 +89,6 @@ mod tests {
     fn the_names_and_bytes_of_backlogs_never_change() {
         assert_eq!(BACKLOGS.map(|job| job.name), ["notifications", "webhooks", "search", "sweeping"]);
         check(&BacklogAges::from([("search".to_owned(), 5)]), "81a673656172636805");
+        check(&madang_cluster::JobReport { running: 1, done: 2, total: 3, bytes: 4 }, "9401020304");
     }
 }

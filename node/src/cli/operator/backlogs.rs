@@ -1,10 +1,10 @@
-//! How far the background work of the nodes is behind, for `madang status`. Each node knows only its own.
+//! How far the background work of the nodes is behind, and how far their jobs are, for `madang status`. Each node knows only its own.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures_util::future::join_all;
-use madang_cluster::{NodeView, Overview};
+use futures_util::future::{join, join_all};
+use madang_cluster::{JobReports, NodeView, Overview};
 use madang_service::service::backlogs::{BACKLOGS, BacklogAges};
 use tokio::time::timeout;
 
@@ -18,15 +18,25 @@ const SHOWN_FROM_MS: u64 = 1_000;
 
 /// By node id. `None`: the node does not respond, or runs an older release.
 pub(super) type NodeBacklogs = BTreeMap<u64, Option<BacklogAges>>;
+/// Like [`NodeBacklogs`].
+pub(super) type NodeJobs = BTreeMap<u64, Option<JobReports>>;
 
 /// Asks all reachable nodes at the same time.
-pub(super) async fn of_all_nodes(contact: &OperatorContact, overview: &Overview) -> NodeBacklogs {
+pub(super) async fn of_all_nodes(contact: &OperatorContact, overview: &Overview) -> (NodeBacklogs, NodeJobs) {
+    let backlogs = ask_each(overview, async |peer| contact.backlogs_at(peer).await.ok());
+    join(backlogs, ask_each(overview, async |peer| contact.jobs_at(peer).await.ok())).await
+}
+
+async fn ask_each<T>(
+    overview: &Overview,
+    request: impl AsyncFn(&str) -> Option<T>,
+) -> BTreeMap<u64, Option<T>> {
     let ask = async |node: &NodeView| {
         if !node.reachable {
             return (node.node, None);
         }
-        let response = timeout(RESPONSE_TIMEOUT, contact.backlogs_at(&node.peer)).await;
-        (node.node, response.ok().and_then(Result::ok))
+        let response = timeout(RESPONSE_TIMEOUT, request(&node.peer)).await;
+        (node.node, response.ok().flatten())
     };
     join_all(overview.nodes.iter().map(ask)).await.into_iter().collect()
 }
@@ -34,6 +44,20 @@ pub(super) async fn of_all_nodes(contact: &OperatorContact, overview: &Overview)
 /// One line for each backlog, with the node that is furthest behind.
 pub(super) fn text(backlogs: &NodeBacklogs) -> String {
     BACKLOGS.iter().map(|job| line(job.name, backlogs)).collect()
+}
+
+/// One line for each job that is running on a node.
+pub(super) fn jobs_text(jobs: &NodeJobs) -> String {
+    let mut lines = Vec::new();
+    for (node, reports) in jobs {
+        for (name, report) in reports.iter().flatten().filter(|(_, report)| report.running > 0) {
+            let percent = report.done.saturating_mul(100).checked_div(report.total);
+            let state = percent.map_or_else(|| "running".to_owned(), |percent| format!("{percent} % done"));
+            let mib = report.bytes as f64 / f64::from(1 << 20);
+            lines.push(format!("job {name} on node {node}: {state} ({mib:.1} MiB since the node started)\n"));
+        }
+    }
+    lines.concat()
 }
 
 fn line(name: &str, backlogs: &NodeBacklogs) -> String {
@@ -60,6 +84,20 @@ fn line(name: &str, backlogs: &NodeBacklogs) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_running_jobs_are_shown() {
+        let job = |name: &str, running, total| {
+            (name.to_owned(), madang_cluster::JobReport { running, done: 999, total, bytes: 3 << 19 })
+        };
+        let reports =
+            JobReports::from([job("backup", 0, 0), job("disk_check", 1, 1_000), job("sweeping", 2, 0)]);
+        let expected = "\
+job disk_check on node 2: 99 % done (1.5 MiB since the node started)
+job sweeping on node 2: running (1.5 MiB since the node started)
+";
+        assert_eq!(jobs_text(&NodeJobs::from([(1, None), (2, Some(reports))])), expected);
+    }
 
     #[test]
     fn each_backlog_shows_the_node_that_is_furthest_behind_and_those_that_did_not_say() {

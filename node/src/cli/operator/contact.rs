@@ -5,7 +5,9 @@ use std::net::SocketAddr;
 
 use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
-use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, NodeRelease, Operator, Overview, ShardUsage};
+use madang_cluster::{
+    ClusterError, FormatView, JobReports, NOT_A_MEMBER, NodeRelease, Operator, Overview, ShardUsage,
+};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
 use madang_service::service::backlogs::{self, BacklogAges};
@@ -218,6 +220,11 @@ impl OperatorContact {
     /// The release of the node at this address.
     pub(in crate::cli) async fn release_at(&self, address: &str) -> Result<NodeRelease, ContactError> {
         self.only(address).ask(async |node| node.release().await).await
+    }
+
+    /// The background jobs of the node at this address.
+    pub(in crate::cli) async fn jobs_at(&self, address: &str) -> Result<JobReports, ContactError> {
+        self.only(address).ask(async |node| backlogs::request_jobs(&node).await).await
     }
 
     /// The backlogs of the node at this address.

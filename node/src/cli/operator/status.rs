@@ -7,7 +7,7 @@ use futures_util::future::join;
 use madang_cluster::Overview;
 use serde::Serialize;
 
-use super::backlogs::{self, NodeBacklogs};
+use super::backlogs::{self, NodeBacklogs, NodeJobs};
 use super::contact::{ContactFlags, OperatorContact};
 use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
@@ -59,6 +59,7 @@ struct StatusReport {
     cluster: ClusterReport,
     releases: NodeReleases,
     backlog_ages_ms: NodeBacklogs,
+    jobs: NodeJobs,
 }
 
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
@@ -128,20 +129,21 @@ async fn shown(
     // A node of 0.1.0 does not know this request.
     let format = contact.format().await.ok();
     let contact = &*contact;
-    let (releases, ages) =
+    let (releases, (ages, jobs)) =
         join(releases::of_all_nodes(contact, overview), backlogs::of_all_nodes(contact, overview)).await;
     if let ShowStatus::Json = show {
         let report = StatusReport {
             cluster: ClusterReport::new(overview.clone(), format),
             releases,
             backlog_ages_ms: ages,
+            jobs,
         };
         return Ok(format!("{}\n", serde_json::to_string(&report)?));
     }
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
-    let backlogs = backlogs::text(&ages);
+    let backlogs = backlogs::text(&ages) + backlogs::jobs_text(&jobs).as_str();
     Ok(format!("{clear}{}\n{backlogs}{}{upgrade}", status_text::status(overview), releases::text(&releases)))
 }
 
