@@ -71,13 +71,15 @@ pub struct SplitOptions {
     pub after_ms: u64,
     /// A shard with so many events a second is busy; 0: none is.
     pub events_per_second: u64,
+    /// Shards whose rows take more on the disk, on average, are split; 0: never.
+    pub bytes: u64,
     /// The cores of this node. The other nodes are taken to have as many.
     pub cores: usize,
 }
 
 impl Default for SplitOptions {
     fn default() -> Self {
-        Self { after_ms: 600_000, events_per_second: 20_000, cores: 1 }
+        Self { after_ms: 600_000, events_per_second: 20_000, bytes: 32 << 30, cores: 1 }
     }
 }
 

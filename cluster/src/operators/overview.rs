@@ -75,7 +75,8 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         tunables: row.tunables.clone(),
         health: Some(health),
         growth: row.growth,
-        automatic_shards: cluster.automatic_shards(&router.peers.disks().all()),
+        automatic_shards: cluster
+            .automatic_shards(&router.peers.disks().all(), router.groups.options().splits),
         gateways: router.peers.gateways.all().into_values().collect(),
         regions,
         round_trip: round_trip.filter(|_| !is_gateway(me)),

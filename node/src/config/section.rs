@@ -354,8 +354,8 @@ section! {
     /// Replication. Rooms and users are spread over shards, and each shard is a raft group.
     Raft = "raft" {
         /// The number of shards of a new cluster. With 0, the cluster begins with as few as its nodes need, and splits
-        /// them by itself when nodes join or a shard stays busy. Any other number stays until `madang shards` raises it.
-        /// Each shard is led by one node. For the same load, more shards use more CPU time.
+        /// them by itself when nodes join, a shard stays busy or they grow large. Any other number stays until
+        /// `madang shards` raises it. Each shard is led by one node. For the same load, more shards use more CPU time.
         shards: u16 = 0, number("shards", 0, 1024), Restart, Machine, Common;
         /// The number of replicas of each shard, if the cluster has that many nodes. It cannot be changed after the
         /// cluster has formed.
@@ -366,6 +366,9 @@ section! {
         /// A shard with this many events a second counts as filling a core. If one stays that busy and the nodes have more
         /// cores than there are shards, a cluster that splits by itself doubles its shards. 0: load causes no splits.
         split_events_per_second: u64 = 20_000, number("events per second", 0, 10_000_000), Restart, Machine;
+        /// If the rows of a shard take more than this on the disk, on average over all shards, a cluster that splits by itself
+        /// doubles its shards, until it has eight for each node. 0: size causes no splits.
+        split_bytes: u64 = 32 * GIB, number("bytes", 0, 65_536 * GIB), Restart, Machine;
         /// The maximum number of commands that are batched into one raft entry.
         batch_commands_max: usize = 512, number("commands", 1, 65_536), Restart, Machine;
         /// How many raft entries of one shard may be proposed at once but not yet committed. All but one of them are sent

@@ -124,6 +124,7 @@ pub(super) fn cluster(config: &Config, secret: Option<&SecretText>) -> Result<Cl
         splits: SplitOptions {
             after_ms: raft.split_after_ms,
             events_per_second: raft.split_events_per_second,
+            bytes: raft.split_bytes,
             cores: std::thread::available_parallelism().map_or(1, std::num::NonZero::get),
         },
         text_bytes_max: config.limits.text_bytes_max,

@@ -136,8 +136,7 @@ async fn grow(router: &ClusterRouter, cluster: &ClusterState, demand: &mut Shard
         return;
     }
     let usage = shard_usage::of_all_nodes(&router.peers, &router.groups).await.unwrap_or_default();
-    let events = usage.into_iter().map(|(shard, usage)| (shard, usage.events)).collect();
-    let sample = SplitSample { at: Instant::now(), events };
+    let sample = SplitSample { at: Instant::now(), usage };
     let Some(shards) = demand.on_look(cluster, &router.peers.disks().all(), sample, options) else { return };
     tracing::info!(shards, nodes = cluster.reachable.len(), "the cluster needs more shards");
     if let Err(error) = decide(router, MetaOp::GrowShards { shards }).await {

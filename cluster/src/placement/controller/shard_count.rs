@@ -6,6 +6,8 @@
 //!
 //! The work of a shard is measured in events, not in the time of a thread: tasks move between threads, and a count is
 //! the same in the simulator.
+//!
+//! Size counts as the mean of all shards. No split divides a room, so the shard of a giant one would ask for more for ever.
 
 #[cfg(test)]
 mod tests;
@@ -19,6 +21,7 @@ use madang_rules::meta::NodeState;
 use super::majority::ClusterState;
 use crate::options::SplitOptions;
 use crate::peers::overview::AutomaticShards;
+use crate::peers::shard_usage::ShardUsage;
 use crate::placement::ring::ring_node::RingNode;
 use crate::placement::{ring, split_room};
 
@@ -26,17 +29,19 @@ use crate::placement::{ring, split_room};
 const AUTOMATIC_SHARDS_MAX: u16 = 256;
 /// So many nodes need only one shard, if each of them has a replica of it.
 const ONE_SHARD_NODES_MAX: u8 = 3;
+/// Size causes no split once there are so many shards for each node: each one makes sends dearer.
+const SHARDS_PER_NODE_FOR_SIZE: usize = 8;
 /// The longest time between two samples.
 const SAMPLE_EVERY: Duration = Duration::from_secs(5);
 /// The fewest samples that a wait is divided into.
 const SAMPLES_MIN: u32 = 4;
 
-/// How many events each shard has had until one moment.
+/// How large each shard is at one moment, and how many events it has had.
 #[derive(Debug)]
 pub(super) struct SplitSample {
     pub(super) at: Instant,
     /// By shard. One whose leader has not answered is absent.
-    pub(super) events: BTreeMap<u16, u64>,
+    pub(super) usage: BTreeMap<u16, ShardUsage>,
 }
 
 /// Since when the cluster needs more shards. This is not stored: a new leader of META starts to count again.
@@ -66,7 +71,8 @@ impl ShardDemand {
         let is_busy = self.last.as_ref().is_some_and(|last| has_busy_shard(last, &sample, options));
         let has_spare_core = usize::from(meta.shards) < cluster.reachable.len().saturating_mul(options.cores);
         let for_work = if is_busy && has_spare_core { doubled(meta.shards) } else { meta.shards };
-        let shards = cluster.shards_for_nodes().max(for_work);
+        let shards =
+            cluster.shards_for_nodes().max(for_work).max(cluster.shards_for_size(&sample.usage, options));
         let may_split = meta.has_automatic_shards
             && !meta.is_growing()
             && shards > meta.shards
@@ -80,9 +86,13 @@ impl ShardDemand {
 
 impl ClusterState {
     /// What operators are shown; `None`: the cluster does not choose its number of shards.
-    pub(crate) fn automatic_shards(&self, disks: &BTreeMap<u64, DiskSpace>) -> Option<AutomaticShards> {
+    pub(crate) fn automatic_shards(
+        &self,
+        disks: &BTreeMap<u64, DiskSpace>,
+        options: SplitOptions,
+    ) -> Option<AutomaticShards> {
         self.meta.has_automatic_shards.then(|| {
-            let needed_shards = self.shards_for_nodes();
+            let needed_shards = self.shards_for_nodes().max(self.shards_for_size(&BTreeMap::new(), options));
             let next = needed_shards.max(doubled(self.meta.shards));
             AutomaticShards { needed_shards, held_back_by: self.split_obstacle(next, disks) }
         })
@@ -95,6 +105,21 @@ impl ClusterState {
         let nodes: Vec<RingNode> =
             serving.map(|(id, row)| RingNode { id, weight: row.weight, zone: row.zone.clone() }).collect();
         shards_for(&nodes, self.meta.replication, self.meta.shards)
+    }
+
+    /// The same for the size of the rows. The smallest estimate of each shard counts: a node takes the leftovers of a split for
+    /// rows of the half that has stayed.
+    fn shards_for_size(&self, usage: &BTreeMap<u16, ShardUsage>, options: SplitOptions) -> u16 {
+        let size = |shard: u16| {
+            let held =
+                self.holdings.values().filter_map(|holdings| holdings.row_bytes.get(&(shard + 1)).copied());
+            held.chain(usage.get(&shard).map(|usage| usage.bytes)).min()
+        };
+        let shards = self.meta.shards;
+        let bytes = (0..shards).filter_map(size).fold(0, u64::saturating_add);
+        let is_large = options.bytes > 0 && bytes > options.bytes.saturating_mul(shards.into());
+        let has_few = usize::from(shards) < self.reachable.len() * SHARDS_PER_NODE_FOR_SIZE;
+        if is_large && has_few { doubled(shards) } else { shards }
     }
 
     /// Why the cluster must not begin to split into so many shards, in words.
@@ -153,8 +178,8 @@ fn doubled(shards: u16) -> u16 {
 
 fn has_busy_shard(before: &SplitSample, after: &SplitSample, options: SplitOptions) -> bool {
     let elapsed_ms = after.at.saturating_duration_since(before.at).as_millis();
-    let new = |(shard, events): (&u16, &u64)| events.checked_sub(*before.events.get(shard)?);
-    let most = after.events.iter().filter_map(new).max().unwrap_or(0);
+    let new = |(shard, usage): (&u16, &ShardUsage)| usage.events.checked_sub(before.usage.get(shard)?.events);
+    let most = after.usage.iter().filter_map(new).max().unwrap_or(0);
     let limit = u128::from(options.events_per_second) * elapsed_ms;
     limit > 0 && u128::from(most) * 1_000 >= limit
 }

@@ -78,7 +78,7 @@ fn a_cluster_that_splits_by_itself_says_what_comes_next_and_advises_nothing() {
         assert!(text.contains(&format!("\nsplits  automatic, {line}\n")), "{text}");
         assert!(overview.warnings().is_empty());
     };
-    check(2, None, 2, "when nodes join or a shard stays busy");
+    check(2, None, 2, "when nodes join or a shard stays busy or grows large");
     let waiting = "to 8 shards once these nodes have been up for raft.split_after_ms";
     check(8, None, 2, waiting);
     check(8, Some("node 3 is not up"), 2, &format!("{waiting}; held back: node 3 is not up"));

@@ -131,7 +131,7 @@ fn splits(overview: &Overview, automatic: &AutomaticShards) -> String {
     } else if *needed_shards > shards {
         format!("to {needed_shards} shards once these nodes have been up for raft.split_after_ms")
     } else {
-        "when nodes join or a shard stays busy".to_owned()
+        "when nodes join or a shard stays busy or grows large".to_owned()
     };
     let obstacle = held_back_by.as_ref().filter(|_| wanted <= shards);
     format!("automatic, {next}{}", obstacle.map(|why| format!("; held back: {why}")).unwrap_or_default())

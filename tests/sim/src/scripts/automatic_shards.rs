@@ -1,6 +1,8 @@
-//! Promise: a cluster has as many shards as its nodes and its load need, unless an operator has named a number.
+//! Promise: a cluster has as many shards as its nodes, its load and its size need, unless an operator has named a number.
 
 use madang_cluster::Overview;
+use madang_loadtest::accounts::patiently;
+use madang_loadtest::client::SendMessage;
 use madang_rules::meta::NodeState;
 use madang_tests::workload::Workload;
 use tokio::time::sleep;
@@ -13,6 +15,7 @@ scripts![
     one_node_grows_to_three_and_to_nine_with_no_command_and_each_leads_a_shard,
     a_node_that_joins_to_replace_another_causes_no_split,
     a_busy_shard_is_split_until_each_core_has_one,
+    a_large_shard_is_split_and_one_giant_room_causes_no_more_splits,
     a_number_of_shards_in_the_settings_stays,
     a_number_of_shards_that_an_operator_has_asked_for_stays,
 ];
@@ -65,6 +68,24 @@ fn a_busy_shard_is_split_until_each_core_has_one() -> Script {
         sleep(secs(10)).await;
         assert_eq!(cluster.slots().shards(), 2);
         cluster.assert_nothing_lost(chat).await;
+    })
+}
+
+fn a_large_shard_is_split_and_one_giant_room_causes_no_more_splits() -> Script {
+    let setup = Script::nodes(1).automatic_shards().set(SPLIT_AFTER, 1_000).set("raft.checkpoint_ms", 1_000);
+    setup.set("raft.split_bytes", 400_000).run(async |cluster| {
+        let [minji] = cluster.people(["minji"]).await;
+        let (room, http) = (cluster.room_of(&[&minji]).await, minji.http(&cluster.any().url()));
+        sleep(secs(5)).await;
+        assert_eq!(cluster.slots().shards(), 1);
+        // 720 KB, of which compression leaves 530 at least.
+        for cid in (0..45).map(|number| format!("m{number}")) {
+            let text: String = (0..16_000).map(|_| char::from(rand::random_range(b'A'..=b'z'))).collect();
+            let send = || http.send(SendMessage { room: &room, cid: &cid, text: &text, after: None });
+            patiently(secs(20), send).await.expect("an ack");
+        }
+        sleep(secs(15)).await;
+        assert_eq!(cluster.wait_until_whole().await.slots().shards(), 2);
     })
 }
 

@@ -7,7 +7,8 @@ use madang_rules::meta::{MetaRow, ShardGrowth};
 use super::*;
 use crate::test_meta::formed;
 
-const OPTIONS: SplitOptions = SplitOptions { after_ms: 600_000, events_per_second: 1_000, cores: 2 };
+const OPTIONS: SplitOptions =
+    SplitOptions { after_ms: 600_000, events_per_second: 1_000, bytes: 100, cores: 2 };
 
 /// So many nodes that are up, in a cluster that chooses its number of shards.
 fn cluster(nodes: u64, shards: u16) -> ClusterState {
@@ -28,12 +29,13 @@ struct Observer {
     options: SplitOptions,
     now: Instant,
     events: u64,
+    bytes: u64,
 }
 
 impl Observer {
     fn new() -> Self {
         let (demand, disks) = (ShardDemand::default(), BTreeMap::new());
-        Self { demand, disks, options: OPTIONS, now: Instant::now(), events: 0 }
+        Self { demand, disks, options: OPTIONS, now: Instant::now(), events: 0, bytes: 0 }
     }
 
     /// The first number that it asks for in so many minutes, in which shard 0 has so many events a second.
@@ -41,7 +43,10 @@ impl Observer {
         (0..minutes).find_map(|_| {
             self.now += Duration::from_secs(60);
             self.events += 60 * events_per_second;
-            let sample = SplitSample { at: self.now, events: [(0, self.events)].into() };
+            let sample = SplitSample {
+                at: self.now,
+                usage: [(0, ShardUsage { bytes: self.bytes, events: self.events })].into(),
+            };
             self.demand.on_look(cluster, &self.disks, sample, self.options)
         })
     }
@@ -105,7 +110,7 @@ fn nothing_is_split_while_something_is_in_the_way_and_operators_are_told_what() 
         change(&mut cluster);
         observer.disks.insert(2, DiskSpace { free_bytes: 1 << 29, total_bytes: 1 << 30, state: disk });
         assert_eq!(observer.watch(&cluster, 60, 9_000), None, "{why}");
-        let said = cluster.automatic_shards(&observer.disks).unwrap().held_back_by.unwrap();
+        let said = cluster.automatic_shards(&observer.disks, OPTIONS).unwrap().held_back_by.unwrap();
         assert!(said.contains(why), "{said}");
     };
     let enough = DiskState::Enough;
@@ -127,5 +132,26 @@ fn a_cluster_with_a_named_number_or_with_splits_under_way_asks_for_nothing() {
     named.meta.has_automatic_shards = false;
     growing.meta.growth = Some(ShardGrowth { first: 1, wanted: 8, is_splitting: false });
     assert_eq!([&named, &growing].map(|cluster| Observer::new().watch(cluster, 60, 9_000)), [None, None]);
-    assert_eq!(named.automatic_shards(&BTreeMap::new()), None);
+    assert_eq!(named.automatic_shards(&BTreeMap::new(), OPTIONS), None);
+}
+
+#[test]
+fn large_shards_are_doubled_but_not_for_ever_for_one_giant_room() {
+    let asked = |cluster: &ClusterState, bytes| Observer { bytes, ..Observer::new() }.watch(cluster, 60, 0);
+    assert_eq!([100, 101].map(|bytes| asked(&cluster(1, 1), bytes)), [None, Some(2)]);
+    assert_eq!([1, 2, 4].map(|shards| asked(&cluster(3, shards), 300)), [Some(2), Some(4), None]);
+    let huge =
+        [(1, 4), (1, 8), (3, 16), (3, 32)].map(|(nodes, shards)| asked(&cluster(nodes, shards), 1 << 50));
+    assert_eq!(huge, [Some(8), None, Some(32), None]);
+
+    let [mut named, mut mixed, mut moved, mut large] = [(); 4].map(|()| cluster(3, 1));
+    named.meta.has_automatic_shards = false;
+    mixed.meta.machine_version -= 1;
+    moved.holdings.entry(2).or_default().row_bytes = [(1, 90)].into();
+    assert_eq!([&named, &mixed, &moved].map(|cluster| asked(cluster, 300)), [None; 3]);
+    large.holdings.entry(2).or_default().row_bytes = [(1, 300)].into();
+    let shown = |bytes| {
+        large.automatic_shards(&BTreeMap::new(), SplitOptions { bytes, ..OPTIONS }).unwrap().needed_shards
+    };
+    assert_eq!([100, 0].map(shown), [2, 1]);
 }
