@@ -7,6 +7,7 @@ use madang_storage::StateStore;
 use tokio_util::sync::CancellationToken;
 
 use crate::error::ClusterError;
+use crate::jobs::{Job, Jobs};
 use crate::replication::groups::Groups;
 use crate::replication::raft::SharedRows;
 
@@ -22,7 +23,7 @@ pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
             tokio::time::sleep(LOOK_EVERY).await;
             let Some(groups) = groups.upgrade() else { return };
             if groups.slots().has_grown()
-                && let Err(error) = delete_all(groups.state()).await
+                && let Err(error) = delete_all(groups.state(), &groups.options().jobs).await
             {
                 tracing::debug!(%error, "rows of a shard that has left this node still take space");
             }
@@ -31,14 +32,18 @@ pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
     stop.run_until_cancelled(rounds).await;
 }
 
-async fn delete_all(store: &StateStore) -> Result<(), ClusterError> {
+async fn delete_all(store: &StateStore, jobs: &Jobs) -> Result<(), ClusterError> {
     for rows in SharedRows::leftovers(store)? {
-        let mut next = Some(Vec::new());
-        while let Some(from) = next {
+        let (run, mut total) = (jobs.start(Job::SplitCleanup), 0);
+        loop {
             let store = store.clone();
-            let deleted = madang_system::blocking(move || rows.delete_some(&store, from)).await;
-            next = deleted.map_err(|error| ClusterError::Unavailable { why: error.to_string() })??;
+            let step = madang_system::blocking(move || rows.delete_some(&store)).await;
+            let step = step.map_err(|error| ClusterError::Unavailable { why: error.to_string() })??;
+            run.count(step.bytes);
             tokio::time::sleep(PAUSE).await;
+            let Some(remaining) = step.remaining_bytes else { break };
+            total = remaining.max(total);
+            run.progress(total - remaining, total);
         }
     }
     Ok(())

@@ -4,12 +4,15 @@
 //! and then becomes this node's replica, or is dropped. *Leftovers* are shared rows that no replica on this node has any more.
 //! They are deleted one by one, since other shards' rows stand between them.
 
+use std::cell::Cell;
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::row::Row;
-use madang_storage::{Direction, KeyRange, ScanEnd, ScanLimit, StateBatch, StateStore, prefix_end};
+use madang_storage::{
+    Direction, KeyChoice, KeyRange, ScanEnd, ScanLimit, StateBatch, StateStore, prefix_end,
+};
 use serde::{Deserialize, Serialize};
 
 use super::row_layout::{KeyPrefix, META_SHARD, SharedRows, choose};
@@ -20,8 +23,20 @@ const OF_NODE: KeyPrefix = KeyPrefix { shard: META_SHARD - 1, generation: 0 };
 const SEEDS: u8 = 1;
 /// The table of [`SharedRows`] that are left over.
 const LEFTOVERS: u8 = 2;
-/// Rows that are deleted in one step.
-const DELETED_AT_ONCE: usize = 2_000;
+/// The table of the key from which leftovers are still to be deleted.
+const DELETED_UNTIL: u8 = 3;
+/// What is deleted in one step.
+const DELETED_AT_ONCE: ScanLimit = ScanLimit { items: 2_000, bytes: 1 << 20 };
+/// How many keys one step looks at, with those of other shards.
+const SEEN_AT_ONCE: usize = 4_000;
+
+/// What one step has done to leftovers.
+pub(crate) struct CleanupStep {
+    /// The size of the deleted rows.
+    pub(crate) bytes: u64,
+    /// An estimate of the bytes on the disk that are still to be gone through; `None`: the leftovers are gone.
+    pub(crate) remaining_bytes: Option<u64>,
+}
 
 /// A new shard as of its split.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,27 +83,35 @@ impl SharedRows {
         list(store, LEFTOVERS)
     }
 
-    /// Deletes some of these leftovers, from a key on. Returns where to go on; `None`: all are gone.
-    pub(crate) fn delete_some(
-        &self,
-        store: &StateStore,
-        from: Vec<u8>,
-    ) -> Result<Option<Vec<u8>>, StorageError> {
-        let prefix = self.prefix.bytes();
-        let range = KeyRange { to: prefix_end(&prefix), from: from.max(prefix) };
-        let filter = |key: &[u8]| choose(key, |slot| slot.is_some_and(|slot| self.slots.contains(slot)));
-        let limit = ScanLimit { items: DELETED_AT_ONCE, ..ScanLimit::NONE };
-        let (mut batch, mut last) = (StateBatch::default(), Vec::new());
-        let end = store.scan_where(&range, Direction::Ascending, limit, &filter, &mut |key, _| {
-            batch.delete(key);
-            key.clone_into(&mut last);
-            ControlFlow::Continue(())
-        })?;
+    /// Deletes the next of these leftovers, and records with that where to go on.
+    pub(crate) fn delete_some(&self, store: &StateStore) -> Result<CleanupStep, StorageError> {
+        let (prefix, position) = (self.prefix.bytes(), self.key_in(DELETED_UNTIL));
+        let range = KeyRange { to: prefix_end(&prefix), from: store.get(&position)?.unwrap_or(prefix) };
+        let choice = |key: &[u8]| choose(key, |slot| slot.is_some_and(|slot| self.slots.contains(slot)));
+        let seen = Cell::new(0);
+        let filter = |key: &[u8]| {
+            if seen.replace(seen.get() + 1) < SEEN_AT_ONCE { choice(key) } else { KeyChoice::Visit }
+        };
+        let (mut batch, mut next, mut bytes) = (StateBatch::default(), Vec::new(), 0);
+        let end =
+            store.scan_where(&range, Direction::Ascending, DELETED_AT_ONCE, &filter, &mut |key, value| {
+                next = [key, &[0]].concat();
+                if choice(key) != KeyChoice::Visit {
+                    return ControlFlow::Break(());
+                }
+                batch.delete(key);
+                bytes += (key.len() + value.len()) as u64;
+                ControlFlow::Continue(())
+            })?;
         if end == ScanEnd::Exhausted {
             batch.delete(&self.key_in(LEFTOVERS));
+            batch.delete(&position);
+        } else {
+            batch.put(&position, &next);
         }
         store.try_write(batch)?;
-        Ok((end != ScanEnd::Exhausted).then_some(last))
+        let rest = (end != ScanEnd::Exhausted).then_some(KeyRange { from: next, ..range });
+        Ok(CleanupStep { bytes, remaining_bytes: rest.map(|rest| store.approximate_bytes(&rest)) })
     }
 
     /// No two on a node have the same prefix and the same first slot.

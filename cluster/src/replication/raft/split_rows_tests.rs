@@ -7,18 +7,19 @@ use std::sync::Arc;
 
 use madang_model::GroupId;
 use madang_model::id::{ShardId, UserId};
+use madang_model::row::table;
 use madang_rules::command::{AccountOp, Command, Op};
 use madang_rules::ownership::slot_of_row;
 use madang_rules::slots::{SlotMap, SlotRange};
 use madang_rules::split::SplitOp;
 use madang_rules::strategies::commands;
-use madang_storage::{Direction, KeyRange, ScanLimit, StateOptions, StateStore};
+use madang_storage::{Direction, KeyRange, ScanLimit, StateBatch, StateOptions, StateStore};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::group_state::{GroupState, StoredRow};
 use super::snapshot_transfer_tests::Replica;
-use super::{ShardSeed, SharedRows};
+use super::{KeyPrefix, ShardSeed, SharedRows};
 
 const PARENT: GroupId = GroupId(1);
 const CHILD: GroupId = GroupId(2);
@@ -80,10 +81,7 @@ impl SplitNode {
     /// The rows of slots under the first prefix of the parent, once the leftovers are deleted.
     fn cleaned(&self) -> Vec<StoredRow> {
         for rows in SharedRows::leftovers(&self.store).unwrap() {
-            let mut next = Some(Vec::new());
-            while let Some(from) = next {
-                next = rows.delete_some(&self.store, from).unwrap();
-            }
+            while rows.delete_some(&self.store).unwrap().remaining_bytes.is_some() {}
         }
         assert_eq!(SharedRows::leftovers(&self.store).unwrap(), []);
         let mut rows = Vec::new();
@@ -145,4 +143,27 @@ async fn a_replica_that_was_removed_writes_nothing() {
     state.remove_all().unwrap();
     assert!(state.write(Default::default(), &applied, &Default::default(), &[]).is_err());
     assert_eq!(GroupState::open(node.store.clone(), PARENT).unwrap().applied().unwrap(), None);
+}
+
+#[test]
+fn the_cleanup_passes_the_rows_of_siblings_in_bounded_steps_and_goes_on_after_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let open = || StateStore::open(folder.path(), &StateOptions::default()).unwrap();
+    let left =
+        SharedRows { prefix: KeyPrefix { shard: 0, generation: 0 }, slots: SlotRange { from: 0, to: 16 } };
+    let users: Vec<String> = (0..10_000).map(|number| format!("user{number}")).collect();
+    let key = |user: &String| left.prefix.key(table::id::USER, user.as_bytes());
+    let mut batch = StateBatch::default();
+    users.iter().for_each(|user| batch.put(&key(user), b"row"));
+    left.leave(&mut batch).unwrap();
+    open().write(batch).unwrap();
+    assert_eq!(
+        [(); 3].map(|()| left.delete_some(&open()).unwrap().remaining_bytes.is_some()),
+        [true, true, false]
+    );
+    let store = open();
+    for user in &users {
+        let is_left = left.slots.contains(slot_of_row(table::id::USER, user.as_bytes()).unwrap());
+        assert_eq!(store.get(&key(user)).unwrap().is_none(), is_left);
+    }
 }
