@@ -17,6 +17,8 @@ pub(crate) mod known_meta;
 pub(crate) mod known_shards;
 pub(crate) mod leader_calls;
 pub(crate) mod metrics;
+pub(crate) mod new_files;
 pub(crate) mod raft;
+pub mod transfer_window;
 pub(crate) mod turns;
 pub(crate) mod write_sums;

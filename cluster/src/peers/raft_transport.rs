@@ -1,42 +1,43 @@
 //! Sends raft requests over the links. Snapshots use the bulk lane, at a limited rate, and entries the log lane.
 //! So heartbeats and votes wait behind neither.
 
-use std::num::NonZeroU32;
-use std::pin::Pin;
+use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
+use futures_util::future::BoxFuture;
 use madang_link::{Lane, PeerLinks};
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
-use parking_lot::RwLock;
+use parking_lot::Mutex;
 
 use super::message::number;
 use super::settings::PeerLimits;
-use crate::replication::raft::{PeerTransport, RaftCall, TransportAnswer, TransportError};
+use crate::jobs::{Job, Jobs};
+use crate::replication::raft::{PeerTransport, RaftCall, SnapshotLine, TransportAnswer, TransportError};
 
 /// The number of bytes before the request.
 const HEAD_BYTES: usize = 11;
-/// The unit in which the rate of snapshots is limited.
-const PACE_UNIT_BYTES: usize = 1024;
 
 /// Sends raft requests over the links.
 pub(crate) struct LinkTransport {
     links: PeerLinks,
     limits: Arc<PeerLimits>,
-    pace: RwLock<Arc<SnapshotPace>>,
+    jobs: Jobs,
+    bytes_per_second: AtomicU64,
+    lines: Mutex<BTreeMap<u64, Arc<SnapshotLine>>>,
 }
 
 impl LinkTransport {
-    pub(crate) fn new(links: PeerLinks, limits: Arc<PeerLimits>, bytes_per_second: u64) -> Self {
-        Self { links, limits, pace: RwLock::new(Arc::new(SnapshotPace::new(bytes_per_second))) }
+    pub(crate) fn new(links: PeerLinks, limits: Arc<PeerLimits>, jobs: Jobs, bytes_per_second: u64) -> Self {
+        Self { links, limits, jobs, bytes_per_second: bytes_per_second.into(), lines: Mutex::default() }
     }
 
     /// Sets how many bytes a second snapshots may take.
     pub(crate) fn set_pace(&self, bytes_per_second: u64) {
-        *self.pace.write() = Arc::new(SnapshotPace::new(bytes_per_second));
+        self.bytes_per_second.store(bytes_per_second, Ordering::Relaxed);
     }
 }
 
@@ -60,14 +61,24 @@ impl PeerTransport for LinkTransport {
         let _ = self.links.post(to.node(), lane(call), number::RAFT, envelope(group, call, to, &request));
     }
 
-    fn pace(&self, bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        let pace = Arc::clone(&self.pace.read());
-        Box::pin(async move {
-            for units in portions(bytes, pace.per_second) {
-                // Never more than the limiter lets through at once.
-                let _ = pace.limiter.until_n_ready(units).await;
-            }
-        })
+    fn pace(&self, bytes: usize, cost_min: usize) -> BoxFuture<'_, ()> {
+        let (bytes, cost) = (bytes as u64, bytes.max(cost_min).max(1) as u64);
+        let rate = self.bytes_per_second.load(Ordering::Relaxed).saturating_mul(bytes).div_ceil(cost);
+        Box::pin(self.jobs.pace(Job::SnapshotTransfer, bytes, rate))
+    }
+
+    fn line(&self, node: u64) -> Arc<SnapshotLine> {
+        let mut lines = self.lines.lock();
+        lines.retain(|_, line| Arc::strong_count(line) > 1);
+        Arc::clone(lines.entry(node).or_default())
+    }
+
+    fn jobs(&self) -> &Jobs {
+        &self.jobs
+    }
+
+    fn version_with(&self, node: u64) -> Option<u32> {
+        self.links.version_with(node)
     }
 
     fn patience(&self, node: u64) -> Option<Duration> {
@@ -82,31 +93,6 @@ fn lane(call: RaftCall) -> Lane {
         RaftCall::Append | RaftCall::Transfer => Lane::Log,
         RaftCall::Heartbeat | RaftCall::Vote | RaftCall::PreVote => Lane::Raft,
     }
-}
-
-/// How fast snapshots may be sent.
-struct SnapshotPace {
-    limiter: DefaultDirectRateLimiter,
-    /// In units of [`PACE_UNIT_BYTES`].
-    per_second: NonZeroU32,
-}
-
-impl SnapshotPace {
-    fn new(bytes_per_second: u64) -> Self {
-        let units = bytes_per_second / PACE_UNIT_BYTES as u64;
-        let per_second = NonZeroU32::new(u32::try_from(units).unwrap_or(u32::MAX)).unwrap_or(NonZeroU32::MIN);
-        Self { limiter: RateLimiter::direct(Quota::per_second(per_second)), per_second }
-    }
-}
-
-/// The units of a part, in portions that the limiter can let through at once: those of a second at most.
-fn portions(bytes: usize, per_second: NonZeroU32) -> impl Iterator<Item = NonZeroU32> {
-    let mut left = u32::try_from(bytes.div_ceil(PACE_UNIT_BYTES)).unwrap_or(u32::MAX);
-    std::iter::from_fn(move || {
-        let portion = NonZeroU32::new(left.min(per_second.get()))?;
-        left -= portion.get();
-        Some(portion)
-    })
 }
 
 /// The bytes of a request: `[group u16 BE][call u8][replica u64 BE][request]`.
@@ -147,17 +133,6 @@ mod tests {
         let to = ReplicaId::new(3, 7);
         let bytes = envelope(GroupId(0x0102), RaftCall::PreVote, to, b"raft");
         assert_eq!(bytes.as_ref(), b"\x01\x02\x03\0\0\0\0\0\x07\0\x03raft");
-    }
-
-    #[test]
-    fn a_part_larger_than_the_limit_of_a_second_waits_for_all_of_its_seconds() {
-        let portions = |bytes, per_second| {
-            let per_second = NonZeroU32::new(per_second).unwrap();
-            super::portions(bytes, per_second).map(NonZeroU32::get).collect::<Vec<_>>()
-        };
-        assert_eq!(portions(0, 4), [0_u32; 0]);
-        assert_eq!(portions(2_049, 4), [3]);
-        assert_eq!(portions(9 * PACE_UNIT_BYTES, 4), [4, 4, 1]);
     }
 
     proptest! {

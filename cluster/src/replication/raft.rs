@@ -3,10 +3,11 @@
 //!
 //! Reading order: `types.rs`, `runtime.rs` (timers of its tasks), `entry.rs` (encoding of entries),
 //! `row_layout.rs` and `split_rows.rs` (where rows are, also after a split),
-//! `group_state.rs` (a group's rows) with `activity_cache.rs`, `log.rs` (openraft's log on our log store),
+//! `group_state.rs` (a group's rows) with `activity_cache.rs` and `change_journal.rs`, `log.rs` (openraft's log on our log store),
 //! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
-//! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
-//! node), `wire.rs`, `network.rs` and `append_stream.rs` (requests to other nodes), `election_hold.rs` (on slow disks),
+//! events), `snapshot.rs`, `row_ranges.rs`, `staged_rows.rs` and `snapshot_transfer.rs` (receiving all rows),
+//! `snapshot_export.rs`, `snapshot_line.rs`, `snapshot_sender.rs` and `running_transfers.rs` (sending
+//! them), `wire.rs`, `network.rs` and `append_stream.rs` (requests to other nodes), `election_hold.rs` (on slow disks),
 //! `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `early_election.rs` (after a closed link),
 //! `quiescence.rs` (while nothing happens), `membership_change.rs`, `full_disk.rs`, `restored.rs` (begins with rows from a backup),
@@ -17,6 +18,7 @@ mod activity_cache;
 mod activity_cache_tests;
 mod append_stream;
 mod applied;
+mod change_journal;
 mod early_election;
 #[cfg(test)]
 mod early_election_tests;
@@ -47,15 +49,22 @@ mod quiescence;
 mod quiescence_tests;
 mod restored;
 mod row_layout;
+mod row_ranges;
 mod running_transfers;
 mod runtime;
 mod snapshot;
+mod snapshot_export;
+mod snapshot_line;
+mod snapshot_sender;
+#[cfg(test)]
+mod snapshot_sender_tests;
 mod snapshot_transfer;
 #[cfg(test)]
 mod snapshot_transfer_tests;
 mod split_rows;
 #[cfg(test)]
 mod split_rows_tests;
+mod staged_rows;
 mod state_machine;
 mod stopped;
 #[cfg(test)]
@@ -67,6 +76,7 @@ mod wire;
 
 pub(super) use append_stream::{EXTRA_AFTER, EXTRA_MAX};
 pub(crate) use applied::AppliedWatch;
+pub(crate) use change_journal::ChangeJournal;
 pub(crate) use group::{GroupParts, RaftGroup};
 pub(crate) use group_state::GroupState;
 pub(crate) use group_status::GroupProgress;
@@ -74,5 +84,6 @@ pub(crate) use membership_change::MembershipChange;
 pub(crate) use network::{PeerTransport, RaftAnswer as TransportAnswer, RaftCall, TransportError};
 pub(crate) use restored::RestoredGroup;
 pub(crate) use row_layout::{KeyPrefix, RowLayout, SharedRows, choose_within};
+pub(crate) use snapshot_line::SnapshotLine;
 pub(crate) use split_rows::ShardSeed;
 pub(crate) use stopped::StoppedReplica;

@@ -148,7 +148,8 @@ fn assemble(
     let shards = KnownShards::new(SlotMap::new(identity.shards).with_shards(row.shards));
     let settings: Arc<PeerLimits> = Arc::default();
     let pace = row.tunables.move_bytes_per_second;
-    let transport = Arc::new(LinkTransport::new(links.clone(), Arc::clone(&settings), pace));
+    let transport =
+        Arc::new(LinkTransport::new(links.clone(), Arc::clone(&settings), options.jobs.clone(), pace));
     let timeout = Duration::from_millis(options.command_timeout_ms);
     let peers = Arc::new(Peers::new(links, settings, shards.clone(), timeout));
     peers.set_region(identity.node, &options.peers.region);

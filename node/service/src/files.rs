@@ -12,7 +12,7 @@
 //! Guarantees: what [`ClusterFiles::complete`] answers is on stable storage on a majority, or in the bucket; a file
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
-//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `jobs`, `turns`, `window`,
+//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `jobs`, `turns`,
 //! `transfer`; `open_uploads`, `uploads`, `upload_writer`, `complete`, `pictures`, `copies`; `part_cache`, `fetches`,
 //! `reading`; `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`; `bucket`, `unnamed_objects`,
 //! `bucket_reconciler`.
@@ -41,13 +41,13 @@ mod turns;
 mod unnamed_objects;
 mod upload_writer;
 mod uploads;
-mod window;
 mod wire;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use madang_cluster::replication::transfer_window::PART_BYTES;
 use madang_cluster::{Cluster, FileCount, NodeFiles, ServiceId};
 use madang_model::id::FileId;
 use madang_model::row::FileHash;
@@ -81,10 +81,8 @@ const PARTS_AHEAD: usize = 128;
 /// Larger files are no pictures, as a rule. They are prepared in a place of their own, so that pictures need not wait
 /// until they are hashed.
 const PICTURE_BYTES_MAX: u64 = 32 << 20;
-/// How many files are fetched from other nodes at the same time.
+/// How many new files are fetched from other nodes at the same time.
 const COPIES_AT_ONCE: usize = 4;
-/// The size of one part, in bytes.
-const PART_BYTES: usize = 256 * 1024;
 
 /// The files of the cluster, as this node reaches them. Clones share everything.
 #[derive(Clone)]

@@ -3,12 +3,12 @@
 use madang_model::StorageError;
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::table::TableKey;
-use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, table};
+use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, StoredFile, table};
 use madang_rules::rows::FILES_KEY;
 
-use super::ShardReader;
 use super::local::{LocalReader, odd_key, text_id};
 use super::read_table::reads;
+use super::{ReadSource, ShardReader};
 use crate::error::ClusterError;
 
 /// A file of a room.
@@ -67,6 +67,13 @@ reads! {
 }
 
 impl ShardReader {
+    /// The files that rows have named since the last call for this shard, so a node must have only one caller. `None`: only
+    /// all rows can tell, as after a start, a split or a snapshot, or without a replica here.
+    pub fn take_new_files(&self) -> Option<Vec<StoredFile>> {
+        let ReadSource::Here(local) = &self.source else { return None };
+        local.state().new_files.take().filter(|_| local.check_rows_are_here().is_ok())
+    }
+
     /// A file of a room.
     pub async fn file(&self, room: &RoomId, file: &FileId) -> Result<Option<FileRow>, ClusterError> {
         Ok(self.file_as_list(room, file).await?.pop().map(|(_, _, row)| row))

@@ -65,7 +65,7 @@ pub(crate) struct RaftGroup {
     pub(super) applied: AppliedWatch,
     pub(super) announced: AnnouncedCommit,
     pub(super) hold: ElectionHold,
-    pub(super) receiving: Arc<Receiving>,
+    pub(super) receiving: Arc<tokio::sync::Mutex<Receiving>>,
     /// The term in which this node began to transfer leadership; 0: none. From then on another node may be
     /// elected at once, so the lease of that term is void.
     pub(super) transfer_term: Arc<AtomicU64>,
@@ -99,7 +99,7 @@ impl RaftGroup {
             supervisor,
         } = parts;
         let state = Arc::new(GroupState::open(state, id)?);
-        state.drop_staged();
+        let receiving = Receiving::open(&state);
         let applied = AppliedWatch::default();
         let feed_source = FeedSource::new(replica, feed, calls);
         let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
@@ -126,7 +126,7 @@ impl RaftGroup {
             applied,
             announced,
             hold,
-            receiving: Arc::default(),
+            receiving,
             transfer_term: Arc::default(),
             vote_delay: options.patience(),
             transport,
@@ -172,7 +172,8 @@ impl RaftGroup {
 
     /// Asks for pre-votes, if this replica has never voted: a group that is split off needs a leader at once.
     pub(crate) async fn elect_first_leader(&self) -> Result<(), ClusterError> {
-        if self.progress().term > 0 {
+        // Not from the metrics: they stand still while a slow disk stores the vote, and each call would begin another election.
+        if self.vote_now().await.is_none_or(|vote| vote.leader_id.term > 0) {
             return Ok(());
         }
         let has_others = self.members().voters.len() > 1;

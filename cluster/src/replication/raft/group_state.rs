@@ -1,5 +1,5 @@
 //! The state of one group in the node's shared state store: the keys of its rows, atomic writes of batches,
-//! and the export and replacement of all rows.
+//! and the replacement of all rows.
 //!
 //! A received snapshot is written under a new generation (`row_layout.rs`), and one atomic write switches to it. So a crash
 //! leaves either the old or the new state, never a mixture.
@@ -22,15 +22,19 @@ use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 
 use super::activity_cache::ActivityCache;
+use super::change_journal::ChangeJournal;
 use super::row_layout::{KeyPrefix, POINTER_GENERATION, RowLayout, SharedRows};
 use super::running_transfers::RunningTransfers;
 use super::split_rows::ShardSeed;
+use super::staged_rows::mark_key;
 use super::types::{LogId, StoredMembership};
+use crate::replication::new_files::NewFiles;
 use crate::replication::write_sums::{SumsByEntries, WriteSums};
 
 /// Key of [`Applied`] in [`table::SHARD`].
 const APPLIED_KEY: &[u8] = b"applied";
 /// An exported row: table and key, value.
+#[cfg(test)]
 pub(crate) type StoredRow = (Vec<u8>, Vec<u8>);
 
 /// The applied position in the log, and the group's membership at that position. Written together with the
@@ -70,14 +74,27 @@ pub(crate) struct GroupState {
     pub(super) transfers: Arc<RunningTransfers>,
     /// What was written since the replica was opened.
     pub(super) sums: Mutex<WriteSums>,
+    /// The keys that were written, for backups.
+    pub(crate) journal: ChangeJournal,
     /// How active the rooms of long lists are.
     pub(crate) activity: Mutex<ActivityCache>,
+    pub(crate) new_files: NewFiles,
 }
 
 impl GroupState {
     pub(crate) fn open(store: StateStore, group: GroupId) -> Result<Self, StorageError> {
-        let layout = RowLayout::load(group, |key| store.get(key))?;
+        Self::open_by(store, group, |store| RowLayout::load(group, |key| store.get(key)))
+    }
+
+    /// The same, with another way to find its layout.
+    pub(super) fn open_by(
+        store: StateStore,
+        group: GroupId,
+        find: impl FnOnce(&StateStore) -> Result<RowLayout, StorageError>,
+    ) -> Result<Self, StorageError> {
+        let layout = find(&store)?;
         Ok(Self {
+            journal: ChangeJournal::open(&store, group),
             store,
             group,
             layout: RwLock::new(layout),
@@ -87,12 +104,17 @@ impl GroupState {
             transfers: Arc::default(),
             sums: Mutex::default(),
             activity: Mutex::default(),
+            new_files: NewFiles::default(),
         })
     }
 
     /// The shard; `None`: META.
     pub(crate) fn shard(&self) -> Option<ShardId> {
         self.group.0.checked_sub(1).map(ShardId)
+    }
+
+    pub(super) fn group(&self) -> GroupId {
+        self.group
     }
 
     pub(crate) fn store(&self) -> &StateStore {
@@ -179,6 +201,8 @@ impl GroupState {
         }
         changes.push((self.key(table::id::SHARD, COUNTERS_KEY), Some(counters.encode()?)));
         changes.push((self.key(table::id::SHARD, APPLIED_KEY), Some(applied.encode()?)));
+        let files = NewFiles::named_by(&writes).filter(|_| splits.is_empty());
+        changes.extend(self.journal.record(self, applied, writes.keys()));
         let rooms = writes.keys().filter(|(table, _)| *table == table::id::ROOM);
         self.activity
             .lock()
@@ -190,11 +214,13 @@ impl GroupState {
         if written.is_ok() && !splits.is_empty() {
             *self.layout.write() = layout;
         }
+        self.new_files.add(files);
         written
     }
 
     /// Passes all rows of one snapshot to `take`, without the generation in their keys, until it returns
     /// false.
+    #[cfg(test)]
     pub(crate) fn export(&self, take: &mut dyn FnMut(StoredRow) -> bool) -> Result<(), StorageError> {
         let view = self.store.view();
         RowLayout::load(self.group, |key| view.get(key))?.scan_all(&view, &[], &mut |key, value| {
@@ -208,6 +234,7 @@ impl GroupState {
 
     /// Prepares a new generation for rows from another node. Answers its number.
     pub(crate) fn begin_stage(&self) -> Result<u32, StorageError> {
+        let _writing = self.writing.lock();
         let fresh = self.next_generation();
         let mut batch = StateBatch::default();
         // Deletes what an interrupted transfer may have left under this generation.
@@ -225,7 +252,7 @@ impl GroupState {
                 return Ok(());
             }
             let mut batch = StateBatch::default();
-            delete_prefix(&mut batch, &self.prefix_in(self.next_generation()).bytes());
+            delete_prefix(&mut batch, &self.next_prefix().bytes());
             self.store.try_write(batch)
         });
         if let Err(error) = dropped {
@@ -235,7 +262,7 @@ impl GroupState {
 
     /// Whether there are rows from another node that are not installed.
     pub(super) fn has_staged(&self) -> Result<bool, StorageError> {
-        let (range, mut found) = (KeyRange::prefix(&self.prefix_in(self.next_generation()).bytes()), false);
+        let (range, mut found) = (KeyRange::prefix(&self.next_prefix().bytes()), false);
         self.store.scan(&range, Direction::Ascending, ScanLimit::NONE, &mut |_, _| {
             found = true;
             ControlFlow::Break(())
@@ -248,6 +275,15 @@ impl GroupState {
         let mut batch = StateBatch::default();
         put_under(&mut batch, self.prefix_in(generation), &rows);
         self.store.write(batch)
+    }
+
+    /// Changes staged rows, unless their prefix has become, or is about to become, that of the replica's own.
+    pub(super) fn write_staged(&self, prefix: KeyPrefix, batch: StateBatch) -> Result<(), StorageError> {
+        let _writing = self.writing.lock();
+        if self.is_removed.load(Ordering::SeqCst) || prefix != self.next_prefix() {
+            return Err(StorageError::Closed);
+        }
+        self.store.try_write(batch)
     }
 
     /// The applied position of the rows staged under `generation`.
@@ -272,6 +308,7 @@ impl GroupState {
                 shared.leave(&mut batch)?;
             }
         }
+        batch.delete(&mark_key(self.prefix_in(generation)));
         self.replace(batch, RowLayout { own: self.prefix_in(generation), shared: None })?;
         drop(writing);
         // The log up to this position may already be purged, so the switch must be durable.
@@ -295,9 +332,15 @@ impl GroupState {
         self.switches.fetch_add(1, Ordering::SeqCst);
         self.activity.lock().begin_replacing();
         let written = self.store.write(batch).inspect(|()| *self.layout.write() = layout);
+        self.new_files.add(None);
         self.activity.lock().end_write();
         self.switches.fetch_add(1, Ordering::SeqCst);
         written
+    }
+
+    /// Where rows are staged.
+    pub(super) fn next_prefix(&self) -> KeyPrefix {
+        self.prefix_in(self.next_generation())
     }
 
     fn next_generation(&self) -> u32 {

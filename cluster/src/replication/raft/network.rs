@@ -28,11 +28,12 @@ use super::append_stream::{AppendAnswer, send_all};
 use super::election_hold::ElectionHold;
 use super::entry::{decode, encode, encode_append};
 use super::full_disk::WithheldNodes;
-use super::group_state::GroupState;
 use super::snapshot::SnapshotRows;
-use super::snapshot_transfer::{SnapshotPart, read_parts};
-use super::types::{SnapshotMeta, TypeConfig, Vote};
+use super::snapshot_line::SnapshotLine;
+use super::snapshot_sender::SnapshotSender;
+use super::types::{TypeConfig, Vote};
 use super::wire::{Candidacy, decode_appended};
+use crate::jobs::Jobs;
 
 /// The kind of a raft request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,10 +80,7 @@ pub(crate) struct TransportError {
     pub why: String,
 }
 
-/// How long one part of a snapshot transfer may take: the receiver writes it to disk, and flushes everything
-/// at the end.
-const PART_WITHIN: Duration = Duration::from_secs(60);
-/// How long a replica may take for any other request, which may wait for its disk. A dead node loses its link much sooner.
+/// How long a replica may take for a request, which may wait for its disk. A dead node loses its link much sooner.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
 /// The pending answer to a request.
@@ -105,7 +103,17 @@ pub(crate) trait PeerTransport: Send + Sync + 'static {
     fn post(&self, to: ReplicaId, group: GroupId, call: RaftCall, request: Bytes);
 
     /// Waits until `bytes` of a snapshot may be sent, so that transfers leave bandwidth for other traffic.
-    fn pace(&self, bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>>;
+    /// They take at least `cost_min` of the budget.
+    fn pace(&self, bytes: usize, cost_min: usize) -> BoxFuture<'_, ()>;
+
+    /// What the snapshots to a node share.
+    fn line(&self, node: u64) -> Arc<SnapshotLine>;
+
+    /// Where transfers report their progress.
+    fn jobs(&self) -> &Jobs;
+
+    /// The version of the protocol with a node; `None`: it is not linked.
+    fn version_with(&self, node: u64) -> Option<u32>;
 
     /// How long the replicas on `node` vote for no other node after hearing from a leader, at least. `None`:
     /// the node has not reported it since it was linked.
@@ -158,10 +166,10 @@ type AppendAnswers<'s> = BoxStream<'s, AppendAnswer>;
 
 /// A peer of one group.
 pub(super) struct RaftPeer {
-    transport: Arc<dyn PeerTransport>,
-    group: GroupId,
-    to: ReplicaId,
-    withheld: WithheldNodes,
+    pub(super) transport: Arc<dyn PeerTransport>,
+    pub(super) group: GroupId,
+    pub(super) to: ReplicaId,
+    pub(super) withheld: WithheldNodes,
     announced: AnnouncedCommit,
     hold: ElectionHold,
     appends_max: usize,
@@ -206,34 +214,6 @@ impl RaftPeer {
         let answer = self.transport.call(self.to, self.group, call, request, timeout).await;
         let answer = answer.map_err(|error| Unreachable::new(&error))?;
         decode("a peer's answer", &answer).map_err(|error: io::Error| Unreachable::new(&error))
-    }
-}
-
-impl RaftPeer {
-    /// Sends all rows in parts.
-    async fn copy(
-        &self,
-        state: Arc<GroupState>,
-        vote: Vote,
-        meta: SnapshotMeta,
-    ) -> Result<SnapshotResponse<TypeConfig>, Unreachable<TypeConfig>> {
-        self.withheld.check(self.to)?;
-        let copying = state.transfers.begin();
-        let mut parts = read_parts(state);
-        let (id, mut number) = (rand::random(), 0);
-        while let Some(rows) = parts.recv().await {
-            let rows = rows.map_err(|error| Unreachable::new(&error))?;
-            let bytes = rows.iter().map(|(key, value)| key.len() + value.len()).sum();
-            self.transport.pace(bytes).await;
-            let part =
-                encode(&SnapshotPart::Rows { id, number, rows }).map_err(|error| Unreachable::new(&error))?;
-            let taken = self.transport.call(self.to, self.group, RaftCall::Snapshot, part, PART_WITHIN).await;
-            taken.map_err(|error| Unreachable::new(&error))?;
-            copying.sent(bytes);
-            number += 1;
-        }
-        let end = SnapshotPart::End { id, parts: number, vote, meta };
-        self.call(RaftCall::Snapshot, &end, PART_WITHIN).await
     }
 }
 
@@ -301,8 +281,9 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         let SnapshotRows::Here(state) = snapshot.snapshot else {
             return Err(Unreachable::new(&io::Error::other("rows of another node are not sent on")).into());
         };
+        let sender = SnapshotSender::new(self, &state, vote, snapshot.meta);
         tokio::select! {
-            sent = self.copy(state, vote, snapshot.meta) => Ok(sent?),
+            sent = sender.send() => Ok(sent.map_err(|error| Unreachable::<TypeConfig>::new(&error))?),
             closed = cancel => Err(closed.into()),
         }
     }

@@ -21,10 +21,12 @@ struct RunningCopies {
     sent_bytes: u64,
     /// The total of bytes ever written to the node's log at the last purge of this group's log.
     let_go_at: u64,
+    /// How many purges there were.
+    purges: u64,
 }
 
-/// One running transfer; it ends when this is dropped.
-pub(super) struct RunningTransfer(Arc<RunningTransfers>);
+/// One running transfer; it ends when this is dropped. It knows the number of purges before it.
+pub(super) struct RunningTransfer(Arc<RunningTransfers>, u64);
 
 impl RunningTransfers {
     pub(super) fn begin(self: &Arc<Self>) -> RunningTransfer {
@@ -33,7 +35,7 @@ impl RunningTransfers {
             running.sent_bytes = 0;
         }
         running.count += 1;
-        RunningTransfer(Arc::clone(self))
+        RunningTransfer(Arc::clone(self), running.purges)
     }
 
     /// Whether the group's log must be kept; if not, it counts as purged now. `written`: the total of bytes
@@ -44,12 +46,18 @@ impl RunningTransfers {
         let needed = running.count > 0 && grown <= LOG_BYTES_MAX + running.sent_bytes;
         if !needed {
             running.let_go_at = written;
+            running.purges += 1;
         }
         needed
     }
 }
 
 impl RunningTransfer {
+    /// Whether the log was kept since it began.
+    pub(super) fn has_log(&self) -> bool {
+        self.0.0.lock().purges == self.1
+    }
+
     /// Adds bytes that the receiver has acknowledged.
     pub(super) fn sent(&self, bytes: usize) {
         self.0.0.lock().sent_bytes += bytes as u64;
@@ -87,7 +95,8 @@ mod tests {
         let kept = (1..=6).map(|turns| {
             let copying = copies.begin();
             copying.sent(5);
-            copies.need_log(turns * turn)
+            assert_eq!(copies.need_log(turns * turn), copying.has_log());
+            copying.has_log()
         });
         assert_eq!(kept.collect::<Vec<_>>(), [true, true, false, true, true, false]);
     }

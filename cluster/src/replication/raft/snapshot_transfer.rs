@@ -1,129 +1,187 @@
-//! Transfers a group's rows to a node that is too far behind for the log. The rows are sent in parts of
-//! limited size and at a limited rate. The receiver writes them under a new generation, and switches to it
-//! when all have arrived. Rows to which it does not switch are deleted.
+//! Transfers a group's rows to a node that is too far behind for the log: the messages, and what the receiver does. It
+//! writes the rows under a new generation (`staged_rows.rs`), and switches to it when all have arrived. Rows to which it does
+//! not switch are deleted. `snapshot_sender.rs` is the other end.
+//!
+//! Invariant: only the newest attempt changes or installs the staged rows, and no attempt outlives the receiver's process.
+//! So whatever an attempt has had acknowledged is still there when it ends.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use madang_model::StorageError;
 use madang_model::disk_space::DiskState;
+use openraft::raft::SnapshotResponse;
 use openraft::storage::Snapshot;
 use serde::{Deserialize, Serialize};
-use tokio::sync::{Mutex, mpsc};
+use tokio::sync::{Mutex, OwnedMutexGuard};
 use tokio::time::Instant;
 
 use super::entry::{decode, encode};
 use super::group::{RaftGroup, unavailable};
-use super::group_state::{GroupState, StoredRow};
+use super::group_state::GroupState;
+use super::row_ranges::RowRanges;
 use super::snapshot::SnapshotRows;
-use super::types::{SnapshotMeta, Vote};
+use super::staged_rows::{StagedExtent, StagedRows, mark_key};
+use super::types::{LogId, SnapshotMeta, TypeConfig, Vote};
 use crate::error::ClusterError;
 
-/// The most bytes of rows in one part; one row always fits.
-const PART_BYTES_MAX: usize = 256 * 1024;
-/// How many parts are read ahead of sending.
-const PARTS_AHEAD_MAX: usize = 2;
-/// After so long without a part, the sender has given up. At the slowest pace a part takes seconds.
-pub(super) const ABANDONED_AFTER: Duration = Duration::from_mins(5);
+/// For so long staged rows wait for a sender.
+pub(super) const ABANDONED_AFTER: Duration = Duration::from_hours(1);
 
 /// A message of the sender.
 #[derive(Serialize, Deserialize)]
 pub(super) enum SnapshotPart {
-    /// The next rows of transfer `id`. Part 0 begins the transfer.
+    /// From or to a release before format 13: the next rows of attempt `id`, in order. Part 0 begins it with no rows.
     #[serde(rename = "1")]
     Rows { id: u64, number: u64, rows: Vec<(Bytes, Bytes)> },
-    /// All `parts` were sent. `meta` is the snapshot's label from before the rows were read, so the rows may
-    /// be newer.
+    /// All rows were acknowledged. `parts` counts the [`Self::Rows`]. `meta` is the snapshot's label from before the rows were
+    /// read, so the rows may be newer.
     #[serde(rename = "2")]
     End { id: u64, parts: u64, vote: Vote, meta: SnapshotMeta },
+    /// Begins an attempt to send an export that has at least the entry `label`. The response is a [`TransferStart`].
+    #[serde(rename = "3")]
+    Begin { export: u64, vote: Vote, label: Option<LogId> },
+    /// Ranges of attempt `id`, in any order. All up to the key `confirmed` were acknowledged. The response has the indexes of
+    /// those whose sums differ.
+    #[serde(rename = "4")]
+    Ranges { id: u64, ranges: RowRanges, confirmed: Bytes, unflushed_bytes_max: u64 },
 }
 
-/// The incoming transfer, if any.
-#[derive(Default)]
-pub(super) struct Receiving(Mutex<Option<IncomingSnapshot>>);
+/// The response to [`SnapshotPart::Begin`].
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) enum TransferStart {
+    /// The id of the attempt, and what is here already.
+    #[serde(rename = "1")]
+    Wanted(u64, StagedExtent),
+    /// The replica has the entry, or knows a later leader.
+    #[serde(rename = "2")]
+    Unwanted(SnapshotResponse<TypeConfig>),
+}
+
+/// The incoming transfer of a group.
+pub(super) struct Receiving {
+    attempt: Option<IncomingSnapshot>,
+    /// Since when staged rows wait for the next message; `None`: there are none.
+    idle_since: Option<Instant>,
+}
 
 struct IncomingSnapshot {
     id: u64,
-    generation: u32,
-    /// The number of the next part.
+    staged: StagedRows,
+    /// The number of the next [`SnapshotPart::Rows`].
     next: u64,
-    last_part_at: Instant,
 }
 
-/// Reads all rows of a group as of one moment, in parts.
-pub(super) fn read_parts(state: Arc<GroupState>) -> mpsc::Receiver<io::Result<Vec<(Bytes, Bytes)>>> {
-    let (parts, receiver) = madang_system::blocking_channel(PARTS_AHEAD_MAX);
-    madang_system::blocking(move || {
-        let (mut part, mut bytes) = (Vec::new(), 0);
-        let read = state.export(&mut |(key, value): StoredRow| {
-            bytes += key.len() + value.len();
-            part.push((Bytes::from(key), Bytes::from(value)));
-            if bytes < PART_BYTES_MAX {
-                return true;
-            }
-            bytes = 0;
-            // If the receiver is dropped, the sender has given up.
-            parts.send(Ok(std::mem::take(&mut part)))
-        });
-        let last = read.map(|()| part).map_err(io::Error::other);
-        parts.send(last);
-    });
-    receiver
+impl Receiving {
+    /// Keeps what an earlier process has staged, if its sender can go on with it.
+    pub(super) fn open(state: &GroupState) -> Arc<Mutex<Self>> {
+        let has_mark = state.store().get(&mark_key(state.next_prefix())).is_ok_and(|mark| mark.is_some());
+        if !has_mark {
+            state.drop_staged();
+        }
+        Arc::new(Mutex::new(Self { attempt: None, idle_since: has_mark.then(Instant::now) }))
+    }
+
+    fn attempt(&mut self, id: u64, next: u64) -> Result<&mut IncomingSnapshot, ClusterError> {
+        let attempt = self.attempt.as_mut().filter(|attempt| attempt.id == id && attempt.next == next);
+        attempt.ok_or_else(|| unavailable("this part of a copy does not follow the last one"))
+    }
 }
 
 impl RaftGroup {
-    /// Handles a part. Parts must arrive in order; any other part is refused, and the sender starts again.
+    /// Handles a message of a sender. After an error that one begins another attempt.
     pub(super) async fn take(&self, request: &[u8]) -> Result<Bytes, ClusterError> {
         let part = decode("a part of a copy", request).map_err(unavailable)?;
-        let mut receiving = self.receiving.0.lock().await;
+        let mut receiving = Arc::clone(&self.receiving).lock_owned().await;
+        if self.lacks_room() && !matches!(part, SnapshotPart::End { .. }) {
+            self.drop_staged(&mut receiving).await;
+            return Err(unavailable("this node's disk is too full for a copy"));
+        }
+        let state = Arc::clone(self.state());
         match part {
+            SnapshotPart::Begin { export, vote, label } => {
+                // Consensus checks the vote, and ignores a snapshot without entries.
+                let nothing = Snapshot {
+                    meta: SnapshotMeta::default(),
+                    snapshot: SnapshotRows::Here(Arc::clone(&state)),
+                };
+                let response = self.raft.install_full_snapshot(vote, nothing).await.map_err(unavailable)?;
+                off_thread(receiving, move |receiving| {
+                    let start = if response.vote > vote || has_entry(&state, label)? {
+                        TransferStart::Unwanted(response)
+                    } else {
+                        let (id, staged) = (rand::random(), StagedRows::new(state, export));
+                        let attempt = receiving.attempt.insert(IncomingSnapshot { id, staged, next: 0 });
+                        TransferStart::Wanted(id, attempt.staged.extent()?)
+                    };
+                    encode(&start).map_err(unavailable)
+                })
+                .await
+            }
+            SnapshotPart::Ranges { id, ranges, confirmed, unflushed_bytes_max } => {
+                off_thread(receiving, move |receiving| {
+                    let staged = &mut receiving.attempt(id, 0)?.staged;
+                    let differing = staged.take(&ranges, confirmed)?;
+                    staged.flush_beyond(unflushed_bytes_max)?;
+                    encode(&differing).map_err(unavailable)
+                })
+                .await
+            }
             SnapshotPart::Rows { id, number, rows } => {
-                if number == 0 {
-                    let generation = self.begin().await?;
-                    *receiving =
-                        Some(IncomingSnapshot { id, generation, next: 0, last_part_at: Instant::now() });
-                }
-                // META is small, and without it the node would not hear that it may give shards away.
-                if self.state().shard().is_some() && self.state().store().disk().state() == DiskState::Full {
-                    return Err(unavailable("this node's disk is too full for a copy"));
-                }
-                let incoming = receiving.as_mut().filter(|incoming| incoming.id == id);
-                let incoming =
-                    incoming.filter(|incoming| incoming.next == number).ok_or_else(out_of_order)?;
-                let (state, generation) = (Arc::clone(self.state()), incoming.generation);
-                off_thread(move || state.stage(generation, rows)).await?;
-                incoming.next += 1;
-                incoming.last_part_at = Instant::now();
-                Ok(Bytes::new())
+                off_thread(receiving, move |receiving| {
+                    if number == 0 {
+                        state.begin_stage()?;
+                        let staged = StagedRows::new(Arc::clone(&state), id);
+                        receiving.attempt = Some(IncomingSnapshot { id, staged, next: 0 });
+                    }
+                    let attempt = receiving.attempt(id, number)?;
+                    state.stage(attempt.staged.generation(), rows)?;
+                    attempt.next += 1;
+                    Ok(Bytes::new())
+                })
+                .await
             }
             SnapshotPart::End { id, parts, vote, meta: _ } => {
-                let incoming = receiving.take_if(|incoming| incoming.id == id && incoming.next == parts);
-                let generation = incoming.ok_or_else(out_of_order)?.generation;
-                let answer = match self.label(generation, &vote) {
-                    Ok(meta) => {
-                        let snapshot = Snapshot { meta, snapshot: SnapshotRows::Staged(generation) };
-                        // After an error the switch may still be under way, so the rows stay.
-                        Ok(self.raft.install_full_snapshot(vote, snapshot).await.map_err(unavailable)?)
-                    }
-                    Err(error) => Err(error),
+                let generation = receiving.attempt(id, parts)?.staged.generation();
+                receiving.attempt = None;
+                let snapshot = Snapshot {
+                    meta: self.label(generation, &vote)?,
+                    snapshot: SnapshotRows::Staged(generation),
                 };
-                // Consensus ignores a copy that brings nothing new, and one of an earlier leader.
-                self.drop_staged().await;
-                encode(&answer?).map_err(unavailable)
+                // After an error the switch may still be under way, so the rows stay.
+                let idle_since = receiving.idle_since.take();
+                let response = self.raft.install_full_snapshot(vote, snapshot).await.map_err(unavailable)?;
+                if response.vote > vote {
+                    // The next leader can use them.
+                    receiving.idle_since = idle_since;
+                } else {
+                    // Consensus ignores a copy that brings nothing new.
+                    self.drop_staged(&mut receiving).await;
+                }
+                encode(&response).map_err(unavailable)
             }
         }
     }
 
-    /// Deletes the rows of a transfer whose sender has given up.
+    /// Deletes the rows of a transfer with which no sender goes on.
     pub(crate) async fn drop_abandoned_copy(&self, now: Instant) {
-        let Ok(mut receiving) = self.receiving.0.try_lock() else { return };
-        if receiving.take_if(|incoming| now >= incoming.last_part_at + ABANDONED_AFTER).is_some() {
-            self.drop_staged().await;
+        let Ok(mut receiving) = self.receiving.try_lock() else { return };
+        if receiving.idle_since.is_some_and(|since| now >= since + ABANDONED_AFTER || self.lacks_room()) {
+            self.drop_staged(&mut receiving).await;
         }
     }
 
-    async fn drop_staged(&self) {
+    /// META is small, and without it the node would not hear that it may give shards away.
+    fn lacks_room(&self) -> bool {
+        self.state().shard().is_some() && self.state().store().disk().state() == DiskState::Full
+    }
+
+    async fn drop_staged(&self, receiving: &mut Receiving) {
+        receiving.attempt = None;
+        if receiving.idle_since.take().is_none() {
+            return;
+        }
         let state = Arc::clone(self.state());
         // It logs its errors.
         let _ = madang_system::blocking(move || state.drop_staged()).await;
@@ -138,19 +196,25 @@ impl RaftGroup {
         let fits = last_log_id.is_some_and(|last| last.leader_id <= vote.leader_id);
         fits.then_some(SnapshotMeta { last_log_id, last_membership }).ok_or_else(unfit)
     }
-
-    async fn begin(&self) -> Result<u32, ClusterError> {
-        let state = Arc::clone(self.state());
-        off_thread(move || state.begin_stage()).await
-    }
 }
 
-async fn off_thread<T: Send + 'static>(
-    job: impl FnOnce() -> Result<T, madang_model::StorageError> + Send + 'static,
-) -> Result<T, ClusterError> {
-    Ok(madang_system::blocking(job).await.map_err(unavailable)??)
+/// Whether the rows have this entry, also after a crash.
+fn has_entry(state: &GroupState, entry: Option<LogId>) -> Result<bool, StorageError> {
+    Ok(state.durable_applied()?.is_some_and(|applied| applied.into_parts().0 >= entry))
 }
 
-fn out_of_order() -> ClusterError {
-    ClusterError::Unavailable { why: "this part of a copy does not follow the last one".to_owned() }
+/// The job holds the lock, so that no other attempt begins before it has ended.
+async fn off_thread(
+    mut receiving: OwnedMutexGuard<Receiving>,
+    job: impl FnOnce(&mut Receiving) -> Result<Bytes, ClusterError> + Send + 'static,
+) -> Result<Bytes, ClusterError> {
+    let now = Instant::now();
+    let job = move || {
+        let response = job(&mut receiving);
+        if receiving.attempt.is_some() {
+            receiving.idle_since = Some(now);
+        }
+        response
+    };
+    madang_system::blocking(job).await.map_err(unavailable)?
 }

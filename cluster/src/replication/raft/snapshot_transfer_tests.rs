@@ -1,5 +1,5 @@
 //! A replica that starts from a snapshot transfer behaves like its source, whatever commands come before and
-//! after. The tests use real stores and the production code that applies entries, reads rows in parts, stages
+//! after. The tests use real stores and the production code that applies entries, reads rows, stages
 //! them under a new generation and switches to it.
 
 use std::sync::Arc;
@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use bytes::Bytes;
 use futures_util::stream;
 use madang_model::GroupId;
-use madang_model::row::table;
 use madang_rules::command::{Command, CommandBatch};
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_rules::fault_switch::FaultSwitch;
@@ -27,13 +26,14 @@ use tokio::sync::broadcast;
 use tokio::time::Instant;
 
 use super::applied::AppliedWatch;
-use super::entry::{decode, encode};
+use super::entry::encode;
 use super::feed_source::FeedSource;
 use super::group_state::{GroupState, StoredRow};
 use super::membership_change::MembershipChange;
 use super::network::RaftCall;
 use super::snapshot::SnapshotRows;
-use super::snapshot_transfer::{ABANDONED_AFTER, SnapshotPart, read_parts};
+use super::snapshot_export::SnapshotExport;
+use super::snapshot_transfer::{ABANDONED_AFTER, SnapshotPart};
 use super::state_machine::GroupMachine;
 use super::test_network::{GROUP, LIMIT, Node, TestNetwork, open, three, write};
 use super::types::{EntryBatch, GroupEntry, LogId, SnapshotMeta};
@@ -84,17 +84,10 @@ impl Replica {
         told
     }
 
-    /// Installs a copy of another replica's rows, in the same parts as over the network.
+    /// Installs a copy of another replica's rows.
     pub(super) async fn install(&mut self, from: &Self) {
         let generation = self.state.begin_stage().unwrap();
-        let mut parts = read_parts(Arc::clone(&from.state));
-        let mut number = 0;
-        while let Some(rows) = parts.recv().await {
-            let sent = encode(&SnapshotPart::Rows { id: 1, number, rows: rows.unwrap() }).unwrap();
-            let SnapshotPart::Rows { rows, .. } = decode("a part", &sent).unwrap() else { unreachable!() };
-            self.state.stage(generation, rows).unwrap();
-            number += 1;
-        }
+        self.state.stage(generation, exported(&from.state).await).unwrap();
         self.machine
             .install_snapshot(&SnapshotMeta::default(), SnapshotRows::Staged(generation))
             .await
@@ -150,24 +143,9 @@ fn a_replica_that_begins_with_an_installed_copy_goes_on_alike() {
     tried.unwrap();
 }
 
-#[tokio::test]
-async fn a_large_copy_comes_in_several_parts() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = StateStore::open(dir.path(), &StateOptions::default()).unwrap();
-    let state = Arc::new(GroupState::open(store, GroupId(1)).unwrap());
-    let row = |n: u64| {
-        (
-            Bytes::from([&[table::id::ROOM_LOG], n.to_be_bytes().as_slice()].concat()),
-            Bytes::from(vec![7; 10_000]),
-        )
-    };
-    state.stage(state.layout().own.generation, (0..100).map(row).collect()).unwrap();
-    let mut parts = read_parts(Arc::clone(&state));
-    let mut sizes = Vec::new();
-    while let Some(rows) = parts.recv().await {
-        sizes.push(rows.unwrap().len());
-    }
-    assert_eq!((sizes.iter().sum::<usize>(), sizes.len()), (100, 4), "{sizes:?}");
+/// All rows, with the applied position.
+pub(super) async fn exported(state: &GroupState) -> Vec<(Bytes, Bytes)> {
+    SnapshotExport::of(state).read(Bytes::new(), usize::MAX).await.unwrap().rows
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -205,7 +183,7 @@ async fn who_receives_a_copy_has_no_hole_between_its_rows_and_its_log() {
     write(&leader.group).await;
 
     let vote = leader.group.raft.metrics().borrow_watched().vote;
-    let rows = read_parts(Arc::clone(leader.group.state())).recv().await.unwrap().unwrap();
+    let rows = exported(leader.group.state()).await;
     for part in
         [SnapshotPart::Rows { id: 1, number: 0, rows }, SnapshotPart::End { id: 1, parts: 1, vote, meta }]
     {
@@ -218,7 +196,7 @@ async fn who_receives_a_copy_has_no_hole_between_its_rows_and_its_log() {
 
 /// Sends the rows of one node to another, without the end of the transfer.
 async fn send_rows(from: &Node, to: &Node) {
-    let rows = read_parts(Arc::clone(from.group.state())).recv().await.unwrap().unwrap();
+    let rows = exported(from.group.state()).await;
     let part = encode(&SnapshotPart::Rows { id: 1, number: 0, rows }).unwrap();
     to.group.answer(RaftCall::Snapshot, &part).await.unwrap();
     assert!(to.group.state().has_staged().unwrap());

@@ -1,12 +1,12 @@
 //! For tests: replicas of one group in one process, and a network between them that can be cut.
 
 use std::collections::BTreeMap;
-use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use madang_model::GroupId;
 use madang_rules::command::{Command, CommandBatch, Op};
 use madang_rules::fault_switch::FaultSwitch;
@@ -22,6 +22,8 @@ use tokio::sync::{Notify, RwLock, broadcast};
 use super::group::{GroupParts, RaftGroup};
 use super::membership_change::MembershipChange;
 use super::network::{PeerTransport, RaftAnswer, RaftCall, TransportError};
+use super::snapshot_line::SnapshotLine;
+use crate::jobs::Jobs;
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_shards::KnownShards;
@@ -54,6 +56,7 @@ pub(super) struct TestNetwork {
     pub(super) held: AtomicUsize,
     /// How many appends were answered.
     pub(super) appends: AtomicUsize,
+    jobs: Jobs,
 }
 
 /// One node's access to the network.
@@ -95,12 +98,24 @@ impl PeerTransport for Wire {
         }
     }
 
-    fn pace(&self, _: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+    fn pace(&self, _: usize, _: usize) -> BoxFuture<'_, ()> {
         let wires = Arc::clone(&self.wires);
         Box::pin(async move {
             wires.copies.fetch_add(1, Ordering::SeqCst);
             drop(wires.road.read().await);
         })
+    }
+
+    fn line(&self, _: u64) -> Arc<SnapshotLine> {
+        Arc::default()
+    }
+
+    fn jobs(&self) -> &Jobs {
+        &self.wires.jobs
+    }
+
+    fn version_with(&self, _: u64) -> Option<u32> {
+        Some(madang_link::PROTOCOL_VERSION)
     }
 
     fn patience(&self, node: u64) -> Option<Duration> {

@@ -1,4 +1,4 @@
-//! Moves parts of files to and from other nodes, in pieces, as fast as the `window` of each node allows.
+//! Moves parts of files to and from other nodes, in pieces, as fast as the window of each node allows.
 //!
 //! Parts leave in the order in which they were begun. A piece counts until its response arrives, whether its caller is
 //! slow or has left.
@@ -12,6 +12,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::try_join_all;
 use madang_cluster::ClusterError;
+use madang_cluster::replication::transfer_window::TransferWindow;
 use madang_model::id::FileId;
 use madang_model::row::FileHash;
 use parking_lot::Mutex;
@@ -20,7 +21,6 @@ use tokio::time::Instant;
 
 use super::jobs::{FileFuture, detach};
 use super::nodes::decode;
-use super::window::TransferWindow;
 use super::wire::{FileReply, FileRequest};
 use super::{FilesError, FilesShared, PART_BYTES};
 

@@ -1,5 +1,5 @@
-//! Decides how many bytes of files may be under way to or from one node: enough to fill the line, and so few that other
-//! requests wait only briefly behind them. Pure.
+//! Decides how many bytes of files or of snapshots may be under way to or from one node: enough to fill the line, and so
+//! few that other requests wait only briefly behind them. Pure.
 //!
 //! A piece that leaves with `n` bytes under way and takes the time `t` shows a rate of `n / t`. The window is what crosses
 //! at that rate during the shortest such time plus [`QUEUE_DELAY`].
@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::PART_BYTES;
-
+/// The largest piece.
+pub const PART_BYTES: usize = 256 * 1024;
 /// For how long the pieces may wait in queues.
 const QUEUE_DELAY: Duration = Duration::from_millis(100);
 /// The smallest piece, and the smallest window.
@@ -30,7 +30,7 @@ const BASE_MAX: Duration = Duration::from_millis(700);
 
 /// The window of one node and direction.
 #[derive(Debug)]
-pub(super) struct TransferWindow {
+pub struct TransferWindow {
     bytes: usize,
     under_way: usize,
     /// The shortest round trip of a piece, and when it was measured.
@@ -45,7 +45,7 @@ pub(super) struct TransferWindow {
 
 /// A piece that is under way.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct SentPiece {
+pub struct SentPiece {
     bytes: usize,
     /// What was under way when it left, with itself.
     under_way: usize,
@@ -67,13 +67,13 @@ impl Default for TransferWindow {
 
 impl TransferWindow {
     /// Whether another piece may leave.
-    pub(super) fn is_open(&self, now: Instant) -> bool {
+    pub fn is_open(&self, now: Instant) -> bool {
         self.under_way == 0
             || (self.under_way < self.bytes && !self.is_base_in_doubt && !self.is_base_old(now))
     }
 
     /// The size of the next piece. Any that may measure the round trip is small, so that the line's rate adds little.
-    pub(super) fn piece_bytes(&self, now: Instant) -> usize {
+    pub fn piece_bytes(&self, now: Instant) -> usize {
         if self.base.is_none() || self.is_base_old(now) {
             return PIECE_BYTES_MIN;
         }
@@ -81,11 +81,11 @@ impl TransferWindow {
     }
 
     /// How many parts one transfer must have begun to fill the window.
-    pub(super) fn parts(&self) -> usize {
+    pub fn parts(&self) -> usize {
         self.bytes.div_ceil(PART_BYTES) + 1
     }
 
-    pub(super) fn on_sent(&mut self, bytes: usize, now: Instant) -> SentPiece {
+    pub fn on_sent(&mut self, bytes: usize, now: Instant) -> SentPiece {
         if self.under_way == 0 && self.is_base_old(now) {
             self.former_base = self.base.take().map_or(Duration::ZERO, |(base, _)| base);
         }
@@ -95,11 +95,11 @@ impl TransferWindow {
     }
 
     /// The piece has not crossed, so its time says nothing about the line.
-    pub(super) fn on_failed(&mut self, piece: SentPiece) {
+    pub fn on_failed(&mut self, piece: SentPiece) {
         self.under_way -= piece.bytes;
     }
 
-    pub(super) fn on_crossed(&mut self, piece: SentPiece, now: Instant) {
+    pub fn on_crossed(&mut self, piece: SentPiece, now: Instant) {
         self.under_way -= piece.bytes;
         let took = now - piece.at;
         if self.base.is_none() {
