@@ -18,7 +18,7 @@ use madang_model::row::{FileHash, StoredFile};
 
 use super::bucket::FilesInBucket;
 use super::named_files::NamedFiles;
-use super::reconciler::short;
+use super::reconciler::{pause_after, short};
 use super::unnamed_objects::{OBJECTS_MAX, UnnamedObjects};
 use super::{FilesError, FilesShared};
 
@@ -53,10 +53,10 @@ pub(super) async fn run_sweeper(files: Weak<FilesShared>) {
     loop {
         let Some(shared) = files.upgrade() else { return };
         let Some(from) = &shared.bucket else { return };
-        let wait = from.options.unnamed_for.max(EVERY_MIN);
-        if let Err(error) = shared.sweep(from, &mut unnamed).await {
-            tracing::info!(%error, "the store is compared with the rows later");
-        }
+        let swept = shared.sweep(from, &mut unnamed).await;
+        let files =
+            swept.inspect_err(|error| tracing::info!(%error, "the store is compared with the rows later"));
+        let wait = from.options.unnamed_for.max(EVERY_MIN).max(pause_after(files.unwrap_or(0)));
         drop(shared);
         tokio::time::sleep(wait).await;
     }
@@ -110,10 +110,11 @@ impl FilesShared {
         self.blocking(move |store| Ok(store.remove_older(&hash, local_for)?)).await
     }
 
-    async fn sweep(&self, from: &FilesInBucket, unnamed: &mut UnnamedObjects) -> Result<(), FilesError> {
+    /// Returns how many files the rows name.
+    async fn sweep(&self, from: &FilesInBucket, unnamed: &mut UnnamedObjects) -> Result<usize, FilesError> {
         if !self.cluster.slots().all().next().is_some_and(|first| self.cluster.leads(first)) {
             *unnamed = UnnamedObjects::default();
-            return Ok(());
+            return Ok(0);
         }
         // First the rows, then the bucket: what is uploaded in between counts as unnamed only for now.
         let (now, named) = (Instant::now(), self.named_files().await?);
@@ -134,7 +135,7 @@ impl FilesShared {
                 self.counters.removed.fetch_add(1, Ordering::Relaxed);
             }
         }
-        Ok(())
+        Ok(named.len())
     }
 
     /// The files that any room or user of the cluster names.

@@ -23,7 +23,7 @@ pub(super) struct MissingFiles {
 }
 
 /// The files of one shard, compared with the disk.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct CountedShard {
     /// The version of META at the beginning of the count; 0: the rows were not current.
     pub(super) version: u64,
@@ -49,6 +49,11 @@ impl MissingFiles {
         }
         let lacked = self.hashes();
         self.unfound.retain(|hash| lacked.contains(hash));
+    }
+
+    /// The last count of a shard.
+    pub(super) fn count_of(&self, shard: ShardId) -> Option<CountedShard> {
+        self.shards.get(&shard).cloned()
     }
 
     /// Begins to look for all files on these nodes. Returns each with a shard that names it, those last that were not

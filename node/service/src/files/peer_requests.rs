@@ -14,6 +14,9 @@ use super::turns::TurnSubject;
 use super::wire::{FileReply, FileRequest, UploadAbout};
 use super::{CompleteUpload, FilesError, FilesShared, PART_BYTES};
 
+/// A node that lacks more files says that it may lack any: their list might not fit into a response.
+const LISTED_MAX: usize = 10_000;
+
 /// Answers other nodes. The reference is weak, because the cluster holds this handler and the files hold the
 /// cluster.
 pub(super) struct FilesForPeers(pub(super) Weak<FilesShared>);
@@ -108,9 +111,11 @@ impl FilesShared {
             }
             FileRequest::Compared => {
                 let missing = self.missing.lock();
-                Ok(FileReply::Compared {
-                    version: missing.version,
-                    missing: missing.hashes().into_iter().collect(),
+                let hashes = missing.hashes();
+                Ok(if hashes.len() <= LISTED_MAX {
+                    FileReply::Compared { version: missing.version, missing: hashes.into_iter().collect() }
+                } else {
+                    FileReply::Compared { version: 0, missing: Vec::new() }
                 })
             }
         }

@@ -1,19 +1,22 @@
 //! Keeps this node's files in step with the rows that it holds: fetches what is missing, such as after a shard has
 //! moved here or the disk was replaced, and removes what neither a room nor a user names.
 //!
-//! Counting and copying run side by side, so the count follows the shards however long the copies take.
+//! Counting and copying run side by side, so the count follows the shards however long the copies take. Most rounds
+//! look only at what is new or missing. A *full* round reads all rows and the whole folder, and is the rarer the more files there
+//! are. Only it finds files that have vanished or are no longer named.
 //!
 //! A file is removed only after every look for an hour has found that no row names it and no other node lacks it: a
 //! row may be about to name it, or its shard has just moved away. A look counts only if all rows that it read were
 //! current, and all other nodes have compared their own files since the shards last moved.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::{ClusterError, Freshness, ShardReader};
+use futures_util::{StreamExt, stream};
+use madang_cluster::{ClusterError, Freshness, Job, ShardReader};
 use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile};
 use madang_rules::slots::SlotMap;
@@ -36,6 +39,32 @@ const UNCOUNTED_EVERY: Duration = Duration::from_secs(4);
 pub const REMOVED_AFTER: Duration = Duration::from_secs(3600);
 /// Uploads to which nothing was added for so long are removed.
 const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
+/// The pause between two full rounds, for each file.
+const PAUSE_PER_FILE: Duration = Duration::from_millis(1);
+/// How many missing files are fetched at the same time.
+const FETCHED_AT_ONCE: usize = 8;
+
+/// What one round leaves for the next.
+#[derive(Default)]
+struct RoundMemory {
+    /// Until then no round is full.
+    full_at: Option<Instant>,
+    /// The shards whose counts lack only their new files.
+    followed: BTreeSet<ShardId>,
+}
+
+/// The files of the shards whose rows a round has read.
+#[derive(Default)]
+struct NeededFiles {
+    hashes: HashSet<u64>,
+    /// How often rows name one.
+    named: usize,
+}
+
+/// How long to wait at least, after so many files were looked at, until all are looked at again.
+pub(super) fn pause_after(files: usize) -> Duration {
+    PAUSE_PER_FILE.saturating_mul(u32::try_from(files).unwrap_or(u32::MAX))
+}
 
 /// Runs until nobody else uses the files.
 pub(super) async fn run(files: Weak<FilesShared>) {
@@ -54,14 +83,14 @@ pub(super) async fn run(files: Weak<FilesShared>) {
 }
 
 async fn count_always(files: &Weak<FilesShared>, counted: &Notify) {
-    let mut wait = SOON;
+    let (mut wait, mut memory) = (SOON, RoundMemory::default());
     loop {
         let Some(shared) = files.upgrade() else { return };
         // Taken before the round, which may miss what changes while it runs.
         let (mut meta, mut peers) = (shared.cluster.meta(), shared.cluster.peers());
         meta.mark_unchanged();
         peers.mark_unchanged();
-        if let Err(error) = shared.round(counted).await {
+        if let Err(error) = shared.round(counted, &mut memory).await {
             tracing::debug!(%error, "the files of this node are compared later");
         }
         let wait_max = if shared.missing.lock().version == 0 { UNCOUNTED_EVERY } else { EVERY };
@@ -88,15 +117,25 @@ impl FilesShared {
         slots.all().filter(is_held).collect()
     }
 
-    async fn round(self: &Arc<Self>, counted: &Notify) -> Result<(), FilesError> {
+    async fn round(self: &Arc<Self>, counted: &Notify, memory: &mut RoundMemory) -> Result<(), FilesError> {
         let (read_at, version) = (Instant::now(), self.cluster.meta().borrow().version);
         let slots = self.cluster.slots();
         let held = self.held_shards(slots);
         // All at once, so that their barriers share messages.
         let readers = join_all(held.iter().map(|shard| self.cluster.reader(*shard))).await;
-        let (mut needed, mut counts) = (HashSet::new(), Vec::new());
+        let (mut needed, mut counts) = (NeededFiles::default(), Vec::new());
+        let is_full = memory.full_at.is_none_or(|at| read_at >= at);
+        let followed = std::mem::take(&mut memory.followed);
         for (shard, reader) in held.into_iter().zip(readers) {
-            let count = self.count(reader, (slots, version), &mut needed).await;
+            let known = if is_full || !followed.contains(&shard) {
+                None
+            } else {
+                self.missing.lock().count_of(shard)
+            };
+            // Without a reader, the new files stay where they are.
+            let is_untouched = reader.is_err() && followed.contains(&shard);
+            let count = self.count(reader, (slots, version), known, &mut needed).await;
+            memory.followed.extend((count.is_ok() || is_untouched).then_some(shard));
             let count =
                 count.inspect_err(|error| tracing::debug!(%shard, %error, "its files are counted later"));
             counts.push((shard, count.ok()));
@@ -105,40 +144,63 @@ impl FilesShared {
             let mut missing = self.missing.lock();
             missing.on_count(version, counts);
             // Some of them may be needed now.
-            missing.unneeded_bytes = 0;
+            if is_full || needed.named > 0 {
+                missing.unneeded_bytes = 0;
+            }
             missing.version > 0
         };
+        if is_full {
+            memory.full_at = Some(Instant::now() + pause_after(needed.named));
+        }
         counted.notify_one();
         self.remove_old_uploads().await?;
-        if is_current { self.remove_unneeded(needed, read_at).await } else { Ok(()) }
+        if is_current && is_full { self.remove_unneeded(needed.hashes, read_at).await } else { Ok(()) }
     }
 
-    /// Compares the files that a shard names with the disk, and adds them to `needed`.
+    /// Compares the files that a shard names with the disk, and adds them to `needed`. If the `known` count can be
+    /// brought up to date instead, it adds none.
     async fn count(
         &self,
         reader: Result<ShardReader, ClusterError>,
         (slots, version): (SlotMap, u64),
-        needed: &mut HashSet<u64>,
+        known: Option<CountedShard>,
+        needed: &mut NeededFiles,
     ) -> Result<CountedShard, FilesError> {
         let reader = reader?;
         let version = if reader.freshness() == Freshness::Current { version } else { 0 };
+        // Before the rows are read. A split that is not applied here yet takes no files out of the list, and one that is ends it.
+        if let (Some(new), Some(known)) = (reader.take_new_files(), known) {
+            let lacked = known.lacked.into_iter().map(|(hash, bytes)| StoredFile { hash, bytes });
+            let lacked = self.lacking(lacked.chain(new).collect()).await?;
+            return Ok(CountedShard { version, bytes: known.bytes, lacked });
+        }
         let mut count = CountedShard { version, ..CountedShard::default() };
         let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
         // Many rows may name one file.
         let mut seen = HashSet::new();
         while let Some(mut stored) = named.next().await? {
+            needed.named += stored.len();
             stored.retain(|stored| seen.insert(stored.hash));
             if stored.is_empty() {
                 continue;
             }
-            needed.extend(stored.iter().map(|stored| short(&stored.hash)));
+            needed.hashes.extend(stored.iter().map(|stored| short(&stored.hash)));
             count.bytes += stored.iter().map(|stored| stored.bytes).sum::<u64>();
-            let lacking = self.blocking(move |store| {
-                Ok(stored.into_iter().filter(|stored| !store.has(&stored.hash)).collect::<Vec<_>>())
-            });
-            count.lacked.extend(lacking.await?.into_iter().map(|stored| (stored.hash, stored.bytes)));
+            count.lacked.extend(self.lacking(stored).await?);
         }
         Ok(count)
+    }
+
+    /// The size of each of these files that is not on the disk.
+    async fn lacking(&self, files: Vec<StoredFile>) -> Result<BTreeMap<FileHash, u64>, FilesError> {
+        self.blocking(move |store| {
+            Ok(files
+                .into_iter()
+                .filter(|file| !store.has(&file.hash))
+                .map(|file| (file.hash, file.bytes))
+                .collect())
+        })
+        .await
     }
 
     /// Removes uploads that nobody continues.
@@ -151,16 +213,25 @@ impl FilesShared {
         let mut nodes = self.cluster.peers().borrow().clone();
         nodes.insert(self.cluster.node_id());
         let wanted = self.missing.lock().begin_search(nodes.clone());
-        let mut is_out_of_room = false;
-        for (stored, shard) in wanted {
+        let (mut done, total) = (0, wanted.iter().map(|(stored, _)| stored.bytes).sum());
+        let run = (!wanted.is_empty()).then(|| self.cluster.jobs().start(Job::FileCopy));
+        let (mut is_out_of_room, nodes) = (false, &nodes);
+        let fetch = move |(stored, shard): (StoredFile, ShardId)| async move {
             // Its shard may have moved on, or its message was deleted.
             if !self.missing.lock().lacks(shard, &stored.hash) {
-                continue;
+                return (stored, None);
             }
             let holders = self.holders_of(shard).0;
             let mut from: Vec<u64> = nodes.iter().copied().collect();
             from.sort_by_key(|node| holders.iter().position(|holder| holder == node).unwrap_or(usize::MAX));
-            match self.fetch_if_missing(stored, &from).await {
+            (stored, Some(self.fetch_if_missing(stored, &from).await))
+        };
+        let mut fetches = stream::iter(wanted).map(fetch).buffer_unordered(FETCHED_AT_ONCE).boxed();
+        while let Some((stored, fetched)) = fetches.next().await {
+            done += stored.bytes;
+            run.iter().for_each(|run| run.progress(done, total));
+            let Some(fetched) = fetched else { continue };
+            match fetched {
                 Ok(true) => self.missing.lock().on_stored(&stored.hash),
                 Ok(false) => {
                     tracing::debug!(hash = %stored.hash, "no node that can be reached has a missing file");
