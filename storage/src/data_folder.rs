@@ -5,12 +5,14 @@ use std::path::Path;
 
 use madang_model::StorageError;
 
+use crate::flipped_bits::check_manifest;
 use crate::log::{LogOptions, LogStore, was_purged};
 use crate::rocks::StoreFiles;
 use crate::state::{StateOptions, StateStore};
 
 const IF_BROKEN: &str = "If the folder is a copy, copy it again with all its files. Otherwise, with other nodes: \
-    remove `log`, `state` and `search` from it and start again. Without any: restore a backup";
+    remove `log`, `state` and `search` from it and start again. Without any: restore a backup, or save what \
+    is left with `madang recover`";
 const IF_FULL: &str =
     "Make room on the disk, or enlarge it, and start again. Remove nothing in `log` or `state`";
 
@@ -37,6 +39,7 @@ pub fn open_data_folder(
 }
 
 fn check(log: &Path, state: &Path, options: &LogOptions) -> Result<(), StorageError> {
+    [log, state].into_iter().try_for_each(check_manifest)?;
     let (missing, there) = match (StoreFiles::of(log)?.is_store(), StoreFiles::of(state)?.is_store()) {
         // The log is created first.
         (false, true) => (log, state),

@@ -24,7 +24,7 @@
 //!
 //! Never here: clocks, retries of a sync, half-applied batches, types of RocksDB in a public signature.
 //!
-//! Reading order: `fence`, `rocks`, `space`, then `log`, `state`, `data_folder`, `stopped_folder`, `files`.
+//! Reading order: `fence`, `rocks`, `space`, then `log`, `state`, `flipped_bits`, `data_folder`, `stopped_folder`, `files`.
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
@@ -38,17 +38,19 @@ mod log;
 mod state;
 
 mod data_folder;
+mod flipped_bits;
 mod stopped_folder;
 
 pub use data_folder::open_data_folder;
 pub use files::{CompleteFile, FileStore, PartialUpload};
+pub use flipped_bits::correct_flipped_bits;
 #[doc(hidden)]
 pub use log::fuzz as log_fuzz;
 pub use log::{
     LogBatch, LogBounds, LogEntry, LogMetrics, LogOptions, LogStore, LogWriter, OnDurable, Sync, SyncTimes,
 };
 pub use memory::{MemoryLimits, SharedMemory};
-pub use rocks::passes_with_space;
+pub use rocks::{is_damage, passes_with_space};
 pub use space::{DataDisk, SpaceSettings};
 pub use state::{
     CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader, RoomPage,

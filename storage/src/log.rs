@@ -29,7 +29,7 @@ mod load;
 mod metrics;
 mod store;
 mod torn_end;
-mod wal;
+pub(crate) mod wal;
 mod writer;
 
 #[cfg(test)]

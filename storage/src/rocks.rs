@@ -1,6 +1,7 @@
 //! Shared use of RocksDB by both stores: options, opening, and the translation of its errors. No type of
 //! RocksDB is visible outside this crate.
 
+mod checksums;
 mod exit;
 mod failure;
 mod format;
@@ -8,9 +9,12 @@ mod heap;
 mod open;
 mod options;
 
-pub(crate) use failure::failure;
-pub use failure::passes_with_space;
+pub(crate) use checksums::{
+    FOOTER_BYTES, TRAILER_BYTES, correct_bit, is_sound_block, is_sound_footer, listed_blocks, metaindex_block,
+};
+pub(crate) use failure::{blamed_block, failure, table_number};
+pub use failure::{is_damage, passes_with_space};
 pub(crate) use format::{check_format, raise_format};
 pub(crate) use heap::trim_heap;
-pub(crate) use open::{StoreFiles, open, open_read_only};
-pub(crate) use options::{base_options, remember_places};
+pub(crate) use open::{StoreFiles, lock, open, open_read_only};
+pub(crate) use options::{OPEN_FILES, base_options, remember_places};

@@ -9,7 +9,8 @@
 //!
 //! Not here: the meaning of rows (see `row`), retention, merging.
 //!
-//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `damage`, `disk_check`, `store`, `room_log`.
+//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `damage`, `table_set`,
+//! `disk_check`, `store`, `room_log`.
 
 mod options;
 
@@ -22,6 +23,7 @@ mod waiting;
 
 mod damage;
 mod disk_check;
+mod table_set;
 
 mod store;
 
@@ -42,4 +44,5 @@ pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
 pub use row_counts::RowCounts;
 pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 pub use store::{StateStore, StateView};
+pub(crate) use table_set::TableSet;
 pub use waiting::RowChange;

@@ -1,4 +1,4 @@
-//! Reads all rows of this node from the disk, shard after shard, at a limited rate and again after a stated time: rows
+//! Reads all rows of this node from the disk, file after file, at a limited rate and again after a stated time: rows
 //! that nobody asks for would rot unseen, until the good copies have rotted too.
 
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -7,17 +7,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::StorageError;
-use madang_storage::{CheckProgress, DiskCheck, LogStore, StateStore};
+use madang_storage::{CheckProgress, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
+use crate::jobs::{Job, Jobs};
 use crate::router::ClusterRouter;
 
 /// The name under which the begin of the last complete check is saved beside the log, in milliseconds since 1970.
 const CHECKED: &str = "checked";
-/// How many steps a check makes in a second.
-const STEPS_PER_SECOND: u32 = 4;
+/// The name under which an unfinished check is saved: when it began, then its position. Empty: there is none.
+const CHECKING: &str = "checking";
+/// How many steps a check makes in a second, after which it saves its position.
+const STEPS_PER_SECOND: u64 = 4;
 /// The longest time until a node looks again whether a check is due.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
 
@@ -64,7 +67,8 @@ struct CheckParts {
     log: LogStore,
     state: StateStore,
     every_ms: u64,
-    bytes_per_second: usize,
+    bytes_per_second: u64,
+    jobs: Jobs,
 }
 
 impl CheckParts {
@@ -74,7 +78,8 @@ impl CheckParts {
             log: groups.log().clone(),
             state: groups.state().clone(),
             every_ms: options.every_ms,
-            bytes_per_second: options.bytes_per_second,
+            bytes_per_second: options.bytes_per_second as u64,
+            jobs: groups.options().jobs.clone(),
         }
     }
 
@@ -90,31 +95,40 @@ impl CheckParts {
         if !due_in.is_zero() {
             return Ok(due_in.min(LOOK_EVERY));
         }
-        self.check().await?;
-        checks.begun_ms.store(self.save(now_ms), Ordering::Relaxed);
-        tracing::debug!(took_ms = wall_ms().saturating_sub(now_ms), "all rows on the disk are sound");
+        let begun_ms = self.check(now_ms).await?;
+        checks.begun_ms.store(self.save(begun_ms), Ordering::Relaxed);
+        tracing::debug!(took_ms = wall_ms().saturating_sub(begun_ms), "all rows on the disk are sound");
         Ok(Duration::ZERO)
     }
 
-    async fn check(&self) -> Result<(), ClusterError> {
-        let (state, pause) = (self.state.clone(), Duration::from_secs(1) / STEPS_PER_SECOND);
-        let step_bytes = self.bytes_per_second / STEPS_PER_SECOND as usize;
-        let mut check = off_thread(move || state.check()).await?;
+    /// Completes the check that is saved, or else a new one. Answers when it began.
+    async fn check(&self, now_ms: u64) -> Result<u64, ClusterError> {
+        let saved = self.log.read_meta(CHECKING)?.unwrap_or_default();
+        let saved = saved
+            .split_first_chunk()
+            .map(|(begun, position)| (u64::from_be_bytes(*begun), position.to_vec()));
+        let (begun_ms, position) = saved.unwrap_or((now_ms, Vec::new()));
+        let (state, step_bytes) = (self.state.clone(), self.bytes_per_second.div_ceil(STEPS_PER_SECOND));
+        let (mut check, run) =
+            (off_thread(move || state.check(&position)).await?, self.jobs.start(Job::DiskCheck));
         loop {
-            let read = move || {
-                let mut check: DiskCheck = check;
-                check.advance(step_bytes).map(|progress| (check, progress))
-            };
-            let (same, progress) = off_thread(read).await?;
-            if progress == CheckProgress::Complete {
-                let remove_files = move || {
-                    drop(same);
-                    Ok(())
-                };
-                return off_thread(remove_files).await;
+            for _ in 0..STEPS_PER_SECOND {
+                let step;
+                (step, check) = off_thread(move || Ok((check.advance(step_bytes)?, check))).await?;
+                let (done, total) = check.progress();
+                run.progress(done, total);
+                let (CheckProgress::More(bytes) | CheckProgress::Complete(bytes)) = step;
+                run.pace(bytes, self.bytes_per_second).await;
+                if step == CheckProgress::Complete(bytes) {
+                    self.log.put_meta(CHECKING, Bytes::new(), Box::new(drop));
+                    return Ok(begun_ms.min(now_ms));
+                }
             }
-            check = same;
-            tokio::time::sleep(pause).await;
+            self.log.put_meta(
+                CHECKING,
+                [begun_ms.to_be_bytes().to_vec(), check.position()].concat().into(),
+                Box::new(drop),
+            );
         }
     }
 

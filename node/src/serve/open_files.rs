@@ -14,6 +14,8 @@ const RESERVED: usize = 1_400;
 const FOR_HTTP: usize = 400;
 /// The push webhook gets one of so many open files at most.
 const PUSH_SHARE: usize = 8;
+/// An open table keeps about a quarter of this in the cache: the top of its index and of its filter.
+const CACHE_BYTES_PER_TABLE: usize = 64 << 10;
 
 /// The limits of client sockets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,6 +55,21 @@ impl SocketLimits {
             connections_max,
         }
     }
+}
+
+/// How many files the state may keep open: those that are `reserved` for it, and half of those that nobody needs, as far as
+/// the cache allows it.
+pub(super) fn for_state(config: &Config, reserved: u16) -> u16 {
+    state_files(config, raise(), reserved)
+}
+
+fn state_files(config: &Config, open_files_max: usize, reserved: u16) -> u16 {
+    // The cluster's settings, which may name a push webhook, are not known yet.
+    let shared = open_files_max - open_files_max / PUSH_SHARE;
+    let spare = (shared - SocketLimits::within(shared, config.http.connections_max).sockets_max)
+        .saturating_sub(RESERVED);
+    let files = (usize::from(reserved) + spare / 2).min(config.storage.cache_bytes / CACHE_BYTES_PER_TABLE);
+    u16::try_from(files).unwrap_or(u16::MAX).max(reserved)
 }
 
 /// `push.concurrency_max`, as far as the open files allow it.
@@ -98,6 +115,14 @@ mod tests {
             let room = SocketLimits { sockets_max: sockets, connections_max: websockets };
             assert_eq!(SocketLimits::within(open_files_max, connections_max), room, "{open_files_max}");
         }
+    }
+
+    #[test]
+    fn the_state_gets_the_files_that_clients_leave() {
+        let (mut config, limits) = (Config::default(), [300, 20_000, 65_536, usize::MAX]);
+        assert_eq!(limits.map(|limit| state_files(&config, limit, 512)), [512, 512, 2_048, 2_048]);
+        config.storage.cache_bytes = 8 << 30;
+        assert_eq!(limits.map(|limit| state_files(&config, limit, 512)), [512, 512, 10_084, u16::MAX]);
     }
 
     #[test]

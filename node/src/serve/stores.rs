@@ -61,6 +61,7 @@ async fn open(
     let (folder, is_gateway) = (gateway_folder::of(config), config.gateway.enabled);
     let mut log = LogOptions { disk: disk.clone(), ..options::log(config, memory) };
     let mut state = StateOptions { disk, ..options::state(memory) };
+    state.open_files_max = super::open_files::for_state(config, state.open_files_max);
     overrides.stores(&mut log, &mut state);
     blocking("opening the data folder", move || {
         if !is_gateway && gateway_folder::is_marked(&folder) {

@@ -9,7 +9,6 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use madang_model::StorageError;
-use rustix::fs::{FlockOperation, fcntl_lock};
 
 use super::wal::{WalEnd, end_of};
 
@@ -20,10 +19,7 @@ use super::wal::{WalEnd, end_of};
 pub(super) fn cut_off(path: &Path) -> Result<(), StorageError> {
     // Takes RocksDB's own lock: if another process runs the same repair now, what it writes afterwards must
     // not be cut off.
-    let lock = File::options().write(true).create(true).truncate(false).open(path.join("LOCK"));
-    let lock = lock.map_err(|error| failure("open the lock of", path, &error))?;
-    fcntl_lock(&lock, FlockOperation::NonBlockingLockExclusive)
-        .map_err(|_| StorageError::Locked { path: path.to_owned() })?;
+    let _lock = crate::rocks::lock(path)?;
     let Some(file) = newest_log(path).map_err(|error| failure("look into", path, &error))? else {
         return Ok(());
     };

@@ -1,5 +1,5 @@
 //! Decides from the bytes of a write-ahead log whether its last record was never written whole or was damaged
-//! later. Pure; `torn_end.rs` beside it reads the file and acts.
+//! later. Pure; `torn_end.rs` beside it reads the file and acts. A manifest has the same shape.
 //!
 //! The writer syncs each batch, which is one record, before it writes the next. So after a power cut only the
 //! last record can be incomplete, and it was never acknowledged. What is missing are whole sectors, which
@@ -10,6 +10,8 @@
 //! length u16 | kind u8 | payload`, little-endian; the checksum covers kind and payload. If less than a
 //! header fits at the end of a block, the rest is zeros. Source: RocksDB 11.8, `db/log_format.h` and
 //! `db/log_writer.cc`; these are the kinds of a log that is neither recycled nor compressed.
+
+use crate::rocks::correct_bit;
 
 const BLOCK_BYTES: usize = 32 << 10;
 const HEAD_BYTES: usize = 7;
@@ -59,6 +61,41 @@ pub(super) fn end_of(log: &[u8]) -> WalEnd {
         at = end;
     }
     record.map_or(WalEnd::Whole, |at| WalEnd::Torn { at })
+}
+
+/// Corrects the fragments in which one bit has flipped, up to the first that is otherwise invalid. Returns these bits.
+pub(crate) fn correct_bits(log: &mut [u8]) -> Vec<usize> {
+    let (mut at, mut corrected) = (0, Vec::new());
+    while let Some(head) = head(log, at) {
+        if block_end(at) - at < HEAD_BYTES {
+            at = block_end(at);
+        } else if let Some((_, end)) = whole_fragment(log, at) {
+            at = end;
+        } else {
+            let claimed = at..block_end(at).min(at + HEAD_BYTES + head.length);
+            let Some(bit) = correct_bit(log, claimed, |log| whole_fragment(log, at).is_some()) else { break };
+            corrected.push(bit);
+        }
+    }
+    corrected
+}
+
+/// A log with this one record.
+pub(crate) fn of_record(record: &[u8]) -> Vec<u8> {
+    let (mut log, mut parts) = (Vec::new(), record.chunks(BLOCK_BYTES - HEAD_BYTES).peekable());
+    while let Some(part) = parts.next() {
+        let kind = match (log.is_empty(), parts.peek().is_none()) {
+            (true, true) => WHOLE,
+            (true, false) => FIRST,
+            (false, false) => MIDDLE,
+            (false, true) => LAST,
+        };
+        let covered = [&[kind], part].concat();
+        log.extend(masked(crc32c::crc32c(&covered)).to_le_bytes());
+        log.extend(part.len().to_le_bytes().into_iter().take(2));
+        log.extend(covered);
+    }
+    log
 }
 
 /// Classifies the damage when the fragment at `at` is invalid; `record` is where its record begins.
@@ -252,8 +289,18 @@ mod tests {
         }
 
         #[test]
+        fn a_flipped_bit_is_corrected(at: prop::sample::Index) {
+            let (sound, _) = log_of(&[12; 2_000]);
+            let (mut log, bit) = (sound.clone(), at.index(sound.len() * 8));
+            log[bit / 8] ^= 1 << (bit % 8);
+            prop_assert_eq!(correct_bits(&mut log), [bit]);
+            prop_assert!(log == sound);
+        }
+
+        #[test]
         fn arbitrary_bytes_do_no_harm(log: Vec<u8>) {
             let _ = end_of(&log);
+            correct_bits(&mut log.clone());
         }
     }
 }

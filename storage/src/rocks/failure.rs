@@ -27,6 +27,26 @@ pub fn passes_with_space(error: &StorageError) -> bool {
     is_write && what.contains(".sst: ")
 }
 
+/// Whether stored bytes are wrong, or in a sector that the disk cannot read.
+pub fn is_damage(error: &StorageError) -> bool {
+    match error {
+        StorageError::Io { what } => what.contains("While pread") && what.contains("Input/output error"),
+        other => matches!(other, StorageError::Corrupt { .. }),
+    }
+}
+
+/// The number of the table file that a path or an error names.
+pub(crate) fn table_number(text: &str) -> Option<u64> {
+    text.rsplit_once(".sst")?.0.rsplit('/').next()?.parse().ok()
+}
+
+/// Offset and size of the block whose checksum is wrong.
+pub(crate) fn blamed_block(error: &StorageError) -> Option<(u64, u64)> {
+    let text = error.to_string();
+    let (offset, rest) = text.rsplit_once(".sst offset ")?.1.split_once(" size ")?;
+    Some((offset.parse().ok()?, rest.split(',').next()?.parse().ok()?))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

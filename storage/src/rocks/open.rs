@@ -10,6 +10,7 @@ use std::path::Path;
 
 use madang_model::StorageError;
 use rocksdb::{DB, ErrorKind, Options};
+use rustix::fs::{FlockOperation, fcntl_lock};
 
 use super::exit::skip_destructors;
 use super::failure::failure;
@@ -83,6 +84,17 @@ pub(crate) fn open_read_only(path: &Path, options: &Options) -> Result<DB, Stora
     let opened = DB::open_for_read_only(options, path, false);
     skip_destructors();
     opened.map_err(|error| failure(&format!("read {}", path.display()), &error))
+}
+
+/// Takes RocksDB's own lock of the instance in `path`, which this process must not have open. Errors: `Locked`, `Io`.
+pub(crate) fn lock(path: &Path) -> Result<File, StorageError> {
+    let lock = File::options().write(true).create(true).truncate(false).open(path.join("LOCK"));
+    let lock = lock.map_err(|error| StorageError::Io {
+        what: format!("open the lock of {}: {error}", path.display()),
+    })?;
+    fcntl_lock(&lock, FlockOperation::NonBlockingLockExclusive)
+        .map_err(|_| StorageError::Locked { path: path.to_owned() })?;
+    Ok(lock)
 }
 
 /// Whether RocksDB says that another instance has the folder. Before it tries the lock, it removes old info logs, which

@@ -6,8 +6,10 @@ use rocksdb::{BlockBasedIndexType, BlockBasedOptions, DBCompressionType, Options
 use super::failure::failure;
 use crate::memory::SharedMemory;
 
-/// The most files that RocksDB keeps open per instance; sockets need the rest of the process' limit.
-const OPEN_FILES_MAX: i32 = 512;
+/// The most files that an instance keeps open, unless it is given more.
+pub(crate) const OPEN_FILES: u16 = 512;
+/// A start reads the whole manifest. RocksDB begins a new one at this size, or at six times that of the list of files.
+const MANIFEST_BYTES: usize = 1 << 20;
 const BLOCK_BYTES: usize = 16 << 10;
 const BLOOM_BITS_PER_KEY: f64 = 10.0;
 const INFO_LOG_BYTES: usize = 4 << 20;
@@ -52,7 +54,8 @@ pub(crate) fn base_options(memory: &SharedMemory, memtable_bytes: usize) -> Opti
     options.set_bottommost_compression_type(DBCompressionType::Zstd);
     options.set_level_zero_file_num_compaction_trigger(FLUSHED_FILES_MERGED);
     options.set_max_background_jobs(2);
-    options.set_max_open_files(OPEN_FILES_MAX);
+    options.set_max_open_files(OPEN_FILES.into());
+    options.set_max_manifest_file_size(MANIFEST_BYTES);
     options.set_bytes_per_sync(BACKGROUND_SYNC_BYTES);
     options.set_max_log_file_size(INFO_LOG_BYTES);
     options.set_keep_log_file_num(INFO_LOG_FILES);

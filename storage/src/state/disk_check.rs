@@ -1,125 +1,112 @@
-//! Reads all rows of a state from the disk itself, to find bytes that have changed there. Rows that are in use are
-//! served from memory and would hide that.
+//! Reads the files of a state from the disk itself, to find bytes that have changed there. Rows that are in use are
+//! served from memory and would hide that. RocksDB checks each block's checksum, and each row has one of its own.
 //!
-//! It reads a RocksDB checkpoint: hard links to the files as of one moment, in a folder of its own, within that of the
-//! state. RocksDB checks each block's checksum, and each row has one of its own.
+//! It reads the files that were there at its beginning, oldest first, and holds one open. A file that was merged into a new
+//! one meanwhile is skipped: the merge has checked it.
 
-use std::io;
-use std::path::{Path, PathBuf};
+use std::collections::VecDeque;
 
-use madang_model::{StorageError, record};
-use rocksdb::checkpoint::Checkpoint;
-use rocksdb::{BlockBasedOptions, Cache, DB, Options, ReadOptions};
+use madang_model::StorageError;
 
-use crate::rocks::failure;
-use crate::state::store::StateStore;
-
-/// What is read ahead at once, and kept of it.
-const READ_AHEAD_BYTES: usize = 256 << 10;
-const CACHE_BYTES: usize = 1 << 20;
-/// Files that are open at the same time.
-const OPEN_FILES_MAX: i32 = 16;
+use super::store::StateStore;
+use super::table_set::{TableFile, TableSet};
 
 /// How far a check is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CheckProgress {
-    /// There are more rows.
-    More,
-    /// All rows were read, and none is damaged.
-    Complete,
+    /// There is more, after so many bytes were read.
+    More(u64),
+    /// The last bytes were read, and none is damaged.
+    Complete(u64),
 }
 
-/// A check of all rows as of one moment. Dropping it removes what it has on disk.
+/// A check of all files.
 pub struct DiskCheck {
     state: StateStore,
-    // Dropped in this order: the files are closed before they are removed.
-    rows: DB,
+    left: VecDeque<TableFile>,
+    /// The first of `left`, the next key in it, and the offset of that key.
+    open: Option<TableSet>,
     next: Vec<u8>,
-    _links: LinkFolder,
+    offset: u64,
+    total_bytes: u64,
 }
 
 impl DiskCheck {
-    pub(super) fn begin(state: &StateStore) -> Result<Self, StorageError> {
-        let db = state.db();
-        let links = LinkFolder::within(db.path())?;
-        let made = Checkpoint::new(db).and_then(|checkpoint| checkpoint.create_checkpoint(&links.0));
-        made.map_err(|error| failure("begin a check of the state", &error))?;
-        Ok(Self { state: state.clone(), rows: open(&links.0)?, next: Vec::new(), _links: links })
+    pub(super) fn begin(state: &StateStore, position: &[u8]) -> Result<Self, StorageError> {
+        let (first, last, next) = parse(position).unwrap_or((0, u64::MAX, &[]));
+        let mut left = VecDeque::from(TableFile::all(state.db())?);
+        left.retain(|file| file.number <= last);
+        let total_bytes = left.iter().map(|file| file.bytes).sum();
+        left.retain(|file| file.number >= first);
+        let next =
+            if left.front().is_some_and(|file| file.number == first) { next.to_vec() } else { Vec::new() };
+        Ok(Self { state: state.clone(), left, open: None, next, offset: 0, total_bytes })
     }
 
-    /// Reads on, for about so many bytes. Errors: `Corrupt`, if a row is damaged; `Io`.
-    pub fn advance(&mut self, bytes: usize) -> Result<CheckProgress, StorageError> {
-        let read = self.read(bytes);
-        self.state.noting(read)
+    /// Where [`StateStore::check`] goes on, also in a later process. Shape: `first file u64 | last file u64 | next key`.
+    pub fn position(&self) -> Vec<u8> {
+        let files = self.left.front().into_iter().chain(self.left.back());
+        files.flat_map(|file| file.number.to_be_bytes()).chain(self.next.iter().copied()).collect()
     }
 
-    fn read(&mut self, bytes: usize) -> Result<CheckProgress, StorageError> {
-        let mut options = ReadOptions::default();
-        options.fill_cache(false);
-        options.set_verify_checksums(true);
-        options.set_readahead_size(READ_AHEAD_BYTES);
-        let mut rows = self.rows.raw_iterator_opt(options);
-        let mut left = bytes;
-        rows.seek(&self.next);
-        while let Some((key, row)) = rows.item() {
-            if left == 0 {
-                self.next = key.to_vec();
-                return Ok(CheckProgress::More);
+    /// The bytes that are checked, and all bytes.
+    pub fn progress(&self) -> (u64, u64) {
+        (
+            self.total_bytes - self.left.iter().map(|file| file.bytes).sum::<u64>() + self.offset,
+            self.total_bytes,
+        )
+    }
+
+    /// Reads on, for about so many bytes of the disk. Errors: `Corrupt`, if a file is damaged; `Io`.
+    pub fn advance(&mut self, bytes: u64) -> Result<CheckProgress, StorageError> {
+        let mut read = 0;
+        while let Some(file) = self.left.front().cloned() {
+            if read >= bytes {
+                return Ok(CheckProgress::More(read));
             }
-            record::open(row, &|| format!("row under {key:02x?}"))?;
-            left = left.saturating_sub(key.len() + row.len());
-            rows.next();
+            match self.read(&file, bytes - read) {
+                Ok(more) => read += more,
+                Err(error) => {
+                    let now = TableFile::all(self.state.db())?;
+                    let is_live =
+                        |file: &TableFile| now.binary_search_by_key(&file.number, |live| live.number).is_ok();
+                    if is_live(&file) {
+                        return self.state.noting(Err(error));
+                    }
+                    self.end_file();
+                    self.left.retain(is_live);
+                }
+            }
         }
-        rows.status().map_err(|error| failure("check the state", &error))?;
-        Ok(CheckProgress::Complete)
+        Ok(CheckProgress::Complete(read))
+    }
+
+    fn read(&mut self, file: &TableFile, bytes: u64) -> Result<u64, StorageError> {
+        let open = || TableSet::of_file(self.state.db().path(), file.number, file.bytes);
+        let table = self.open.take().map_or_else(open, Ok)?;
+        let before = table.offset_of(&self.next);
+        let Some(next) = table.check(&self.next, before.saturating_add(bytes))? else {
+            self.end_file();
+            return Ok(file.bytes.saturating_sub(before));
+        };
+        (self.offset, self.next, self.open) = (table.offset_of(&next), next, Some(table));
+        Ok(self.offset.saturating_sub(before))
+    }
+
+    fn end_file(&mut self) {
+        self.left.pop_front();
+        (self.offset, self.next) = (0, Vec::new());
     }
 }
 
 impl std::fmt::Debug for DiskCheck {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("DiskCheck").field("next", &self.next).finish_non_exhaustive()
+        f.debug_struct("DiskCheck").field("progress", &self.progress()).finish_non_exhaustive()
     }
 }
 
-/// Opens the links for reading. The system's cache may hide what is on the disk, so it is passed by if the file system
-/// allows that.
-fn open(path: &Path) -> Result<DB, StorageError> {
-    let mut table = BlockBasedOptions::default();
-    table.set_block_cache(&Cache::new_lru_cache(CACHE_BYTES));
-    let mut options = Options::default();
-    options.set_block_based_table_factory(&table);
-    options.set_max_open_files(OPEN_FILES_MAX);
-    options.set_use_direct_reads(true);
-    let direct = DB::open_for_read_only(&options, path, false);
-    let opened = direct.or_else(|_| {
-        options.set_use_direct_reads(false);
-        DB::open_for_read_only(&options, path, false)
-    });
-    opened.map_err(|error| failure("open what is checked", &error))
-}
-
-/// A folder that is removed with this value.
-pub(super) struct LinkFolder(PathBuf);
-
-impl LinkFolder {
-    /// The folder within that of the state, without what an interrupted check left there.
-    pub(super) fn within(state: &Path) -> Result<Self, StorageError> {
-        let links = Self(state.join("check"));
-        match std::fs::remove_dir_all(&links.0) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => {
-                Err(StorageError::Io { what: format!("remove what an earlier check left: {error}") })
-            }
-            _ => Ok(links),
-        }
-    }
-}
-
-impl Drop for LinkFolder {
-    fn drop(&mut self) {
-        if let Err(error) = std::fs::remove_dir_all(&self.0)
-            && error.kind() != io::ErrorKind::NotFound
-        {
-            tracing::warn!(%error, "a checked copy stays until the next check: {}", self.0.display());
-        }
-    }
+fn parse(position: &[u8]) -> Option<(u64, u64, &[u8])> {
+    let (first, rest) = position.split_first_chunk()?;
+    let (last, next) = rest.split_first_chunk()?;
+    Some((u64::from_be_bytes(*first), u64::from_be_bytes(*last), next))
 }

@@ -24,6 +24,8 @@ pub struct StateOptions {
     pub memtable_bytes: usize,
     /// Rows that wait in memory must be written to the memtable once they take more than this.
     pub waiting_bytes_max: usize,
+    /// The most files that are kept open. Others are opened for each read.
+    pub open_files_max: u16,
     /// Which rows a scan finds.
     pub scanned_rows: ScannedRows,
 }
@@ -35,6 +37,7 @@ impl Default for StateOptions {
             disk: DataDisk::default(),
             memtable_bytes: 32 << 20,
             waiting_bytes_max: 4 << 20,
+            open_files_max: crate::rocks::OPEN_FILES,
             scanned_rows: ScannedRows::All,
         }
     }

@@ -24,6 +24,17 @@ impl KeyRange {
     pub fn prefix(prefix: &[u8]) -> Self {
         Self { from: prefix.to_vec(), to: prefix_end(prefix) }
     }
+
+    pub fn contains(&self, key: &[u8]) -> bool {
+        self.from.as_slice() <= key && (self.to.is_empty() || key < self.to.as_slice())
+    }
+
+    /// The keys that are in both. If there are none, the result does not contain its own `from`.
+    #[must_use]
+    pub fn within(&self, other: &Self) -> Self {
+        let to = [&self.to, &other.to].into_iter().filter(|to| !to.is_empty()).min();
+        Self { from: (&self.from).max(&other.from).clone(), to: to.cloned().unwrap_or_default() }
+    }
 }
 
 /// The direction of a scan.

@@ -1,5 +1,7 @@
 //! The handle to the state store: reads, atomic writes, flushes, scans.
 
+mod salvage;
+
 use std::path::Path;
 use std::sync::Arc;
 
@@ -9,11 +11,12 @@ use rocksdb::{DB, FlushOptions, ReadOptions, ReadTier, Snapshot, WriteOptions};
 
 use super::batch::StateBatch;
 use super::damage::{CONDEMNED, DAMAGED, Damage};
-use super::disk_check::{DiskCheck, LinkFolder};
+use super::disk_check::DiskCheck;
 use super::key::TABLE_PREFIX_BYTES;
 use super::options::{ScannedRows, StateOptions};
 use super::row_counts::RowCounts;
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
+use super::table_set::{TableFile, TableSet};
 use super::waiting::{RowChange, WaitingRows};
 use crate::fence::Fence;
 use crate::rocks;
@@ -146,11 +149,11 @@ impl StateStore {
         rocks_options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM_RATIO);
         rocks_options.add_compact_on_deletion_collector_factory(0, 0, DELETIONS_COMPACTED);
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
+        rocks_options.set_max_open_files(options.open_files_max.into());
         rocks_options.set_disable_auto_compactions(damage.found().is_some());
         let rocks_options = rocks::remember_places(rocks_options, TABLE_PREFIX_BYTES)?;
         let db = rocks::open(path, &rocks_options)?;
-        // What an interrupted check left keeps files on the disk that are not needed any more.
-        drop(LinkFolder::within(path)?);
+        TableSet::remove_all(path);
         match rocks::check_format(&db, FORMAT_KEY, "state", FORMAT_VERSION) {
             // Its row may be damaged like any other, and only a node that starts can be renewed.
             Err(error @ StorageError::Corrupt { .. }) => damage.note(&db, &error),
@@ -161,12 +164,27 @@ impl StateStore {
     }
 
     /// Opens a state that [`Self::open`] refuses, for reading, as of the newest moment of which all files are there. It has
-    /// no rows if there is no such moment.
+    /// no rows if there is no such moment. If that would cost far more than the files that cannot be opened, it is the
+    /// newest state, in which reads of these files fail.
     pub(crate) fn open_before_damage(path: &Path, options: &StateOptions) -> Result<Self, StorageError> {
-        let rocks_options = rocks::base_options(&options.memory, options.memtable_bytes)
-            .get_options_from_string("best_efforts_recovery=true")
-            .map_err(|error| failure("set options of RocksDB", &error))?;
-        let db = rocks::open_read_only(path, &rocks_options)?;
+        let open = |more: &str| -> Result<(DB, u64), StorageError> {
+            let rocks_options = rocks::base_options(&options.memory, options.memtable_bytes)
+                .get_options_from_string(more)
+                .map_err(|error| failure("set options of RocksDB", &error))?;
+            let db = rocks::open_read_only(path, &rocks_options)?;
+            let opens = |file: &TableFile| TableSet::of_file(path, file.number, file.bytes).is_ok();
+            let bytes = TableFile::all(&db)?.into_iter().filter(opens).map(|file| file.bytes).sum();
+            Ok((db, bytes))
+        };
+        let has_files = |db: &DB| {
+            TableFile::all(db).is_ok_and(|all| all.iter().all(|file| path.join(file.name()).exists()))
+        };
+        let older = open("best_efforts_recovery=true");
+        let older_bytes = older.as_ref().map_or(0, |(_, bytes)| *bytes);
+        let db = match open("paranoid_checks=false") {
+            Ok((newest, bytes)) if bytes / 2 > older_bytes && has_files(&newest) => newest,
+            _ => older?.0,
+        };
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
         let handle = StateHandle::new(db, damage, condemned, options);
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
@@ -328,17 +346,17 @@ impl StateStore {
     /// RocksDB can't remove old versions of rows.
     pub fn view(&self) -> StateView<'_> {
         let waiting = self.handle.waiting.read();
-        StateView { handle: &self.handle, snapshot: self.handle.db.snapshot(), waiting: waiting.clone() }
+        StateView {
+            handle: &self.handle,
+            snapshot: self.handle.db.snapshot(),
+            waiting: waiting.clone(),
+            sound_tables: Mutex::default(),
+        }
     }
 
-    /// Begins to read all rows from the disk. Flushes first, and so blocks until the disk is done. Errors:
-    /// `Corrupt`, if a file is damaged; `Io`.
-    pub fn check(&self) -> Result<DiskCheck, StorageError> {
-        if self.has_waiting() {
-            self.write_waiting()?;
-        }
-        self.disk().check_room_for_flush(self.db())?;
-        self.handle.noting(DiskCheck::begin(self))
+    /// Begins to read all files from the disk, or goes on at a [`DiskCheck::position`] if that is not empty.
+    pub fn check(&self, position: &[u8]) -> Result<DiskCheck, StorageError> {
+        DiskCheck::begin(self, position)
     }
 
     /// What is damaged, if a read, a write or a check has found anything since the folder was made.
@@ -397,6 +415,8 @@ pub struct StateView<'a> {
     handle: &'a StateHandle,
     snapshot: Snapshot<'a>,
     waiting: WaitingRows,
+    /// What the last scan past damage has opened.
+    sound_tables: Mutex<Option<Arc<salvage::SoundTables>>>,
 }
 
 impl StateView<'_> {
