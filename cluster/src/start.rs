@@ -11,5 +11,6 @@ pub(crate) mod restore;
 mod restored_rows;
 mod run;
 mod tasks;
+mod written_shard;
 
 pub(crate) use run::run;

@@ -1,7 +1,7 @@
 //! The command line: parses arguments, runs the subcommand and returns the exit code.
 //!
-//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 69 the node was removed, 74 the disk failed,
-//! 130 stopped by a second signal.
+//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 3 done without damaged data, 69 the node was
+//! removed, 74 the disk failed, 130 stopped by a second signal.
 
 mod backup;
 mod config;
@@ -9,6 +9,7 @@ mod confirmation;
 mod dev;
 mod exit;
 mod import;
+mod losses;
 mod operator;
 pub mod output;
 mod recover;
@@ -40,6 +41,8 @@ const EXIT_DONE: i32 = 0;
 const EXIT_FAILED: i32 = 1;
 /// Wrong arguments or settings: the same code that clap uses.
 const EXIT_USAGE: i32 = 2;
+/// A backup or a new cluster is written, but lacks damaged data.
+const EXIT_LOSSES: i32 = 3;
 /// The cluster has removed the node: starting it again is of no use. `EX_UNAVAILABLE` in `sysexits.h`.
 const EXIT_REMOVED: i32 = 69;
 /// The disk did not store what was written: a service manager must not start the node again. `EX_IOERR` in `sysexits.h`.
@@ -185,6 +188,7 @@ fn report(error: &anyhow::Error) -> i32 {
     });
     match error {
         _ if error.is::<ConfigError>() => EXIT_USAGE,
+        _ if error.is::<losses::SavedWithLosses>() => EXIT_LOSSES,
         _ if error.is::<DiskFailed>() => EXIT_DISK_FAILED,
         _ if error.is::<NodeRemoved>() => EXIT_REMOVED,
         _ => EXIT_FAILED,

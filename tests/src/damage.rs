@@ -47,6 +47,17 @@ pub fn flip_bit(data_dir: &Path) -> Option<String> {
     Some(format!("bit 4 of byte {middle} of {}", path.display()))
 }
 
+/// Changes more in the middle of the newest log file than can be corrected.
+pub fn garble_log(data_dir: &Path) {
+    let path = newest_log(data_dir).expect("a log file");
+    garble(&path, path.metadata().expect("the log file has a size").len() / 2);
+}
+
+/// Changes four bytes in a row, so at least two under one checksum.
+pub fn garble(path: &Path, at: u64) {
+    (at..at + 4).for_each(|at| drop(flip_bit_at(path, at).expect("the file is there")));
+}
+
 /// Changes a byte of the rows in each of the larger files on the disk; the node may run. Returns where, or `None` while
 /// there are no rows there.
 ///
@@ -65,7 +76,7 @@ pub fn rot_rows(data_dir: &Path) -> Option<String> {
 }
 
 /// `None` if a compaction has deleted the file meanwhile.
-fn flip_bit_at(path: &Path, at: u64) -> Option<String> {
+pub fn flip_bit_at(path: &Path, at: u64) -> Option<String> {
     let file = fs::OpenOptions::new().read(true).write(true).open(path).ok()?;
     let mut byte = [0];
     file.read_exact_at(&mut byte, at).expect("the byte can be read");

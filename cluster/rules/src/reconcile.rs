@@ -4,11 +4,17 @@
 //! What is stored in two shards is rebuilt from the side that decides it. Where the copy is newer than that side, it is
 //! the only record of a later decision: a departure from a room, a change of a contact and a suspension are then kept.
 //!
-//! Memory is bounded: one page of one table, and the names that were checked last.
+//! Rows that damage has cost are rebuilt first, from logs and copies. Where these do not tell, access is refused.
+//!
+//! Memory is bounded: one page of one table, the names that were checked last, and the members of damaged rooms.
 
 mod accounts;
 mod contacts;
+mod damaged_accounts;
+mod damaged_rooms;
+mod losses;
 mod references;
+mod room_history;
 mod rooms;
 mod secret;
 
@@ -19,11 +25,13 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{Effect, EffectTarget, OutboxRow, RoomRow, Row, UserRow, table};
 
+pub use self::losses::Losses;
 use crate::command::StampedBy;
 use crate::command_scope::{COUNTERS_KEY, CommandScope, CommandStop, ShardCounters};
 use crate::ownership::slot_of_row;
 use crate::rows::{Base, RowKey, RowSet};
 use crate::slots::SlotMap;
+use crate::split::HeldSlots;
 
 /// Rows of one table: key and value.
 pub type TablePage = Vec<(Vec<u8>, Vec<u8>)>;
@@ -60,6 +68,14 @@ pub enum Repair {
     Reference,
     /// The size of a user's files in a room was changed.
     FileTotal,
+    /// An event that damage has cost was replaced with a deleted message.
+    LostEvent,
+    /// The row of a room, a member, a ban or an account was rebuilt.
+    Rebuilt,
+    /// A room was archived, since its bans or its settings are unknown.
+    ArchivedRoom,
+    /// An account lost its password, since that or its second factor is unknown.
+    LockedAccount,
 }
 
 /// How often each kind of change was made.
@@ -69,14 +85,21 @@ pub type Repairs = BTreeMap<Repair, u64>;
 pub fn reconcile<S: OfflineShard>(
     shards: &mut [S],
     slots: SlotMap,
+    losses: &Losses,
     now_ms: u64,
 ) -> Result<Repairs, StorageError> {
     let shards = shards.iter_mut().map(|shard| shard as &mut dyn OfflineShard).collect();
     let mut all = Reconciler { shards, slots, now_ms, repairs: Repairs::new(), checked: BTreeSet::new() };
+    if losses.has_table(table::id::SHARD) {
+        slots.all().try_for_each(|shard| all.renew_counters(shard))?;
+    }
+    damaged_accounts::rebuild(&mut all, losses)?;
     // Until all that names a lost event is gone, no room may log an event: it would take the lost one's seq.
     all.deliver(|effect| {
         !matches!(effect, Effect::Accepted { .. } | Effect::Declined { .. } | Effect::SecretDevices { .. })
     })?;
+    damaged_rooms::rebuild(&mut all, losses)?;
+    damaged_accounts::keep_restrictions(&mut all, losses)?;
     accounts::reconcile(&mut all)?;
     contacts::reconcile(&mut all)?;
     references::reconcile(&mut all)?;
@@ -121,6 +144,28 @@ impl Reconciler<'_> {
     fn counters(&self, shard: ShardId) -> Result<ShardCounters, StorageError> {
         let row = self.shard(shard)?.get(table::id::SHARD, COUNTERS_KEY)?;
         Ok(row.map(|row| ShardCounters::decode(&row)).transpose()?.unwrap_or_default())
+    }
+
+    /// Lets lost counters go on at the time in milliseconds, which is above any number that they have reached.
+    fn renew_counters(&mut self, shard: ShardId) -> Result<(), StorageError> {
+        let (slots, above) = (self.slots, self.now_ms);
+        self.change(shard, |scope| {
+            let counters = &mut *scope.counters;
+            if (counters.pos, counters.outbox, counters.audit) != (0, 0, 0) {
+                return Ok(());
+            }
+            (counters.pos, counters.outbox, counters.audit) = (above, above, above);
+            if slots.has_grown() {
+                counters.time.get_or_insert_default();
+                counters.held = Some(HeldSlots { shards: slots.shards(), slots: slots.range(shard) });
+            }
+            Ok(crate::notice::save_position(scope, above)?)
+        })
+    }
+
+    fn has<K: TableKey, R>(&self, table: Table<K, R>, key: K) -> Result<bool, StorageError> {
+        let (table, key) = table.row_key(key);
+        Ok(self.shard(self.shard_of(table, &key)?)?.get(table, &key)?.is_some())
     }
 
     fn save<K: TableKey, R: Row>(&mut self, table: Table<K, R>, key: K, row: &R) -> Result<(), StorageError> {
@@ -195,6 +240,26 @@ impl Reconciler<'_> {
         mut visit: impl FnMut(&mut Self, &[u8], &[u8]) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
         self.slots.all().try_for_each(|shard| self.each_in(shard, table, &mut visit))
+    }
+
+    /// Visits the rows of one room or user in a table: the rest of the key, and the row.
+    fn each_of<K, R: Row>(
+        &mut self,
+        table: Table<K, R>,
+        owner: impl TableKey,
+        mut visit: impl FnMut(&mut Self, &[u8], R) -> Result<(), StorageError>,
+    ) -> Result<(), StorageError> {
+        let (table, prefix) = (u8::from(table), owner.key_prefix());
+        let (shard, mut after) = (self.shard_of(table, &prefix)?, prefix.clone());
+        loop {
+            let mut page = self.shard(shard)?.page(table, &after)?;
+            for (key, row) in &page {
+                let Some(rest) = key.strip_prefix(prefix.as_slice()) else { return Ok(()) };
+                visit(self, rest, R::decode(row)?)?;
+            }
+            let Some((last, _)) = page.pop() else { return Ok(()) };
+            after = last;
+        }
     }
 
     fn each_in(

@@ -97,6 +97,7 @@ pub use reactions::REACTION_KINDS_MAX;
 pub use receipts::{RECEIPTS_MEMBERS_MAX, shares_positions as tells_receipts};
 pub use server::keyed_room;
 pub(super) use server::list_server_room;
+pub(super) use settings::take_over;
 pub(super) use sweep::sweep_members;
 pub use webhooks::WEBHOOKS_MAX;
 

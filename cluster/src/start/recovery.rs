@@ -3,7 +3,6 @@
 //! The shards may be of different ages, so they are made to agree before the new cluster starts.
 
 mod folder;
-mod written_shard;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,17 +12,16 @@ use madang_model::id::ShardId;
 use madang_model::row::{FileHash, Row, table};
 use madang_rules::command_scope::ShardCounters;
 use madang_rules::meta::{META_KEY, MetaRow, ShardGrowth};
-use madang_rules::reconcile::{Repairs, reconcile};
+use madang_rules::reconcile::{Losses, Repairs};
 use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore, StoppedFolder};
 
 use self::folder::{FoundReplica, SourceFolder};
-use self::written_shard::WrittenShard;
 use super::restore::Restore;
 use crate::backup::row_check::stored_files;
-use crate::clock::{carry_count_over, wall_ms};
+use crate::clock::carry_count_over;
 use crate::error::ClusterError;
-use crate::replication::raft::{GroupState, StoppedReplica};
+use crate::replication::raft::StoppedReplica;
 
 /// What the folders of stopped nodes have.
 pub struct Recovery {
@@ -33,6 +31,9 @@ pub struct Recovery {
     replicas: Vec<Option<Arc<StoppedReplica>>>,
     shards: Vec<RecoveredShard>,
     damage: Vec<String>,
+    losses: Losses,
+    /// Whether a shard may lack something because its folder is damaged.
+    is_cut_short: bool,
 }
 
 /// The rows of a new cluster.
@@ -50,6 +51,8 @@ pub struct RecoveredRows {
 pub enum RecoveredShard {
     /// It has everything that was acknowledged.
     Whole,
+    /// It lacks only the [`Recovery::losses`].
+    Partial,
     /// It lacks what only the missing voters have stored, or the damaged part of a folder, if there is any.
     Until {
         /// The time of its newest command, if that is known.
@@ -77,7 +80,7 @@ impl Recovery {
             let group = GroupId(u16::try_from(found.len() + 1).unwrap_or(u16::MAX));
             let mut of_shard = Vec::new();
             for source in &mut sources {
-                of_shard.extend(source.replica(group)?);
+                of_shard.extend(source.replica(group, slots)?);
             }
             // The nodes may not have heard from META of the newest splits.
             slots = slots
@@ -89,13 +92,23 @@ impl Recovery {
             meta.growth =
                 Some(ShardGrowth { first: slots.first_shards(), wanted: meta.shards, is_splitting: false });
         }
-        let (replicas, shards) = slots.all().map(|shard| choose(&found, slots, shard)).unzip();
+        let (chosen, shards): (Vec<_>, Vec<_>) =
+            slots.all().map(|shard| choose(&found, slots, shard)).unzip();
+        let mut losses = Losses::default();
+        chosen.iter().flatten().for_each(|one| losses.merge(one.losses.clone()));
+        let is_cut_short = chosen
+            .iter()
+            .zip(&shards)
+            .any(|(one, known)| one.is_some_and(|one| one.node.is_none()) && *known != RecoveredShard::Whole);
+        let replicas = chosen.iter().map(|one| one.map(|one| Arc::clone(&one.replica))).collect();
         let logs = folders.iter().filter_map(|folder| folder.log.clone()).collect();
         Ok(Self {
             meta,
             logs,
             replicas,
             shards,
+            losses,
+            is_cut_short,
             damage: sources.iter().flat_map(SourceFolder::damage).collect(),
         })
     }
@@ -103,6 +116,16 @@ impl Recovery {
     /// The replicas that cannot be read to their end, in sentences.
     pub fn damage(&self) -> &[String] {
         &self.damage
+    }
+
+    /// The rooms and accounts that may lack rows which no folder can read.
+    pub fn losses(&self) -> &Losses {
+        &self.losses
+    }
+
+    /// Whether damage may have cost anything of the shards that are taken.
+    pub fn has_losses(&self) -> bool {
+        self.is_cut_short || !self.losses.is_empty()
     }
 
     /// The id of the cluster that the nodes were part of, as hexadecimal text.
@@ -123,9 +146,9 @@ impl Recovery {
     /// Writes all shards into empty stores, and makes them agree. A lost shard begins without rows.
     pub async fn write(&self, log: LogStore, state: StateStore) -> Result<RecoveredRows, ClusterError> {
         let meta = ([&[table::id::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
-        let restore = Restore::begin(log.clone(), state.clone(), &[meta]).await?;
+        let restore = Restore::begin(log.clone(), state, &[meta]).await?;
         carry_count_over(self.logs.iter(), &log);
-        let (slots, mut files, mut written) = (self.meta.slots(), BTreeMap::new(), Vec::new());
+        let (slots, mut files) = (self.meta.slots(), BTreeMap::new());
         for (id, replica) in slots.all().zip(&self.replicas) {
             let group = MetaRow::shard_group(id);
             let shard = restore.group(group.0)?;
@@ -139,10 +162,8 @@ impl Recovery {
                 }
             }
             shard.finish().await?;
-            written.push(WrittenShard(GroupState::open(state.clone(), group)?));
         }
-        let repairs = reconcile(&mut written, slots, wall_ms())?;
-        state.flush()?;
+        let repairs = restore.mend(&self.losses)?;
         Ok(RecoveredRows { restore, files, repairs })
     }
 }
@@ -153,21 +174,28 @@ fn choose(
     found: &[Vec<FoundReplica>],
     slots: SlotMap,
     shard: ShardId,
-) -> (Option<Arc<StoppedReplica>>, RecoveredShard) {
+) -> (Option<&FoundReplica>, RecoveredShard) {
     let lineage = std::iter::successors(Some(shard), |shard| slots.parent(*shard));
     let all =
         lineage.flat_map(|of| found.get(usize::from(of.0)).into_iter().flatten().map(move |one| (of.0, one)));
     let all: Vec<_> = all.filter(|(_, one)| one.replica.has_rows_of(slots.range(shard))).collect();
-    let sound = all.iter().filter(|(_, one)| one.is_sound).filter_map(|(_, one)| one.node).collect();
     // A shard has a higher number than the one that it was split from.
-    let best = all.into_iter().max_by_key(|(of, one)| (one.is_sound, *of, one.replica.last));
-    let Some((_, FoundReplica { is_sound, replica, .. })) = best else { return (None, RecoveredShard::Lost) };
-    let known = match is_sound {
+    let best =
+        all.iter().max_by_key(|(of, one)| (one.is_sound, one.losses.is_empty(), *of, one.replica.last));
+    let Some(&(best_of, best)) = best else { return (None, RecoveredShard::Lost) };
+    // A replica that was passed over for its damage may be further.
+    let covered = all
+        .iter()
+        .filter(|(of, one)| one.is_sound && (*of, one.replica.last) <= (best_of, best.replica.last));
+    let has_all_entries =
+        meets_every_majority(&best.replica.voters, &covered.filter_map(|(_, one)| one.node).collect());
+    let known = match best.is_sound {
         false => RecoveredShard::Damaged,
-        true if meets_every_majority(&replica.voters, &sound) => RecoveredShard::Whole,
-        true => RecoveredShard::Until { last_ms: replica.last_ms },
+        true if !has_all_entries => RecoveredShard::Until { last_ms: best.replica.last_ms },
+        true if best.losses.is_empty() => RecoveredShard::Whole,
+        true => RecoveredShard::Partial,
     };
-    (Some(Arc::clone(replica)), known)
+    (Some(best), known)
 }
 
 /// Whether nothing can have been committed without one of `nodes`.

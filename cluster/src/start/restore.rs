@@ -12,11 +12,13 @@ use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command::NewNode;
 use madang_rules::meta::{self, ClusterOrigin, META_KEY, MetaRow};
+use madang_rules::reconcile::{Losses, Repairs, reconcile};
 use madang_rules::slots::SlotMap;
 use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
 
 use super::restored_rows::restored_target;
+use super::written_shard::WrittenShard;
 use crate::backup::kept_rows::kept;
 use crate::backup::parts::BackupRow;
 use crate::backup::row_check::meta_row;
@@ -106,6 +108,20 @@ impl Restore {
         Ok(RestoredShard { restore: self, group, rows })
     }
 
+    /// Rebuilds what damage has cost and makes the shards agree, once all are written.
+    pub fn mend(&self, losses: &Losses) -> Result<Repairs, ClusterError> {
+        let open =
+            |shard| GroupState::open(self.state.clone(), MetaRow::shard_group(shard)).map(WrittenShard);
+        let mut shards = self.slots().all().map(open).collect::<Result<Vec<_>, _>>()?;
+        let repairs = reconcile(&mut shards, self.slots(), losses, wall_ms())?;
+        if !losses.is_empty() {
+            // Some rooms have their rows only now.
+            shards.iter().try_for_each(|shard| skip_webhooks(&shard.0))?;
+        }
+        self.state.flush()?;
+        Ok(repairs)
+    }
+
     /// Completes the data, once all shards are written. From then on the node can start.
     pub async fn finish(self) -> Result<(), ClusterError> {
         let meta = RestoredGroup::begin(self.log.clone(), self.state.clone(), GroupId::META)?;
@@ -138,6 +154,11 @@ impl RestoredShard<'_> {
             Err(error) => Some(Err(error)),
         });
         self.rows.write(rows.collect::<Result<Vec<BackupRow>, StorageError>>()?)
+    }
+
+    /// Deletes rows that were written before. The keys begin with the table.
+    pub fn remove(&self, keys: &[Bytes]) -> Result<(), ClusterError> {
+        self.rows.remove(keys)
     }
 
     /// Completes the shard.

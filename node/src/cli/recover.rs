@@ -11,9 +11,10 @@ use futures_util::TryStreamExt;
 use madang_bucket::{Bucket, BucketOptions};
 use madang_cluster::{RecoveredRows, RecoveredShard, Recovery};
 use madang_model::row::FileHash;
-use madang_rules::reconcile::{Repair, Repairs};
-use madang_storage::{DataDisk, FileStore};
+use madang_rules::reconcile::{Losses, Repair, Repairs};
+use madang_storage::{DataDisk, FileStore, correct_flipped_bits};
 
+use super::losses::SavedWithLosses;
 use super::operator::wait;
 use super::output::{note, print};
 use super::replaces::ReplacesFlag;
@@ -66,6 +67,10 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
     );
     note("reading the folders\n");
     let mut folders = args.folders.clone();
+    folders
+        .iter()
+        .flat_map(|folder| correct_flipped_bits(folder))
+        .for_each(|what| note(&format!("{what}.\n")));
     let mut recovery = read(&config, &folders, note)?;
     wait(args.old_cluster.check(&config, recovery.meta()))?;
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
@@ -93,14 +98,16 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         let store = store
             .map(|options| Bucket::new(&BucketOptions { folder: old.clone(), ..options }))
             .transpose()?;
-        let missing = copy_files(&config, &folders, store, &files).await?;
+        let (missing, damaged) = copy_files(&config, &folders, store, &files).await?;
         restore.replacing(args.old_cluster.replaces).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
                 "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"
             ))?;
         }
-        print(&report(recovery.shards(), &repairs, (files.len(), missing), data_dir))
+        print(&report(recovery.shards(), recovery.losses(), &repairs, (files.len(), missing), data_dir))?;
+        ensure!(!recovery.has_losses() && damaged == 0, SavedWithLosses);
+        Ok(())
     })
 }
 
@@ -115,20 +122,20 @@ fn read(config: &Config, folders: &[PathBuf], damaged: fn(&str)) -> anyhow::Resu
 }
 
 /// Puts the uploaded files onto the node's disk, from the folders or from the old cluster's part of the store. Answers
-/// how many are in none of them.
+/// how many are in none of them, and how many of these a folder has with other bytes.
 async fn copy_files(
     config: &Config,
     folders: &[PathBuf],
     bucket: Option<Bucket>,
     wanted: &BTreeMap<FileHash, u64>,
-) -> anyhow::Result<usize> {
+) -> anyhow::Result<(usize, usize)> {
     let files = FileStore::open(&config.node.data_dir.join("files"), data_disk(config))?;
     let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), DataDisk::default()));
     let sources = sources.collect::<Result<Vec<_>, _>>()?;
-    let (path, mut missing) = (files.scratch().join("recovered"), 0);
+    let (path, mut missing, mut damaged) = (files.scratch().join("recovered"), 0, 0);
     for (hash, &bytes) in wanted {
         files.check_space(bytes)?;
-        let mut is_there = false;
+        let (mut is_there, is_stored) = (false, sources.iter().any(|source| source.has(hash)));
         for source in sources.iter().map(FileSource::Folder).chain(bucket.iter().map(FileSource::Store)) {
             let mut copy =
                 File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
@@ -139,8 +146,12 @@ async fn copy_files(
             }
         }
         missing += usize::from(!is_there);
+        if is_stored && !is_there {
+            note(&format!("The uploaded file {hash} is damaged, and is left out. Its messages stay.\n"));
+            damaged += 1;
+        }
     }
-    Ok(missing)
+    Ok((missing, damaged))
 }
 
 /// Where an uploaded file may be.
@@ -197,11 +208,16 @@ fn repaired(repair: Repair) -> &'static str {
         Repair::Staff => "suspensions and roles of the staff",
         Repair::Reference => "mentions, notifications, saved messages and reports",
         Repair::FileTotal => "sizes of users' files",
+        Repair::LostEvent => "lost events, which now show as deleted messages",
+        Repair::Rebuilt => "rooms, members, bans and accounts rebuilt from other data",
+        Repair::ArchivedRoom => "rooms archived until somebody has checked their settings and bans",
+        Repair::LockedAccount => "accounts that need a new password",
     }
 }
 
 fn report(
     shards: &[RecoveredShard],
+    losses: &Losses,
     repairs: &Repairs,
     (files, missing): (usize, usize),
     data_dir: &Path,
@@ -219,6 +235,10 @@ fn report(
         (
             shards_that(shards, |shard| *shard == RecoveredShard::Whole),
             "nothing is missing, unless a folder is a copy from before its node stopped".to_owned(),
+        ),
+        (
+            shards_that(shards, |shard| *shard == RecoveredShard::Partial),
+            "only damaged data is missing".to_owned(),
         ),
         (
             shards_that(shards, |shard| matches!(shard, RecoveredShard::Until { .. })),
@@ -241,6 +261,9 @@ fn report(
         }
     }
     let _ = writeln!(text, "  uploaded files: {missing} of {files} are missing");
+    if !losses.is_empty() {
+        let _ = write!(text, "Damaged, and perhaps incomplete:\n{losses}");
+    }
     if !repairs.is_empty() {
         text += "Changed, to make shards from different points in time consistent:\n";
     }
@@ -267,7 +290,8 @@ mod tests {
             until(Some(9_000)),
             RecoveredShard::Lost,
         ];
-        let text = report(&shards, &[(Repair::Contact, 3)].into(), (7, 2), Path::new("new"));
+        let text =
+            report(&shards, &Losses::default(), &[(Repair::Contact, 3)].into(), (7, 2), Path::new("new"));
         let expected = "\
   shard 0: nothing is missing, unless a folder is a copy from before its node stopped
   shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
@@ -278,7 +302,13 @@ Changed, to make shards from different points in time consistent:
 The newest bans, blocks, removals from rooms and deletions of accounts may be undone: repeat them.
 ";
         assert!(text.contains(expected), "{text}");
-        let text = report(&[until(Some(5_000)), until(None)], &Repairs::new(), (0, 0), Path::new("new"));
+        let text = report(
+            &[until(Some(5_000)), until(None)],
+            &Losses::default(),
+            &Repairs::new(),
+            (0, 0),
+            Path::new("new"),
+        );
         assert!(text.contains("other nodes stored may be missing"), "{text}");
     }
 }

@@ -34,19 +34,19 @@ fn begin_at_first_node(cluster: &TestCluster, command: &[&str], from: &Path) -> 
     begin_cluster(&[command, &["--set", &address]].concat(), &[from], cluster.node(0).data_dir())
 }
 
-fn copy(folder: &Path, name: &str) -> PathBuf {
+pub(crate) fn copy(folder: &Path, name: &str) -> PathBuf {
     let copy = folder.with_extension(name);
     assert!(Command::new("cp").arg("-a").args([folder, &copy]).status().unwrap().success());
     copy
 }
 
-async fn post(url: &str, person: &Person, path: &str, body: Value) -> Value {
+pub(crate) async fn post(url: &str, person: &Person, path: &str, body: Value) -> Value {
     let http = person.http(url);
     patiently(LIMIT, || http.request(Method::POST, path, &Value::Null, Some(&body))).await.unwrap()
 }
 
 /// `None`: the account is lost.
-async fn log_in(url: &str, user: &str) -> Option<Person> {
+pub(crate) async fn log_in(url: &str, user: &str) -> Option<Person> {
     let http = HttpClient::new(url, LIMIT).unwrap();
     let session = patiently(LIMIT, || http.login(user, PASSWORD)).await.ok()?;
     Some(Person { user: user.to_owned(), token: session.token })
@@ -200,7 +200,7 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
     cluster.kill_all();
     let [sound, flipped, no_log, no_table, rotten] =
         ["sound", "flipped", "no-log", "no-table", "rotten"].map(|name| copy(&data_dir, name));
-    damage::flip_bit(&flipped).unwrap();
+    damage::garble_log(&flipped);
     tables(&no_log.join("log")).iter().for_each(|table| fs::remove_file(table).unwrap());
     fs::remove_file(tables(&no_table.join("state")).last().unwrap()).unwrap();
     damage::rot_rows(&rotten).unwrap();
@@ -214,11 +214,13 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
     ];
     for (folders, cost, kept) in cases {
         cluster.node(0).wipe();
-        let said = begin_cluster(&["recover"], folders, &data_dir).unwrap();
+        let ended = begin_cluster(&["recover"], folders, &data_dir);
+        assert_eq!(ended.is_ok(), folders.len() > 1, "{ended:?}");
+        let (Ok(said) | Err(said)) = ended;
         assert!(said.contains(cost), "{said}");
         for folder in folders {
             let is_named =
-                |line: &str| line.starts_with(folder.to_str().unwrap()) && line.contains("is damaged");
+                |line: &str| line.starts_with(folder.to_str().unwrap()) && line.contains(" damaged: ");
             assert_eq!(said.lines().any(is_named), **folder != sound, "{}: {said}", folder.display());
         }
         assert_eq!(said.contains("may be missing"), folders.len() == 1, "{said}");

@@ -55,7 +55,7 @@ pub(super) fn belongs(
 }
 
 /// Stores to whom a new account belongs.
-pub(super) fn link(
+pub(crate) fn link(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     identity: &IdentityId,

@@ -69,7 +69,7 @@ fn reserve_names(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
 }
 
 /// Gives a name without an account a deleted one. The new cluster takes it out of its rooms, as after any deletion.
-fn reserve(all: &mut Reconciler<'_>, user: &UserId) -> Result<(), StorageError> {
+pub(super) fn reserve(all: &mut Reconciler<'_>, user: &UserId) -> Result<(), StorageError> {
     if all.checked.len() >= CHECKED_MAX {
         all.checked.clear();
     }

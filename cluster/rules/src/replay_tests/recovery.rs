@@ -1,6 +1,7 @@
 //! A recovery from shards of random ages. The seeds are fixed, so that a failure repeats.
 
 mod agreement;
+mod damage;
 mod history;
 
 use std::collections::BTreeMap;
@@ -19,7 +20,7 @@ use crate::command::{Command, Op, RoomOp, SecretOp};
 use crate::command_scope::COUNTERS_KEY;
 use crate::direct_room::direct_room;
 use crate::ownership::slot_of_op;
-use crate::reconcile::{OfflineShard, Repair, Repairs, TablePage, reconcile};
+use crate::reconcile::{Losses, OfflineShard, Repair, Repairs, TablePage, reconcile};
 use crate::rows::{MemoryBase, RowKey};
 use crate::slots::SlotMap;
 use crate::strategies::secret::{device, open_session, publish};
@@ -95,7 +96,7 @@ fn folders(steps: &[Step], ages: &[usize]) -> Vec<MemoryBase> {
 }
 
 fn recover(shards: &mut [MemoryBase]) -> Repairs {
-    reconcile(shards, SlotMap::new(SHARDS), NOW_MS).unwrap()
+    reconcile(shards, SlotMap::new(SHARDS), &Losses::default(), NOW_MS).unwrap()
 }
 
 #[test]

@@ -172,7 +172,7 @@ fn what_is_new(room_row: &RoomRow, asked: &RoomChange) -> RoomChange {
     }
 }
 
-fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
+pub(crate) fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
     let RoomChange {
         title: _,
         topic,

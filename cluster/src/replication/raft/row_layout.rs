@@ -4,6 +4,8 @@
 //! row: on each node both halves go on under the prefix of the old shard, each with the rows of its slots. Only the few
 //! rows of the group itself are under a prefix of its own. A snapshot gives a replica all its rows under one prefix again.
 
+mod damage;
+
 use std::ops::{ControlFlow, RangeInclusive};
 
 use madang_model::id::ShardId;

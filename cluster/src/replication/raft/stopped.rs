@@ -1,26 +1,27 @@
 //! Reads a shard's replica in the folder of a node that does not run, and changes nothing there.
 //!
 //! All entries of its log count, also those that it does not know to be committed: their sender may have been answered.
-//! A damaged log counts up to the damage.
+//! A damaged log counts up to the damage. Damaged rows are left out, and so are the commands that need them.
 //! A shard that was split off may be there only as a seed, or only in the rows and the log of the shard that was split.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
-use madang_model::id::ShardId;
-use madang_model::row::{Row, table};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{EffectTarget, Row, table};
 use madang_model::{GroupId, StorageError};
-use madang_rules::command::Op;
+use madang_rules::command::{Command, Op, SweepOp};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::notice::NOTICED_KEY;
 use madang_rules::ownership::slot_of_row;
+use madang_rules::reconcile::Losses;
 use madang_rules::replica_id::ReplicaId;
-use madang_rules::rows::RowSet;
+use madang_rules::rows::{Base, RowSet};
 use madang_rules::shard;
 use madang_rules::slots::{SlotMap, SlotRange};
 use madang_rules::split::HeldSlots;
-use madang_storage::{LogStore, StateStore};
+use madang_storage::{KeyRange, LogStore, StateStore, is_damage};
 use openraft::EntryPayload;
 use serde::de::DeserializeOwned;
 
@@ -34,6 +35,8 @@ use crate::error::ClusterError;
 /// How many bytes of entries are read, and of rows passed on, at once.
 const PIECE_BYTES: usize = 1 << 20;
 
+const ALL_ROWS: KeyRange = KeyRange { from: Vec::new(), to: Vec::new() };
+
 /// Table and key, and the value unless it is removed.
 type ChangedRows = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
@@ -46,6 +49,8 @@ pub(crate) struct StoppedReplica {
     /// Set if the replica is only a seed. It has no log then.
     seed: Option<ShardSeed>,
     applied: Option<LogId>,
+    /// Whether damage has cost the applied position. Nobody knows then which entries the rows lack, so none is used.
+    is_adrift: bool,
     /// As of `applied`.
     counters: ShardCounters,
     /// The cluster has at least so many shards, by the splits in its rows and its log.
@@ -65,23 +70,30 @@ impl StoppedReplica {
     pub(crate) fn open(
         log: Option<&LogStore>,
         state: &StateStore,
-        group: GroupId,
+        (group, slots): (GroupId, SlotMap),
     ) -> Result<Option<Self>, ClusterError> {
-        let state = GroupState::open(state.clone(), group)?;
-        if state.applied()?.is_none()
+        let state =
+            GroupState::open_by(state.clone(), group, |store| RowLayout::find(&store.view(), group, slots))?;
+        let own =
+            state.applied().and_then(|applied| Ok((applied, state.load::<ShardCounters>(COUNTERS_KEY)?)));
+        let is_adrift = own.as_ref().is_err_and(is_damage);
+        let (applied, counters) = if is_adrift { (None, None) } else { own? };
+        if applied.is_none()
+            && !is_adrift
             && let Some(seed) =
                 ShardSeed::all(state.store())?.into_iter().find(|seed| seed.shard + 1 == group.0)
         {
             return Ok(Some(Self::of_seed(state, group, seed)?));
         }
-        let (applied, mut members) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
+        let (applied, mut members) = applied.map_or_else(Default::default, Applied::into_parts);
         let purged = log.map(|log| log.bounds(group)).transpose()?.and_then(|bounds| bounds.purged);
         let purged: Option<LogId> = purged.map(|mark| decoded("purged log id", &mark)).transpose()?;
+        let applied = if is_adrift { purged } else { applied };
         // A log without its beginning and without rows is what an interrupted removal leaves.
         if applied.is_none() && purged.is_some() {
             return Ok(None);
         }
-        let counters: ShardCounters = state.load(COUNTERS_KEY)?.unwrap_or_default();
+        let counters = counters.unwrap_or_default();
         let (mut last, mut last_ms) = (applied, newest_ms(&counters));
         let mut shards = counters.held.map_or(0, |held| held.shards);
         let log_damage = each_entry(log, group, applied, |entry| {
@@ -104,12 +116,16 @@ impl StoppedReplica {
         })?;
         let log_damage =
             log_damage.or_else(|| (purged > last).then(|| "the log begins behind the rows".to_owned()));
+        let log_damage = log_damage
+            .or_else(|| is_adrift.then(|| "the rows have lost their position in the log".to_owned()));
+        let last_ms = last_ms.filter(|_| !is_adrift);
         let (log, voters) = (log.cloned(), voters(&members));
         Ok(last.map(|last| Self {
             log,
             group,
             state,
             seed: None,
+            is_adrift,
             applied,
             counters,
             shards,
@@ -135,6 +151,7 @@ impl StoppedReplica {
             group,
             state,
             seed: Some(seed),
+            is_adrift: false,
             applied,
             counters,
             shards,
@@ -147,13 +164,17 @@ impl StoppedReplica {
 
     /// Whether it has the rows of these slots, also if a split in its log gives them away.
     pub(crate) fn has_rows_of(&self, slots: SlotRange) -> bool {
-        self.counters.held.is_none_or(|held| held.slots.from <= slots.from && slots.to <= held.slots.to)
+        let held = self.counters.held.map(|held| held.slots).or(self.layout().slots());
+        held.is_none_or(|held| held.from <= slots.from && slots.to <= held.to)
     }
 
-    /// Reads all rows and entries, so that damage shows.
-    pub(crate) fn check(&self) -> Result<(), ClusterError> {
-        self.replay()?;
-        Ok(self.layout().scan_all(&self.state.store().view(), &[], &mut |_, _| ControlFlow::Continue(()))?)
+    /// Reads all rows and entries, and says what damage costs.
+    pub(crate) fn check(&self) -> Result<Losses, ClusterError> {
+        let (view, mut holes) = (self.state.store().view(), Vec::new());
+        self.layout().scan_readable(&view, &ALL_ROWS, &mut |_, _| ControlFlow::Continue(()), &mut holes)?;
+        let mut losses = self.layout().losses(&view, &holes)?;
+        self.replay(&mut losses)?;
+        Ok(losses)
     }
 
     /// Passes on the rows that `shard` has after the newest entry, in pieces: table and key, value. That is the replica's
@@ -164,7 +185,7 @@ impl StoppedReplica {
         (slots, shard): (SlotMap, ShardId),
         take: &mut dyn FnMut(Vec<(Bytes, Bytes)>) -> Result<(), ClusterError>,
     ) -> Result<(), ClusterError> {
-        let (changed, counters) = self.replay()?;
+        let (changed, counters) = self.replay(&mut Losses::default())?;
         let (range, is_own) = (slots.range(shard), self.state.shard() == Some(shard));
         let is_wanted = |key: &[u8]| {
             let Some((&table, rest)) = key.split_first() else { return false };
@@ -175,7 +196,7 @@ impl StoppedReplica {
             }
         };
         let (mut piece, mut bytes, mut taken) = (Vec::new(), 0, Ok(()));
-        self.layout().scan_all(&self.state.store().view(), &[], &mut |key, value| {
+        let mut visit = |key: &[u8], value: &[u8]| {
             if !changed.contains_key(key) && is_wanted(key) {
                 bytes += key.len() + value.len();
                 piece.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
@@ -184,7 +205,8 @@ impl StoppedReplica {
                 (bytes, taken) = (0, take(std::mem::take(&mut piece)));
             }
             if taken.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
+        };
+        self.layout().scan_readable(&self.state.store().view(), &ALL_ROWS, &mut visit, &mut Vec::new())?;
         taken?;
         let changed = changed.into_iter().filter(|(key, _)| is_wanted(key));
         piece.extend(changed.filter_map(|(key, value)| Some((key.into(), value?.into()))));
@@ -210,26 +232,76 @@ impl StoppedReplica {
         self.seed.as_ref().map_or(stored, |seed| RowLayout { shared: Some(seed.shared), ..stored })
     }
 
-    /// What the entries behind the rows change, and the counters after them.
-    fn replay(&self) -> Result<(ChangedRows, ShardCounters), ClusterError> {
+    /// What the entries behind the rows change, and the counters after them. Adds the commands that are left out to `losses`.
+    fn replay(&self, losses: &mut Losses) -> Result<(ChangedRows, ShardCounters), ClusterError> {
         let mut counters = self.counters.clone();
         if let Some(seed) = &self.seed {
             let rows = seed.rows.iter().map(|(key, value)| (key.to_vec(), Some(value.to_vec())));
             return Ok((rows.collect(), counters));
         }
-        let mut rows = RowSet::new(&self.state);
+        let mut rows = ReplayedRows { state: &self.state, changed: ChangedRows::new() };
+        // Their later commands would get other seqs than those that they name.
+        let mut stopped_rooms = BTreeSet::new();
         each_entry(self.log.as_ref(), self.group, self.applied, |entry| {
-            if let EntryPayload::Normal(batch) = &entry.payload {
-                for command in batch.commands.iter() {
-                    // A refusal changes nothing, as it did when the command was answered.
-                    let _ = shard::apply(&mut rows, &mut counters, &mut Vec::new(), command)?;
+            let EntryPayload::Normal(batch) = &entry.payload else { return Ok(()) };
+            for command in batch.commands.iter() {
+                let room = room_of(&command.op);
+                if !self.is_adrift && room.is_none_or(|room| !stopped_rooms.contains(&room)) {
+                    match (rows.apply(&mut counters, command), &command.op) {
+                        (Ok(()), _) => continue,
+                        (Err(error), _) if !is_damage(&error) => return Err(error),
+                        (_, Op::User { user, .. }) => losses.add_account(user, table::id::USER),
+                        _ => {}
+                    }
                 }
+                losses.add_table(table::id::SHARD);
+                stopped_rooms.extend(room);
             }
             Ok(())
         })?;
+        stopped_rooms.into_iter().for_each(|room| losses.add_room(room, "", table::id::ROOM_LOG));
+        Ok((rows.changed, counters))
+    }
+}
+
+/// The stored rows, with the changes of the commands so far.
+struct ReplayedRows<'s> {
+    state: &'s GroupState,
+    changed: ChangedRows,
+}
+
+impl ReplayedRows<'_> {
+    /// Changes nothing if it fails.
+    fn apply(&mut self, counters: &mut ShardCounters, command: &Command) -> Result<(), StorageError> {
+        let (mut rows, mut after) = (RowSet::new(self), counters.clone());
+        // A refusal changes nothing, as it did when the command was answered.
+        let _ = shard::apply(&mut rows, &mut after, &mut Vec::new(), command)?;
         let writes = rows.into_writes().into_iter();
-        let changed = writes.map(|((table, key), value)| ([&[table], key.as_slice()].concat(), value));
-        Ok((changed.collect(), counters))
+        self.changed.extend(writes.map(|((table, key), value)| ([&[table], key.as_slice()].concat(), value)));
+        *counters = after;
+        Ok(())
+    }
+}
+
+impl Base for ReplayedRows<'_> {
+    fn get(&self, table: u8, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
+        let changed = self.changed.get(&[&[table], key].concat()).cloned();
+        match changed.map_or_else(|| self.state.get(table, key), Ok) {
+            // Hardly any send is a repeat.
+            Err(error) if table == table::id::SENT && is_damage(&error) => Ok(None),
+            read => read,
+        }
+    }
+}
+
+fn room_of(op: &Op) -> Option<RoomId> {
+    match op {
+        Op::Room { room, .. } | Op::Sweep(SweepOp::Expire { room, .. }) => Some(*room),
+        Op::Effect(effect) => match effect.target() {
+            EffectTarget::Room(room) => Some(*room),
+            EffectTarget::User(_) => None,
+        },
+        _ => None,
     }
 }
 

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use madang_model::{GroupId, StorageError};
 use madang_rules::meta::{META_KEY, MetaRow};
+use madang_rules::reconcile::Losses;
+use madang_rules::slots::SlotMap;
 use madang_storage::{StateStore, StoppedFolder};
 
 use crate::error::ClusterError;
@@ -18,6 +20,8 @@ pub(super) struct FoundReplica {
     pub(super) node: Option<u64>,
     /// Whether its node has written the same rows as the others.
     pub(super) is_sound: bool,
+    /// What its damaged rows cost.
+    pub(super) losses: Losses,
     pub(super) replica: Arc<StoppedReplica>,
 }
 
@@ -56,15 +60,19 @@ impl<'f> SourceFolder<'f> {
 
     /// Its replica of a shard, if that can be read. All rows are read once, so that damage is known before anything is
     /// written. Another folder may have a damaged shard, and the other shards of this one may be sound.
-    pub(super) fn replica(&mut self, group: GroupId) -> Result<Option<FoundReplica>, ClusterError> {
+    pub(super) fn replica(
+        &mut self,
+        group: GroupId,
+        slots: SlotMap,
+    ) -> Result<Option<FoundReplica>, ClusterError> {
         // Rows that may be another cluster's are not taken.
         let Some(state) = self.folder.state.as_ref().filter(|_| self.cluster_id().is_some()) else {
             return Ok(None);
         };
-        let opened = StoppedReplica::open(self.folder.log.as_ref(), state, group);
-        let replica =
-            match opened.and_then(|one| one.iter().try_for_each(StoppedReplica::check).map(|()| one)) {
-                Ok(Some(replica)) => replica,
+        let opened = StoppedReplica::open(self.folder.log.as_ref(), state, (group, slots));
+        let (losses, replica) =
+            match opened.and_then(|one| one.map(|one| Ok((one.check()?, one))).transpose()) {
+                Ok(Some(checked)) => checked,
                 Ok(None) => return Ok(None),
                 Err(ClusterError::Storage(StorageError::Corrupt { what })) => {
                     self.note("left out", what, group);
@@ -75,9 +83,13 @@ impl<'f> SourceFolder<'f> {
         if let Some(what) = &replica.log_damage {
             self.note("used up to the damage in the log", what.clone(), group);
         }
+        if !losses.is_empty() {
+            let what = state.damage().unwrap_or("rows cannot be read").to_owned();
+            self.note("used without the damaged rows, unless another folder has them", what, group);
+        }
         let is_complete = self.folder.damage.is_empty() && replica.log_damage.is_none();
         let node = self.identity.filter(|_| is_complete).map(|identity| identity.node);
-        Ok(Some(FoundReplica { node, is_sound: !state.is_condemned(), replica: Arc::new(replica) }))
+        Ok(Some(FoundReplica { node, is_sound: !state.is_condemned(), losses, replica: Arc::new(replica) }))
     }
 
     /// The replicas that cannot be read to their end, in sentences.
