@@ -6,6 +6,7 @@
 #   kubectl apply -f recover.yaml
 #   kubectl logs -f job/madang-recover --pod-running-timeout=5m
 #
+# The Job also counts as failed if it has saved all but damaged data (exit code 3).
 # Once the log says that the new cluster is written, give the other nodes empty claims and start all:
 #
 #   kubectl delete -f recover.yaml
