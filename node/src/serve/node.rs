@@ -18,7 +18,7 @@ use madang_service::auth::Passwords;
 use madang_service::files::ClusterFiles;
 use madang_service::live::LiveMessages;
 use madang_service::notifications::{NotificationParts, Notifications, PushGateway};
-use madang_service::search::ClusterSearch;
+use madang_service::search::{ClusterSearch, SearchBudgets};
 use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
 use madang_service::webhooks::WebhookDelivery;
 use madang_storage::FileStore;
@@ -347,6 +347,23 @@ pub(super) async fn blocking<T: Send + 'static>(
     madang_system::blocking(step).await.map_err(failed)
 }
 
+async fn search(config: &Config, cluster: &Cluster) -> Result<ClusterSearch, NodeError> {
+    let (folder, storage) = (gateway_folder::of(config).join("search"), &config.storage);
+    let options = IndexOptions {
+        purge_after: Duration::from_millis(storage.search_purge_after_ms),
+        purge_bytes_per_day: storage.search_purge_bytes_per_day,
+        ..IndexOptions::default()
+    };
+    let budgets = SearchBudgets {
+        query_within: Duration::from_millis(config.limits.search_ms),
+        check_every: Duration::from_millis(storage.check_every_ms),
+        check_bytes_per_second: storage.check_bytes_per_second as u64,
+        build_bytes_per_second: storage.search_build_bytes_per_second,
+    };
+    let open = move || SearchIndex::open(&folder, options, Instant::now());
+    Ok(ClusterSearch::start(cluster.clone(), blocking("opening the search index", open).await??, budgets))
+}
+
 async fn operations(
     settings: &SettingsInForce,
     below: BelowService<'_>,
@@ -361,12 +378,7 @@ async fn operations(
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket::options(&config.files)?, cluster.cluster_id())?;
     let files = ClusterFiles::start(cluster.clone(), files, bucket, below.files_removed_after);
-    let folder = gateway_folder::of(config).join("search");
-    let index = blocking("opening the search index", move || {
-        SearchIndex::open(&folder, IndexOptions::default(), Instant::now())
-    })
-    .await??;
-    let search = ClusterSearch::start(cluster.clone(), index);
+    let search = search(config, cluster).await?;
     let parts = NotificationParts {
         cluster: cluster.clone(),
         hubs: hubs.clone(),

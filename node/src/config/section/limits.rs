@@ -60,6 +60,9 @@ section! {
         /// How many searches for people and messages one user may make on one node per minute. The user may also
         /// request the same number of link previews. 0: no limit.
         searches_per_minute: u32 = 120, number("searches per minute", 0, 1_000_000), Restart, Cluster;
+        /// How long a search for messages may work in one query of this node's index. It then returns `partial` and
+        /// `next`.
+        search_ms: u64 = 1_000, number("milliseconds", 0, 4_000), Restart, Machine;
         /// How many rooms, invitations, contact requests and profile pictures one user may create on one node per
         /// minute. Invitations that are sent when a room is created count too. A burst of at least 100 is allowed. 0:
         /// no limit.

@@ -18,8 +18,16 @@ section! {
         disk_free_bytes_min: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart, Machine;
         /// How often the node reads its whole database from disk to detect corruption (a scrub). 0: never.
         check_every_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart, Machine;
-        /// The maximum rate at which that check reads.
+        /// The maximum rate at which that check reads. The check of the search index has the same rate and interval, and
+        /// also runs after each start.
         check_bytes_per_second: usize = 8 * 1024 * 1024, number("bytes per second", 64 * KIB, GIB), Restart, Machine;
+        /// The maximum rate at which the search index reads from the rooms' logs the events that it lacks.
+        search_build_bytes_per_second: u64 = 32 * MIB, number("bytes per second", 64 * KIB, GIB), Restart, Machine;
+        /// How long after a deletion or an edit the old words are purged from the files of the search index.
+        search_purge_after_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart, Machine;
+        /// How much of the search index is rewritten for that in any 24 hours. If the index is larger, deleted words
+        /// may stay longer: see docs/guides/search.md.
+        search_purge_bytes_per_day: u64 = GIB, number("bytes per day", 1, 1024 * 1024 * GIB), Restart, Machine;
         /// How often each replica on this node is compared with the same shard's replicas on other nodes. 0: never.
         compare_every_ms: u64 = 60_000, number("milliseconds", 0, 31_536_000_000), Restart, Machine;
     }
