@@ -13,7 +13,7 @@ const MEASUREMENTS: usize = 5;
 const REPORTED_FROM_MS: u64 = 5;
 /// How many round trips should fit into `raft.election_min_ms`.
 const TRIPS_PER_ELECTION: u64 = 5;
-/// How many should fit into `raft.heartbeat_ms`, which is also how long a leader waits for a follower.
+/// How many should fit into `raft.heartbeat_ms`.
 const TRIPS_PER_HEARTBEAT: u64 = 2;
 
 /// The longest round trip from one node to the others.

@@ -144,7 +144,19 @@ features! {
         /// A node with the data prepares what was uploaded through a gateway.
         FarFiles,
         /// A reset link whose mail has failed holds back no other.
-        RetriedMail;
+        RetriedMail,
+        /// A backup reads only what has changed, and passes over damage.
+        IncrementalBackups,
+        /// The transfer of a snapshot continues after a break.
+        ResumedTransfers,
+        /// A search stops at its deadline, and says where.
+        SearchBudgets,
+        /// A shard stores how far retention is.
+        JobProgress,
+        /// The audit log finds the entries of one user without reading the others.
+        AuditByUser,
+        /// A user's memberships in many rooms are one query.
+        BatchedMemberships;
 }
 
 impl Since {
