@@ -6,13 +6,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use madang_model::id::ShardId;
+use madang_test_support::ask_until;
 use serde_json::json;
 use tempfile::TempDir;
 
 use super::incremental::{back_up_and_compare, fill, one_shard, room_id};
 use super::{back_up, backups, files, last_backup_s, program, run, start, text};
 use crate::files::{json_of, send, upload};
-use crate::node::TestNode;
+use crate::node::{LIMIT, TestNode};
 
 /// Flips a bit in the middle of the largest file below a folder.
 fn flip_bit(folder: &Path) {
@@ -65,7 +66,14 @@ async fn a_backup_passes_over_a_damaged_block_names_its_rooms_and_leaves_the_las
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_takes_damaged_rows_from_another_replica_which_also_continues_chains() {
-    let (mut nodes, folder) = (TestNode::start_three(one_shard).await, TempDir::new().unwrap());
+    let (mut nodes, folder) = (TestNode::start_at_once(3, one_shard).await, TempDir::new().unwrap());
+    ask_until("the shard to be on all nodes, and led where it stays", LIMIT, async || {
+        let overview = nodes[0].cluster().overview().await;
+        let is_led =
+            overview.groups.iter().skip(1).all(|shard| shard.leader == shard.placed.first().copied());
+        overview.nodes.len() == 3 && overview.ailments().is_empty() && is_led
+    })
+    .await;
     nodes.sort_by_key(|node| !node.cluster().leads(ShardId(0)));
     let (leader, other) = (&nodes[0], &nodes[1]);
     leader.newcomer("minji").await;

@@ -84,9 +84,8 @@ async fn pruning_that_breaks_off_leaves_each_backup_with_all_its_parts() {
     for (number, kept) in [(4, 2), (5, 1)] {
         fill(&both.node, 0..1, number..number + 1, 10).await;
         // First at a manifest, then among the objects.
-        let unneeded = format!("m/{}", "8".repeat(64));
-        let key = both.key_of_file().split("m/").next().unwrap().to_owned() + &unneeded;
-        both.store.content.lock().objects.insert(key, vec![1]);
+        let unneeded = format!("m/88/{}", "8".repeat(64));
+        both.store.content.lock().objects.insert(unneeded.clone(), vec![1]);
         both.store.fail("DELETE", if kept == 2 { "/backup-" } else { &unneeded }, 403, 1);
         assert!(both.back_up("s3://b/m").unwrap_err().contains("could not be removed"));
         let keys = both.store.objects().into_keys().filter(|key| key.contains("/backup-"));
