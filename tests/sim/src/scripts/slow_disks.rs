@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_loadtest::client::SendMessage;
+use madang_test_support::ask_until;
 use madang_tests::people::{LIMIT, Person};
 use tokio::time::{Instant, sleep};
 
@@ -19,6 +20,8 @@ scripts![
     an_ack_takes_two_slow_syncs_with_few_entries_in_flight,
     an_ack_takes_two_slow_syncs_with_many_entries_in_flight,
     a_new_leader_is_elected_on_slow_disks,
+    a_single_node_splits_and_restarts_on_a_slow_disk,
+    three_nodes_split_and_restart_on_slow_disks,
 ];
 
 fn an_ack_takes_two_slow_syncs_with_few_entries_in_flight() -> Script {
@@ -49,6 +52,34 @@ fn a_new_leader_is_elected_on_slow_disks() -> Script {
         sleep(secs(30)).await;
         assert_eq!(cluster.elections(), elections, "elections go on after the shard was handed back");
         cluster.assert_next_send_acked_within(&minji, &room, secs(5)).await;
+    })
+}
+
+fn a_single_node_splits_and_restarts_on_a_slow_disk() -> Script {
+    split_and_restart(1)
+}
+
+fn three_nodes_split_and_restart_on_slow_disks() -> Script {
+    split_and_restart(3)
+}
+
+fn split_and_restart(nodes: u8) -> Script {
+    Script::nodes(nodes).shards(1).run(async |cluster| {
+        let [minji] = cluster.people(["minji"]).await;
+        let room = cluster.room_of(&[&minji]).await;
+        for (shards, sync) in [(2, millis(100)), (3, millis(700))] {
+            cluster.slow_syncs(sync);
+            cluster.operator().want_shards(shards).await.expect("more shards");
+            ask_until("the new shard has a leader", secs(3) + 20 * sync, async || {
+                let overview = cluster.operator().overview().await.expect("an overview");
+                overview.slots().shards() == shards && overview.growth.is_some_and(|it| !it.is_splitting)
+            })
+            .await;
+        }
+        let leader = cluster.leader_of_room(&room).await;
+        cluster.kill(leader);
+        cluster.start_and_wait(leader).await;
+        cluster.assert_next_send_acked_within(&minji, &room, secs(15)).await;
     })
 }
 
