@@ -202,7 +202,7 @@ pub(crate) fn always_connected() -> RetryPolicy {
 }
 
 pub(crate) async fn sign_up(http: &HttpClient, user: &str) -> Person {
-    let mut may_exist = false;
+    let (mut may_exist, deadline) = (false, Instant::now() + 4 * PATIENCE);
     loop {
         let session = match http.sign_up(user, PASSWORD, user).await {
             Err(error) if may_exist && error.is("already_exists") => http.login(user, PASSWORD).await,
@@ -211,7 +211,9 @@ pub(crate) async fn sign_up(http: &HttpClient, user: &str) -> Person {
         match session {
             Ok(session) => return Person { user: session.user, token: session.token },
             // `overloaded` says that nothing was done.
-            Err(error) if error.is_temporary() => may_exist |= !error.is("overloaded"),
+            Err(error) if error.is_temporary() && Instant::now() < deadline => {
+                may_exist |= !error.is("overloaded");
+            }
             Err(error) => panic!("a neighbour's sign-up: {error}"),
         }
         sleep(AGAIN_AFTER).await;

@@ -25,6 +25,8 @@ const SHARDS: &str = "raft.shards";
 /// Seeds switch these limits off: their host is an admin, whom a clock that jumps by a year would log out.
 const LASTING_STAFF: [&str; 2] = ["auth.staff_session_idle_ms", "auth.staff_session_age_ms"];
 const REPLICATION: &str = "raft.replication";
+const BATCH_COMMANDS: &str = "raft.batch_commands_max";
+const ENTRIES_IN_FLIGHT: &str = "raft.entries_in_flight";
 /// Seeds up to this one always name a number of shards. The kept seeds are among them.
 const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
 /// Seeds up to this one have no gateways.
@@ -244,7 +246,18 @@ impl Plan {
             },
         });
         self.episodes.extend(episodes(dice, self.lasts_ms, MachineRole::Node, &FaultKind::OF_SLOW_WORLDS));
+        if self.is_always_overloaded() {
+            self.chat.sends_per_second = 1;
+        }
         self
+    }
+
+    /// Whether the settings let a shard commit one command in a round trip, and the writers alone need half of that. With
+    /// everybody else its queue would never empty, and a sign-up would never end within its client's time limit.
+    fn is_always_overloaded(&self) -> bool {
+        let sends = self.chat.writers as u32 * self.chat.sends_per_second;
+        [BATCH_COMMANDS, ENTRIES_IN_FLIGHT].iter().all(|setting| self.number::<u64>(setting) == 1)
+            && self.slow.is_some_and(|slow| (slow.line.round_trip + slow.sync) * sends > millis(500))
     }
 
     /// Whether no setting names a number of shards.
@@ -279,8 +292,8 @@ fn settings(dice: &mut Dice, seed: u64) -> Vec<(&'static str, String)> {
         (SHARDS, &[1, 2, 2, 3, 3, 4, 8]),
         (REPLICATION, &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
         ("raft.checkpoint_ms", &[1_000, 3_000, 60_000]),
-        ("raft.batch_commands_max", &[1, 512, 512]),
-        ("raft.entries_in_flight", &[1, 2, most_entries]),
+        (BATCH_COMMANDS, &[1, 512, 512]),
+        (ENTRIES_IN_FLIGHT, &[1, 2, most_entries]),
         ("rooms.hot_tail_events", &[2, 200]),
         ("rooms.idle_hibernate_ms", &[1_000, 300_000]),
         ("presence.grace_ms", &[500, 2_000]),
