@@ -1496,7 +1496,7 @@ export interface FoundMessages {
   found: Array<FoundEvent>;
   /** Where the next page begins; absent on the last one. */
   next?: string;
-  /** Present and true if some rooms could not be searched, or not all of their messages are indexed yet. */
+  /** Present and true if some rooms could not be searched, or not all of their messages are indexed yet. Also if the time for the search was over: it then continues at `next`. */
   partial?: boolean;
   /** Present if `text` found nothing, and `other_forms` had the search repeated: the words that were searched. */
   searched_for?: string;
