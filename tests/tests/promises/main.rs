@@ -1,5 +1,6 @@
 //! The promises, each in a file of its own, against real processes. One program, since each costs a link.
 
+mod aged;
 mod backup;
 mod backup_in_upgrade;
 mod careful_retention;
@@ -9,6 +10,7 @@ mod confirmation;
 mod container;
 mod control;
 mod cursors;
+mod damaged_files;
 mod day;
 mod drain;
 mod ended;
@@ -17,6 +19,7 @@ mod frozen;
 mod full_disk;
 mod import;
 mod integrity;
+mod job_costs;
 mod live_cost;
 mod load_test;
 mod majority;
