@@ -135,6 +135,14 @@ impl ClusterMember {
         &self.data_dir
     }
 
+    /// Its process id, if it is started.
+    pub fn pid(&self) -> Option<u32> {
+        match &self.state {
+            MemberState::Running(node) | MemberState::Paused(node) => Some(node.pid()),
+            MemberState::Down => None,
+        }
+    }
+
     /// Whether it has a disk of its own.
     pub fn has_disk(&self) -> bool {
         self.disk.is_some()
