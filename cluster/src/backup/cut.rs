@@ -16,13 +16,15 @@ use tokio::sync::oneshot;
 use super::parts::{self, PARTS_AT_ONCE_BYTES, PackedPart};
 use super::step::GroupInCut;
 use crate::error::ClusterError;
-use crate::jobs::{Job, JobRun};
+use crate::jobs::{Job, JobRun, Jobs};
 use crate::options::ClusterOptions;
 use crate::peers::backup::{BackupContent, BackupPart, BackupPosition, BackupStep};
 use crate::replication::raft::RowLayout;
 
 /// After this time without a request the rows are given up. While they are kept, RocksDB cannot remove old versions.
 const KEPT_FOR: Duration = Duration::from_secs(300);
+/// After this time without a request the backup is not shown as running: its command may have been killed.
+const SHOWN_FOR: Duration = Duration::from_secs(20);
 /// The most bytes of a part in one answer: an operator's program takes a megabyte.
 const ANSWER_BYTES_MAX: usize = 960 * 1024;
 
@@ -38,7 +40,8 @@ type CutJob = Box<dyn FnOnce(&StateView<'_>, &mut CutThread) + Send>;
 /// What the thread has beside the snapshot.
 struct CutThread {
     store: StateStore,
-    run: JobRun,
+    shown: Jobs,
+    run: Option<JobRun>,
     /// By group.
     progress: BTreeMap<u16, u64>,
     holes: BTreeMap<u16, Vec<KeyRange>>,
@@ -68,11 +71,16 @@ impl NodeCut {
         let (jobs, waiting) = channel();
         let (marked, is_marked) = oneshot::channel();
         let thread = std::thread::Builder::new().name("backup".to_owned());
-        let (run, fault) = (options.jobs.start(Job::Backup), options.fault_switch);
+        let (shown, fault) = (options.jobs.clone(), options.fault_switch);
         let progress =
             groups.keys().filter(|group| **group != GroupId::META.0).map(|group| (*group, 0)).collect();
         let spawned = thread.spawn(move || {
-            serve(CutThread { store, run, progress, holes: BTreeMap::new() }, &waiting, marked, fault)
+            serve(
+                CutThread { store, shown, run: None, progress, holes: BTreeMap::new() },
+                &waiting,
+                marked,
+                fault,
+            )
         });
         let failed = |error: io::Error| ClusterError::Unavailable { why: format!("a thread: {error}") };
         spawned.map_err(failed)?;
@@ -129,7 +137,8 @@ impl NodeCut {
 
     fn read_step(&self, (group, from): AskedStep) -> Result<PartsToCome<BackupStep>, ClusterError> {
         let (cut, in_memory, group) = (self.id, self.layout(group)?, GroupId(group));
-        self.read(move |view, CutThread { store, run, progress, holes }| {
+        self.read(move |view, CutThread { store, shown, run, progress, holes }| {
+            let run = run.get_or_insert_with(|| shown.start(Job::Backup));
             let layout = RowLayout::load(group, |key| view.get(key)).unwrap_or(in_memory);
             let rows = GroupInCut { store, view, cut, group, layout, step_bytes: PARTS_AT_ONCE_BYTES };
             let (step, parts) = rows.step(from, holes.entry(group.0).or_default())?;
@@ -154,7 +163,10 @@ impl NodeCut {
         let (done, is_done) = oneshot::channel();
         let job = move |view: &StateView<'_>, thread: &mut CutThread| {
             let read = read(view, thread);
-            thread.run.count(read.iter().flat_map(|(_, parts)| parts).map(|part| part.about.bytes).sum());
+            thread.shown.count(
+                Job::Backup,
+                read.iter().flat_map(|(_, parts)| parts).map(|part| part.about.bytes).sum(),
+            );
             drop(done.send(read));
         };
         self.jobs.send(Box::new(job)).map_err(|_| gone())?;
@@ -185,7 +197,10 @@ fn serve(mut thread: CutThread, jobs: &Receiver<CutJob>, marked: oneshot::Sender
     let store = thread.store.clone();
     let view = store.view();
     let _ = marked.send(());
-    while let Ok(job) = jobs.recv_timeout(KEPT_FOR) {
+    while let Ok(job) = jobs.recv_timeout(SHOWN_FOR).or_else(|_| {
+        thread.run = None;
+        jobs.recv_timeout(KEPT_FOR.saturating_sub(SHOWN_FOR))
+    }) {
         match fault {
             FaultSwitch::BackupWithoutCut => job(&store.view(), &mut thread),
             _ => job(&view, &mut thread),

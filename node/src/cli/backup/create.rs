@@ -97,7 +97,8 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
             let removed = prune(&target, &mut lineage, &name, usize::from(keep)).await;
             let removed = removed
                 .with_context(|| format!("{name} is complete, but older backups could not be removed"))?;
-            note(&format!("{removed} older backups were removed\n"));
+            let backups = if removed == 1 { "backup was" } else { "backups were" };
+            note(&format!("{removed} older {backups} removed\n"));
         }
         anyhow::ensure!(backup.manifest.losses().is_empty(), SavedWithLosses);
         Ok(if backup.manifest.missing.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })

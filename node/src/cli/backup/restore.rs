@@ -79,7 +79,8 @@ pub(in crate::cli) fn restore(
             return Ok(CommandEnd::Done);
         }
         print(&format!(
-            "The backup is INCOMPLETE; `--at` chooses an older one. It lacks rows of:\n{losses}"
+            "The backup is INCOMPLETE; `--at` chooses an older one. It lacks rows of:\n{losses}\
+             Back the new cluster up into a new folder: here `--keep` would delete the backups that have these rows\n"
         ))?;
         Err(SavedWithLosses.into())
     })

@@ -43,7 +43,7 @@ async fn backups_in_a_store_have_the_files_that_are_there() {
     let first = tokio::task::block_in_place(back_up);
     assert!(first.contains("1 files"), "{first}");
     let second = tokio::task::block_in_place(back_up);
-    assert!(second.contains("1 older backups were removed"), "{second}");
+    assert!(second.contains("1 older backup was removed"), "{second}");
     let objects: Vec<BucketObject> = store.bucket("backups/night").list().try_collect().await.unwrap();
     assert_eq!(objects.iter().filter(|object| object.bytes == LARGE as u64).count(), 1, "{objects:?}");
     assert!(tokio::task::block_in_place(|| run(&store, &["verify", PLACE])).contains("is good"));
