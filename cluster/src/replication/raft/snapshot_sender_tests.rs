@@ -116,7 +116,7 @@ async fn change(state: &GroupState, history: &mut Vec<Vec<(Bytes, Bytes)>>, dice
     history.push(exported(state).await);
 }
 
-/// Returns whether the installed rows are right.
+/// Returns whether the installed rows are those of one position, and no older than the label.
 async fn transfer(seed: u64, tamper: Tampering) -> bool {
     let (mut dice, folder) = (StdRng::seed_from_u64(seed), tempfile::tempdir().unwrap());
     let state =
@@ -158,10 +158,9 @@ async fn transfer(seed: u64, tamper: Tampering) -> bool {
             sleep(Duration::from_secs(2)).await;
             let node = to.write().await;
             let applied = node.group.state().applied().unwrap().unwrap().into_parts().0;
-            assert!(applied >= meta.last_log_id, "seed {seed}");
             let expected = &history[usize::try_from(applied.unwrap().index).unwrap()];
             node.group.shutdown().await.unwrap();
-            return exported(node.group.state()).await == *expected;
+            return applied >= meta.last_log_id && exported(node.group.state()).await == *expected;
         }
     }
     panic!("seed {seed}: the transfer does not end");

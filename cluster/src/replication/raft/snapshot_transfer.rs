@@ -152,11 +152,9 @@ impl RaftGroup {
                 // After an error the switch may still be under way, so the rows stay.
                 let idle_since = receiving.idle_since.take();
                 let response = self.raft.install_full_snapshot(vote, snapshot).await.map_err(unavailable)?;
-                if response.vote > vote {
-                    // The next leader can use them.
-                    receiving.idle_since = idle_since;
-                } else {
-                    // Consensus ignores a copy that brings nothing new.
+                receiving.idle_since = idle_since;
+                // Consensus ignores a copy that brings nothing new. That of an earlier leader stays for the next one.
+                if response.vote <= vote {
                     self.drop_staged(&mut receiving).await;
                 }
                 encode(&response).map_err(unavailable)
