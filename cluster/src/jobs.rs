@@ -50,6 +50,8 @@ jobs! {
     SplitCleanup "split_cleanup",
     SnapshotTransfer "snapshot_transfer",
     FileCopy "file_copy",
+    /// Compares all uploaded files with the rows.
+    FileCheck "file_check",
 }
 
 /// The jobs of one node. Clones share them.

@@ -41,6 +41,8 @@ pub const REMOVED_AFTER: Duration = Duration::from_secs(3600);
 const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
 /// The pause between two full rounds, for each file.
 const PAUSE_PER_FILE: Duration = Duration::from_millis(1);
+/// A count of fewer files ends too soon to be shown as a job.
+const SHOWN_FROM_FILES: usize = 1_000;
 /// How many missing files are fetched at the same time.
 const FETCHED_AT_ONCE: usize = 8;
 
@@ -175,9 +177,9 @@ impl FilesShared {
             return Ok(CountedShard { version, bytes: known.bytes, lacked });
         }
         let mut count = CountedShard { version, ..CountedShard::default() };
-        let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
+        let mut named = NamedFiles::new(reader.clone(), slots, self.cluster.format_version());
         // Many rows may name one file.
-        let mut seen = HashSet::new();
+        let (mut seen, mut shown) = (HashSet::new(), None);
         while let Some(mut stored) = named.next().await? {
             needed.named += stored.len();
             stored.retain(|stored| seen.insert(stored.hash));
@@ -187,6 +189,13 @@ impl FilesShared {
             needed.hashes.extend(stored.iter().map(|stored| short(&stored.hash)));
             count.bytes += stored.iter().map(|stored| stored.bytes).sum::<u64>();
             count.lacked.extend(self.lacking(stored).await?);
+            if shown.is_none() && seen.len() >= SHOWN_FROM_FILES {
+                shown =
+                    Some((self.cluster.jobs().start(Job::FileCheck), reader.file_bytes().await.unwrap_or(0)));
+            }
+            if let Some((run, total)) = &shown {
+                run.progress(count.bytes, *total);
+            }
         }
         Ok(count)
     }

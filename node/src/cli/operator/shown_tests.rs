@@ -79,7 +79,7 @@ fn a_cluster_that_splits_by_itself_says_what_comes_next_and_advises_nothing() {
         assert!(overview.warnings().is_empty());
     };
     check(2, None, 2, "when nodes join or a shard stays busy or grows large");
-    let waiting = "to 8 shards once these nodes have been up for raft.split_after_ms";
+    let waiting = "to 8 shards once these nodes have been up for raft.split_after_ms (the shards are too few for them, or above raft.split_bytes)";
     check(8, None, 2, waiting);
     check(8, Some("node 3 is not up"), 2, &format!("{waiting}; held back: node 3 is not up"));
     check(8, Some("node 3 is not up"), 8, "to 8 shards now");

@@ -129,7 +129,9 @@ fn splits(overview: &Overview, automatic: &AutomaticShards) -> String {
     let next = if wanted > shards {
         format!("to {wanted} shards now")
     } else if *needed_shards > shards {
-        format!("to {needed_shards} shards once these nodes have been up for raft.split_after_ms")
+        format!(
+            "to {needed_shards} shards once these nodes have been up for raft.split_after_ms (the shards are too few for them, or above raft.split_bytes)"
+        )
     } else {
         "when nodes join or a shard stays busy or grows large".to_owned()
     };
