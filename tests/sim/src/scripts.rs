@@ -35,9 +35,11 @@ mod leaving_in_resume;
 mod lost_shard;
 mod mail;
 mod majority;
+mod new_replicas;
 mod placement;
 mod presence;
 mod reach;
+mod readiness;
 mod resume;
 mod ring;
 mod slow_disks;
@@ -69,9 +71,11 @@ const FILES: &[&[NamedScript]] = &[
     lost_shard::SCRIPTS,
     mail::SCRIPTS,
     majority::SCRIPTS,
+    new_replicas::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,
     reach::SCRIPTS,
+    readiness::SCRIPTS,
     resume::SCRIPTS,
     ring::SCRIPTS,
     slow_disks::SCRIPTS,
