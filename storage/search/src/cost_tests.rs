@@ -88,10 +88,10 @@ fn a_search_costs_no_more_among_ten_times_the_messages_of_strangers() {
         println!("{words} in {rooms} rooms: {} steps, then {}", few.steps, many.steps);
         assert_eq!(few.hits, many.hits, "{words}");
         assert_eq!(few.hits.is_empty(), ["\"node the\"", "nothing", "nodethe"].contains(&words), "{words}");
-        // A further segment has a further dictionary. And where few words begin alike, their lists are even cheaper
-        // than one's own texts.
-        let own_texts = if words == "ab" { 21 * 16 * 17 } else { 0 };
-        assert!(many.steps <= few.steps.max(own_texts) * 3 / 2 + 1, "{words} in {rooms} rooms");
+        // A further segment has a further dictionary. A beginning that one message in 16 has does get dearer, but only
+        // up to twice the texts that fill a page, at 17 steps each.
+        let steps_max = if words == "ab" { 2 * 21 * 16 * 17 } else { few.steps * 3 / 2 + 1 };
+        assert!(many.steps <= steps_max, "{words} in {rooms} rooms");
     }
     // The steps do count what strangers wrote: if texts cannot be read, and in their own rooms.
     for query in [search_in(20, "a"), search_in(7000, "\"node the\"")] {

@@ -123,8 +123,9 @@ async fn a_search_index_that_hangs_does_not_keep_the_node_from_ending_and_catche
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_serves_before_its_search_index_is_checked_and_a_rebuild_goes_on_after_a_restart() {
     const MESSAGES: usize = 600;
+    const ONE_SHARD: (&str, &str) = ("MADANG_RAFT__SHARDS", "1");
     let dir = tempfile::tempdir().unwrap();
-    let node = Node::start(dir.path(), &[]).await;
+    let node = Node::start(dir.path(), &[ONE_SHARD]).await;
     let host = Person::sign_up(&node.url, "host").await;
     let rooms = [host.open_room(&node.url, "one").await, host.open_room(&node.url, "two").await];
     let text = "persimmon a b c d e f g h i j k l m n o p ".repeat(90);
@@ -158,6 +159,7 @@ async fn a_node_serves_before_its_search_index_is_checked_and_a_rebuild_goes_on_
 
     // The check takes seconds, and the rebuild pauses after its first page of 200.
     let slow = [
+        ONE_SHARD,
         ("MADANG_STORAGE__CHECK_BYTES_PER_SECOND", "200000"),
         ("MADANG_STORAGE__SEARCH_BUILD_BYTES_PER_SECOND", "65536"),
     ];
@@ -167,7 +169,7 @@ async fn a_node_serves_before_its_search_index_is_checked_and_a_rebuild_goes_on_
     send(&node, MESSAGES..MESSAGES + 2).await;
     node.stop().await;
 
-    let node = Node::start(dir.path(), &[]).await;
+    let node = Node::start(dir.path(), &[ONE_SHARD]).await;
     has_indexed(&node, MESSAGES + 2 - 200).await;
     let (http, mut query, mut found) =
         (host.http(&node.url), json!({ "text": "persimmon", "limit": 100 }), 0);

@@ -54,17 +54,28 @@ struct IndexedPlace {
 }
 
 #[derive(Default)]
-struct EventsToIndex(Vec<Arc<RoomEvent>>);
+struct EventsToIndex {
+    events: Vec<Arc<RoomEvent>>,
+    /// Also of events outside of rooms, for which the next start would look into every room.
+    pos: Option<u64>,
+}
 
 impl GatheredFeed for EventsToIndex {
     fn add(&mut self, event: &ShardEvent) {
-        if let ShardEvent::Room(event) = event {
-            self.0.push(Arc::clone(event));
-        }
+        let pos = match event {
+            ShardEvent::Room(event) => {
+                self.events.push(Arc::clone(event));
+                event.row.pos
+            }
+            ShardEvent::UserRoom { pos, .. } => *pos,
+            ShardEvent::Sections { row, .. } => row.pos,
+            _ => return,
+        };
+        self.pos = self.pos.max(Some(pos));
     }
 
     fn gathers_for(&self, _shards: u16) -> Option<Duration> {
-        (self.0.len() < GATHERED_MAX).then_some(GATHERED_FOR)
+        (self.events.len() < GATHERED_MAX).then_some(GATHERED_FOR)
     }
 }
 
@@ -198,10 +209,10 @@ impl SearchShared {
         let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
             let next = follower.next_events(AGAIN_AFTER, spare.will_end() || lag.work.is_some()).await;
-            let Some(EventsToIndex(events)) = next else { break };
-            if !events.is_empty() {
+            let Some(EventsToIndex { events, pos }) = next else { break };
+            if let Some(pos) = pos {
                 lag.begin(self.cluster.now_ms());
-                self.take(shard, &events).await?;
+                self.take(shard, &events, pos).await?;
             }
             // After so many, more may wait in the feed.
             if events.len() < GATHERED_MAX {
@@ -212,10 +223,9 @@ impl SearchShared {
     }
 
     /// Takes new events of the shard.
-    async fn take(&self, shard: ShardId, events: &[Arc<RoomEvent>]) -> Result<(), FollowError> {
+    async fn take(&self, shard: ShardId, events: &[Arc<RoomEvent>], pos: u64) -> Result<(), FollowError> {
         let reader = self.cluster.reader_now(shard)?;
         let changes = changes(&reader, events.iter().map(Arc::as_ref)).await?;
-        let pos = events.iter().map(|event| event.row.pos).max().unwrap_or_default();
         let place = IndexedPlace { pos, catch_up: None };
         if !events.iter().any(|event| removes_range(event)) {
             return self.apply(shard, place, changes).await;
@@ -308,12 +318,12 @@ impl SearchShared {
     async fn read_up_to(&self, shard: ShardId, reader: &ShardReader, goal: u64) -> Result<(), FollowError> {
         let (run, mut place) = (self.cluster.jobs().start(Job::IndexBuild), self.place(shard));
         let known = place.pos;
-        let (mut missed, mut wanted, mut events) =
-            (MissedPages::after(reader, known), known + 1..=u64::MAX, 0);
+        // Newer events come with the feed or the next round, and would be in the index twice.
+        let wanted = known + 1..=goal;
+        let (mut missed, mut events) = (MissedPages::after(reader, known), 0);
         if let Some(begun) = place.catch_up {
             missed.resume(RoomId(begun.room), begun.seq);
-            // Newer events are read afterwards, in all rooms.
-            (wanted, events) = (known + 1..=goal, begun.events);
+            events = begun.events;
         }
         while let Some(page) = missed.next_page().await? {
             let Some(first) = page.events.first() else { continue };

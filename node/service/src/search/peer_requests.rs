@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Weak;
 use std::sync::atomic::Ordering;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures_util::FutureExt;
@@ -19,6 +19,9 @@ use madang_search::{
 use super::asking::ANSWERED_WITHIN;
 use super::wire::{MessageHit, MessageSearch, SearchReply};
 use super::{SearchShared, indexed};
+
+/// If the text of a message takes longer, the search uses the index instead.
+const READ_WITHIN: Duration = Duration::from_millis(50);
 
 /// Answers other nodes. The reference is weak, because the cluster holds this handler and the search holds the
 /// cluster.
@@ -80,11 +83,13 @@ impl SearchHost for RunningSearch {
         Instant::now() >= self.until
     }
 
-    /// Only from this node's rows, which answer without a wait.
+    /// Only from this node's rows. The search runs on a thread that may block.
     fn message(&self, hit: &SearchHit) -> Option<IndexedMessage> {
         let room = RoomId(hit.room);
         let shard = Some(self.cluster.slots().of_room(&room)).filter(|shard| self.cluster.votes(*shard))?;
-        let event = self.cluster.reader_now(shard).ok()?.event(&room, hit.seq).now_or_never()?.ok()??;
+        let reader = self.cluster.reader_now(shard).ok()?;
+        let read = async { tokio::time::timeout(READ_WITHIN, reader.event(&room, hit.seq)).await };
+        let event = tokio::runtime::Handle::current().block_on(read).ok()?.ok()??;
         indexed(&event)
     }
 }
