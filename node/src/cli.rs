@@ -101,6 +101,9 @@ enum CliCommand {
     /// Restore a backup into this node's empty data folder, to start a new cluster from it.
     Restore(backup::RestoreArgs),
     /// Start a new cluster from the data folders of stopped nodes, after the majority of the nodes was lost.
+    ///
+    /// It also saves a damaged node: it corrects flipped bits, leaves out what cannot be read, and lists the rooms and
+    /// accounts in it. Exit code 3 means that the new cluster is written, but lacks damaged data.
     Recover(recover::RecoverArgs),
     /// Import an export of Slack or KakaoTalk into the running cluster.
     Import(import::ImportArgs),

@@ -263,6 +263,7 @@ fn report(
     let _ = writeln!(text, "  uploaded files: {missing} of {files} are missing");
     if !losses.is_empty() {
         let _ = write!(text, "Damaged, and perhaps incomplete:\n{losses}");
+        text += "Give new backups a new folder, or `--keep` deletes those that have the lost data.\n";
     }
     if !repairs.is_empty() {
         text += "Changed, to make shards from different points in time consistent:\n";

@@ -173,7 +173,9 @@ fn a_scan_loses_only_the_damaged_block_and_brings_no_old_row_back() {
         batch.delete(&key(1_001));
         store.write(batch).unwrap();
         store.flush().unwrap();
-        let mut expected = salvaged(&store).0;
+        // Not by a view: when that ends, RocksDB may write files anew.
+        let stored = |key: Vec<u8>| store.get(&key).unwrap().map(|row| (key, row));
+        let mut expected: BTreeMap<_, _> = (0..ROWS).map(key).filter_map(stored).collect();
         drop(store);
         let mut files = tables(&path);
         files.sort();

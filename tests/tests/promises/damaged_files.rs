@@ -8,6 +8,7 @@ use std::process::Command;
 
 use futures_util::future::join_all;
 use madang_loadtest::client::{HttpClient, SendMessage};
+use madang_loadtest::local::SECRET;
 use madang_test_support::ask_until;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::damage::{flip_bit_at, garble};
@@ -41,7 +42,8 @@ async fn talk(http: &HttpClient, rooms: &[String], numbers: std::ops::Range<u64>
 
 /// A killed node with messages in its tables and in its log, and a copy of its folder. `jun` is banned from all rooms.
 async fn killed_node(messages_per_room: u64) -> (TestCluster, PathBuf, RoomMessages) {
-    let settings = vec![("MADANG_RAFT__SHARDS".to_owned(), "1".to_owned())];
+    let settings = [("MADANG_RAFT__SHARDS", "1"), ("MADANG_PEER__SECRET", SECRET)];
+    let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
     let mut cluster = TestCluster::form(1, Ground { settings, ..Ground::default() }).await;
     let url = cluster.node(0).url();
     let (minji, jun, mut rooms) =
@@ -219,7 +221,8 @@ async fn a_destroyed_block_costs_only_its_rows_and_lets_nobody_in() {
     let (mut cluster, sound, all) = killed_node(60).await;
     let (url, sent) = (cluster.node(0).url(), all.values().map(Vec::len).sum::<usize>());
     let data = part_bytes(&sound, &largest_table(&sound).1, "data");
-    for (block, at) in [("messages", data / 3), ("rooms", 9), ("accounts", data - 20)] {
+    for (block, at) in [("messages", data / 3), ("rooms", 9), ("accounts", data - 5_000), ("bans", data - 20)]
+    {
         let folder = copy(&sound, block);
         garble(&largest_table(&folder).1, at);
         let (code, said) = recover(&mut cluster, &folder).await;

@@ -1,7 +1,7 @@
 //! Rebuilds the accounts that damage has cost rows. A missing row often means that something is allowed, so a row that may be
 //! lost is replaced with its strictest value.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use madang_model::StorageError;
 use madang_model::id::{IdentityId, SessionId, UserId};
@@ -30,10 +30,20 @@ pub(super) fn rebuild(all: &mut Reconciler<'_>, losses: &Losses) -> Result<(), S
         owners.extend(bots.filter(|bot| losses.of_account(bot, id::USER)).map(|bot| (bot, owner.clone())));
         Ok(())
     })?;
+    // A deleted account stays only in its direct rooms.
+    let mut members = BTreeSet::new();
+    all.each(id::MEMBER, |all, key, _| {
+        let (room, user) = split_room(key)?;
+        let user = split_user(user)?.0;
+        if losses.of_account(&user, id::USER) && all.room(&room)?.is_some_and(|row| row.pair.is_none()) {
+            members.insert(user);
+        }
+        Ok(())
+    })?;
     for name in losses.accounts.keys() {
         let user = split_user(name.as_bytes())?.0;
         if all.account(&user)?.is_none() {
-            lost_account(all, &user, owners.remove(&user))?;
+            lost_account(all, &user, owners.remove(&user), &members)?;
         }
         if let Some(account) = all.account(&user)?.filter(|row| !row.is_deleted() && !user.is_server()) {
             restrict(all, losses, &user, account)?;
@@ -68,8 +78,13 @@ fn link_identities(all: &mut Reconciler<'_>, losses: &Losses) -> Result<(), Stor
 }
 
 /// Brings back an account that was in use, without a password. Any other may have been deleted, and only its name is kept.
-fn lost_account(all: &mut Reconciler<'_>, user: &UserId, owner: Option<UserId>) -> Result<(), StorageError> {
-    let mut is_used = user.is_server() || all.has(table::CONTACT_SETTINGS, user)?;
+fn lost_account(
+    all: &mut Reconciler<'_>,
+    user: &UserId,
+    owner: Option<UserId>,
+    members: &BTreeSet<UserId>,
+) -> Result<(), StorageError> {
+    let mut is_used = user.is_server() || members.contains(user) || all.has(table::CONTACT_SETTINGS, user)?;
     all.each_of(table::USER_ROOM, user, |_, _, entry| {
         is_used |= entry.state.is_some();
         Ok(())

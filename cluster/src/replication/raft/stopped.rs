@@ -38,7 +38,7 @@ const PIECE_BYTES: usize = 1 << 20;
 const ALL_ROWS: KeyRange = KeyRange { from: Vec::new(), to: Vec::new() };
 
 /// Table and key, and the value unless it is removed.
-type ChangedRows = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+type ReplayedChanges = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
 /// A shard's replica on a node that does not run.
 pub(crate) struct StoppedReplica {
@@ -233,13 +233,13 @@ impl StoppedReplica {
     }
 
     /// What the entries behind the rows change, and the counters after them. Adds the commands that are left out to `losses`.
-    fn replay(&self, losses: &mut Losses) -> Result<(ChangedRows, ShardCounters), ClusterError> {
+    fn replay(&self, losses: &mut Losses) -> Result<(ReplayedChanges, ShardCounters), ClusterError> {
         let mut counters = self.counters.clone();
         if let Some(seed) = &self.seed {
             let rows = seed.rows.iter().map(|(key, value)| (key.to_vec(), Some(value.to_vec())));
             return Ok((rows.collect(), counters));
         }
-        let mut rows = ReplayedRows { state: &self.state, changed: ChangedRows::new() };
+        let mut rows = ReplayedRows { state: &self.state, changed: ReplayedChanges::new() };
         // Their later commands would get other seqs than those that they name.
         let mut stopped_rooms = BTreeSet::new();
         each_entry(self.log.as_ref(), self.group, self.applied, |entry| {
@@ -267,7 +267,7 @@ impl StoppedReplica {
 /// The stored rows, with the changes of the commands so far.
 struct ReplayedRows<'s> {
     state: &'s GroupState,
-    changed: ChangedRows,
+    changed: ReplayedChanges,
 }
 
 impl ReplayedRows<'_> {

@@ -102,7 +102,7 @@ impl<'f> SourceFolder<'f> {
     }
 
     fn note(&mut self, cost: &'static str, what: String, group: GroupId) {
-        self.damaged.entry(cost).or_insert((what, Vec::new())).1.push((group.0 - 1).to_string());
+        self.damaged.entry(cost).or_insert((what, Vec::new())).1.push(format!("shard {}", group.0 - 1));
     }
 }
 

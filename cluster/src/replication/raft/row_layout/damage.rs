@@ -14,6 +14,7 @@ use madang_rules::slots::SlotMap;
 use madang_storage::{KeyChoice, KeyRange, KeyReader, RowVisitor, ScanEnd, StateView, is_damage, prefix_end};
 
 use super::{KeyPrefix, POINTER_GENERATION, PREFIX_BYTES, ROOM_BYTES, RowLayout, choose_within, table_runs};
+use crate::replication::metrics::PROBE_ROOM;
 
 /// Tables with one row for a room or a user whose loss has consequences. A look-up tells more exactly than a hole.
 const LOOKED_UP: [u8; 9] = [
@@ -98,12 +99,16 @@ impl RowLayout {
             }
         }
         if !of_users.is_empty() {
-            for user in rows
-                .owners(SlotBy::User)?
-                .iter()
-                .filter_map(|name| UserId::stored(str::from_utf8(name).ok()?).ok())
-            {
+            let mut names = rows.owners(SlotBy::User)?;
+            if of_users.contains(&id::USER) {
+                names.append(&mut rows.lost_members()?);
+            }
+            for user in names.iter().filter_map(|name| UserId::stored(str::from_utf8(name).ok()?).ok()) {
                 let (key, prefix) = (user.key_bytes(), user.key_prefix());
+                // Somebody may be invited who has never signed up.
+                if rows.get(id::USER, &key) == Ok(None) {
+                    continue;
+                }
                 let lost = of_users
                     .iter()
                     .chain(&[id::SUSPENSION])
@@ -112,6 +117,14 @@ impl RowLayout {
             }
         }
         Ok(losses)
+    }
+}
+
+/// Whether a node's probe writes such rows; `key` has its prefix. The probe's user has no account that could be lost.
+fn may_be_of_probe(key: &[u8]) -> bool {
+    match key.get(PREFIX_BYTES) {
+        Some(&id::USER_ROOM) => key.ends_with(&PROBE_ROOM.0),
+        table => matches!(table, Some(&(id::LEFT_ROOM | id::LEFT_ROOMS))),
     }
 }
 
@@ -150,7 +163,7 @@ impl DamagedRows<'_> {
                 SlotBy::Room => (rest.get(..ROOM_BYTES).unwrap_or(rest), 0),
                 _ => (rest.split(|byte| *byte == 0).next().unwrap_or(rest), 1),
             };
-            if choose_within(self.layout.slots(), key) == KeyChoice::Visit {
+            if choose_within(self.layout.slots(), key) == KeyChoice::Visit && !may_be_of_probe(key) {
                 owners.borrow_mut().insert(owner.to_vec());
             }
             if owner == rest {
@@ -171,6 +184,27 @@ impl DamagedRows<'_> {
             )?;
         }
         Ok(owners.into_inner())
+    }
+
+    /// The members whose accounts are lost here. A small server may have all other rows of an account in the same block.
+    fn lost_members(&self) -> Result<BTreeSet<Vec<u8>>, StorageError> {
+        let mut names = BTreeSet::new();
+        let mut visit = |key: &[u8], _: &[u8]| {
+            let name = key.get(1 + ROOM_BYTES..).unwrap_or_default();
+            let is_own =
+                choose_within(self.layout.slots(), &self.layout.own.key(id::USER, name)) == KeyChoice::Visit;
+            if is_own && !names.contains(name) && self.is_lost(id::USER, name) {
+                names.insert(name.to_vec());
+            }
+            ControlFlow::Continue(())
+        };
+        self.layout.scan_readable(
+            self.view,
+            &KeyRange::prefix(&[id::MEMBER]),
+            &mut visit,
+            &mut Vec::new(),
+        )?;
+        Ok(names)
     }
 
     /// Whether the row under an owner's `key`, or one under its `prefix`, may be missing.
