@@ -269,7 +269,7 @@ fn lost_row(
         (row.kind, row.rights, row.places_max) = (kind, Rights::of(kind), kind.places());
     }
     if kind == RoomKind::Open {
-        row.sort_title = traces.sort_title.clone().unwrap_or_else(|| row.title.to_lowercase());
+        row.sort_title = traces.sort_title.clone().unwrap_or_else(|| row.title.to_ascii_lowercase());
     }
     if history.unknown_seq > row.retention.expired.through {
         // A lost event may have lifted the limit.
