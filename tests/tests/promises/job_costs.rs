@@ -80,8 +80,8 @@ async fn cost_of(job: &str, history: &History) -> ProcessBytes {
                 // Empties the caches.
                 node.start(&[]).await;
             }
-            let before = node.bytes().await;
-            ProcessBytes::of_command(&node.cluster.node(0).operator(&backup)) + node.bytes().await - before
+            // With the start: what that reads, the backup finds in a cache.
+            ProcessBytes::of_command(&node.cluster.node(0).operator(&backup)) + node.bytes().await
         }
         "disk_check" | "index_check" => check(job, node, history).await,
         "index_purge" => purge(node, history).await,
