@@ -108,11 +108,11 @@ async fn probe_repeatedly(cluster: &Cluster, leases: &SessionLeases, readiness: 
     for round in usize::try_from(cluster.node_id()).unwrap_or_default().. {
         let slots = cluster.slots();
         let new = slots.all().skip(names.len());
-        names.extend(new.filter_map(|shard| probe_user(slots, shard)));
-        let began = Instant::now();
-        let kind = |shard| ProbeKind::of(shard, names.len(), round, &working);
+        names.extend(new.filter_map(|shard| probe_user(slots, shard, 0)));
+        let (began, count) = (Instant::now(), names.len());
+        let kind = |shard| ProbeKind::of(shard, count, round, &working);
         let looks =
-            names.iter().map(|(shard, user)| probe_shard(cluster, leases, *shard, user, kind(*shard)));
+            names.iter_mut().map(|(shard, user)| probe_shard(cluster, leases, *shard, user, kind(*shard)));
         let mut findings = join_all(looks).await;
         if started.elapsed() >= LINKED_WITHIN && cut_off_from(cluster).is_none() {
             for finding in findings.iter_mut().filter(|finding| finding.took.is_err()) {
@@ -165,7 +165,7 @@ async fn probe_shard(
     cluster: &Cluster,
     leases: &SessionLeases,
     shard: ShardId,
-    user: &UserId,
+    user: &mut UserId,
     kind: ProbeKind,
 ) -> Finding {
     let began = Instant::now();
@@ -184,9 +184,17 @@ async fn probe_shard(
 }
 
 /// Writes to one shard and waits until the write shows.
-async fn probe(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), ProbeError> {
+async fn probe(cluster: &Cluster, shard: ShardId, user: &mut UserId) -> Result<(), ProbeError> {
     let (is_here, feed) = (cluster.votes(shard), cluster.feed(shard)?);
-    let known = cluster.reader(shard).await?.user_room(user, &PROBE_ROOM).await?;
+    let reader = cluster.reader(shard).await?;
+    // Anybody may sign up under this name and delete the account, which then takes no write. The next name cannot be guessed.
+    if reader.user(user).await?.is_some()
+        && let Some((_, unused)) = probe_user(cluster.slots(), shard, rand::random())
+    {
+        *user = unused;
+    }
+    let known = reader.user_room(user, &PROBE_ROOM).await?;
+    drop(reader);
     let room_seq = known.map_or(0, |row| row.room_seq) + 1;
     let effect =
         Effect::UserRoom { user: user.clone(), room: PROBE_ROOM, state: None, room_seq, by: None, at_ms: 0 };
@@ -262,9 +270,10 @@ async fn wait_for_event(
 }
 
 /// A user id that no person would choose, and that stays in the shard however often that is split.
-fn probe_user(slots: SlotMap, shard: ShardId) -> Option<(ShardId, UserId)> {
+fn probe_user(slots: SlotMap, shard: ShardId, first: u32) -> Option<(ShardId, UserId)> {
     let last = slots.with_shards(slots.shards_max());
-    let names = (0..NAMES_MAX).filter_map(|number| UserId::parse(&format!("0-madang-canary.{number}")).ok());
+    let numbers = (0..NAMES_MAX).map(|number| first.wrapping_add(number));
+    let names = numbers.filter_map(|number| UserId::parse(&format!("0-madang-canary.{number}")).ok());
     let mut names = names.filter(|user| last.of_user(user) == shard);
     names.next().map(|user| (shard, user))
 }
@@ -290,7 +299,7 @@ mod tests {
     fn no_split_takes_the_probe_of_a_shard_away() {
         let slots = SlotMap::new(3).with_shards(7);
         for shard in slots.all() {
-            let (_, user) = probe_user(slots, shard).unwrap();
+            let (_, user) = probe_user(slots, shard, 0).unwrap();
             assert!((7..=slots.shards_max()).all(|shards| slots.with_shards(shards).of_user(&user) == shard));
         }
     }
