@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -59,7 +60,7 @@ pub struct AgeArgs {
 pub async fn run(args: &AgeArgs) -> anyhow::Result<usize> {
     let AgeArgs { messages, rooms, probe_rooms, .. } = *args;
     ensure!(messages >= rooms, "each room needs a message: raise --messages or lower --rooms");
-    let texts = LineHalves::read(args.words.as_deref())?;
+    let texts = Arc::new(LineHalves::read(args.words.as_deref())?);
     let folder =
         AgedFolder::begin(&args.folder, HistoryPlan { messages, rooms, probe_rooms, end_ms: now_ms() })?;
     let mut waiting = Vec::new();
@@ -113,7 +114,7 @@ struct AgeingNode<'a> {
     cluster: &'a LocalCluster,
     http: HttpClient,
     folder: &'a AgedFolder,
-    texts: LineHalves,
+    texts: Arc<LineHalves>,
 }
 
 impl AgeingNode<'_> {
@@ -123,7 +124,9 @@ impl AgeingNode<'_> {
         let leaver = token_of(&self.http, &person(team, 1)).await?;
         if self.folder.stage(team)?.is_none() {
             let export = self.folder.scratch()?;
-            export::write(export.path(), &self.folder.plan, team, &self.texts)?;
+            let (path, plan, texts) = (export.path().to_owned(), self.folder.plan, Arc::clone(&self.texts));
+            // All teams share one task, and a node closes the connections of those that stand still.
+            tokio::task::spawn_blocking(move || export::write(&path, &plan, team, &texts)).await??;
             let path = export.path().to_string_lossy();
             self.cluster.command(0, &["import", "--yes", "--taken-names", "use", &path])?.run().await?;
             self.folder.note(team, &TeamStage::Imported)?;
