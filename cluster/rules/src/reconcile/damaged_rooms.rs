@@ -9,7 +9,7 @@ use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::table::{TableKey, id};
 use madang_model::row::{
     EventBody, EventRow, ExpiredLog, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife, RoomRow, Row,
-    SecretMember, SweepRow, UserRoomRow, table,
+    SecretMember, SentRow, SweepRow, UserRoomRow, table,
 };
 
 use super::room_history::RoomHistory;
@@ -32,6 +32,9 @@ type RoomMembers = BTreeMap<UserId, MemberRow>;
 pub(super) fn rebuild(all: &mut Reconciler<'_>, losses: &Losses) -> Result<(), StorageError> {
     if losses.is_empty() {
         return Ok(());
+    }
+    for room in losses.rooms.keys().filter(|room| losses.of_room(room, id::SENT)) {
+        rebuild_sends(all, room)?;
     }
     let damaged = losses.rooms.keys().filter(|room| NEEDED.iter().any(|table| losses.of_room(room, *table)));
     let mut rooms: BTreeMap<RoomId, RoomTraces> =
@@ -62,6 +65,27 @@ pub(super) fn rebuild(all: &mut Reconciler<'_>, losses: &Losses) -> Result<(), S
             }
             _ => Ok(()),
         }
+    })
+}
+
+/// Retries and imports are recognized by these rows, and exports find a user's messages by them. Without a hash, every repeat
+/// counts as the same send.
+fn rebuild_sends(all: &mut Reconciler<'_>, room: &RoomId) -> Result<(), StorageError> {
+    all.each_of(table::ROOM_LOG, room, |all, key, event| {
+        let (EventBody::Message { cid, .. }
+        | EventBody::Tombstone { cid, .. }
+        | EventBody::Edited { cid: Some(cid), .. }
+        | EventBody::Pressed { cid, .. }
+        | EventBody::Commit { cid, .. }
+        | EventBody::SecretChange { cid, .. }) = &event.body
+        else {
+            return Ok(());
+        };
+        if all.has(table::SENT, (room, &event.user, cid))? {
+            return Ok(());
+        }
+        let seq = u64::from_be_bytes(key.try_into().map_err(|_| unreadable(key))?);
+        all.save(table::SENT, (room, &event.user, cid), &SentRow { seq, at_ms: event.at_ms, hash: None })
     })
 }
 
