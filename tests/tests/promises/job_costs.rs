@@ -97,7 +97,9 @@ async fn cost_of(job: &str, history: &History) -> ProcessBytes {
 /// Includes the start, since a check may begin before the node is ready.
 async fn check(job: &str, mut node: JobNode, history: &History) -> ProcessBytes {
     // Otherwise the check of the index continues a round that the history has begun, if there is one.
-    let _ = fs::remove_file(node.cluster.node(0).data_dir().join("search/checked"));
+    for index in fs::read_dir(node.cluster.node(0).data_dir().join("search")).unwrap() {
+        let _ = fs::remove_file(index.unwrap().path().join("checked"));
+    }
     // So one check of the disk is due, and the next one much later.
     let every_ms = if job == "disk_check" { history.begun.elapsed().as_millis() / 2 } else { 0 }.to_string();
     node.start(&[("STORAGE__CHECK_EVERY_MS", &every_ms), ("STORAGE__CHECK_BYTES_PER_SECOND", "1000000000")])
