@@ -25,25 +25,31 @@ const PASTED_IN_EACH: usize = 80;
 const ROW_BYTES: usize = ROOMS * PASTED_IN_EACH * PASTED_BYTES;
 
 scripts![
-    a_snapshot_fills_a_far_line_and_keeps_to_its_budget,
+    a_snapshot_keeps_to_its_budget,
+    a_snapshot_fills_a_far_line,
     a_snapshot_goes_on_after_a_broken_link_a_killed_receiver_and_a_killed_sender,
     a_snapshot_goes_on_with_each_new_leader,
     a_missing_file_keeps_to_its_budget_and_goes_on_after_a_broken_link,
     a_node_with_many_files_finds_a_missed_one_without_looking_at_the_others,
 ];
 
-fn a_snapshot_fills_a_far_line_and_keeps_to_its_budget() -> Script {
+fn a_snapshot_keeps_to_its_budget() -> Script {
     setup(1).run(async |cluster| {
-        let far = Line::new(millis(150), 8_000);
-        cluster.tune(&[("move_bytes_per_second", 256 << 10)]).await;
+        let far = Line::new(millis(150), 20_000);
+        cluster.tune(&[("move_bytes_per_second", 1 << 20)]).await;
         let copy = NewReplica::join(cluster, far).await;
         // After the first second's worth, which may leave at once.
-        let took = copy.time_for(1_536 << 10..2_560 << 10).await;
-        assert!(took > millis(3_400), "1 MiB took {took:?}");
+        let took = copy.time_for(3 << 20..5 << 20).await;
+        assert!(took > millis(1_700), "2 MiB took {took:?}");
         let report = job(cluster.any(), Job::SnapshotTransfer);
-        assert!(report.ratio().is_some_and(|ratio| (0.075..0.3).contains(&ratio)), "{report:?}");
+        assert!(report.ratio().is_some_and(|ratio| (0.15..0.6).contains(&ratio)), "{report:?}");
+    })
+}
 
-        cluster.tune(&[("move_bytes_per_second", 64 << 20)]).await;
+fn a_snapshot_fills_a_far_line() -> Script {
+    setup(1).run(async |cluster| {
+        let far = Line::new(millis(150), 8_000);
+        let copy = NewReplica::join(cluster, far).await;
         // For over 10 s: once in that time the window is emptied, to measure the round trip.
         let busy = far.time_for(10 << 20).div_duration_f64(copy.time_for(4 << 20..14 << 20).await);
         note_measured(format_args!("the line was busy for {busy:.2} of the time"));
