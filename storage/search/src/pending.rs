@@ -91,8 +91,10 @@ pub(crate) struct PendingChanges {
     forgotten: BTreeSet<[u8; 16]>,
     positions: ShardPositions,
     bytes: usize,
-    /// When the first change came, and the last.
-    changed: Option<(Instant, Instant)>,
+    /// When the first change or position came.
+    since: Option<Instant>,
+    /// When a message last changed. Positions do not count: they also move while nobody writes.
+    changed_at: Option<Instant>,
 }
 
 impl PendingChanges {
@@ -108,6 +110,7 @@ impl PendingChanges {
         now: Instant,
     ) {
         for change in changes {
+            self.changed_at = Some(now);
             self.remove(change.key);
             if change.is_replacing {
                 Arc::make_mut(&mut self.replaced).insert(change.key);
@@ -119,7 +122,7 @@ impl PendingChanges {
             }
         }
         self.positions.insert(shard, position);
-        self.changed = Some((self.since().unwrap_or(now), now));
+        self.since.get_or_insert(now);
     }
 
     pub(crate) fn forget_shard(&mut self, shard: u16, rooms: BTreeSet<[u8; 16]>, now: Instant) {
@@ -129,7 +132,7 @@ impl PendingChanges {
         }
         self.positions.remove(&shard);
         self.forgotten.extend(rooms);
-        self.changed = Some((self.since().unwrap_or(now), now));
+        self.since.get_or_insert(now);
     }
 
     fn remove(&mut self, key: MessageKey) {
@@ -147,20 +150,19 @@ impl PendingChanges {
     /// The commit failed. It may be on the disk all the same, so that the next one replaces what it finds.
     pub(crate) fn not_committed(&mut self, now: Instant) {
         Arc::make_mut(&mut self.replaced).extend(self.times.keys().copied());
-        self.changed = Some((now, now));
+        (self.since, self.changed_at) = (Some(now), Some(now));
     }
 
     /// When the oldest change came; `None` if there is nothing to commit.
     pub(crate) fn since(&self) -> Option<Instant> {
-        self.changed.map(|(first, _)| first)
+        self.since
     }
 
     /// Whether changes have waited long enough, or no more come.
     pub(crate) fn is_due(&self, options: &IndexOptions, now: Instant) -> bool {
-        self.changed.is_some_and(|(first, last)| {
-            now.saturating_duration_since(first) >= options.commit_every
-                || now.saturating_duration_since(last) >= options.commit_when_quiet_for
-        })
+        let waited = |at: Instant| now.saturating_duration_since(at);
+        self.since.is_some_and(|at| waited(at) >= options.commit_every)
+            || self.changed_at.is_some_and(|at| waited(at) >= options.commit_when_quiet_for)
     }
 
     /// Whether no more may wait.
@@ -214,4 +216,27 @@ impl PendingChanges {
 fn bytes(message: &PendingMessage) -> usize {
     let mentions: usize = message.mentions.iter().map(|user| size_of::<String>() + user.len()).sum();
     MESSAGE_BYTES + message.folded.len() + message.user.len() + mentions
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn a_position_that_moves_alone_neither_delays_nor_hastens_a_commit() {
+        let (options, start) = (IndexOptions::default(), Instant::now());
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let position = IndexPosition { copy: 0, place: 1, catch_up: None };
+        let mut pending = PendingChanges::default();
+        let change = PreparedChange::new(0, IndexChange::Removed { room: [1; 16], seq: 1 });
+        pending.take(0, position, vec![change], at(0));
+        pending.take(0, position, Vec::new(), at(3));
+        assert_eq!([4, 5].map(|seconds| pending.is_due(&options, at(seconds))), [false, true]);
+
+        pending.committed();
+        pending.take(0, position, Vec::new(), at(10));
+        assert_eq!([39, 40].map(|seconds| pending.is_due(&options, at(seconds))), [false, true]);
+    }
 }
