@@ -19,13 +19,13 @@ use madang_tests::release::{PREVIOUS, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Runs a command that writes a new cluster into `data_dir`, and returns all that it prints.
+/// Runs a command that writes a new cluster into `data_dir`, and returns all that it prints, with the status if it fails.
 fn begin_cluster(command: &[&str], folders: &[&Path], data_dir: &Path) -> Result<String, String> {
     let mut program = Command::new(binary());
     program.env("MADANG_PEER__SECRET", SECRET);
     let ran = program.args(command).args(folders).arg("--data-dir").arg(data_dir).output().unwrap();
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
-    if ran.status.success() { Ok(said) } else { Err(said) }
+    if ran.status.success() { Ok(said) } else { Err(format!("{said}{}", ran.status)) }
 }
 
 /// The same with the folder and the address of the first node, but without seeds.
@@ -217,6 +217,7 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
         let ended = begin_cluster(&["recover"], folders, &data_dir);
         assert_eq!(ended.is_ok(), folders.len() > 1, "{ended:?}");
         let (Ok(said) | Err(said)) = ended;
+        assert_eq!(said.ends_with("exit status: 3"), folders.len() == 1, "{said}");
         assert!(said.contains(cost), "{said}");
         for folder in folders {
             let is_named =
