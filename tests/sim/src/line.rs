@@ -20,6 +20,8 @@ pub(crate) struct Line {
 pub(crate) struct LineQueue {
     pub(crate) line: Line,
     pub(crate) sent_bytes: u64,
+    /// How often the sender has written to a socket.
+    pub(crate) writes: u64,
     /// When the last byte in the queue leaves, by the clock of the sender's kernel.
     pub(crate) empty_at: Option<Instant>,
 }

@@ -82,6 +82,15 @@ impl Kernel {
         self.queues.lock().entry(to).or_default().sent_bytes
     }
 
+    /// The same for writes to sockets. On a real machine, each is a system call.
+    pub(crate) fn writes_to(&self, to: IpAddr) -> u64 {
+        self.queues.lock().entry(to).or_default().writes
+    }
+
+    fn count_write(&self, to: SocketAddr) {
+        self.queues.lock().entry(to.ip()).or_default().writes += 1;
+    }
+
     fn call(&self, call: KernelCall) {
         let _ = self.calls.lock().as_ref().expect("the machine has booted").send(call);
     }
@@ -111,7 +120,7 @@ fn open(kernel: &'static Kernel, stream: TcpStream) -> io::Result<OpenSocket> {
         };
         try_join(receive, transmit(kernel, peer.ip(), from_process, to_peer)).await
     });
-    Ok(Box::new(ProcessSocket { peer, pipe: Mutex::new(near), writer: Waker::noop().clone() }))
+    Ok(Box::new(ProcessSocket { kernel, peer, pipe: Mutex::new(near), writer: Waker::noop().clone() }))
 }
 
 /// Copies what a process writes to the network, through the queue of the line.
@@ -163,6 +172,7 @@ impl SimulatedListener for OpenPort {
 }
 
 struct ProcessSocket {
+    kernel: &'static Kernel,
     peer: SocketAddr,
     pipe: Mutex<DuplexStream>,
     /// The task that waited last for room. The pipe wakes only one.
@@ -171,6 +181,7 @@ struct ProcessSocket {
 
 impl SimulatedSocket for ProcessSocket {
     fn try_write(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+        self.kernel.count_write(self.peer);
         match Pin::new(&mut *self.pipe.lock())
             .poll_write_vectored(&mut Context::from_waker(&self.writer), slices)
         {
@@ -205,6 +216,7 @@ impl AsyncWrite for ProcessSocket {
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let this = self.get_mut();
+        this.kernel.count_write(this.peer);
         this.writer.clone_from(cx.waker());
         Pin::new(this.pipe.get_mut()).poll_write_vectored(cx, slices)
     }

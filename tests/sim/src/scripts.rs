@@ -32,6 +32,7 @@ mod gateway_cache;
 mod gateways;
 mod lead_region;
 mod leaving_in_resume;
+mod life;
 mod lost_shard;
 mod mail;
 mod majority;
@@ -68,6 +69,7 @@ const FILES: &[&[NamedScript]] = &[
     gateways::SCRIPTS,
     lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
+    life::SCRIPTS,
     lost_shard::SCRIPTS,
     mail::SCRIPTS,
     majority::SCRIPTS,

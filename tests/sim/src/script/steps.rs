@@ -9,6 +9,7 @@ use madang_cluster::{GroupView, Operator, Overview};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::meta::Tunable;
 use madang_rules::slots::SlotMap;
+use madang_service::notifications::PushMessage;
 use madang_test_support::{ask_until, wait_for};
 use tokio::time::timeout;
 
@@ -228,6 +229,11 @@ impl SimCluster {
     /// The user of each notification that the push service has taken, in order.
     pub(crate) fn notified(self) -> Vec<String> {
         self.world.pushes.lock().iter().map(|push| push.to.to_string()).collect()
+    }
+
+    /// Those notifications themselves.
+    pub(crate) fn notifications(self) -> Vec<PushMessage> {
+        self.world.pushes.lock().clone()
     }
 
     /// What `madang` sends its commands with, to the first node that runs.
