@@ -72,6 +72,8 @@ mod index_tests;
 #[cfg(test)]
 mod language_tests;
 #[cfg(test)]
+mod purge_tests;
+#[cfg(test)]
 mod test_index;
 
 pub use check::IndexCheckStep;

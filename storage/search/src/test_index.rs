@@ -126,6 +126,14 @@ pub(crate) fn added(seq: u64, text: &str) -> IndexChange {
     IndexChange::Added(message(seq, text))
 }
 
+pub(crate) fn removed(seq: u64) -> IndexChange {
+    IndexChange::Removed { room: ROOM, seq }
+}
+
+pub(crate) fn edited(seq: u64, text: &str) -> IndexChange {
+    IndexChange::Edited(message(seq, text))
+}
+
 pub(crate) fn whole(room: [u8; 16]) -> RoomRange {
     RoomRange { room, first_seq: None, last_seq: None }
 }
