@@ -19,22 +19,37 @@ const COMMON_PHRASE_SHARE: u32 = 16;
 const PHRASE_ENDS_MAX: usize = 1024;
 /// Reading so many bytes of lists takes as long as a step …
 const LIST_BYTES_A_STEP: usize = 256;
-/// … and so does reading the positions in so many messages.
+/// … and so does going through so many neighbours in a dictionary …
+const TERMS_A_STEP: usize = 4;
+/// … or reading the positions in so many messages.
 const PHRASES_A_STEP: usize = 8;
+/// Reading a message and its words takes as long as so many steps.
+pub(crate) const STEPS_A_TEXT: usize = 16;
+/// An end that takes no more steps is always looked up.
+const NARROW_STEPS_MAX: usize = 2 * STEPS_A_TEXT;
 
-/// What becomes of the end of a word if more than [`FEW_TERMS_MAX`] terms begin like it.
+/// What becomes of the end of a word if many terms begin like it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WideEnds {
     LeftOut,
     LookedUp,
 }
 
+/// What speaks for and against looking up wide ends.
+#[derive(Clone, Copy)]
+pub(crate) struct WideCost {
+    /// What it takes to look them up.
+    pub(crate) steps: usize,
+    /// About so many texts are read for a hit otherwise.
+    pub(crate) texts_a_hit: usize,
+}
+
 /// What a hit must be in, besides its room.
 pub(crate) struct SegmentConditions {
     /// The rarest first.
     pub(crate) all: Vec<Condition>,
-    /// If wide ends were left out, so that more documents pass: what they would have cost.
-    pub(crate) saved_steps: Option<usize>,
+    /// If wide ends were left out, so that more documents pass.
+    pub(crate) left_out: Option<WideCost>,
 }
 
 impl SegmentConditions {
@@ -52,13 +67,8 @@ impl SegmentConditions {
             all.push(found);
         }
         let text = segment.reader.inverted_index(segment.fields.text)?;
-        let mut words = WordLookup {
-            text: &text,
-            request,
-            wide_ends,
-            max_doc: segment.reader.max_doc(),
-            saved_steps: None,
-        };
+        let mut words =
+            WordLookup { text: &text, request, wide_ends, max_doc: segment.reader.max_doc(), left_out: None };
         for pattern in &request.patterns {
             let mut found = words.spellings(pattern)?;
             found.extend(any_label(
@@ -72,7 +82,12 @@ impl SegmentConditions {
             all.push(Box::new(AnyOf(found)));
         }
         all.sort_by_key(|condition| condition.size());
-        Ok(Some(Self { all, saved_steps: words.saved_steps }))
+        Ok(Some(Self { all, left_out: words.left_out }))
+    }
+
+    /// The most documents that pass.
+    pub(crate) fn size(&self) -> usize {
+        self.all.first().map_or(usize::MAX, |rarest| rarest.size() as usize)
     }
 }
 
@@ -106,7 +121,7 @@ struct WordLookup<'a> {
     request: &'a SearchRequest<'a>,
     wide_ends: WideEnds,
     max_doc: DocId,
-    saved_steps: Option<usize>,
+    left_out: Option<WideCost>,
 }
 
 impl WordLookup<'_> {
@@ -126,25 +141,19 @@ impl WordLookup<'_> {
         let open = |terms: &[TermInfo]| AnyOf::open(text, terms, IndexRecordOption::WithFreqsAndPositions);
         let mut closed = Vec::with_capacity(spelling.slots.len());
         for slot in before {
-            match self.terms_of(slot)?.0 {
+            match self.terms_of(slot, None)?.unwrap_or_default() {
                 terms if terms.is_empty() => return Ok(None),
                 terms => closed.push((slot.offset, open(&terms)?)),
             }
         }
-        let (ends, wide_steps) = self.terms_of(last)?;
         let rarest = closed.iter().map(|(_, terms)| terms.size()).min();
-        if let Some(steps) = wide_steps {
-            let steps = steps + rarest.unwrap_or(0) as usize / PHRASES_A_STEP;
-            if self.wide_ends == WideEnds::LeftOut {
-                *self.saved_steps.get_or_insert(0) += steps;
-                return Ok(Some(if closed.is_empty() {
-                    Box::new(AllDocs)
-                } else {
-                    Box::new(Phrase::new(closed, None, last.offset))
-                }));
-            }
-            self.request.count(steps);
-        }
+        let Some(ends) = self.terms_of(last, rarest)? else {
+            return Ok(Some(if closed.is_empty() {
+                Box::new(AllDocs)
+            } else {
+                Box::new(Phrase::new(closed, None, last.offset))
+            }));
+        };
         Ok(Some(match (rarest, ends.len()) {
             (_, 0) => return Ok(None),
             (None, _) => any_term(text, &ends, max_doc)?,
@@ -159,12 +168,10 @@ impl WordLookup<'_> {
         }))
     }
 
-    /// The terms that may stand in a slot. For a wide end also the steps that it takes to read their lists; if it is
-    /// left out, the terms are only its first ones.
-    fn terms_of(&self, slot: &TermSlot) -> tantivy::Result<(Vec<TermInfo>, Option<usize>)> {
-        let (dictionary, mut infos, mut wide_steps) = (self.text.terms(), Vec::new(), None);
-        let listed_max =
-            if self.wide_ends == WideEnds::LeftOut { FEW_TERMS_MAX } else { dictionary.num_terms() };
+    /// The terms that may stand in a slot; `None` for a wide end that is left out. If the slot ends a phrase, `phrases`
+    /// is the most messages that have the rest of it.
+    fn terms_of(&mut self, slot: &TermSlot, phrases: Option<u32>) -> tantivy::Result<Option<Vec<TermInfo>>> {
+        let (dictionary, mut infos) = (self.text.terms(), Vec::new());
         for choice in &slot.choices {
             self.request.count(1);
             let range = match choice {
@@ -175,20 +182,44 @@ impl WordLookup<'_> {
                 }
             };
             let between = || dictionary.range().ge(&range.start).lt(&range.end);
-            let (mut terms, mut first) = (between().into_stream()?, None);
-            while infos.len() <= listed_max && terms.advance() {
-                first.get_or_insert((terms.term_ord(), terms.value().postings_range.start));
+            let mut terms = between().into_stream()?;
+            // A damaged dictionary may have no end.
+            while infos.len() <= dictionary.num_terms() && terms.advance() {
+                if let Some(first) = infos.first().filter(|_| infos.len() == FEW_TERMS_MAX) {
+                    let mut last = between().backward().into_stream()?;
+                    last.advance();
+                    let more = usize::try_from(last.term_ord().saturating_sub(terms.term_ord()));
+                    let cost = self.cost_of(
+                        FEW_TERMS_MAX + more.unwrap_or_default(),
+                        [first, last.value()],
+                        phrases,
+                    );
+                    if self.wide_ends == WideEnds::LeftOut && cost.steps > NARROW_STEPS_MAX {
+                        let all = self.left_out.get_or_insert(WideCost { steps: 0, ..cost });
+                        all.steps += cost.steps;
+                        all.texts_a_hit = all.texts_a_hit.max(cost.texts_a_hit);
+                        return Ok(None);
+                    }
+                    self.request.count(cost.steps);
+                }
                 infos.push(terms.value().clone());
             }
-            if let Some((first_term, first_byte)) = first.filter(|_| infos.len() > FEW_TERMS_MAX) {
-                let mut last = between().backward().into_stream()?;
-                last.advance();
-                let count = usize::try_from(last.term_ord().saturating_sub(first_term)).unwrap_or_default();
-                wide_steps = Some(
-                    count + last.value().postings_range.end.saturating_sub(first_byte) / LIST_BYTES_A_STEP,
-                );
-            }
         }
-        Ok((infos, wide_steps))
+        Ok(Some(infos))
+    }
+
+    /// The lists of neighbouring terms lie side by side, so the first and the last tell the size of all.
+    fn cost_of(&self, terms: usize, [first, last]: [&TermInfo; 2], phrases: Option<u32>) -> WideCost {
+        let list_bytes = last.postings_range.end.saturating_sub(first.postings_range.start);
+        // A term's positions take a byte, and about one more for each time that it was written.
+        let written =
+            last.positions_range.end.saturating_sub(first.positions_range.start).saturating_sub(terms);
+        WideCost {
+            steps: terms / TERMS_A_STEP
+                + list_bytes / LIST_BYTES_A_STEP
+                + phrases.unwrap_or(0) as usize / PHRASES_A_STEP,
+            // However rare the end of a phrase is, it may always follow the rest.
+            texts_a_hit: if phrases.is_some() { 1 } else { (self.max_doc as usize).div_ceil(written.max(1)) },
+        }
     }
 }

@@ -9,8 +9,10 @@ use tantivy::{DocId, DocSet, TERMINATED};
 
 /// Of so many documents of a segment, a term in one is common: its list is read as far as a search needs.
 const COMMON_SHARE: u32 = 64;
-/// Of up to so many terms, all lists are read only as far as a search needs.
+/// Of up to so many terms, all lists are read only as far as a search needs …
 pub(crate) const FEW_TERMS_MAX: usize = 16;
+/// … unless they have fewer documents than a block, which the library unpacks at once anyway.
+const BLOCK_DOCS: u32 = 128;
 /// Fewer documents than this share of a segment are sorted faster than they are found in a set of bits.
 const LISTED_SHARE: u32 = 1024;
 /// No message has a term so often. The library would ask for memory for each of its positions.
@@ -80,12 +82,13 @@ pub(crate) fn any_term(
     infos: &[TermInfo],
     max_doc: DocId,
 ) -> io::Result<Condition> {
-    let is_common = |info: &TermInfo| infos.len() <= FEW_TERMS_MAX || info.doc_freq > max_doc / COMMON_SHARE;
+    let common_from = if infos.len() <= FEW_TERMS_MAX { 0 } else { max_doc / COMMON_SHARE };
+    let is_common = |info: &TermInfo| info.doc_freq >= common_from.max(BLOCK_DOCS);
     let (common, rare): (Vec<_>, Vec<_>) = infos.iter().cloned().partition(is_common);
-    let common: Condition = Box::new(AnyOf::open(terms, &common, IndexRecordOption::Basic)?);
+    let common = AnyOf::open(terms, &common, IndexRecordOption::Basic)?;
     let mut reader = DocReader::new(terms);
     let rare: Condition = match rare.iter().map(|info| info.doc_freq).fold(0, u32::saturating_add) {
-        0 => return Ok(common),
+        0 => return Ok(Box::new(common)),
         count if count < max_doc / LISTED_SHARE => {
             let mut docs = Vec::new();
             rare.iter().try_for_each(|info| reader.read(info, |doc| docs.push(doc)))?;
@@ -98,7 +101,7 @@ pub(crate) fn any_term(
             Box::new(docs)
         }
     };
-    Ok(Box::new(AnyOf(vec![common, rare])))
+    Ok(if common.0.is_empty() { rare } else { Box::new(AnyOf(vec![Box::new(common), rare])) })
 }
 
 /// Reads the documents of many terms with one buffer.

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use crate::error::SearchError;
 use crate::message::{ContentKind, IndexedMessage, MessageKey};
 use crate::pattern::{Pattern, parse};
+use crate::room_filter::{RoomBits, RoomFilter, RoomHash};
 
 /// The most bytes that the words of a query have.
 pub const QUERY_BYTES_MAX: usize = 1024;
@@ -131,6 +132,9 @@ pub(crate) struct SearchRequest<'a> {
     pub(crate) patterns: Vec<Pattern>,
     /// In order, since hashing thousands of rooms takes longer than most searches.
     rooms: Vec<(u128, RangeInclusive<u64>)>,
+    /// The same rooms, for the filters of the segments.
+    pub(crate) room_bits: Vec<([u8; 16], RoomBits)>,
+    pub(crate) room_filter: RoomFilter,
     pub(crate) user: Option<&'a str>,
     pub(crate) has: &'a [ContentKind],
     from_ms: u64,
@@ -154,7 +158,11 @@ impl<'a> SearchRequest<'a> {
         let mut rooms: Vec<_> = query.rooms.iter().filter(asked).map(seqs).collect();
         rooms.sort_unstable_by_key(|(room, _)| *room);
         let end = SearchHit::first_at(query.to_ms.unwrap_or(u64::MAX));
+        let ids = rooms.iter().map(|(room, _)| room.to_be_bytes());
+        let room_bits: Vec<_> = ids.map(|room| (room, RoomHash::of(room).bits())).collect();
         let request = Self {
+            room_filter: RoomFilter::of(room_bits.iter().map(|(_, bits)| *bits)),
+            room_bits,
             rooms,
             host,
             steps: Cell::new(0),
@@ -197,11 +205,6 @@ impl<'a> SearchRequest<'a> {
             && self.seqs_of(hit.room).is_some_and(|seqs| seqs.contains(&hit.seq))
     }
 
-    /// The rooms that are asked for.
-    pub(crate) fn rooms(&self) -> impl ExactSizeIterator<Item = [u8; 16]> + '_ {
-        self.rooms.iter().map(|(room, _)| room.to_be_bytes())
-    }
-
     fn seqs_of(&self, room: [u8; 16]) -> Option<&RangeInclusive<u64>> {
         let room = u128::from_be_bytes(room);
         let at = self.rooms.binary_search_by_key(&room, |(room, _)| *room).ok()?;
@@ -231,6 +234,11 @@ impl NewestHits {
         if self.hits.len() > self.limit + 1 {
             self.hits.pop_first();
         }
+    }
+
+    /// How many more hits it takes to end the search, at least one.
+    pub(crate) fn missing(&self) -> usize {
+        self.limit.saturating_sub(self.hits.len()) + 1
     }
 
     /// Whether nothing from this time or earlier is wanted any more.

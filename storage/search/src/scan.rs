@@ -1,14 +1,16 @@
 //! Walks the messages of the searched rooms from new to old, through all segments at once. So whenever it stops, all
 //! that is newer has been searched.
 //!
-//! The lists of words are only asked about these messages. The exception is a beginning that many words have: to look
-//! it up costs what everybody has written. So the candidates' texts are read instead, until that has cost as much.
+//! The lists of words are only asked about these messages, with two exceptions:
+//! - A rare word leads the walk. If that is cheaper than to look up the rooms, a filter checks the room of each message.
+//! - To look up a beginning that many words have costs what everybody has written. If the candidates' texts promise to be
+//!   cheaper, they are read instead, until that has cost as much.
 
 use std::collections::{BinaryHeap, HashSet};
 
 use tantivy::DocId;
 
-use crate::conditions::{SegmentConditions, WideEnds, of_rooms};
+use crate::conditions::{STEPS_A_TEXT, SegmentConditions, WideCost, WideEnds, of_rooms};
 use crate::mentions::MentionedUsers;
 use crate::message::MessageKey;
 use crate::pending::PendingMessage;
@@ -16,9 +18,11 @@ use crate::postings::Condition;
 use crate::query::{NewestHits, SearchRequest};
 use crate::segment::SegmentView;
 
-/// Reading a message and its words takes as long as so many steps.
-const STEPS_A_TEXT: usize = 16;
-/// Finding the room of a candidate takes as long as looking up so many rooms.
+/// A word is rare if it is in less than this share of a segment's messages.
+const RARE_SHARE: usize = 64;
+/// Passing over so many messages of other rooms takes as long as a step, such as looking up a room.
+const SKIPS_A_STEP: usize = 16;
+/// Without a filter, finding the room of a candidate takes as long as looking up so many rooms.
 const ROOMS_A_CANDIDATE: usize = 4;
 
 /// Offers what matches until the page is full or the time is over. Messages in `replaced` have a newer version elsewhere.
@@ -72,6 +76,7 @@ struct SegmentScan<'a> {
     /// `None` if there are so few candidates that the room of each is checked.
     rooms: Option<Condition>,
     conditions: SegmentConditions,
+    texts_read: usize,
     /// The next candidate.
     doc: DocId,
 }
@@ -83,7 +88,7 @@ impl<'a> SegmentScan<'a> {
         request: &SearchRequest<'_>,
         mentioned: Option<&mut MentionedUsers>,
     ) -> tantivy::Result<Option<Self>> {
-        let rooms: Vec<_> = request.rooms().filter(|room| segment.may_have(*room)).collect();
+        let rooms = segment.searched_rooms(request);
         if rooms.is_empty() {
             return Ok(None);
         }
@@ -93,19 +98,52 @@ impl<'a> SegmentScan<'a> {
         let Some(conditions) = SegmentConditions::open(segment, request, WideEnds::LeftOut)? else {
             return Ok(None);
         };
-        let has_few = conditions
-            .all
-            .first()
-            .is_some_and(|rarest| rarest.size() as usize * ROOMS_A_CANDIDATE < rooms.len());
-        let rooms = if has_few { None } else { Some(of_rooms(segment, request, &rooms)?) };
-        let mut scan = Self { segment, rooms, conditions, doc: 0 };
-        scan.go_to(segment.first_until(request.newest_ms()));
+        let doc = segment.first_until(request.newest_ms());
+        let mut scan = Self { segment, rooms: None, conditions, texts_read: 0, doc };
+        // A rare beginning may spare looking up the rooms.
+        if scan
+            .conditions
+            .left_out
+            .is_some_and(|cost| cost.texts_a_hit > RARE_SHARE && cost.steps < rooms.len())
+        {
+            scan.look_up_wide_ends(request)?;
+        }
+        let candidates = scan.conditions.size();
+        let has_few = match scan.is_rare() && segment.has_filters() {
+            true => candidates / SKIPS_A_STEP < rooms.len(),
+            false => candidates < rooms.len() / ROOMS_A_CANDIDATE,
+        };
+        if !has_few {
+            scan.rooms = Some(of_rooms(segment, request, &rooms)?);
+        }
+        scan.go_to(scan.doc, request);
         Ok(Some(scan))
     }
 
-    fn go_to(&mut self, doc: DocId) {
-        let doc = doc.min(self.segment.reader.max_doc());
-        self.doc = self.rooms.as_mut().map_or(doc, |rooms| rooms.next_from(doc));
+    fn is_rare(&self) -> bool {
+        self.conditions.size() < self.segment.reader.max_doc() as usize / RARE_SHARE
+    }
+
+    /// Goes to the first candidate from `doc` on.
+    fn go_to(&mut self, mut doc: DocId, request: &SearchRequest<'_>) {
+        let (end, is_rare, mut skips) = (self.segment.reader.max_doc(), self.is_rare(), 0);
+        while doc < end {
+            doc = self.rooms.as_mut().map_or(doc, |rooms| rooms.next_from(doc));
+            let Some(rarest) = self.conditions.all.first_mut().filter(|_| is_rare && doc < end) else {
+                break;
+            };
+            let next = rarest.next_from(doc);
+            if self.rooms.is_none() && next < end && !self.segment.may_be_searched(next, request) {
+                doc = next + 1;
+            } else if next > doc {
+                doc = next;
+            } else {
+                break;
+            }
+            skips += 1;
+        }
+        request.count(skips / SKIPS_A_STEP);
+        self.doc = doc;
     }
 
     /// Looks at the next candidate.
@@ -122,10 +160,13 @@ impl<'a> SegmentScan<'a> {
         if later.is_none() && !self.segment.reader.is_deleted(doc) {
             let hit = self.segment.hit(doc)?;
             let mut matches = request.covers(&hit) && !replaced.contains(&hit.key());
-            if let Some(saved) = self.conditions.saved_steps.as_mut().filter(|_| matches) {
-                let message = if *saved >= STEPS_A_TEXT { request.host.message(&hit) } else { None };
+            if let Some(cost) = self.conditions.left_out.filter(|_| matches) {
+                // A late search ends after this candidate.
+                let texts = if request.host.is_late() { 1 } else { self.texts_for(newest.missing(), cost) };
+                let is_cheaper = texts.max(self.texts_read + 1) <= cost.steps / STEPS_A_TEXT;
+                let message = if is_cheaper { request.host.message(&hit) } else { None };
                 let Some(message) = message else { return self.look_up_wide_ends(request) };
-                *saved -= STEPS_A_TEXT;
+                self.texts_read += 1;
                 request.count(STEPS_A_TEXT);
                 matches = PendingMessage::new(0, message).has_words(&request.patterns);
             }
@@ -133,8 +174,14 @@ impl<'a> SegmentScan<'a> {
                 newest.offer(hit);
             }
         }
-        self.go_to(later.unwrap_or(doc + 1));
+        self.go_to(later.unwrap_or(doc + 1), request);
         Ok(())
+    }
+
+    /// About how many texts of the segment are read to find so many hits.
+    fn texts_for(&self, hits: usize, cost: WideCost) -> usize {
+        let in_rooms = self.rooms.as_ref().map_or(usize::MAX, |rooms| rooms.size() as usize);
+        hits.saturating_mul(cost.texts_a_hit).min(in_rooms).min(self.conditions.size())
     }
 
     fn look_up_wide_ends(&mut self, request: &SearchRequest<'_>) -> tantivy::Result<()> {

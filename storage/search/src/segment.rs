@@ -15,10 +15,10 @@ use tantivy::{Directory, DocId, Index, Segment};
 use crate::damage::{check_file, damaged, guarded};
 use crate::mentions::MentionedUsers;
 use crate::query::{SearchHit, SearchRequest};
-use crate::room_filter::RoomFilter;
+use crate::room_filter::{RoomFilter, RoomHash};
 use crate::schema::{AT_MS, IndexFields, Label, MENTIONS_IN, ROOM, SEQ};
 
-/// The newest segments have filters for so many rooms together, at two to four bytes each.
+/// The newest segments have filters for so many rooms together, at six to eight bytes each.
 const FILTERED_ROOMS_MAX: usize = 4_000_000;
 /// Filters for about so many rooms are built at once.
 const FILTERED_AT_ONCE: usize = 400_000;
@@ -41,6 +41,8 @@ pub(crate) struct SegmentView {
 struct SegmentFilters {
     rooms: RoomFilter,
     rooms_with_mentions: RoomFilter,
+    /// By the number that a room has in the column.
+    hashes: Vec<RoomHash>,
 }
 
 impl SegmentView {
@@ -121,9 +123,11 @@ impl SegmentView {
                 with_mentions.push(*room);
             }
         }
+        let hashes: Vec<_> = self.rooms()?.iter().copied().map(RoomHash::of).collect();
         Ok(SegmentFilters {
-            rooms: RoomFilter::of(&self.rooms()?),
-            rooms_with_mentions: RoomFilter::of(&with_mentions),
+            rooms: RoomFilter::of(hashes.iter().map(|hash| hash.bits())),
+            rooms_with_mentions: RoomFilter::of(with_mentions.iter().map(|room| RoomHash::of(*room).bits())),
+            hashes,
         })
     }
 
@@ -164,8 +168,29 @@ impl SegmentView {
         Ok(rooms)
     }
 
-    pub(crate) fn may_have(&self, room: [u8; 16]) -> bool {
-        self.filters.as_ref().is_none_or(|filters| filters.rooms.may_have(room))
+    /// The rooms of a search that it may have, in order.
+    pub(crate) fn searched_rooms(&self, request: &SearchRequest<'_>) -> Vec<[u8; 16]> {
+        let Some(filters) = &self.filters else {
+            return request.room_bits.iter().map(|(room, _)| *room).collect();
+        };
+        let mut rooms = Vec::new();
+        for (room, bits) in &request.room_bits {
+            if filters.rooms.may_have(*bits) {
+                rooms.push(*room);
+            }
+        }
+        rooms
+    }
+
+    pub(crate) fn has_filters(&self) -> bool {
+        self.filters.is_some()
+    }
+
+    /// Whether a document may be in a room of a search. Without filters, any may.
+    pub(crate) fn may_be_searched(&self, doc: DocId, request: &SearchRequest<'_>) -> bool {
+        let number = self.rooms.ords().first(doc).and_then(|number| usize::try_from(number).ok());
+        let hash = self.filters.as_ref().and_then(|filters| filters.hashes.get(number?));
+        hash.is_none_or(|hash| request.room_filter.may_have(hash.bits()))
     }
 
     /// Offers who is mentioned in some rooms, which are in order.
@@ -179,7 +204,8 @@ impl SegmentView {
         // Nobody is mentioned in the rooms between the last one that was read and this one.
         let mut next = [0; 16];
         for room in rooms {
-            if *room < next || self.filters.as_ref().is_some_and(|it| !it.rooms_with_mentions.may_have(*room))
+            let bits = RoomHash::of(*room).bits();
+            if *room < next || self.filters.as_ref().is_some_and(|it| !it.rooms_with_mentions.may_have(bits))
             {
                 continue;
             }
@@ -217,6 +243,9 @@ impl SegmentView {
 
     /// The first document that is not newer than a time.
     pub(crate) fn first_until(&self, at_ms: u64) -> DocId {
+        if at_ms >= self.at_ms.max_value() {
+            return 0;
+        }
         let (mut start, mut end) = (0, self.reader.max_doc());
         while start < end {
             let middle = start + (end - start) / 2;
