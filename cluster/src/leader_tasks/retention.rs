@@ -151,7 +151,7 @@ impl<'a> ExpiringShard<'a> {
         self.pass = RetentionPass { ended_ms: 0, ..self.stored()?.unwrap_or_default() };
         let (mut removed, mut has_limits) = (0, false);
         loop {
-            let rooms = self.rows()?.room_rows(self.pass.after, ROOMS_AT_ONCE)?;
+            let rooms = self.rows()?.uncached().room_rows(self.pass.after, ROOMS_AT_ONCE)?;
             if rooms.is_empty() {
                 break;
             }
@@ -191,7 +191,7 @@ impl<'a> ExpiringShard<'a> {
         let seq = head.retention.expired.through + 1;
         let age = match oldest.remove(&room) {
             Some((known, age)) if known == seq => Some(age),
-            _ => self.rows()?.event_row(&room, seq)?.as_ref().map(EventAge::from),
+            _ => self.rows()?.uncached().event_row(&room, seq)?.as_ref().map(EventAge::from),
         };
         let Some(age) = age else { return Ok(false) };
         if oldest.len() < REMEMBERED_MAX {
@@ -249,7 +249,7 @@ impl<'a> ExpiringShard<'a> {
     async fn count_rooms(&mut self) -> Result<(), ClusterError> {
         let (mut after, mut count) = (self.pass.after, self.pass.rooms);
         while self.rooms == 0 {
-            let rooms = self.rows()?.rooms_after(after.as_ref(), ROOMS_AT_ONCE)?;
+            let rooms = self.rows()?.uncached().rooms_after(after.as_ref(), ROOMS_AT_ONCE)?;
             (after, count) = (rooms.last().copied(), count + rooms.len() as u64);
             if rooms.len() < ROOMS_AT_ONCE {
                 self.rooms = count.max(1);

@@ -38,6 +38,7 @@ use madang_model::id::{RoomId, ShardId};
 use madang_rules::slots::SlotMap;
 
 use crate::error::ClusterError;
+use crate::replication::raft::RoomJournal;
 
 pub use contacts::Name;
 pub use files::FileEntry;
@@ -135,6 +136,24 @@ impl ShardReader {
     #[must_use]
     pub fn chosen_by(self, slots: SlotMap) -> Self {
         Self { slots, ..self }
+    }
+
+    /// The same reader for a scan in the background: what it reads on this node stays out of the caches.
+    #[must_use]
+    pub fn uncached(&self) -> Self {
+        let ReadSource::Here(local) = &self.source else { return self.clone() };
+        Self { source: ReadSource::Here(local.uncached()), ..self.clone() }
+    }
+
+    /// All rooms that have events after a position of the feed, and perhaps others, by id. `None`: only their logs can tell, as
+    /// after a snapshot, for a position of long ago, or without a replica here.
+    pub async fn rooms_changed_since(&self, pos: u64) -> Option<Vec<RoomId>> {
+        let ReadSource::Here(local) = &self.source else { return None };
+        let rows = local.clone();
+        let rooms =
+            madang_system::blocking(move || RoomJournal::rooms_since(rows.state(), pos)).await.ok()??;
+        local.check_rows_are_here().ok()?;
+        Some(rooms.into_iter().filter(|room| self.slots.of_room(room) == self.elsewhere.shard()).collect())
     }
 
     /// Whether the data may be outdated.

@@ -3,7 +3,8 @@
 //!
 //! Reading order: `types.rs`, `runtime.rs` (timers of its tasks), `entry.rs` (encoding of entries),
 //! `row_layout.rs` and `split_rows.rs` (where rows are, also after a split),
-//! `group_state.rs` (a group's rows) with `activity_cache.rs` and `change_journal.rs`, `log.rs` (openraft's log on our log store),
+//! `group_state.rs` (a group's rows) with `activity_cache.rs`, `change_journal.rs` and `room_journal.rs`,
+//! `log.rs` (openraft's log on our log store),
 //! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
 //! events), `snapshot.rs`, `row_ranges.rs`, `staged_rows.rs` and `snapshot_transfer.rs` (receiving all rows),
 //! `snapshot_export.rs`, `snapshot_line.rs`, `snapshot_sender.rs` and `running_transfers.rs` (sending
@@ -48,6 +49,7 @@ mod quiescence;
 #[cfg(test)]
 mod quiescence_tests;
 mod restored;
+mod room_journal;
 mod row_layout;
 mod row_ranges;
 mod running_transfers;
@@ -83,6 +85,7 @@ pub(crate) use group_status::GroupProgress;
 pub(crate) use membership_change::MembershipChange;
 pub(crate) use network::{PeerTransport, RaftAnswer as TransportAnswer, RaftCall, TransportError};
 pub(crate) use restored::RestoredGroup;
+pub(crate) use room_journal::RoomJournal;
 pub(crate) use row_layout::{KeyPrefix, RowLayout, SharedRows, choose_within};
 pub(crate) use snapshot_line::SnapshotLine;
 pub(crate) use split_rows::ShardSeed;

@@ -128,7 +128,13 @@ fn a_read_from_memory_never_waits_for_the_disk() {
     assert_eq!(in_memory.get(b"a"), Err(StorageError::NotInMemory));
     assert_eq!(in_memory.multi_get(&key), Err(StorageError::NotInMemory));
     assert_eq!(scan(), Err(StorageError::NotInMemory));
-    // What anybody has read from the disk is in memory for a while.
+    let (uncached, visit) = (store.uncached(), &mut |_: &[u8], _: &[u8]| ControlFlow::Continue(()));
+    assert_eq!(uncached.get(b"a"), Ok(Some(b"1".to_vec())));
+    assert_eq!(uncached.multi_get(&key), Ok(vec![Some(b"1".to_vec())]));
+    uncached.scan(&range, Direction::Ascending, ScanLimit::NONE, visit).unwrap();
+    store.view().scan(&range, Direction::Ascending, ScanLimit::NONE, visit).unwrap();
+    assert_eq!(in_memory.get(b"a"), Err(StorageError::NotInMemory));
+    // What an ordinary read has taken from the disk is in memory for a while.
     assert_eq!(store.get(b"a"), Ok(Some(b"1".to_vec())));
     assert_eq!(in_memory.get(b"a"), Ok(Some(b"1".to_vec())));
     assert_eq!(in_memory.multi_get(&key), Ok(vec![Some(b"1".to_vec())]));

@@ -54,28 +54,17 @@ struct IndexedPlace {
 }
 
 #[derive(Default)]
-struct EventsToIndex {
-    events: Vec<Arc<RoomEvent>>,
-    /// Also of events outside of rooms, for which the next start would look into every room.
-    pos: Option<u64>,
-}
+struct EventsToIndex(Vec<Arc<RoomEvent>>);
 
 impl GatheredFeed for EventsToIndex {
     fn add(&mut self, event: &ShardEvent) {
-        let pos = match event {
-            ShardEvent::Room(event) => {
-                self.events.push(Arc::clone(event));
-                event.row.pos
-            }
-            ShardEvent::UserRoom { pos, .. } => *pos,
-            ShardEvent::Sections { row, .. } => row.pos,
-            _ => return,
-        };
-        self.pos = self.pos.max(Some(pos));
+        if let ShardEvent::Room(event) = event {
+            self.0.push(Arc::clone(event));
+        }
     }
 
     fn gathers_for(&self, _shards: u16) -> Option<Duration> {
-        (self.events.len() < GATHERED_MAX).then_some(GATHERED_FOR)
+        (self.0.len() < GATHERED_MAX).then_some(GATHERED_FOR)
     }
 }
 
@@ -209,10 +198,10 @@ impl SearchShared {
         let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
             let next = follower.next_events(AGAIN_AFTER, spare.will_end() || lag.work.is_some()).await;
-            let Some(EventsToIndex { events, pos }) = next else { break };
-            if let Some(pos) = pos {
+            let Some(EventsToIndex(events)) = next else { break };
+            if let Some(last) = events.last() {
                 lag.begin(self.cluster.now_ms());
-                self.take(shard, &events, pos).await?;
+                self.take(shard, &events, last.row.pos).await?;
             }
             // After so many, more may wait in the feed.
             if events.len() < GATHERED_MAX {
@@ -303,7 +292,7 @@ impl SearchShared {
     async fn read_missed(&self, shard: ShardId) -> Result<(), FollowError> {
         self.counters.behind.fetch_add(1, Ordering::Relaxed);
         let _behind = UndoneOnDrop(|| _ = self.counters.behind.fetch_sub(1, Ordering::Relaxed));
-        let reader = self.cluster.reader_now(shard)?;
+        let reader = self.cluster.reader_now(shard)?.uncached();
         if let Some(begun) = self.place(shard).catch_up {
             self.read_up_to(shard, &reader, begun.goal).await?;
         }

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use madang_cluster::{Cluster, DirectoryEntry, Name};
+use madang_cluster::{Cluster, DirectoryEntry, Name, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, ReindexOp};
@@ -79,8 +79,7 @@ impl ShardScan<'_> {
         }
         let mut last: Option<Name> = None;
         loop {
-            let names =
-                self.cluster.reader(self.shard).await?.all_names("", last.as_ref(), NAMES_AT_ONCE).await?;
+            let names = self.reader().await?.all_names("", last.as_ref(), NAMES_AT_ONCE).await?;
             for (name, user) in &names {
                 if self.folding.fold(name) != *name {
                     self.user(user, name).await?;
@@ -92,8 +91,7 @@ impl ShardScan<'_> {
         }
         let mut last: Option<DirectoryEntry> = None;
         loop {
-            let rooms =
-                self.cluster.reader(self.shard).await?.directory("", last.as_ref(), NAMES_AT_ONCE).await?;
+            let rooms = self.reader().await?.directory("", last.as_ref(), NAMES_AT_ONCE).await?;
             for (title, room) in &rooms {
                 if self.folding.sort_title(title) != *title {
                     self.room(room, title).await?;
@@ -109,7 +107,7 @@ impl ShardScan<'_> {
     async fn server_rooms(&self) -> Result<(), ServiceError> {
         let mut last = None;
         loop {
-            let rows = self.cluster.reader(self.shard).await?.server_rooms(last, NAMES_AT_ONCE).await?;
+            let rows = self.reader().await?.server_rooms(last, NAMES_AT_ONCE).await?;
             last = rows.get(NAMES_AT_ONCE - 1).map(|(room, _)| *room);
             let mut filing = Vec::new();
             for (room, row) in rows {
@@ -128,7 +126,7 @@ impl ShardScan<'_> {
 
     /// Updates the index for a user who was found under `name`.
     async fn user(&self, user: &UserId, name: &String) -> Result<(), ServiceError> {
-        let row = self.cluster.reader(self.shard).await?.user(user).await?;
+        let row = self.reader().await?.user(user).await?;
         let Some(display_name) = row.map(|row| row.display_name) else { return Ok(()) };
         let names = self.folding.names(&display_name);
         if names.contains(name) {
@@ -139,13 +137,17 @@ impl ShardScan<'_> {
 
     /// Updates the index for a room that was found under `listed`.
     async fn room(&self, room: &RoomId, listed: &str) -> Result<(), ServiceError> {
-        let room_row = self.cluster.reader(self.shard).await?.room(room).await?;
+        let room_row = self.reader().await?.room(room).await?;
         let Some(title) = room_row.map(|row| row.title) else { return Ok(()) };
         let sort_title = self.folding.sort_title(&title);
         if sort_title == listed {
             return Ok(());
         }
         self.file(ReindexOp::Room { room: *room, title, sort_title }).await
+    }
+
+    async fn reader(&self) -> Result<ShardReader, ServiceError> {
+        Ok(self.cluster.reader(self.shard).await?.uncached())
     }
 
     async fn file(&self, op: ReindexOp) -> Result<(), ServiceError> {

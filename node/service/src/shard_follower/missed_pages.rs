@@ -14,9 +14,10 @@ const READ_BYTES_MAX: usize = 1 << 20;
 
 /// The pages that have events after a position. Order: room by room, the newest page of each first. So a caller may store
 /// a newer position only after the last page. The oldest page of a room may begin with events up to the position.
-pub(crate) struct MissedPages<'r> {
-    reader: &'r ShardReader,
+pub(crate) struct MissedPages {
+    reader: ShardReader,
     pos: u64,
+    candidates: CandidateRooms,
     /// The last room that was listed.
     listed: Option<RoomId>,
     /// Listed rooms that have newer events, and are not read yet.
@@ -25,9 +26,18 @@ pub(crate) struct MissedPages<'r> {
     older: Option<(RoomId, LogPage)>,
 }
 
-impl<'r> MissedPages<'r> {
-    pub(crate) fn after(reader: &'r ShardReader, pos: u64) -> Self {
-        Self { reader, pos, listed: None, rooms: VecDeque::new(), older: None }
+/// The rooms that may have newer events.
+enum CandidateRooms {
+    NotAsked,
+    /// Those that the replica knows to have changed, by id.
+    Changed(Vec<RoomId>),
+    All,
+}
+
+impl MissedPages {
+    pub(crate) fn after(reader: &ShardReader, pos: u64) -> Self {
+        let (reader, candidates) = (reader.uncached(), CandidateRooms::NotAsked);
+        Self { reader, pos, candidates, listed: None, rooms: VecDeque::new(), older: None }
     }
 
     /// Goes on behind the page that began with this event.
@@ -49,10 +59,11 @@ impl<'r> MissedPages<'r> {
                 self.older = page_before(&page, self.pos).map(|older| (room, older));
                 return Ok(Some(page));
             }
-            let rooms = self.reader.rooms_after(self.listed, READ_AT_ONCE).await?;
-            let Some(last) = rooms.last() else { return Ok(None) };
-            self.listed = Some(*last);
+            let rooms = self.next_candidates().await?;
+            // Also for no rooms: it fails if the shard was split meanwhile.
             let ends = self.reader.log_ends(rooms).await?.rooms;
+            let Some(last) = ends.last() else { return Ok(None) };
+            self.listed = Some(last.room);
             self.rooms = ends.iter().filter(|end| end.pos > self.pos).map(|end| end.room).collect();
         }
     }
@@ -60,6 +71,18 @@ impl<'r> MissedPages<'r> {
     /// Leaves out the older pages of the current room.
     pub(crate) fn skip_room(&mut self) {
         self.older = None;
+    }
+
+    async fn next_candidates(&mut self) -> Result<Vec<RoomId>, ClusterError> {
+        if matches!(self.candidates, CandidateRooms::NotAsked) {
+            let changed = self.reader.rooms_changed_since(self.pos).await;
+            self.candidates = changed.map_or(CandidateRooms::All, CandidateRooms::Changed);
+        }
+        let CandidateRooms::Changed(rooms) = &self.candidates else {
+            return self.reader.rooms_after(self.listed, READ_AT_ONCE).await;
+        };
+        let listed = rooms.partition_point(|room| Some(*room) <= self.listed);
+        Ok(rooms.iter().skip(listed).take(READ_AT_ONCE).copied().collect())
     }
 }
 

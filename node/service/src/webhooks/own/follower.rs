@@ -115,7 +115,7 @@ impl OwnWebhookFollower<'_> {
         }
         let reader = validity::current(self.shared.cluster(), self.shard).await?;
         loop {
-            let rooms = reader.rooms_after(after, READ_AT_ONCE).await?;
+            let rooms = reader.uncached().rooms_after(after, READ_AT_ONCE).await?;
             let Some(last) = rooms.last() else { return Ok(()) };
             after = Some(*last);
             self.wake(&reader, rooms, &owners).await?;
