@@ -26,7 +26,11 @@ const IDENTIFY_AFTER: Duration = Duration::from_secs(5);
 /// something else.
 static PROGRAM: OnceLock<String> = OnceLock::new();
 /// How much of it is read at once.
-const READ_BYTES: usize = 64 << 10;
+const READ_BYTES: u64 = 64 << 10;
+/// The type and the owner of the ELF note that holds a build id, on a little-endian machine.
+const BUILD_ID_NOTE: &[u8] = b"\x03\0\0\0GNU\0";
+/// Linkers put that note right behind the program headers.
+const NOTES_WITHIN_BYTES: usize = 2 << 10;
 
 /// Since when each group on this node has not been compared.
 #[derive(Debug, Default)]
@@ -100,13 +104,22 @@ fn identify() -> io::Result<()> {
     }
     // On Linux this is the running program, also after another was installed in its place.
     let running = File::open("/proc/self/exe");
-    let mut file = running.or_else(|_| File::open(std::env::current_exe()?))?;
-    let (mut hash, mut part) = (Sha256::new(), vec![0; READ_BYTES]);
-    while let read @ 1.. = file.read(&mut part)? {
+    let file = running.or_else(|_| File::open(std::env::current_exe()?))?;
+    let _ = PROGRAM.set(hash_of(file)?);
+    Ok(())
+}
+
+/// A build id is the linker's hash of the whole program, so the part that contains one stands for the rest.
+fn hash_of(mut program: impl Read) -> io::Result<String> {
+    let (mut hash, mut part) = (Sha256::new(), Vec::new());
+    program.by_ref().take(READ_BYTES).read_to_end(&mut part)?;
+    hash.update(&part);
+    let has_build_id = part.starts_with(b"\x7fELF")
+        && part.windows(BUILD_ID_NOTE.len()).take(NOTES_WITHIN_BYTES).any(|bytes| bytes == BUILD_ID_NOTE);
+    while !has_build_id && let read @ 1.. = program.read(&mut part)? {
         hash.update(part.get(..read).unwrap_or_default());
     }
-    let _ = PROGRAM.set(hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect());
-    Ok(())
+    Ok(hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect())
 }
 
 /// Compares one group. `None`: this node has no voter of it, or the only one. `meta_from`: the number of META's entries
@@ -152,4 +165,21 @@ pub(crate) fn sums(router: &ClusterRouter, group: u16, program: &str) -> Result<
     let replica = router.groups.get(group)?.here()?;
     let is_same = PROGRAM.get().is_some_and(|own| own == program);
     Ok(if is_same { replica.group.state().write_sums() } else { SumsByEntries::new() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_program_without_a_build_id_is_read_to_its_end() {
+        let hash = |note: &[u8], id: u8, last: u8| {
+            let start = [b"\x7fELF".as_slice(), &[0; 800], note, &[id; 20]].concat();
+            let rest = io::repeat(0).take(2 * READ_BYTES).chain(io::repeat(last).take(1));
+            hash_of(start.as_slice().chain(rest)).unwrap()
+        };
+        assert_ne!(hash(BUILD_ID_NOTE, 1, 1), hash(BUILD_ID_NOTE, 2, 1));
+        assert_eq!(hash(BUILD_ID_NOTE, 1, 1), hash(BUILD_ID_NOTE, 1, 2));
+        assert_ne!(hash(&[], 1, 1), hash(&[], 1, 2));
+    }
 }
