@@ -196,8 +196,9 @@ impl RaftGroup {
         }
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let mut voters = metrics.membership_config.membership().voter_ids();
-        metrics.running_state.is_ok() && voters.any(|voter| voter == self.me)
+        // Each request asks this, and `voter_ids` would build a set.
+        let configs = metrics.membership_config.membership().get_joint_config();
+        metrics.running_state.is_ok() && configs.iter().any(|voters| voters.contains(&self.me))
     }
 
     /// How many entries each replica is behind. Empty if this node does not lead.
