@@ -167,7 +167,10 @@ fn fill(
     limits: &BatchLimits,
 ) -> (Vec<Command>, Vec<Waiter>) {
     let mut bytes = first.command.op.approx_bytes();
-    let (mut commands, mut answers) = (vec![first.command], vec![first.waiter]);
+    let expected = limits.commands.min(1 + waiting.len());
+    let (mut commands, mut answers) = (Vec::with_capacity(expected), Vec::with_capacity(expected));
+    commands.push(first.command);
+    answers.push(first.waiter);
     while commands.len() < limits.commands && bytes < limits.bytes {
         let Ok(next) = waiting.try_recv() else { break };
         bytes += next.command.op.approx_bytes();
