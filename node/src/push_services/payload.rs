@@ -6,6 +6,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use madang_actors::views::NotificationChange;
 use madang_model::row::{NotificationReason, PushLanguage};
 use madang_service::notifications::{PushMessage, PushText};
+use serde::Serialize;
 use serde_json::{Value, json};
 use unicode_segmentation::UnicodeSegmentation;
 
@@ -16,7 +17,7 @@ const ELLIPSIS: &str = "…";
 const HASHED_CHARS: usize = 32;
 
 /// The JSON text that `build` makes of title and body, which are shortened until it has `bytes_max` at most.
-pub(super) fn fit(text: &PushText, bytes_max: usize, build: impl Fn(&str, &str) -> Value) -> String {
+pub(super) fn fit<J: ToString>(text: &PushText, bytes_max: usize, build: impl Fn(&str, &str) -> J) -> String {
     let title = shorten(&text.title, TITLE_BYTES_MAX);
     let whole = build(&title, &text.body).to_string();
     if whole.len() <= bytes_max {
@@ -51,22 +52,45 @@ fn json_bytes(text: &str) -> usize {
 }
 
 /// The fields for programs, beside the shown text.
-pub(super) fn data(push: &PushMessage) -> Value {
-    let mut data = json!({
-        "id": push.id,
-        "to": push.to,
-        "reason": reason(push.reason),
-        "url": push.path,
-        "badge": push.badge,
-    });
-    if let Some(fields) = data.as_object_mut() {
-        fields.extend(push.room.clone().map(|room| ("room".to_owned(), room.into())));
-        fields.extend(push.seq.map(|seq| ("seq".to_owned(), seq.into())));
-        fields.extend(push.thread.map(|seq| ("thread".to_owned(), seq.into())));
-        fields.extend(push.change.map(|_| ("silent".to_owned(), true.into())));
-        fields.extend(closes(push).then(|| ("closed".to_owned(), true.into())));
+#[derive(Serialize)]
+pub(super) struct PushData<'a> {
+    id: &'a str,
+    to: &'a str,
+    reason: &'static str,
+    url: &'a str,
+    badge: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seq: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    thread: Option<u64>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    silent: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    closed: bool,
+}
+
+impl<'a> PushData<'a> {
+    pub(super) fn of(push: &'a PushMessage) -> Self {
+        Self {
+            id: &push.id,
+            to: push.to.as_str(),
+            reason: reason(push.reason),
+            url: &push.path,
+            badge: push.badge,
+            room: push.room.as_deref(),
+            seq: push.seq,
+            thread: push.thread,
+            silent: push.change.is_some(),
+            closed: closes(push),
+        }
     }
-    data
+}
+
+/// The same fields as a JSON object.
+pub(super) fn data(push: &PushMessage) -> Value {
+    json!(PushData::of(push))
 }
 
 /// Whether it shows nothing, and only closes a notification.

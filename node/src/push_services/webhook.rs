@@ -6,12 +6,12 @@ use base64::engine::general_purpose::STANDARD;
 use madang_service::notifications::{PushMessage, PushOutcome};
 use madang_service::service::responses::SECRET_PREFIX;
 use reqwest::{Client, Url};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::answer::ask;
 use super::error::{PushError, read_file, service_url};
 use super::now_seconds;
-use super::payload::{data, fit, hashed, language};
+use super::payload::{PushData, fit, hashed, language};
 use crate::config::PushSettings;
 use crate::webhooks::signing::signed;
 
@@ -69,24 +69,26 @@ fn secret(text: &str) -> Result<Vec<u8>, String> {
     })
 }
 
+#[derive(Serialize)]
+struct PushWebhookData<'a> {
+    #[serde(flatten)]
+    common: PushData<'a>,
+    address: &'a str,
+    tag: &'a str,
+    title: &'a str,
+    body: &'a str,
+    language: &'static str,
+    at_ms: u64,
+}
+
 fn body(push: &PushMessage, address: &str) -> String {
     fit(&push.text, BODY_BYTES_MAX, |title, body| {
-        let mut data = data(push);
-        if let Value::Object(fields) = &mut data {
-            let more = json!({
-                "address": address,
-                "tag": push.tag,
-                "title": title,
-                "body": body,
-                "language": language(push.text.language),
-                "at_ms": push.at_ms,
-            });
-            if let Value::Object(more) = more {
-                fields.extend(more);
-            }
-        }
-        // `json!` would copy the data.
-        [("type", Value::from("notification")), ("data", data)].into_iter().collect::<Value>()
+        let (common, language) = (PushData::of(push), language(push.text.language));
+        let data =
+            PushWebhookData { common, address, tag: &push.tag, title, body, language, at_ms: push.at_ms };
+        // Texts and numbers can always be written.
+        let data = serde_json::to_string(&data).unwrap_or_default();
+        [r#"{"data":"#, &data, r#","type":"notification"}"#].concat()
     })
 }
 

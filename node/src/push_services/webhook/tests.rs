@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use madang_model::row::PushAddress;
 use madang_test_support::push_service::PushService;
+use serde_json::json;
 
 use super::*;
 use crate::push_services::answer::later;
