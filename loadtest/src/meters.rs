@@ -73,7 +73,9 @@ pub async fn commands(urls: impl IntoIterator<Item = &str>) -> Option<u64> {
 /// What the stores of the node at `url` keep in memory, in bytes; `None` when it does not say.
 pub async fn store_bytes(url: &str) -> Option<u64> {
     let text = told_by(url).await?;
-    Some(value(&text, "madang_storage_cache_bytes")? + value(&text, "madang_log_tail_bytes")?)
+    // Older releases have no row cache.
+    let rows = value(&text, "madang_row_cache_bytes").unwrap_or(0);
+    Some(rows + value(&text, "madang_storage_cache_bytes")? + value(&text, "madang_log_tail_bytes")?)
 }
 
 /// The greatest sum of raft terms among these nodes, which each election raises; `None` when one does not say.

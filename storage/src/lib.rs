@@ -53,8 +53,8 @@ pub use memory::{MemoryLimits, SharedMemory};
 pub use rocks::{is_damage, passes_with_space};
 pub use space::{DataDisk, SpaceSettings};
 pub use state::{
-    CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader, RoomPage,
-    RoomPageLimit, RowChange, RowCounts, RowVisitor, ScanEnd, ScanLimit, ScannedRows, StateBatch,
+    CacheUpdates, CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader,
+    RoomPage, RoomPageLimit, RowChange, RowCounts, RowVisitor, ScanEnd, ScanLimit, ScannedRows, StateBatch,
     StateOptions, StateStore, StateView, prefix_end, room_log_key,
 };
 pub use stopped_folder::StoppedFolder;

@@ -9,8 +9,8 @@
 //!
 //! Not here: the meaning of rows (see `row`), retention, merging.
 //!
-//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `damage`, `table_set`,
-//! `disk_check`, `store`, `room_log`.
+//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `two_queues`, `row_cache`, `damage`,
+//! `table_set`, `disk_check`, `store`, `room_log`.
 
 mod options;
 
@@ -20,6 +20,9 @@ mod batch;
 mod row_counts;
 mod scan;
 mod waiting;
+
+mod row_cache;
+mod two_queues;
 
 mod damage;
 mod disk_check;
@@ -39,7 +42,7 @@ mod store_tests;
 pub use batch::StateBatch;
 pub use disk_check::{CheckProgress, DiskCheck};
 pub use key::{KeyBuilder, KeyReader, prefix_end};
-pub use options::{ScannedRows, StateOptions};
+pub use options::{CacheUpdates, ScannedRows, StateOptions};
 pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
 pub use row_counts::RowCounts;
 pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};

@@ -2,10 +2,11 @@
 //! top.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use madang_model::StorageError;
-use madang_model::row::Row;
 use madang_model::row::table::{Table, TableKey};
+use madang_model::row::{CachedRow, Row};
 
 use crate::fault_switch::FaultSwitch;
 
@@ -13,6 +14,11 @@ use crate::fault_switch::FaultSwitch;
 pub trait Base: Sync {
     /// The stored value, if any. `key` does not include the table.
     fn get(&self, table: u8, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError>;
+
+    /// The same through a cache, if there is one.
+    fn get_cached(&self, table: u8, key: &[u8]) -> Result<Option<Arc<CachedRow>>, StorageError> {
+        Ok(self.get(table, key)?.map(|bytes| Arc::new(CachedRow::new(bytes))))
+    }
 }
 
 /// Table and key of a row within its group.
@@ -61,7 +67,7 @@ impl<'a> RowSet<'a> {
         match self.writes.get(&key) {
             Some(Some(bytes)) => R::decode(bytes).map(Some),
             Some(None) => Ok(None),
-            None => self.base.get(key.0, &key.1)?.map(|bytes| R::decode(&bytes)).transpose(),
+            None => self.base.get_cached(key.0, &key.1)?.map(|row| row.decode()).transpose(),
         }
     }
 
@@ -92,7 +98,7 @@ impl<'a> RowSet<'a> {
         let key = table.row_key(key);
         match self.writes.get(&key) {
             Some(value) => Ok(value.is_some()),
-            None => Ok(self.base.get(key.0, &key.1)?.is_some()),
+            None => Ok(self.base.get_cached(key.0, &key.1)?.is_some()),
         }
     }
 

@@ -60,7 +60,8 @@ async fn open(
 ) -> Result<(LogStore, StateStore), NodeError> {
     let (folder, is_gateway) = (gateway_folder::of(config), config.gateway.enabled);
     let mut log = LogOptions { disk: disk.clone(), ..options::log(config, memory) };
-    let mut state = StateOptions { disk, ..options::state(memory) };
+    let mut state =
+        StateOptions { disk, row_cache_bytes: config.storage.row_cache_bytes, ..options::state(memory) };
     state.open_files_max = super::open_files::for_state(config, state.open_files_max);
     overrides.stores(&mut log, &mut state);
     blocking("opening the data folder", move || {

@@ -133,6 +133,14 @@ const DISK: &[MetricRow<DataDisk>] = &[
 
 const ROWS: &[MetricRow<Arc<RowCounts>>] = &[
     counter("rows_read", "Rows of shards that were looked up, or that scans went over", |rows| rows.read()),
+    counter("rows_cached", "The part of `madang_rows_read_total` that the row cache has served", |rows| {
+        rows.cached()
+    }),
+    bytes(
+        "row_cache",
+        "Estimated memory of the row cache; bounded by `storage.row_cache_bytes`",
+        MetricSource::Gauge(|rows| rows.cache_bytes()),
+    ),
     counter("rows_written", "Rows of shards that were written or deleted", |rows| rows.written()),
 ];
 

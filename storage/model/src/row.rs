@@ -14,6 +14,7 @@ mod account_link;
 mod annotations;
 mod bot;
 mod button;
+mod cached;
 mod community;
 mod contacts;
 mod content;
@@ -72,6 +73,7 @@ pub use annotations::{
 };
 pub use bot::{BotCommand, BotCommandsRow, BotScope, BotScopes, BotsRow};
 pub use button::{Button, ButtonStyle};
+pub use cached::CachedRow;
 pub use community::{CommunityRow, CommunityValues, SecondFactorDemand, SignUpMode, TeamLogo};
 pub use contacts::{
     BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, DirectBlocksRow, Findable, ReadPrivacy,
@@ -131,7 +133,7 @@ fn is_zero(number: &u64) -> bool {
 const ROW_BYTES: usize = 192;
 
 /// A value stored in one table.
-pub trait Row: Serialize + DeserializeOwned {
+pub trait Row: Serialize + DeserializeOwned + Clone + Send + Sync + 'static {
     fn encode(&self) -> Result<Vec<u8>, StorageError> {
         let mut bytes = Vec::new();
         self.encode_into(&mut bytes)?;

@@ -13,6 +13,15 @@ pub enum ScannedRows {
     WithoutWaiting,
 }
 
+/// Which writes reach the row cache.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CacheUpdates {
+    /// All of them.
+    All,
+    /// One write of a room's row does not, after so many others. This is a negative control too.
+    WithoutOne { after: u32 },
+}
+
 /// Limits of a [`super::StateStore`].
 #[derive(Debug, Clone)]
 pub struct StateOptions {
@@ -24,10 +33,14 @@ pub struct StateOptions {
     pub memtable_bytes: usize,
     /// Rows that wait in memory must be written to the memtable once they take more than this.
     pub waiting_bytes_max: usize,
+    /// The size of the row cache.
+    pub row_cache_bytes: usize,
     /// The most files that are kept open. Others are opened for each read.
     pub open_files_max: u16,
     /// Which rows a scan finds.
     pub scanned_rows: ScannedRows,
+    /// Which writes reach the row cache.
+    pub cache_updates: CacheUpdates,
 }
 
 impl Default for StateOptions {
@@ -37,8 +50,10 @@ impl Default for StateOptions {
             disk: DataDisk::default(),
             memtable_bytes: 32 << 20,
             waiting_bytes_max: 4 << 20,
+            row_cache_bytes: 32 << 20,
             open_files_max: crate::rocks::OPEN_FILES,
             scanned_rows: ScannedRows::All,
+            cache_updates: CacheUpdates::All,
         }
     }
 }

@@ -10,7 +10,9 @@ use super::scan::{KeyChoice, KeyFilter, RowVisitor};
 #[derive(Debug, Default)]
 pub struct RowCounts {
     read: AtomicU64,
+    cached: AtomicU64,
     written: AtomicU64,
+    cache_bytes: AtomicU64,
 }
 
 impl RowCounts {
@@ -20,6 +22,16 @@ impl RowCounts {
         self.read.load(Relaxed)
     }
 
+    /// The part of [`Self::read`] that the row cache has served.
+    pub fn cached(&self) -> u64 {
+        self.cached.load(Relaxed)
+    }
+
+    /// The estimated memory of the row cache now.
+    pub fn cache_bytes(&self) -> u64 {
+        self.cache_bytes.load(Relaxed)
+    }
+
     /// Puts and deletes. The deletion of a range counts as one.
     pub fn written(&self) -> u64 {
         self.written.load(Relaxed)
@@ -27,6 +39,15 @@ impl RowCounts {
 
     pub(super) fn add_read(&self, rows: usize) {
         self.read.fetch_add(rows as u64, Relaxed);
+    }
+
+    pub(super) fn add_cached(&self, rows: usize) {
+        self.add_read(rows);
+        self.cached.fetch_add(rows as u64, Relaxed);
+    }
+
+    pub(super) fn set_cache_bytes(&self, bytes: usize) {
+        self.cache_bytes.store(bytes as u64, Relaxed);
     }
 
     pub(super) fn add_written(&self, rows: usize) {

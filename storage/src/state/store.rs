@@ -1,5 +1,6 @@
 //! The handle to the state store: reads, atomic writes, flushes, scans.
 
+mod cached;
 mod salvage;
 
 use std::path::Path;
@@ -14,6 +15,7 @@ use super::damage::{CONDEMNED, DAMAGED, Damage};
 use super::disk_check::DiskCheck;
 use super::key::TABLE_PREFIX_BYTES;
 use super::options::{ScannedRows, StateOptions};
+use super::row_cache::RowCache;
 use super::row_counts::RowCounts;
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use super::table_set::{TableFile, TableSet};
@@ -40,6 +42,7 @@ const DELETIONS_COMPACTED: f64 = 0.7;
 pub struct StateStore {
     handle: Arc<StateHandle>,
     tier: ReadTier,
+    fills_cache: bool,
 }
 
 impl std::fmt::Debug for StateStore {
@@ -55,6 +58,7 @@ struct StateHandle {
     damage: Damage,
     condemned: Damage,
     disk: DataDisk,
+    cache: RwLock<RowCache>,
     waiting: RwLock<WaitingRows>,
     waiting_bytes_max: usize,
     scanned_rows: ScannedRows,
@@ -84,6 +88,7 @@ impl StateHandle {
             damage,
             condemned,
             disk,
+            cache: RwLock::new(RowCache::new(options.row_cache_bytes, options.cache_updates)),
             waiting,
             waiting_bytes_max,
             scanned_rows,
@@ -101,10 +106,7 @@ impl StateHandle {
             let bytes = self.waiting.read().bytes();
             let mut batch = StateBatch::with_capacity(bytes);
             for (key, payload) in changes.iter() {
-                match payload {
-                    Some(payload) => batch.put(&key.bytes, payload),
-                    None => batch.delete(&key.bytes),
-                }
+                batch.add_known(&key.bytes, payload.as_deref());
             }
             self.write_batch(batch)?;
             self.waiting.write().end_write();
@@ -160,7 +162,7 @@ impl StateStore {
             checked => checked?,
         }
         let handle = StateHandle::new(db, damage, condemned, options);
-        Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
+        Ok(Self { handle: Arc::new(handle), tier: ReadTier::All, fills_cache: true })
     }
 
     /// Opens a state that [`Self::open`] refuses, for reading, as of the newest moment of which all files are there. It has
@@ -187,13 +189,24 @@ impl StateStore {
         };
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
         let handle = StateHandle::new(db, damage, condemned, options);
-        Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
+        Ok(Self { handle: Arc::new(handle), tier: ReadTier::All, fills_cache: true })
     }
 
     /// The same store, whose reads fail with `NotInMemory` where they would need the disk.
     #[must_use]
     pub fn in_memory(&self) -> Self {
-        Self { handle: Arc::clone(&self.handle), tier: ReadTier::BlockCache }
+        Self { tier: ReadTier::BlockCache, ..self.clone() }
+    }
+
+    /// The same store for rows that are read once: it uses the block cache, but adds nothing to it.
+    #[must_use]
+    pub fn uncached(&self) -> Self {
+        Self { fills_cache: false, ..self.clone() }
+    }
+
+    /// False if [`Self::uncached`] made it.
+    pub fn fills_cache(&self) -> bool {
+        self.fills_cache
     }
 
     /// The payload under `key`. Errors: `Corrupt`, `Io`.
@@ -202,7 +215,9 @@ impl StateStore {
         let waiting = self.handle.waiting.read().get(key);
         match waiting {
             Some(payload) => Ok(payload),
-            None if self.tier == ReadTier::All => self.get_with(key, &self.handle.usual_read),
+            None if self.tier == ReadTier::All && self.fills_cache => {
+                self.get_with(key, &self.handle.usual_read)
+            }
             None => self.get_with(key, &self.reading(ReadOptions::default())),
         }
     }
@@ -225,8 +240,8 @@ impl StateStore {
             let waiting = self.handle.waiting.read();
             (keys.iter().map(|key| waiting.get(key)).collect::<Vec<_>>(), self.handle.db.snapshot())
         };
-        let rows = snapshot.multi_get(keys).into_iter().zip(keys).zip(waiting);
-        let rows = rows.map(|((row, key), waiting)| {
+        let rows = snapshot.multi_get_opt(keys, self.reading(ReadOptions::default()));
+        let rows = rows.into_iter().zip(keys).zip(waiting).map(|((row, key), waiting)| {
             waiting.map_or_else(|| payload_of(row.map_err(read_failure)?, key), Ok)
         });
         self.handle.noting(rows.collect())
@@ -237,7 +252,7 @@ impl StateStore {
     pub fn write_later(&self, changes: impl IntoIterator<Item = RowChange>) -> Result<(), StorageError> {
         self.handle.fence.check()?;
         let mut rows = 0;
-        self.handle.waiting.write().add(changes.into_iter().inspect(|_| rows += 1));
+        self.handle.add_waiting(changes.into_iter().inspect(|_| rows += 1));
         self.handle.counts.add_written(rows);
         Ok(())
     }
@@ -273,7 +288,7 @@ impl StateStore {
     /// the batch was written then.
     pub fn try_write(&self, batch: StateBatch) -> Result<(), StorageError> {
         self.handle.counts.add_written(batch.len());
-        self.handle.write_waiting_and(Some(batch))
+        self.handle.write_past_cache(batch)
     }
 
     /// Writes everything in memory to synced files. Blocks until done, also while many files wait for space to be
@@ -395,6 +410,7 @@ impl StateStore {
 
     fn reading(&self, mut options: ReadOptions) -> ReadOptions {
         options.set_read_tier(self.tier);
+        options.fill_cache(self.fills_cache);
         options
     }
 
@@ -410,7 +426,7 @@ impl StateStore {
     }
 }
 
-/// A snapshot of the state at one moment.
+/// A snapshot of the state at one moment. Its scans add nothing to the block cache.
 pub struct StateView<'a> {
     handle: &'a StateHandle,
     snapshot: Snapshot<'a>,
@@ -450,7 +466,9 @@ impl StateView<'_> {
         filter: &KeyFilter<'_>,
         visit: &mut RowVisitor<'_>,
     ) -> Result<ScanEnd, StorageError> {
-        let mut rows = self.snapshot.raw_iterator_opt(scan::bounded(range));
+        let mut options = scan::bounded(range);
+        options.fill_cache(false);
+        let mut rows = self.snapshot.raw_iterator_opt(options);
         let waiting = self.waiting.for_scan(range, direction, limit.items.max(1), filter);
         self.handle.noting(self.handle.counts.of_scan(filter, visit, |filter, visit| {
             scan::walk((&mut rows, &waiting), direction, limit, filter, visit)

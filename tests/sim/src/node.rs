@@ -100,7 +100,8 @@ pub(crate) async fn run(
     if world.plan.has_push_webhook {
         push_webhook::start(world, machine).expect("a push service");
     }
-    let (disk, overrides, is_new) = (DiskWatch::default(), PlanOverrides(world), !folder.exists());
+    let (disk, overrides, is_new) =
+        (DiskWatch::default(), PlanOverrides(world, machine.number), !folder.exists());
     let config =
         LiveConfig::fixed(settings(world, machine, folder, &seeds).load().expect("good settings").config);
     let started = tokio::select! {
@@ -207,7 +208,8 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
     Layers { environment, ..Layers::default() }
 }
 
-struct PlanOverrides(&'static World);
+/// With the number of the machine.
+struct PlanOverrides(&'static World, u8);
 
 impl Overrides for PlanOverrides {
     fn mail_sink(&self) -> Option<MailSink> {
@@ -226,12 +228,19 @@ impl Overrides for PlanOverrides {
         // The free space of the real disk differs from run to run.
         (log.disk, state.disk) = (DataDisk::default(), DataDisk::default());
         state.scanned_rows = self.0.plan.scanned_rows;
+        if self.1 == 1 {
+            state.cache_updates = self.0.plan.cache_updates;
+        }
         log.run_writer = Some(|writer| drop(spawn_local(write_log(writer))));
         if let Some(limits) = &self.0.plan.limits {
             log.queue_items_max = limits.log_queue_items_max;
             log.tail_bytes_max = limits.log_tail_bytes_max;
             // Rows leave the memory after nearly every entry, after some, or once a second.
             state.waiting_bytes_max = 1 << (8 + 4 * (self.0.plan.seed % 4));
+            // No row, about one new row, some, or all. Replicas have different sizes, so that their sums show a stale row.
+            let sizes = [0, state.row_cache_bytes, 16 << 10, 1, 256 << 10];
+            state.row_cache_bytes =
+                sizes[((self.0.plan.seed % 5) as usize + usize::from(self.1)) % sizes.len()];
         }
     }
 

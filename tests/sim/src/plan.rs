@@ -7,7 +7,7 @@ use std::fmt;
 use std::time::Duration;
 
 use madang_rules::fault_switch::FaultSwitch;
-use madang_storage::ScannedRows;
+use madang_storage::{CacheUpdates, ScannedRows};
 use madang_tests::schedule::Dice;
 use madang_tests::workload::Chat;
 
@@ -74,6 +74,8 @@ pub(crate) struct Plan {
     pub(crate) has_push_webhook: bool,
     pub(crate) fault_switch: FaultSwitch,
     pub(crate) scanned_rows: ScannedRows,
+    /// Of the first node.
+    pub(crate) cache_updates: CacheUpdates,
 }
 
 /// How slow lines, disks and the push service are while no fault strikes.
@@ -161,6 +163,7 @@ impl Plan {
             has_push_webhook: false,
             fault_switch: FaultSwitch::None,
             scanned_rows: ScannedRows::All,
+            cache_updates: CacheUpdates::All,
         };
         Self { splits: splits(dice, &plan), ..plan }
     }

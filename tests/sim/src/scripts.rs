@@ -18,6 +18,7 @@ mod automatic_shards;
 mod batching;
 mod cache_hits;
 mod careful_retention;
+mod catching_up;
 mod clock;
 mod costs;
 mod crowds;
@@ -37,12 +38,14 @@ mod lost_shard;
 mod mail;
 mod majority;
 mod new_replicas;
+mod phones;
 mod placement;
 mod presence;
 mod reach;
 mod readiness;
 mod resume;
 mod ring;
+mod row_cache;
 mod slow_disks;
 mod slow_lines;
 mod slow_pushes;
@@ -55,6 +58,7 @@ const FILES: &[&[NamedScript]] = &[
     batching::SCRIPTS,
     cache_hits::SCRIPTS,
     careful_retention::SCRIPTS,
+    catching_up::SCRIPTS,
     clock::SCRIPTS,
     costs::SCRIPTS,
     crowds::SCRIPTS,
@@ -74,12 +78,14 @@ const FILES: &[&[NamedScript]] = &[
     mail::SCRIPTS,
     majority::SCRIPTS,
     new_replicas::SCRIPTS,
+    phones::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,
     reach::SCRIPTS,
     readiness::SCRIPTS,
     resume::SCRIPTS,
     ring::SCRIPTS,
+    row_cache::SCRIPTS,
     slow_disks::SCRIPTS,
     slow_lines::SCRIPTS,
     slow_pushes::SCRIPTS,

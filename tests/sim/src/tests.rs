@@ -52,6 +52,7 @@ fn all(arguments: &Arguments) -> Vec<Trial> {
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
     trials.push(Trial::test("a_scan_that_misses_waiting_rows_is_found", finds_missed_rows));
+    trials.push(Trial::test("a_write_that_misses_the_row_cache_is_found", finds_stale_row));
     trials.push(Trial::test("a_cache_that_ignores_its_lease_is_found", || {
         let run = SeedRun { cache_ignores_lease: true, ..SeedRun::default() };
         finds_late_cache("a_gateway_that_is_cut_off_shows_nothing", run)
@@ -130,6 +131,17 @@ fn finds_late_cache(script: &str, run: SeedRun) -> Result<(), Failed> {
         Ok(())
     } else {
         Err(format!("the script was shown nothing too late: {:?}", outcome.problems).into())
+    }
+}
+
+fn finds_stale_row() -> Result<(), Failed> {
+    let script = Some(scripts::find("replicas_write_the_same_rows_with_any_row_cache")?);
+    let (outcome, _) =
+        run_seed(SeedRun { seed: SCRIPT_SEED, script, stale_cached_row: true, ..SeedRun::default() });
+    if outcome.problems.iter().any(|problem| problem.contains("has written other rows")) {
+        Ok(())
+    } else {
+        Err(format!("the replicas have not differed: {:?}", outcome.problems).into())
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::notifications::PushMessage;
-use madang_storage::ScannedRows;
+use madang_storage::{CacheUpdates, ScannedRows};
 use madang_tests::schedule::Dice;
 use parking_lot::Mutex;
 use turmoil::Sim;
@@ -50,6 +50,9 @@ pub(crate) struct SeedRun {
     /// Scans miss the rows that wait in memory, to show that this is found
     #[arg(long)]
     pub(crate) without_waiting_rows: bool,
+    /// One write misses the row cache of the first node, to show that this is found
+    #[arg(long)]
+    pub(crate) stale_cached_row: bool,
     /// Gateways use their cache without a lease, to show that this is found
     #[arg(long)]
     pub(crate) cache_ignores_lease: bool,
@@ -204,6 +207,9 @@ pub(crate) fn run(run: SeedRun) -> ! {
     }
     if run.without_waiting_rows {
         plan.scanned_rows = ScannedRows::WithoutWaiting;
+    }
+    if run.stale_cached_row {
+        plan.cache_updates = CacheUpdates::WithoutOne { after: 10 };
     }
     timeline::begin(&plan);
     let (last_node, disk_ms_max) = (plan.nodes + plan.spares, plan.disk_ms_max);

@@ -11,13 +11,15 @@ use madang_model::StorageError;
 use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
-    AccountIdentityRow, DirectBlocksRow, Effect, EventRow, IdentityRow, MemberRow, OutboxRow, PresenceRow,
-    RoomActivity, RoomRow, Row, SecondFactorRow, SessionRow, UserRoomRow, UserRow, table,
+    AccountIdentityRow, CachedRow, DirectBlocksRow, Effect, EventRow, IdentityRow, MemberRow, OutboxRow,
+    PresenceRow, RoomActivity, RoomRow, Row, SecondFactorRow, SessionRow, UserRoomRow, UserRow, table,
 };
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::event::RoomEvent;
 use madang_rules::slots::{SlotMap, SlotRange};
-use madang_storage::{Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end};
+use madang_storage::{
+    Direction, KeyChoice, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end,
+};
 
 use crate::error::ClusterError;
 use crate::reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
@@ -88,6 +90,11 @@ impl LocalReader {
         Self { state: Arc::clone(&self.state), store: self.store.in_memory(), bytes_read: None, ..*self }
     }
 
+    /// A reader for scans, which adds nothing to the caches.
+    pub(crate) fn uncached(&self) -> Self {
+        Self { store: self.store.uncached(), ..self.clone() }
+    }
+
     /// A room's row.
     pub(crate) fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, ClusterError> {
         self.load(table::ROOM, room)
@@ -128,7 +135,7 @@ impl LocalReader {
     }
 
     fn stored_activity(&self, rooms: &[RoomId]) -> Result<Vec<Option<RoomActivity>>, ClusterError> {
-        self.decode_all(table::ROOM, rooms, RoomActivity::decode)
+        self.decode_all(table::ROOM, rooms, |row| RoomActivity::decode(row.bytes()))
     }
 
     /// The position of the shard's feed, and the ends of these rooms' logs.
@@ -153,6 +160,23 @@ impl LocalReader {
     /// A user's membership in a room.
     pub(crate) fn member(&self, room: &RoomId, user: &UserId) -> Result<Option<MemberRow>, ClusterError> {
         self.load(table::MEMBER, (room, user))
+    }
+
+    /// The first few members of a room, through the row cache.
+    pub(super) fn first_members(
+        &self,
+        room: &RoomId,
+        limit: usize,
+    ) -> Result<Vec<(UserId, MemberRow)>, ClusterError> {
+        let prefix = self.state.key(table::MEMBER, &room.0);
+        let is_here = choose_within(self.slots, &prefix) == KeyChoice::Visit;
+        let rows = if is_here { self.store.list_cached(&prefix, limit)? } else { Vec::new() };
+        self.check_rows_are_here()?;
+        let members = rows.into_iter().map(|(key, row)| {
+            self.count(&key, row.bytes());
+            Ok((text_id(key.get(prefix.len()..).unwrap_or_default(), UserId::parse)?, row.decode()?))
+        });
+        members.collect()
     }
 
     /// A page of a room's log, limited by events and by bytes of stored rows (one event always fits).
@@ -295,10 +319,10 @@ impl LocalReader {
         key: K,
     ) -> Result<Option<R>, ClusterError> {
         let (table, key) = table.row_key(key);
-        let row = self.store.get(&self.state.key(table, &key))?;
-        self.count(&key, row.as_deref().unwrap_or_default());
+        let row = self.store.get_cached(&self.state.key(table, &key))?;
+        self.count(&key, row.as_deref().map(CachedRow::bytes).unwrap_or_default());
         self.check_rows_are_here()?;
-        Ok(row.map(|bytes| R::decode(&bytes)).transpose()?)
+        Ok(row.map(|row| row.decode()).transpose()?)
     }
 
     pub(super) fn load_all<K: TableKey, R: Row>(
@@ -306,7 +330,7 @@ impl LocalReader {
         table: Table<K, R>,
         keys: impl IntoIterator<Item = K>,
     ) -> Result<Vec<Option<R>>, ClusterError> {
-        self.decode_all(table, keys, R::decode)
+        self.decode_all(table, keys, CachedRow::decode::<R>)
     }
 
     /// The rows under these keys, in order; cheaper than single reads.
@@ -314,13 +338,13 @@ impl LocalReader {
         &self,
         table: Table<K, R>,
         keys: impl IntoIterator<Item = K>,
-        decode: impl Fn(&[u8]) -> Result<T, StorageError>,
+        decode: impl Fn(&CachedRow) -> Result<T, StorageError>,
     ) -> Result<Vec<Option<T>>, ClusterError> {
         let whole: Vec<Vec<u8>> =
             keys.into_iter().map(|key| self.state.key(table, &table.row_key(key).1)).collect();
-        let rows = self.store.multi_get(&whole)?.into_iter();
+        let rows = self.store.multi_get_cached(&whole)?.into_iter();
         self.check_rows_are_here()?;
-        rows.map(|bytes| Ok(bytes.map(|bytes| decode(&bytes)).transpose()?)).collect()
+        rows.map(|row| Ok(row.map(|row| decode(&row)).transpose()?)).collect()
     }
 
     /// Rows of `table` under `prefix`, ordered by the rest of their keys, after `after`.

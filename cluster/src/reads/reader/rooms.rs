@@ -46,7 +46,7 @@ reads! {
         wire: "1" Members { room: RoomId, prefix: String, after: Option<UserId>, limit: usize }
             => "1" Members,
         scope: of_room(room), many_rows: *limit > ROWS_AT_ONCE,
-        read: |local| people(local, table::MEMBER, (room, prefix), after.as_ref(), *limit);
+        read: |local| members(local, room, prefix, after.as_ref(), *limit);
 
     /// Open rooms whose sorted titles begin with `prefix`, in order, after `after`.
     pub fn directory(prefix: &str, after: Option<&DirectoryEntry>, limit: usize) -> Vec<DirectoryEntry>,
@@ -123,6 +123,19 @@ reads! {
         wire: "59" Left(user: UserId, rooms: Vec<(RoomId, u64)>) => "59" Left,
         scope: of_rooms_with_seqs(rooms), many_rows: rooms.len() > FEW_ROWS,
         read: |local| local.rooms_left(user, rooms);
+}
+
+fn members(
+    local: &LocalReader,
+    room: &RoomId,
+    prefix: &str,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<(UserId, MemberRow)>, ClusterError> {
+    if prefix.is_empty() && after.is_none() && limit <= ROWS_AT_ONCE {
+        return local.first_members(room, limit);
+    }
+    people(local, table::MEMBER, (room, prefix), after, limit)
 }
 
 fn sends(

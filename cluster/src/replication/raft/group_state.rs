@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId};
-use madang_model::row::{Row, table};
+use madang_model::row::{CachedRow, Row, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::ownership::GROUP_TABLES;
@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use super::activity_cache::ActivityCache;
 use super::change_journal::ChangeJournal;
+use super::room_journal::RoomJournal;
 use super::row_layout::{KeyPrefix, POINTER_GENERATION, RowLayout, SharedRows};
 use super::running_transfers::RunningTransfers;
 use super::split_rows::ShardSeed;
@@ -76,6 +77,8 @@ pub(crate) struct GroupState {
     pub(super) sums: Mutex<WriteSums>,
     /// The keys that were written, for backups.
     pub(crate) journal: ChangeJournal,
+    /// Which rooms have changed lately.
+    room_journal: RoomJournal,
     /// How active the rooms of long lists are.
     pub(crate) activity: Mutex<ActivityCache>,
     pub(crate) new_files: NewFiles,
@@ -103,6 +106,7 @@ impl GroupState {
             is_removed: AtomicBool::new(false),
             transfers: Arc::default(),
             sums: Mutex::default(),
+            room_journal: RoomJournal::default(),
             activity: Mutex::default(),
             new_files: NewFiles::default(),
         })
@@ -203,6 +207,7 @@ impl GroupState {
         changes.push((self.key(table::id::SHARD, APPLIED_KEY), Some(applied.encode()?)));
         let files = NewFiles::named_by(&writes).filter(|_| splits.is_empty());
         changes.extend(self.journal.record(self, applied, writes.keys()));
+        self.room_journal.record(self, counters.pos, &writes, splits, &mut changes);
         let rooms = writes.keys().filter(|(table, _)| *table == table::id::ROOM);
         self.activity
             .lock()
@@ -362,6 +367,10 @@ impl GroupState {
 impl Base for GroupState {
     fn get(&self, table: u8, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
         self.store.get(&self.key(table, key))
+    }
+
+    fn get_cached(&self, table: u8, key: &[u8]) -> Result<Option<Arc<CachedRow>>, StorageError> {
+        self.store.get_cached(&self.key(table, key))
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) struct StagedExtent {
     pub(super) last: Bytes,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 struct StageMark {
     export: u64,
     confirmed: Bytes,

@@ -8,6 +8,8 @@ section! {
     Storage = "storage" {
         /// The size of the block cache, which all of the node's data shares.
         cache_bytes: usize = 128 * 1024 * 1024, number("bytes", MIB, 1024 * GIB), Restart, Machine, Common;
+        /// Memory for the rows that are read most, such as those of active rooms and their members. 0: no such cache.
+        row_cache_bytes: usize = 32 * 1024 * 1024, number("bytes", 0, GIB), Restart, Machine;
         /// Memory for writes that have not yet been flushed to sorted files (memtables), for the raft log and the state
         /// together.
         write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart, Machine;
