@@ -3,7 +3,8 @@
 //! The leader of a room's shard finds the people whom an event concerns (`concerned`, `follower`) and tells
 //! their homes, the leaders of their shards. There one function decides (`decision`), and the state machine
 //! stores what follows: an entry in the inbox, and a notification in a queue. The home works that queue off
-//! (`queue`, `delivery`): open pages are asked first, then push services.
+//! (`queue`, `delivery`): open pages are asked first, then push services. What rings at once for somebody who is offline
+//! is sent first, and stored with its result (`immediate`).
 //!
 //! One function says whether the cause of an entry or a notification still holds (`causes`). It is asked when something
 //! may have ended one and when the user asks for the inbox (`review`), and when a notification is due (`due`).
@@ -12,8 +13,8 @@
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
-//! `gathered`, `skipped_homes`, `crowds`, `follower`, `home`, `pager`, `changes`, `focus`, `causes`, `review`,
-//! `queue_cursor`, `queue`, `due`, `delivery`, `destinations`, `text`, `peers`.
+//! `gathered`, `skipped_homes`, `crowds`, `held`, `follower`, `home_requests`, `home`, `pager`, `changes`, `focus`, `causes`,
+//! `review`, `queue_cursor`, `queue`, `due`, `delivery`, `immediate`, `destinations`, `text`, `peers`.
 
 mod account_text;
 pub(crate) mod addresses;
@@ -28,7 +29,10 @@ mod due;
 mod focus;
 mod follower;
 mod gathered;
+mod held;
 mod home;
+mod home_requests;
+mod immediate;
 mod metrics;
 mod pager;
 mod peers;
@@ -65,6 +69,7 @@ use causes::Causes;
 use changes::ChangePager;
 use destinations::PushDestinations;
 use focus::FocusTable;
+use immediate::UnstoredCalls;
 use metrics::NotificationCounters;
 use pager::Pager;
 use queue::QueueSignals;
@@ -118,6 +123,9 @@ struct NotificationsShared {
     parts: NotificationParts,
     options: NotificationOptions,
     focus: FocusTable,
+    unstored: UnstoredCalls,
+    /// When push services were last too slow for calls that are not stored yet.
+    found_slow_at: Mutex<Option<Instant>>,
     /// For each shard: wakes the task that works its queue off.
     queued: GrowingTable<QueueSignals>,
     /// For each shard: the changes that wait for a command.
@@ -142,6 +150,8 @@ impl Notifications {
         let shared = Arc::new(NotificationsShared {
             options,
             focus: FocusTable::default(),
+            unstored: UnstoredCalls::default(),
+            found_slow_at: Mutex::default(),
             queued: GrowingTable::default(),
             changes: GrowingTable::default(),
             to_show: Pager::default(),
@@ -206,6 +216,11 @@ impl Notifications {
         if let Err(error) = self.0.ask_home(home, NotificationRequest::Take(Vec::new(), vec![notice])).await {
             tracing::debug!(%error, "a user is not told what concerns them");
         }
+    }
+
+    /// Waits until a user's inbox has all that the user's devices were notified of, unless the home does not respond.
+    pub(crate) async fn settle(&self, user: &UserId) {
+        self.0.settle_at_home(user).await;
     }
 
     /// The entries of a user's inbox as they are today. What has ended is also taken back for good.

@@ -135,6 +135,8 @@ features! {
         FinerPermits,
         /// A notification that has found no place at its push service uses no try.
         PostponedPushes,
+        /// A notification that was sent at once is stored with its result, and homes say which notifications are delayed.
+        ImmediateNotifications,
         /// META remembers the addresses of gateways, whose pages outlive them.
         GatewayAddresses,
         /// Raft entries have a lane of their own.

@@ -6,12 +6,14 @@ pub mod corrections;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    AccountChange, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject,
-    PushAddress, PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, Until, UserRow, table,
+    AccountChange, DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow,
+    NotificationSubject, PushAddress, PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch,
+    Until, UserRow, table,
 };
 
 use crate::command::{
-    NotificationCall, NotificationOp, QuietHoursChange, ReadNotifications, Refusal, Reply, Ring,
+    NotificationCall, NotificationDelivery, NotificationOp, QuietHoursChange, ReadNotifications, Refusal,
+    Reply, Ring,
 };
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
@@ -53,6 +55,7 @@ pub(super) fn decide(
         }
         NotificationOp::Correct(all) => corrections::correct(scope, user, all)?,
         NotificationOp::Delivered(delivery) => corrections::delivered(scope, user, delivery)?,
+        NotificationOp::Sent(call, devices) => apply_sent(scope, user, call, devices)?,
     }
     Ok(None)
 }
@@ -185,8 +188,45 @@ fn apply_call(
     }
 }
 
-/// Returns whether the inbox has changed: a repeat changes nothing.
-fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
+/// Stores a call that devices show already. The queue is touched only if something about the subject has entered it meanwhile.
+fn apply_sent(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    call: &NotificationCall,
+    devices: &[SessionId],
+) -> Result<(), StorageError> {
+    let shown = DeliveredNotification { entry: call.entry(), edits: 0, devices: devices.to_vec() };
+    let due = push_due(scope, user, &call.subject)?;
+    if due.due_ms > 0 {
+        apply_call(scope, user, call)?;
+        let delivery = NotificationDelivery {
+            subject: call.subject.clone(),
+            seq: call.seq,
+            at_ms: call.at_ms,
+            reached: devices.to_vec(),
+            again_after_ms: None,
+            shown: Some(shown),
+            is_postponed: false,
+        };
+        return corrections::delivered(scope, user, &delivery);
+    }
+    // The seq tells a repeated plain message, and direct rooms have none.
+    if matches!(call.subject, NotificationSubject::Room(_))
+        && call.reason != NotificationReason::Direct
+        && call.seq > due.seq
+    {
+        scope.rows.save(table::PUSH_DUE, (user, &call.subject), &PushDueRow { due_ms: 0, seq: call.seq })?;
+    }
+    let mut inbox = load_inbox(scope, user)?;
+    corrections::add_shown(&mut inbox, shown);
+    if call.inbox == Switch::On && add_entry(&mut inbox, call) {
+        return save_inbox(scope, user, &inbox, Vec::new());
+    }
+    scope.rows.save(table::INBOX, user, &inbox)
+}
+
+/// Puts a call into an inbox. Returns whether that has changed: a repeat changes nothing.
+pub fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
     let known = inbox.entries.iter().position(|entry| entry.subject == call.subject);
     let before = known.map(|index| inbox.entries.remove(index));
     if let Some(before) = &before {
@@ -198,9 +238,8 @@ fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
     }
     let unread_reason = before.filter(|entry| entry.unread == Switch::On).map(|entry| entry.reason);
     let reason: NotificationReason = unread_reason.map_or(call.reason, |before| before.max(call.reason));
-    let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
-    let is_login = subject.login().is_some();
-    inbox.entries.push(InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On });
+    let is_login = call.subject.login().is_some();
+    inbox.entries.push(InboxEntry { reason, ..call.entry() });
     let is_alike = |entry: &InboxEntry| {
         entry.subject.account_change().is_none() && entry.subject.login().is_some() == is_login
     };
@@ -237,9 +276,7 @@ fn queue(
     due_ms: u64,
     unless_read: Switch,
 ) -> Result<(), StorageError> {
-    let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
-    let (user, reason, tries, reached, is_update) = (user.clone(), call.reason, 0, Vec::new(), false);
-    let new = QueuedPushRow { user, subject, reason, by, seq, at_ms, unless_read, tries, reached, is_update };
+    let new = call.queued(user, unless_read);
     let Some((known_ms, known)) = queued(scope, &new.user, &new.subject)? else {
         return save_queued(scope, due_ms.max(1), &new);
     };

@@ -301,3 +301,26 @@ fn a_page_does_what_its_commands_do_one_by_one_and_goes_on_after_a_refusal() {
     assert_eq!(paged.queue()[0].1.seq, 6);
     assert_eq!((paged.base, paged.events), (single.base, single.events));
 }
+
+#[test]
+fn a_call_that_was_sent_ends_like_one_that_was_queued_and_delivered() {
+    for (reason, inbox) in
+        [(Reason::Message, Switch::Off), (Reason::Mention, Switch::On), (Reason::Direct, Switch::On)]
+    {
+        for queued_seq in [None, Some(4), Some(5), Some(6)] {
+            let of_seq = |seq| NotificationCall { inbox, ..call(seq, reason, Ring::Now) };
+            let after = |ops: Vec<NotificationOp>| {
+                let mut callee = Callee::with_sessions(1);
+                let (queued, repeat) =
+                    (queued_seq.map(of_seq).map(NotificationOp::Call), NotificationOp::Call(of_seq(5)));
+                queued.into_iter().chain(ops).chain([repeat]).for_each(|op| callee.tell(op));
+                (callee.inbox(), callee.queue(), callee.events.len())
+            };
+            assert_eq!(
+                after(vec![NotificationOp::Sent(Box::new(of_seq(5)), vec![session(1)])]),
+                after(vec![NotificationOp::Call(of_seq(5)), delivery(&of_seq(5).entry(), None)]),
+                "{reason:?} after {queued_seq:?}"
+            );
+        }
+    }
+}

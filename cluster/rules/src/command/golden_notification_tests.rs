@@ -90,6 +90,22 @@ fn pauses_and_corrections_keep_their_bytes() {
 }
 
 #[test]
+fn a_call_that_was_sent_keeps_its_bytes() {
+    let (subject, reason) = (NotificationSubject::Reports, NotificationReason::Mention);
+    let call = NotificationCall {
+        subject,
+        reason,
+        by: user(),
+        seq: 2,
+        at_ms: 4,
+        inbox: Switch::On,
+        ring: Ring::Now,
+    };
+    let sent = AccountOp::Notification(NotificationOp::Sent(Box::new(call), Vec::new()));
+    check(account(sent), &format!("{USER_HEAD}81a2383081a231369297a136a136a56d696e6a690204a131a13290"));
+}
+
+#[test]
 fn the_position_of_the_leader_keeps_its_bytes() {
     check(command(Op::Noticed(7)), "920181a2383007");
 }

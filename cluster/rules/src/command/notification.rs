@@ -3,8 +3,8 @@
 
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject, PushDevice, QuietHours,
-    RoomNotifications, ShownInNotification, Switch,
+    DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject, PushDevice, QueuedPushRow,
+    QuietHours, RoomNotifications, ShownInNotification, Switch,
 };
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +55,10 @@ pub enum NotificationOp {
     /// Like [`Self::Tried`], and stores what devices show now. From format 9 on.
     #[serde(rename = "15")]
     Delivered(Box<NotificationDelivery>),
+    /// Like [`Self::Call`] followed by [`Self::Delivered`]: these devices show it already, and no other is tried. From format
+    /// 13 on.
+    #[serde(rename = "16")]
+    Sent(Box<NotificationCall>, Vec<SessionId>),
 }
 
 /// What follows from a cause that has ended or changed.
@@ -124,6 +128,23 @@ pub struct NotificationCall {
     pub inbox: Switch,
     /// When the user's devices are called.
     pub ring: Ring,
+}
+
+impl NotificationCall {
+    /// What it is about, as an unread entry.
+    #[must_use]
+    pub fn entry(&self) -> InboxEntry {
+        let Self { subject, reason, by, seq, at_ms, .. } = self.clone();
+        InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On }
+    }
+
+    /// Its row in the queue, before any try.
+    #[must_use]
+    pub fn queued(&self, user: &UserId, unless_read: Switch) -> QueuedPushRow {
+        let Self { subject, reason, by, seq, at_ms, .. } = self.clone();
+        let (user, tries, reached, is_update) = (user.clone(), 0, Vec::new(), false);
+        QueuedPushRow { user, subject, reason, by, seq, at_ms, unless_read, tries, reached, is_update }
+    }
 }
 
 /// When the devices are called.

@@ -138,6 +138,7 @@ kinds! {
     "try a notification": Op::User { op: AccountOp::Notification(NotificationOp::Tried { .. }), .. },
     "pause notifications": Op::User { op: AccountOp::Notification(NotificationOp::Pause(_)), .. },
     "correct an inbox": Op::User { op: AccountOp::Notification(NotificationOp::Correct(_)), .. },
+    "store a notification that was sent": Op::User { op: AccountOp::Notification(NotificationOp::Sent(..)), .. },
     "deliver a notification": Op::User { op: AccountOp::Notification(NotificationOp::Delivered(_)), .. },
     "notify a page of users": Op::Notifications(_),
     "look at events": Op::Noticed(_),

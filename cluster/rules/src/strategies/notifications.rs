@@ -35,7 +35,12 @@ fn call() -> impl Strategy<Value = NotificationOp> {
     let ring = prop_oneof![Just(Ring::No), Just(Ring::Now), (0..500_u64).prop_map(Ring::Later)];
     (subject(), reason(), user(), 0..9_u64, 0..9_u64, switch(), ring).prop_map(
         |(subject, reason, by, seq, at_ms, inbox, ring)| {
-            NotificationOp::Call(NotificationCall { subject, reason, by, seq, at_ms, inbox, ring })
+            let call = NotificationCall { subject, reason, by, seq, at_ms, inbox, ring };
+            if ring == Ring::Now && at_ms < 5 {
+                NotificationOp::Sent(Box::new(call), Vec::new())
+            } else {
+                NotificationOp::Call(call)
+            }
         },
     )
 }

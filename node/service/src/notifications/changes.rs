@@ -41,6 +41,11 @@ impl NotificationsShared {
         self.parts.cluster.supports(Since::NotificationPages)
     }
 
+    /// Whether all nodes know notifications that are sent before they are stored, and notices that are held.
+    pub(super) fn has_immediate(&self) -> bool {
+        self.parts.cluster.supports(Since::ImmediateNotifications)
+    }
+
     /// How long a page waits for further items.
     pub(super) fn linger(&self) -> Duration {
         if self.counters.waiting.load(Ordering::Relaxed) > LINGER.0 { LINGER.1 } else { Duration::ZERO }

@@ -44,6 +44,8 @@ pub(super) struct ToEverybody {
     pub(super) reason: Reason,
     /// But these, who are called for a better reason, or were before.
     pub(super) named: BTreeSet<UserId>,
+    /// The users of a direct room, whose rows are read without a scan.
+    pub(super) pair: Option<(UserId, UserId)>,
 }
 
 /// For whom an event may have ended a cause.
@@ -83,7 +85,8 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
         // Whatever is said in a room of two is said to the other one.
         EventBody::Message { .. } if room.pair.is_some() => {
             let (message, subject, named) = (Arc::clone(event), Subject::Room(event.room), BTreeSet::new());
-            found.everybody = Some(ToEverybody { message, subject, reason: Reason::Direct, named });
+            found.everybody =
+                Some(ToEverybody { message, subject, reason: Reason::Direct, named, pair: room.pair });
         }
         EventBody::Message { extra, .. } => {
             let plain = Extra::default();
@@ -173,7 +176,7 @@ async fn of_message(
     reasons.retain(|_, reason| Some(*reason) > to_all);
     let (subject, named) = (subject_of(&message), reasons.keys().cloned().collect());
     let notices = to_members(reader, &message, &subject, reasons).await?;
-    let everybody = to_all.map(|reason| ToEverybody { message, subject, reason, named });
+    let everybody = to_all.map(|reason| ToEverybody { message, subject, reason, named, pair: None });
     Ok(Concerned { notices, everybody, ended: None })
 }
 
@@ -241,6 +244,17 @@ impl ToEverybody {
         pages: usize,
     ) -> Result<(Vec<UserNotice>, Option<UserId>), ClusterError> {
         let mut notices = Vec::new();
+        if let Some((one, other)) = &self.pair {
+            let both = std::iter::once(one).chain((one != other).then_some(other));
+            for user in both {
+                if *user != self.message.row.user
+                    && let Some(row) = reader.member(&self.message.room, user).await?
+                {
+                    notices.extend(self.notices(vec![(user.clone(), row)]));
+                }
+            }
+            return Ok((notices, None));
+        }
         for _ in 0..pages {
             let (page, last) = members(reader, &self.message.room, after.as_ref()).await?;
             notices.extend(self.notices(page));
@@ -254,7 +268,7 @@ impl ToEverybody {
 
     /// The notices for those of these members whom it concerns.
     fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<UserNotice> {
-        let Self { message, subject, reason, named } = self;
+        let Self { message, subject, reason, named, .. } = self;
         let is_concerned = |(user, row): &(UserId, MemberRow)| {
             *user != message.row.user && !named.contains(user) && is_unread(row, message)
         };

@@ -84,8 +84,13 @@ mod tests {
     fn crowd(room: u8, pos: u64) -> RoomCrowd {
         let room = RoomId([room; 16]);
         let (message, subject) = (event(room, 1, &user("jun"), "hi"), NotificationSubject::Room(room));
-        let everybody =
-            ToEverybody { message, subject, reason: NotificationReason::Everybody, named: BTreeSet::new() };
+        let everybody = ToEverybody {
+            message,
+            subject,
+            reason: NotificationReason::Everybody,
+            named: BTreeSet::new(),
+            pair: None,
+        };
         RoomCrowd { everybody, after: user("mia"), pos, at_ms: pos * 10, stands_for_older: false }
     }
 

@@ -12,7 +12,8 @@ use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
     PushLanguage, QueuedPushRow, Switch,
 };
-use madang_rules::command::{NotificationDelivery, NotificationOp};
+use madang_rules::account::notifications::add_entry;
+use madang_rules::command::{NotificationCall, NotificationDelivery, NotificationOp};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -60,19 +61,60 @@ impl PushedDevices {
     }
 }
 
+/// What a try has brought.
+#[derive(Debug, Default)]
+pub(super) struct PushAttempt {
+    pushed: PushedDevices,
+    /// What devices show now; `None`: the same as before.
+    shown: Option<DeliveredNotification>,
+}
+
+impl PushAttempt {
+    /// The devices that were reached, if they show exactly this entry and nothing else is to be stored.
+    pub(super) fn devices_showing(&self, entry: &InboxEntry) -> Option<Vec<SessionId>> {
+        let PushedDevices { gone, again, postponed, .. } = &self.pushed;
+        let shown = self.shown.as_ref().filter(|shown| shown.entry == *entry && shown.edits == 0)?;
+        (gone.is_empty() && again.is_none() && postponed.is_none()).then(|| shown.devices.clone())
+    }
+}
+
 impl NotificationsShared {
     /// Delivers a notification and stores what became of it. Errors: it stays in the queue as it is.
     pub(super) async fn deliver(self: &Arc<Self>, row: QueuedPushRow) -> Result<(), ClusterError> {
+        let attempt = self.attempt(&Causes::new(&self.parts.cluster, &row.user, &[]), &row, None).await?;
+        self.conclude(&row, attempt.unwrap_or_default()).await
+    }
+
+    /// Decides about a notification and sends it. `unstored`: its call, if it is not in the queue; its user has no open page
+    /// then. `None`: that call is left to the queue, as a repeat or since another one waits there. Errors: nothing was sent.
+    pub(super) async fn attempt(
+        self: &Arc<Self>,
+        causes: &Causes<'_>,
+        row: &QueuedPushRow,
+        unstored: Option<&NotificationCall>,
+    ) -> Result<Option<PushAttempt>, ClusterError> {
         let (cluster, user) = (&self.parts.cluster, &row.user);
-        let causes = Causes::new(cluster, user, &[]);
         // Rows that are behind may lack the device or the room, and the notification would be dropped.
         let reader = causes.of_user(user).await?;
         let mut callee = reader.callee(user, row.subject.room(), &row.by).await?;
-        let inbox = reader.inbox(user).await?;
+        let (coming, mut inbox) = (self.unstored.of(user), reader.inbox(user).await?);
+        if let Some(call) = unstored {
+            let is_new = if call.inbox == Switch::On {
+                add_entry(&mut inbox, call)
+            } else {
+                call.seq > callee.push.seq
+            };
+            if !is_new || callee.push.due_ms > 0 {
+                return Ok(None);
+            }
+        }
+        for call in coming {
+            add_entry(&mut inbox, &call);
+        }
         let decided = async {
             let devices = std::mem::take(&mut callee.settings.devices);
             callee.settings.devices = addresses::still_own(cluster, user, devices).await?;
-            self.decide_due(&causes, &row, (&callee, &inbox)).await
+            self.decide_due(causes, row, (&callee, &inbox)).await
         };
         // If the shard of an address or of the room does not answer, only this notification waits.
         let due = match decided.await {
@@ -80,16 +122,19 @@ impl NotificationsShared {
             Err(error) if self.started.elapsed() < LINKED_WITHIN => return Err(error),
             Err(error) => {
                 tracing::debug!(%error, tries = row.tries + 1, "a notification is tried again after a pause");
-                return self.finish_failed(&row).await;
+                return Ok(Some(PushAttempt { pushed: PushedDevices::later(), shown: None }));
             }
         };
         if !row.is_update && due.as_ref().is_none_or(|due| due.change.is_some()) {
             count(&self.counters.read_before);
         }
-        let Some(due) = due else { return self.finish(&row, PushedDevices::default(), None).await };
-        let badge = self.badge(&causes, user, &inbox, &due.entry).await;
+        let Some(due) = due else { return Ok(Some(PushAttempt::default())) };
+        let badge = self.badge(causes, user, &inbox, &due.entry).await;
         let language = callee.settings.devices.last().map(|device| device.language).unwrap_or_default();
-        let on_pages = self.show_on_pages(user, &due, language, badge).await;
+        let on_pages = match unstored {
+            Some(_) => Vec::new(),
+            None => Box::pin(self.show_on_pages(user, &due, language, badge)).await,
+        };
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
         let pushes = others.map(|device| (device.session, push((user, &inbox), &due, device, badge)));
         let decided_at = Instant::now();
@@ -99,13 +144,13 @@ impl NotificationsShared {
                 return true;
             }
             let now =
-                Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), &row, (&callee, &inbox))).await;
+                Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), row, (&callee, &inbox))).await;
             now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
         };
-        let mut pushed = self.push_to_all(&row, pushes.collect(), is_still_due).await;
+        let mut pushed = self.push_to_all(row, pushes.collect(), is_still_due).await;
         pushed.reached.extend(on_pages);
 
-        let is_over = self.next_turn(&row, &pushed).is_none();
+        let is_over = self.next_turn(row, &pushed).is_none();
         let before = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let devices = match due.change {
             None if pushed.reached.is_empty() && pushed.postponed.is_some() => None,
@@ -114,16 +159,34 @@ impl NotificationsShared {
         };
         let shown =
             devices.map(|devices| DeliveredNotification { entry: due.entry, edits: due.edits, devices });
+        Ok(Some(PushAttempt { pushed, shown }))
+    }
+
+    /// Stores what became of a notification in the queue.
+    pub(super) async fn conclude(
+        &self,
+        row: &QueuedPushRow,
+        PushAttempt { pushed, shown }: PushAttempt,
+    ) -> Result<(), ClusterError> {
         let stands = shown.as_ref().is_some_and(|shown| shown.entry.unread == Switch::On);
-        self.finish(&row, pushed, shown).await?;
-        // A review while this was under way has not found it.
+        self.finish(row, pushed, shown).await?;
         if stands && self.corrects() {
-            let (causes, inbox) = (Causes::new(cluster, user, &[]), reader.inbox(user).await?);
-            let (_, corrections) =
-                self.review(&causes, (user, &inbox), ReviewScope::Shown(&row.subject)).await?;
-            self.correct(user, corrections).await?;
+            let causes = Causes::new(&self.parts.cluster, &row.user, &[]);
+            self.review_again(&causes, &row.user, ReviewScope::Shown(&row.subject)).await?;
         }
         Ok(())
+    }
+
+    /// Reviews what has just been stored. A review while it was under way has not found it.
+    pub(super) async fn review_again(
+        &self,
+        causes: &Causes<'_>,
+        user: &UserId,
+        scope: ReviewScope<'_>,
+    ) -> Result<(), ClusterError> {
+        let inbox = causes.of_user(user).await?.inbox(user).await?;
+        let (_, corrections) = self.review(causes, (user, &inbox), scope).await?;
+        self.correct(user, corrections).await
     }
 
     /// How many entries are unread. Those that older releases or lost reviews have left are found here. `judged` is
@@ -138,10 +201,11 @@ impl NotificationsShared {
         if has_others
             && !inbox.delivered.iter().any(is_recent)
             && let Ok(Ok((now, corrections))) =
-                timeout(REVIEWED_WITHIN, self.review(causes, (user, inbox), ReviewScope::Unread)).await
+                timeout(REVIEWED_WITHIN, Box::pin(self.review(causes, (user, inbox), ReviewScope::Unread)))
+                    .await
         {
             entries = now.into_iter().map(|cause| cause.entry).collect();
-            if let Err(error) = self.correct(user, corrections).await {
+            if let Err(error) = Box::pin(self.correct(user, corrections)).await {
                 tracing::debug!(%error, "an inbox is corrected later");
             }
         }

@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use futures_util::future::join_all;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -20,11 +19,13 @@ use super::NotificationsShared;
 use super::concerned::{self, EndedFor, ToEverybody};
 use super::crowds::{RoomCrowd, RoomCrowds};
 use super::gathered::{GatheredEvents, RoomReads};
+use super::held::HeldNotices;
+use super::home_requests::PAGES_AT_ONCE;
 use super::metrics::NotificationStage;
 use super::pager::PAGE_ITEMS_MAX;
 use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
-use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
+use super::wire::{RoomRead, UserNotice, UserReview};
 use crate::shard_follower::{MissedPages, ShardFollower};
 use crate::splits::is_being_split;
 
@@ -32,15 +33,13 @@ use crate::splits::is_being_split;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// How long the shard of somebody who has left may take to say whether the account is deleted.
 const ASKED_WITHIN: Duration = Duration::from_secs(5);
-/// Pages that are in flight to the homes at once: they store them before they respond, in limited time.
-const PAGES_AT_ONCE: usize = 4;
 /// Pages of a room's members that are notified with the event. The rest is a crowd.
 const PAGES_WITH_EVENT: usize = 2;
 /// How long crowds go on before new events are read.
 const CROWDS_TURN: Duration = Duration::from_millis(100);
 /// The longest that crowds wait for the queue between two turns.
 const CROWDS_WAIT_MAX: Duration = Duration::from_secs(1);
-/// How often the position is stored at most.
+/// How often the position is stored at most, and held notices are sent. Well below [`super::held::HELD_WITHIN`].
 const SAVED_EVERY: Duration = Duration::from_secs(5);
 /// Older events call nobody any more: the shard had no leader for so long.
 const TOO_OLD: Duration = Duration::from_secs(24 * 3600);
@@ -113,6 +112,7 @@ impl NotificationsShared {
         let mut read = self.catch_up(homes, &mut large).await?;
         let (mut saved, mut homes_checked) =
             ((large.crowds.told_up_to(read), Instant::now()), Instant::now());
+        let mut held = HeldNotices::default();
         while self.leads(shard) {
             self.counters.note_oldest(shard, NotificationStage::Events, large.crowds.oldest_ms());
             let is_walking = !large.walks.is_empty() || !large.crowds.is_empty();
@@ -120,7 +120,7 @@ impl NotificationsShared {
             let has_work = is_walking || read > saved.0 || !homes.are_all();
             let Some(gathered) = follower.next_events::<GatheredEvents>(wait, has_work).await else { break };
             read = read.max(gathered.pos);
-            self.tell(homes, gathered, &mut large).await?;
+            self.tell(homes, gathered, &mut large, &mut held).await?;
             self.go_on(homes, &mut large).await?;
             if !homes.are_all() && homes_checked.elapsed() >= AGAIN_AFTER {
                 self.catch_up_returned(homes, &mut large).await?;
@@ -128,7 +128,12 @@ impl NotificationsShared {
                 (saved.0, homes_checked) = (0, Instant::now());
             }
             let done = large.crowds.told_up_to(read);
-            if done > saved.0 && saved.1.elapsed() >= SAVED_EVERY {
+            if saved.1.elapsed() < SAVED_EVERY {
+                continue;
+            }
+            let delayed = self.send_notices(homes, held.release_all()).await?;
+            held.admit(delayed, &GatheredEvents::default());
+            if done > saved.0 {
                 self.save(homes, done).await?;
                 saved = (done, Instant::now());
             }
@@ -226,7 +231,7 @@ impl NotificationsShared {
             while let Some(page) = missed.next_page().await? {
                 let mut gathered = GatheredEvents::default();
                 page.events.iter().filter(|event| is_new(event)).for_each(|event| gathered.keep(event));
-                self.tell(homes, gathered, large).await?;
+                self.tell(homes, gathered, large, &mut HeldNotices::default()).await?;
                 if !page.events.iter().all(is_new) {
                     missed.skip_room();
                 }
@@ -236,12 +241,13 @@ impl NotificationsShared {
         Ok(newest)
     }
 
-    /// Tells the homes what was gathered, and waits until they have stored it.
+    /// Tells the homes what was gathered, and waits until they have stored it, except for what is `held`.
     async fn tell(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
         gathered: GatheredEvents,
         large: &mut LargeRooms,
+        held: &mut HeldNotices,
     ) -> Result<(), ClusterError> {
         let oldest_ms = gathered.oldest_ms.into_iter().chain(large.crowds.oldest_ms()).min();
         if oldest_ms.is_some() {
@@ -268,12 +274,18 @@ impl NotificationsShared {
             }
             notices
         };
-        let mut notices = Vec::new();
+        let (mut notices, mut delayed) = (held.release(&gathered), Vec::new());
+        // An edit may be news of an older message, which a home compares with what it has stored.
+        if gathered.not_plain().any(|event| matches!(event.row.body, EventBody::Edited { .. })) {
+            self.send_notices(homes, std::mem::take(&mut notices)).await?;
+        }
         for (at, (event, one)) in found.into_iter().enumerate() {
             notices.extend(unread(one.ended.as_ref().unwrap_or(event), one.notices));
             if let Some((everybody, stands_for_older)) = one.everybody.zip(newest.get(&at).copied()) {
                 let (first, last) = everybody.pages(&reader, None, PAGES_WITH_EVENT).await?;
-                notices.extend(unread(&everybody.message, first));
+                notices.extend(
+                    unread(&everybody.message, first).into_iter().filter_map(|notice| held.pass(notice)),
+                );
                 if let Some(after) = last {
                     large.crowds.push(RoomCrowd {
                         everybody,
@@ -285,10 +297,11 @@ impl NotificationsShared {
                 }
             }
             if notices.len() >= PAGES_AT_ONCE * PAGE_ITEMS_MAX {
-                self.send_notices(homes, std::mem::take(&mut notices)).await?;
+                delayed.extend(self.send_notices(homes, std::mem::take(&mut notices)).await?);
             }
         }
-        self.send_notices(homes, notices).await?;
+        delayed.extend(self.send_notices(homes, notices).await?);
+        held.admit(delayed, &gathered);
         large.crowds.leave_out(|message| readers_of(&gathered.reads, message));
         // Not while only a home that has returned is told: the others would miss these pages.
         while homes.are_all() && large.crowds.are_too_many() {
@@ -362,72 +375,6 @@ impl NotificationsShared {
     async fn is_deleted(&self, user: &UserId) -> bool {
         let account = async { self.parts.cluster.reader_of_user(user).await?.user(user).await };
         matches!(timeout(ASKED_WITHIN, account).await, Ok(Ok(Some(row))) if row.is_deleted())
-    }
-
-    async fn send_notices(
-        self: &Arc<Self>,
-        homes: &NotifiedHomes,
-        mut notices: Vec<UserNotice>,
-    ) -> Result<(), ClusterError> {
-        for notice in &mut notices {
-            notice.is_hot = notice.subject.room().is_some_and(|room| self.parts.heats.is_hot(room));
-        }
-        self.send(homes, notices, |notice| &notice.to, |notices| Take(Vec::new(), notices)).await
-    }
-
-    /// Sends items to the homes of their users, several pages at a time. Errors: see [`Self::send_page`].
-    async fn send<T: Send>(
-        self: &Arc<Self>,
-        homes: &NotifiedHomes,
-        mut items: Vec<T>,
-        user_of: fn(&T) -> &UserId,
-        request_of: fn(Vec<T>) -> NotificationRequest,
-    ) -> Result<(), ClusterError> {
-        // Single commands take turns, so more pages would only wait.
-        let at_once = if self.has_pages() { PAGES_AT_ONCE } else { 1 };
-        while !items.is_empty() {
-            let mut pages = Vec::new();
-            while pages.len() < at_once && !items.is_empty() {
-                let rest = items.split_off(items.len().min(PAGE_ITEMS_MAX));
-                pages.push(self.send_page(homes, std::mem::replace(&mut items, rest), user_of, request_of));
-            }
-            join_all(pages).await.into_iter().collect::<Result<(), ClusterError>>()?;
-        }
-        Ok(())
-    }
-
-    /// Sends a page to the homes of its users. A home that does not answer is asked again as long as this
-    /// node leads the shard they come from, or until it is known to have no majority: then it is skipped. Errors: it no
-    /// longer leads, and must not store that these are told.
-    async fn send_page<T: Send>(
-        self: &Arc<Self>,
-        homes: &NotifiedHomes,
-        items: Vec<T>,
-        user_of: fn(&T) -> &UserId,
-        request_of: fn(Vec<T>) -> NotificationRequest,
-    ) -> Result<(), ClusterError> {
-        let (slots, mut by_home) = (self.parts.cluster.slots(), BTreeMap::<ShardId, Vec<T>>::new());
-        for item in items.into_iter().filter(|item| homes.include(user_of(item))) {
-            by_home.entry(slots.of_user(user_of(&item))).or_default().push(item);
-        }
-        let requests: Vec<_> = by_home.into_iter().map(|(home, items)| (home, request_of(items))).collect();
-        let told = requests.into_iter().map(|(home, request)| async move {
-            while self.leads(homes.from) {
-                match self.ask_home(home, request.clone()).await {
-                    Ok(()) => return Ok(()),
-                    Err(error) => {
-                        tracing::debug!(%home, %error, "a home hears later whom something concerns")
-                    }
-                }
-                if self.parts.cluster.lacks_majority(home).await {
-                    homes.skip(home, slots.range(home));
-                    return Ok(());
-                }
-                tokio::time::sleep(AGAIN_AFTER / 4).await;
-            }
-            Err(ClusterError::NotLeader { leader: None })
-        });
-        join_all(told).await.into_iter().collect()
     }
 }
 

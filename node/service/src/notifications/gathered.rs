@@ -107,6 +107,11 @@ impl GatheredEvents {
         moves.extend(moved);
     }
 
+    /// The events other than plain messages, in no order.
+    pub(super) fn not_plain(&self) -> impl Iterator<Item = &Arc<RoomEvent>> {
+        self.events.iter().filter(|((_, seq), _)| seq.is_some()).map(|(_, event)| event)
+    }
+
     /// The events to look at, in the order of the feed.
     pub(super) fn events(&self) -> Vec<&Arc<RoomEvent>> {
         let mut events: Vec<_> = self.events.values().collect();

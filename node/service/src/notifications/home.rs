@@ -1,5 +1,6 @@
 //! The home of a shard's users: decides for each notice what follows, and stores it.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,13 +18,18 @@ use madang_rules::command::{InboxCorrection, NotificationCall, NotificationOp, R
 use super::NotificationsShared;
 use super::changes::STORED_AT_ONCE;
 use super::decision::{CallDecision, CallFacts, decide};
+use super::held::{DelayedUsers, HELD_WITHIN};
+use super::immediate::is_immediate;
 use super::metrics::count;
 use super::quiet_hours::is_quiet;
-use super::wire::{RoomRead, UserNotice};
+use super::wire::{RoomRead, UserAttention, UserNotice};
 use crate::validity::current;
 
 /// If a request has more notices of a mention of everybody, they are a crowd. Each shard has its [`shard_share`].
 const CROWD_FROM: usize = 100;
+
+/// A call, and whom it calls.
+pub(super) type UserCall = (UserId, NotificationCall);
 
 /// A notice, with what is stored about its user.
 struct NoticeToCallee {
@@ -33,6 +39,10 @@ struct NoticeToCallee {
     is_shown: bool,
     /// See [`NotificationsShared::displaced_seq`].
     displaces: Option<u64>,
+    /// Whether the plain messages of the next [`HELD_WITHIN`] would only take this one's place in the queue.
+    stays_delayed: bool,
+    /// Most users block nobody, which one row shows.
+    has_blocks: bool,
 }
 
 impl NotificationsShared {
@@ -41,7 +51,7 @@ impl NotificationsShared {
         self: &Arc<Self>,
         reads: Vec<RoomRead>,
         notices: Vec<UserNotice>,
-    ) -> Result<(), ClusterError> {
+    ) -> Result<DelayedUsers, ClusterError> {
         let at_once = shard_share(STORED_AT_ONCE, self.parts.cluster.slots().shards());
         let read = stream::iter(reads).map(|read| self.take_read(read));
         read.buffer_unordered(at_once).try_collect::<()>().await?;
@@ -52,30 +62,65 @@ impl NotificationsShared {
             Some((one.notice.to.clone(), *room))
         };
         let asked: Vec<_> = callees.iter().filter_map(looked_at).collect();
-        let mut looking = self.looking(asked).await.into_iter();
-        let decided = callees.into_iter().map(|one| {
-            let is_looking = looked_at(&one).is_some() && looking.next().unwrap_or(false);
-            let NoticeToCallee { notice, callee, is_shown, displaces } = one;
-            let (is_blocked, is_hot) = (callee.blocked == Blocked::Yes, notice.is_hot);
-            let facts =
-                CallFacts { is_blocked, is_looking, is_hot, is_shown, ..self.facts(&callee, notice.reason) };
-            let call = self.call_of(notice, decide(facts, self.options.later));
-            async move { Some((call.await?, displaces)) }
-        });
-        let (mut calls, mut displaced) = (Vec::new(), Vec::new());
-        for ((to, call), queued_seq) in join_all(decided).await.into_iter().flatten() {
-            if let Some(seq) = queued_seq.filter(|_| call.ring != Ring::No) {
-                let unqueue = InboxCorrection::Read(call.subject.clone(), seq);
+        let mut attention = self.attention(asked).await.into_iter();
+        let blocking = callees.iter().filter(|one| one.has_blocks);
+        let owners: Vec<_> = blocking.map(|one| self.is_of_blocked_owner(&one.notice)).collect();
+        let mut owners = join_all(owners).await.into_iter();
+        let (mut calls, mut displaced, mut delayed) = (Vec::new(), Vec::new(), Vec::new());
+        for one in callees {
+            let in_room = looked_at(&one);
+            let attention = in_room.as_ref().and_then(|_| attention.next());
+            let is_of_blocked_owner = one.has_blocks && matches!(owners.next(), Some(Ok(true)));
+            let UserNotice { to, subject, reason, by, seq, at_ms, is_hot } = one.notice;
+            let (is_blocked, is_looking) =
+                (one.callee.blocked == Blocked::Yes, attention == Some(UserAttention::Looking));
+            let facts = CallFacts {
+                is_blocked,
+                is_looking,
+                is_hot,
+                is_shown: one.is_shown,
+                ..self.facts(&one.callee, reason)
+            };
+            let decision @ CallDecision { inbox, ring } = decide(facts, self.options.later);
+            if decision == CallDecision::NOTHING || is_of_blocked_owner {
+                continue;
+            }
+            if let Some(seq) = one.displaces.filter(|_| ring != Ring::No) {
+                let unqueue = InboxCorrection::Read(subject.clone(), seq);
                 displaced.push((to.clone(), NotificationOp::Correct(vec![unqueue])));
             }
-            calls.push((to, call));
+            // A message of somebody who is blocked must not stand for the ones before it.
+            delayed.extend(in_room.filter(|_| one.stays_delayed && !one.has_blocks));
+            calls.push(((to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }), attention));
         }
         self.change_all(displaced).await?;
-        self.store_calls(calls).await
+        // First those that wait for no push service. The badges of the others count them.
+        let [queued, immediate] = self.divide(calls);
+        self.store_calls(queued).await?;
+        self.send_and_store(immediate).await?;
+        Ok(delayed)
+    }
+
+    /// The calls that are stored first, and those that are sent first. Several about one subject become one in the queue.
+    fn divide(&self, calls: Vec<(UserCall, Option<UserAttention>)>) -> [Vec<UserCall>; 2] {
+        let (now_ms, tries_immediate) = (self.parts.cluster.now_ms(), self.tries_immediate());
+        let mut counts = HashMap::<_, usize>::with_capacity(calls.len());
+        for ((to, call), _) in &calls {
+            *counts.entry((to.clone(), call.subject.clone())).or_default() += 1;
+        }
+        let (mut queued, mut immediate) = (Vec::new(), Vec::new());
+        for ((to, call), attention) in calls {
+            let is_sent_first = tries_immediate
+                && attention == Some(UserAttention::Offline)
+                && is_immediate(&call, now_ms)
+                && counts.get(&(to.clone(), call.subject.clone())) == Some(&1);
+            if is_sent_first { immediate.push((to, call)) } else { queued.push((to, call)) }
+        }
+        [queued, immediate]
     }
 
     /// Stores calls, and tells the queue of those that ring.
-    async fn store_calls(&self, calls: Vec<(UserId, NotificationCall)>) -> Result<(), ClusterError> {
+    async fn store_calls(&self, calls: Vec<UserCall>) -> Result<(), ClusterError> {
         let changes: Vec<_> =
             calls.iter().map(|(to, call)| (to.clone(), NotificationOp::Call(call.clone()))).collect();
         self.change_all(changes).await?;
@@ -102,17 +147,23 @@ impl NotificationsShared {
             let callee = reader.callee(&notice.to, notice.subject.room(), &notice.by).await?;
             let is_plain =
                 notice.reason == Reason::Message && matches!(notice.subject, NotificationSubject::Room(_));
-            // The state machine would drop it as a repeat.
-            if is_plain && callee.push.seq >= notice.seq {
+            // It rings nowhere and enters no inbox, or the state machine would drop it as a repeat.
+            if is_plain && (callee.settings.devices.is_empty() || callee.push.seq >= notice.seq) {
                 continue;
             }
-            let mut is_shown = false;
-            if is_plain && callee.push.seq > 0 && !callee.settings.devices.is_empty() {
-                let inbox = reader.inbox(&notice.to).await?;
-                is_shown = shows_recent(&inbox, &callee.settings.devices, &notice, self.options.later);
+            let (mut is_shown, mut stays_delayed) = (false, false);
+            if is_plain && callee.push.seq > 0 {
+                let (inbox, now_ms) = (reader.inbox(&notice.to).await?, self.parts.cluster.now_ms());
+                let shows = |within| shows_recent(&inbox, &callee.settings.devices, &notice, within);
+                let age = Duration::from_millis(now_ms.saturating_sub(notice.at_ms));
+                let due_in = Duration::from_millis(callee.push.due_ms.saturating_sub(now_ms));
+                is_shown = shows(self.options.later);
+                stays_delayed = (callee.push.due_ms == 0 || due_in > HELD_WITHIN)
+                    && self.options.later.checked_sub(age + HELD_WITHIN).is_some_and(shows);
             }
             let displaces = self.displaced_seq(&reader, &notice, &callee).await?;
-            callees.push(NoticeToCallee { notice, callee, is_shown, displaces });
+            let has_blocks = reader.people(&notice.to).await?.is_some_and(|row| row.blocks > 0);
+            callees.push(NoticeToCallee { notice, callee, is_shown, displaces, stays_delayed, has_blocks });
         }
         Ok(callees)
     }
@@ -162,28 +213,11 @@ impl NotificationsShared {
         }
     }
 
-    /// What is stored for a decision, if anything.
-    async fn call_of(
-        &self,
-        notice: UserNotice,
-        decision: CallDecision,
-    ) -> Option<(UserId, NotificationCall)> {
-        if decision == CallDecision::NOTHING || self.is_of_blocked_owner(&notice).await.unwrap_or(false) {
-            return None;
-        }
-        let UserNotice { to, subject, reason, by, seq, at_ms, is_hot: _ } = notice;
-        let CallDecision { inbox, ring } = decision;
-        Some((to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }))
-    }
-
-    /// Whether a bot calls whose owner the user blocks. Most users block nobody, which one row shows. Errors: the
-    /// sender's shard does not answer, which must not hold up the calls of others.
+    /// Whether a bot calls whose owner the user blocks. Errors: the sender's shard does not answer, which must not hold up
+    /// the calls of others.
     async fn is_of_blocked_owner(&self, notice: &UserNotice) -> Result<bool, ClusterError> {
         let cluster = &self.parts.cluster;
         let reader = cluster.reader_now(cluster.slots().of_user(&notice.to))?;
-        if reader.people(&notice.to).await?.is_none_or(|row| row.blocks == 0) {
-            return Ok(false);
-        }
         let sender = cluster.reader_of_user(&notice.by).await?.user(&notice.by).await?;
         let Some(owner) = sender.as_ref().and_then(|row| row.bot_owner()) else { return Ok(false) };
         Ok(reader.block(&notice.to, owner).await?.is_some_and(|row| row.blocked == Blocked::Yes))

@@ -31,7 +31,7 @@ pub(super) struct NotificationCounters {
 /// A snapshot of the counters.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct NotificationMetrics {
-    /// Notifications that were put into a queue.
+    /// Notifications that were put into a queue, or sent at once.
     pub called: u64,
     /// Notifications that an open page showed itself.
     pub shown: u64,

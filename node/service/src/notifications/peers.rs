@@ -13,8 +13,9 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use tokio::time::timeout;
 
 use super::NotificationsShared;
+use super::held::DelayedUsers;
 use super::metrics::count;
-use super::wire::{NotificationReply, NotificationRequest};
+use super::wire::{NotificationReply, NotificationRequest, UserAttention};
 use crate::splits::is_being_split;
 
 /// How long another node may take to answer.
@@ -44,14 +45,28 @@ impl NotificationsShared {
     async fn answer(self: &Arc<Self>, asked: NotificationRequest) -> Result<NotificationReply, ClusterError> {
         match asked {
             NotificationRequest::Take(reads, notices) => {
-                self.take(reads, notices).await?;
+                let delayed = self.take(reads, notices).await?;
+                Ok(if self.has_immediate() {
+                    NotificationReply::Delayed(delayed)
+                } else {
+                    NotificationReply::Done
+                })
+            }
+            NotificationRequest::Settle(user) => {
+                self.unstored.settle(&user).await;
                 Ok(NotificationReply::Done)
             }
             NotificationRequest::Review(reviews) => {
                 self.take_reviews(reviews).await?;
                 Ok(NotificationReply::Done)
             }
-            NotificationRequest::Looking(asked) => Ok(NotificationReply::Looking(self.looking_here(&asked))),
+            NotificationRequest::Looking(asked) => {
+                let here = self.attention_here(&asked).into_iter();
+                Ok(NotificationReply::Looking(here.map(|one| one == UserAttention::Looking).collect()))
+            }
+            NotificationRequest::Attention(asked) => {
+                Ok(NotificationReply::Attention(self.attention_here(&asked)))
+            }
             NotificationRequest::Show(notification) => {
                 Ok(NotificationReply::Connected(self.show_here(&notification)))
             }
@@ -95,7 +110,7 @@ impl NotificationsShared {
         self: &Arc<Self>,
         shard: ShardId,
         request: NotificationRequest,
-    ) -> Result<(), ClusterError> {
+    ) -> Result<DelayedUsers, ClusterError> {
         let leader = *self.parts.cluster.leader(shard)?.borrow();
         let node = match leader {
             Leader::Here => self.parts.cluster.node_id(),
@@ -106,7 +121,19 @@ impl NotificationsShared {
                 return Err(ClusterError::Unavailable { why: format!("shard {shard} has no leader") });
             }
         };
-        self.ask(node, request).await.map(|_done| ())
+        Ok(match self.ask(node, request).await? {
+            NotificationReply::Delayed(delayed) => delayed,
+            _ => Vec::new(),
+        })
+    }
+
+    /// See [`super::Notifications::settle`].
+    pub(super) async fn settle_at_home(self: &Arc<Self>, user: &UserId) {
+        if self.has_immediate() {
+            let (home, request) =
+                (self.parts.cluster.slots().of_user(user), NotificationRequest::Settle(user.clone()));
+            let _without_response = timeout(LOOKED_WITHIN, self.ask_home(home, request)).await;
+        }
     }
 
     fn all_nodes(&self) -> Vec<u64> {
@@ -114,28 +141,43 @@ impl NotificationsShared {
         others.into_iter().chain([self.parts.cluster.node_id()]).collect()
     }
 
-    /// Which of these users have a device that shows the room, on whichever node. One request to each node,
-    /// however many devices there are.
-    pub(super) async fn looking(self: &Arc<Self>, asked: Vec<(UserId, RoomId)>) -> Vec<bool> {
-        let mut looking = vec![false; asked.len()];
+    /// How near these users are to the rooms, on whichever node. One request to each node, however many devices there are.
+    pub(super) async fn attention(self: &Arc<Self>, asked: Vec<(UserId, RoomId)>) -> Vec<UserAttention> {
+        let mut all = self.attention_here(&asked);
         if asked.is_empty() {
-            return looking;
+            return all;
         }
-        let answers = self.all_nodes().into_iter().map(|node| {
-            let request = NotificationRequest::Looking(asked.clone());
-            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
-        });
+        let request = if self.has_immediate() {
+            NotificationRequest::Attention(asked)
+        } else {
+            NotificationRequest::Looking(asked)
+        };
+        let nodes = self.parts.cluster.client_nodes().into_iter();
+        let answers = nodes.map(|node| timeout(LOOKED_WITHIN, self.ask(node, request.clone())));
         for answer in join_all(answers).await {
-            if let Ok(Ok(NotificationReply::Looking(there))) = answer {
-                looking.iter_mut().zip(there).for_each(|(looks, there)| *looks |= there);
-            }
+            let of_older = |looks| if looks { UserAttention::Looking } else { UserAttention::Connected };
+            let there = match answer {
+                Ok(Ok(NotificationReply::Attention(there))) => there,
+                Ok(Ok(NotificationReply::Looking(there))) => there.into_iter().map(of_older).collect(),
+                _ => vec![UserAttention::Connected; all.len()],
+            };
+            all.iter_mut().zip(there).for_each(|(known, there)| *known = there.max(*known));
         }
-        looking
+        all
     }
 
-    fn looking_here(&self, asked: &[(UserId, RoomId)]) -> Vec<bool> {
+    fn attention_here(&self, asked: &[(UserId, RoomId)]) -> Vec<UserAttention> {
         let now_ms = self.parts.cluster.now_ms();
-        asked.iter().map(|(user, room)| self.focus.is_looking(user, room, now_ms)).collect()
+        let of_one = |(user, room): &(UserId, RoomId)| {
+            if self.focus.is_looking(user, room, now_ms) {
+                UserAttention::Looking
+            } else if self.parts.devices.connected_here(user).is_empty() {
+                UserAttention::Offline
+            } else {
+                UserAttention::Connected
+            }
+        };
+        asked.iter().map(of_one).collect()
     }
 
     /// Shows a notification on all open pages of the user. Returns the connected devices.

@@ -9,8 +9,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use madang_actors::options::shard_share;
-use madang_cluster::ClusterError;
+use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::table::TableKey;
 use madang_model::row::{NotificationReason, NotificationSubject, QueuedPushRow, Switch};
@@ -21,13 +22,14 @@ use tokio::time::{Instant, sleep_until};
 
 use super::NotificationsShared;
 use super::delivery::{PAUSE_MAX, pause_after};
+use super::immediate::ImmediatePush;
 use super::metrics::NotificationStage;
 use super::queue_cursor::{QueueCursor, REWOUND_EVERY};
 
 /// How long until the next look at a queue that is not empty, if nothing wakes it.
 const LOOK_AGAIN_AFTER: Duration = REWOUND_EVERY;
 /// The shortest wait for a notification that is not due yet, so that one read finds many.
-const WAIT_MIN: Duration = Duration::from_millis(50);
+const WAIT_MIN: Duration = Duration::from_millis(200);
 /// The lowest and the highest limit for notifications under way. Each shard has its [`shard_share`].
 const AT_ONCE: (usize, usize) = (1_024, 8_192);
 /// So many more may be under way if they go first. Each shard has its [`shard_share`].
@@ -36,6 +38,8 @@ const FIRST_AT_ONCE: usize = 256;
 const FIRST_MAX: usize = 4_096;
 /// From the first row, so many times as many are read as may be under way: those stay in the queue.
 const READ_FACTOR: usize = 4;
+/// The rows of the first part of a read that ends with what is due. Each further part is [`READ_FACTOR`] times as long.
+const FIRST_PART: usize = 16;
 /// By so much the clocks of two nodes may differ although both are right.
 const CLOCKS_DIFFER_BY: Duration = Duration::from_secs(5);
 
@@ -54,6 +58,8 @@ pub(super) struct QueueSignals {
     left_some: AtomicBool,
     /// The notifications that go before the others.
     first: Mutex<VecDeque<QueuedKey>>,
+    /// The notifications that are not stored yet. A request waits for each.
+    immediate: Mutex<Vec<ImmediatePush>>,
 }
 
 impl QueueSignals {
@@ -87,6 +93,7 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
             // The new leader sends them again, with the same ids.
             running = Running { is_idle: true, ..Running::default() };
             signals.first.lock().clear();
+            signals.immediate.lock().clear();
             now.counters.note_oldest(shard, NotificationStage::Deliveries, None);
         } else if let Err(error) = now.start_next(shard, signals, &mut running).await {
             tracing::debug!(%shard, %error, "notifications are sent later");
@@ -125,6 +132,16 @@ struct Running {
 }
 
 impl Running {
+    fn begin(
+        &mut self,
+        key: QueuedKey,
+        version: QueuedVersion,
+        delivery: impl Future<Output = ()> + Send + 'static,
+    ) {
+        self.keys.insert(key.clone(), version);
+        self.tasks.spawn(delivery.map(|()| key));
+    }
+
     fn finish(&mut self, done: Option<QueuedKey>) {
         match done {
             Some(key) => self.ended.extend(self.keys.remove_entry(&key)),
@@ -155,6 +172,16 @@ impl NotificationsShared {
         }
         if let Some(signals) = self.signals_of(&key.0) {
             signals.add_first(key, reason);
+            signals.woken.notify_one();
+        }
+    }
+
+    /// Has notifications of one shard sent that are not stored yet. Those that cannot begin now are dropped.
+    pub(super) fn send_immediately(&self, pushes: Vec<ImmediatePush>) {
+        if let Some(signals) = pushes.first().and_then(|first| self.signals_of(&first.user)) {
+            let mut immediate = signals.immediate.lock();
+            immediate.retain(|push| !push.reached.is_closed());
+            immediate.extend(pushes);
             signals.woken.notify_one();
         }
     }
@@ -197,6 +224,15 @@ impl NotificationsShared {
             while running.keys.len() < limit {
                 let Some(key) = signals.next_first() else { break };
                 self.start_by_key(shard, running, &key, None).await?;
+            }
+            let immediate = std::mem::take(&mut *signals.immediate.lock());
+            for push in immediate.into_iter().filter(|push| !push.reached.is_closed()) {
+                let key = (push.user.clone(), push.call.subject.clone());
+                let is_here = self.parts.cluster.slots().of_user(&push.user) == shard;
+                if is_here && running.keys.len() < limit && !running.keys.contains_key(&key) {
+                    // No row has this version, so one that is in the queue at its end is started then.
+                    running.begin(key, QueuedVersion::default(), deliver_immediately(Arc::clone(self), push));
+                }
             }
         }
         running.left_some |= signals.has_grown.swap(false, Ordering::Relaxed);
@@ -244,8 +280,10 @@ impl NotificationsShared {
         let is_whole = after.is_empty();
         let queue = if is_whole {
             reader.push_queue(limit).await?
-        } else {
+        } else if running.was_ahead {
             reader.push_queue_after(after, limit).await?
+        } else {
+            self.read_due(&reader, after, limit, now_ms).await?
         };
         if is_from_first {
             running.cursor.found_first(queue.first().map_or(now_ms, |(due_ms, _)| now_ms.min(*due_ms)));
@@ -285,6 +323,29 @@ impl NotificationsShared {
         Ok(())
     }
 
+    /// Reads the queue behind a key until a row has to wait: most rows are delayed, and would be read again and again.
+    async fn read_due(
+        &self,
+        reader: &ShardReader,
+        mut after: Vec<u8>,
+        limit: usize,
+        now_ms: u64,
+    ) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
+        let (mut rows, mut part) = (Vec::<(u64, QueuedPushRow)>::new(), FIRST_PART);
+        while rows.len() < limit {
+            let wanted = limit.min(rows.len() + part);
+            let found = reader.push_queue_after(after, wanted - rows.len()).await?;
+            rows.extend(found);
+            let Some((due_ms, last)) = rows.get(wanted - 1) else { break };
+            let due_in = Duration::from_millis(due_ms.saturating_sub(now_ms));
+            if !wait_left(due_in, last, self.options.later, false).is_zero() {
+                break;
+            }
+            (after, part) = ((*due_ms, &last.user, &last.subject).key_bytes(), READ_FACTOR * part);
+        }
+        Ok(rows)
+    }
+
     /// Starts a notification unless it is under way. If it is not due, notes when it is.
     fn start(self: &Arc<Self>, running: &mut Running, (due_ms, row): (u64, QueuedPushRow), now_ms: u64) {
         let key = (row.user.clone(), row.subject.clone());
@@ -297,9 +358,8 @@ impl NotificationsShared {
             // With pages it is looked up when the one that is under way ends.
             running.left_some |= *known != version_of(due_ms, &row) && !self.has_pages();
         } else {
-            running.keys.insert(key.clone(), version_of(due_ms, &row));
             running.tried_since.extend((was_ahead && row.tries > 0).then(|| key.clone()));
-            running.tasks.spawn(deliver(Arc::clone(self), key, row));
+            running.begin(key, version_of(due_ms, &row), deliver(Arc::clone(self), row));
         }
     }
 }
@@ -321,7 +381,7 @@ fn wait_left(due_in: Duration, row: &QueuedPushRow, later: Duration, was_ahead: 
     if due_in > longest + CLOCKS_DIFFER_BY { Duration::ZERO } else { due_in }
 }
 
-async fn deliver(shared: Arc<NotificationsShared>, key: QueuedKey, row: QueuedPushRow) -> QueuedKey {
+async fn deliver(shared: Arc<NotificationsShared>, row: QueuedPushRow) {
     let _under_way = CountedAttempt::begin(&shared);
     // It is large, and each future around it would copy it.
     let delivery = Box::pin(shared.deliver(row.clone()));
@@ -331,10 +391,19 @@ async fn deliver(shared: Arc<NotificationsShared>, key: QueuedKey, row: QueuedPu
         None => Box::pin(shared.finish_failed(&row)).await,
     };
     // The cluster is busy with itself, or this node is about to stop.
-    let Err(error) = stored else { return key };
+    let Err(error) = stored else { return };
     tracing::debug!(%error, "a notification stays in the queue");
     tokio::time::sleep(LOOK_AGAIN_AFTER / 4).await;
-    key
+}
+
+async fn deliver_immediately(shared: Arc<NotificationsShared>, push: ImmediatePush) {
+    let _under_way = CountedAttempt::begin(&shared);
+    let delivery = Box::pin(shared.deliver_immediately(push));
+    if let Some(Err(error)) =
+        shared.parts.cluster.supervisor().attempt("notification delivery", delivery).await
+    {
+        tracing::debug!(%error, "a notification is left to the queue");
+    }
 }
 
 /// Counts a notification as under way until it is dropped, also with its task.

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::{StreamExt, stream};
 use madang_actors::options::shard_share;
 use madang_cluster::{Cluster, ClusterError};
 use madang_model::Since;
@@ -90,22 +90,37 @@ impl NotificationsShared {
         }
         let shards = SharedReaders::new(cluster);
         let done = stream::iter(due).map(|asked| self.take_review(asked, shards.clone()));
-        done.buffer_unordered(shard_share(REVIEWED_AT_ONCE, cluster.slots().shards())).try_collect().await
+        let done = done.buffer_unordered(shard_share(REVIEWED_AT_ONCE, cluster.slots().shards()));
+        // One command for all, also if the review of some fails.
+        let (mut changes, mut updated, mut all_reviewed) = (Vec::new(), Vec::new(), Ok(()));
+        for reviewed in done.collect::<Vec<_>>().await {
+            match reviewed {
+                Ok((_, corrections)) if corrections.is_empty() || !self.corrects() => {}
+                Ok((user, corrections)) => {
+                    updated.extend(has_update(&corrections).then(|| user.clone()));
+                    changes.push((user, NotificationOp::Correct(corrections)));
+                }
+                Err(error) => all_reviewed = Err(error),
+            }
+        }
+        self.change_all(changes).await?;
+        updated.iter().for_each(|user| self.wake_queue(user));
+        all_reviewed
     }
 
     async fn take_review(
         &self,
         UserReview { user, room, read, by }: UserReview,
         shards: SharedReaders,
-    ) -> Result<(), ClusterError> {
+    ) -> Result<(UserId, Vec<InboxCorrection>), ClusterError> {
         let causes = Causes::sharing(&self.parts.cluster, &user, &read, shards);
         let inbox = causes.of_user(&user).await?.inbox(&user).await?;
         if by.is_some_and(|by| !has_entry_by(&inbox, &by)) {
-            return Ok(());
+            return Ok((user.clone(), Vec::new()));
         }
         let scope = room.as_ref().map_or(ReviewScope::Unread, ReviewScope::Room);
         let (_, corrections) = self.review(&causes, (&user, &inbox), scope).await?;
-        self.correct(&user, corrections).await
+        Ok((user.clone(), corrections))
     }
 
     /// The entries as they are today, and what is to be stored. What cannot be judged now stays as it is. Errors: only
@@ -178,8 +193,7 @@ impl NotificationsShared {
         if corrections.is_empty() || !self.corrects() {
             return Ok(());
         }
-        let has_update =
-            corrections.iter().any(|correction| matches!(correction, InboxCorrection::Outdated(_)));
+        let has_update = has_update(&corrections);
         self.change(user, NotificationOp::Correct(corrections)).await?;
         if has_update {
             self.wake_queue(user);
@@ -191,6 +205,10 @@ impl NotificationsShared {
     pub(super) fn corrects(&self) -> bool {
         self.parts.cluster.supports(Since::WithdrawnNotifications)
     }
+}
+
+fn has_update(corrections: &[InboxCorrection]) -> bool {
+    corrections.iter().any(|correction| matches!(correction, InboxCorrection::Outdated(_)))
 }
 
 /// Whether this user has caused an entry, or a notification that devices show. What waits is judged when it is due.

@@ -47,6 +47,20 @@ pub(super) struct UserReview {
     pub(super) by: Option<UserId>,
 }
 
+/// How near a user is to a room. Of several devices the greatest counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum UserAttention {
+    /// No device is connected.
+    #[serde(rename = "1")]
+    Offline,
+    /// One is connected, or may be.
+    #[serde(rename = "2")]
+    Connected,
+    /// One shows the room, and somebody uses it.
+    #[serde(rename = "3")]
+    Looking,
+}
+
 /// A request to another node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum NotificationRequest {
@@ -68,6 +82,12 @@ pub(super) enum NotificationRequest {
     /// Like [`Self::Show`], for several. From format 12 on.
     #[serde(rename = "11")]
     ShowAll(Vec<PageNotification>),
+    /// Like [`Self::Looking`], and also who is connected there. From format 13 on.
+    #[serde(rename = "12")]
+    Attention(Vec<(UserId, RoomId)>),
+    /// To the user's home: respond when what was sent to the user's devices is stored. From format 13 on.
+    #[serde(rename = "13")]
+    Settle(UserId),
 }
 
 /// The answer of a node.
@@ -84,6 +104,12 @@ pub(super) enum NotificationReply {
     /// The same for each notification of the request, in order.
     #[serde(rename = "4")]
     AllConnected(Vec<Vec<SessionId>>),
+    /// In the order of the request.
+    #[serde(rename = "5")]
+    Attention(Vec<UserAttention>),
+    /// The notices are taken, and those of further plain messages for these may be held. From format 13 on.
+    #[serde(rename = "6")]
+    Delayed(Vec<(UserId, RoomId)>),
 }
 
 #[cfg(test)]
@@ -163,6 +189,17 @@ mod tests {
         check(&NotificationReply::Done, "a131");
         check(&NotificationReply::Looking(vec![true]), "81a13291c3");
         check(&NotificationReply::Connected(vec![session]), &format!("81a13391{id}"));
+    }
+
+    #[test]
+    fn what_nodes_say_about_attention_and_delays_never_changes() {
+        let (user, id) = (UserId::parse("jun").unwrap(), format!("c410{}", "07".repeat(16)));
+        let in_room = vec![(user.clone(), RoomId([7; 16]))];
+        check(&NotificationRequest::Attention(in_room.clone()), &format!("81a231329192a36a756e{id}"));
+        check(&NotificationRequest::Settle(user), "81a23133a36a756e");
+        let all = vec![UserAttention::Offline, UserAttention::Connected, UserAttention::Looking];
+        check(&NotificationReply::Attention(all), "81a13593a131a132a133");
+        check(&NotificationReply::Delayed(in_room), &format!("81a1369192a36a756e{id}"));
     }
 
     proptest::proptest! {

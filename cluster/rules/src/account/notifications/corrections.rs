@@ -3,7 +3,9 @@
 
 use madang_model::StorageError;
 use madang_model::id::UserId;
-use madang_model::row::{InboxEntry, InboxRow, NotificationSubject, QueuedPushRow, Switch, table};
+use madang_model::row::{
+    DeliveredNotification, InboxEntry, InboxRow, NotificationSubject, QueuedPushRow, Switch, table,
+};
 
 use super::{load_inbox, queued, save_inbox, save_queued, tried, unqueue};
 use crate::command::{InboxCorrection, NotificationDelivery};
@@ -90,6 +92,16 @@ fn queue_update(
     }
 }
 
+/// Notes what devices show about a subject.
+pub(super) fn add_shown(inbox: &mut InboxRow, shown: DeliveredNotification) {
+    inbox.delivered.retain(|known| known.entry.subject != shown.entry.subject);
+    if inbox.delivered.len() >= DELIVERED_MAX {
+        let ended = inbox.delivered.iter().position(|known| known.entry.unread == Switch::Off);
+        inbox.delivered.remove(ended.unwrap_or_default());
+    }
+    inbox.delivered.push(shown);
+}
+
 /// Stores what devices show, and takes the notification out of the queue or keeps it for those that did not get it.
 pub(super) fn delivered(
     scope: &mut CommandScope<'_, '_>,
@@ -99,12 +111,7 @@ pub(super) fn delivered(
     let NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed } = delivery;
     if let Some(shown) = shown {
         let mut inbox = load_inbox(scope, user)?;
-        inbox.delivered.retain(|known| known.entry.subject != shown.entry.subject);
-        if inbox.delivered.len() >= DELIVERED_MAX {
-            let ended = inbox.delivered.iter().position(|known| known.entry.unread == Switch::Off);
-            inbox.delivered.remove(ended.unwrap_or_default());
-        }
-        inbox.delivered.push(shown.clone());
+        add_shown(&mut inbox, shown.clone());
         scope.rows.save(table::INBOX, user, &inbox)?;
     }
     if queued(scope, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {

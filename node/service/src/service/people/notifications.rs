@@ -129,6 +129,7 @@ impl Service {
     pub async fn inbox(&self, caller: &Caller, request: InboxPage) -> Result<Inbox, ServiceError> {
         let limit = Operation::Inbox.page_items(request.limit);
         let after = page_cursor::parse::<(u64, u64)>(request.next.as_deref())?;
+        self.0.notifications.settle(&caller.user).await;
         let (mut entries, freshness) = self.entries_of(&caller.user).await?;
         let unread = unread(&entries);
         let lists =
@@ -167,6 +168,7 @@ impl Service {
 
     /// Marks entries of the caller's inbox as read, by their tags; `None`: all. Returns how many are unread.
     pub async fn read_inbox(&self, caller: &Caller, request: ReadInbox) -> Result<InboxUnread, ServiceError> {
+        self.0.notifications.settle(&caller.user).await;
         let read = match request.tags {
             None => ReadNotifications::All,
             Some(tags) => {
