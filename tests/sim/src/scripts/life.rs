@@ -20,13 +20,16 @@ scripts![a_message_of_a_load_like_life_stays_within_its_counts];
 
 /// What is counted, its counters, and the most for one message. All are sums over the three nodes.
 const LIMITS: &[(&str, &[&str], f64)] = &[
-    ("rows read from the store", &["rows_read_total"], 78.0),
-    ("rows written", &["rows_written_total"], 30.0),
-    ("commands", &["commands_total"], 1.45),
-    ("frames between nodes", &["link_raft_messages_total", "link_bulk_messages_total"], 4.8),
-    ("writes to the sockets of nodes", &[LINK_WRITES], 3.4),
-    ("writes to the sockets of clients", &["socket_writes_total"], 4.0),
+    ("rows read from the store", &[STORE_READS], 10.0),
+    ("rows read, from the row cache too", &["rows_read_total"], 54.0),
+    ("rows written", &["rows_written_total"], 20.5),
+    ("commands", &["commands_total"], 1.33),
+    ("frames between nodes", &["link_raft_messages_total", "link_bulk_messages_total"], 4.5),
+    ("writes to the sockets of nodes", &[LINK_WRITES], 3.1),
+    ("writes to the sockets of clients", &["socket_writes_total"], 3.35),
 ];
+/// Look-ups that the row cache has not answered, scans, and their rows.
+const STORE_READS: &str = "store_reads";
 /// The simulated network counts these.
 const LINK_WRITES: &str = "link_writes";
 
@@ -41,8 +44,9 @@ const MESSAGES_OF_A_SENDER: u32 = 9;
 const BETWEEN_MESSAGES: Duration = millis(1);
 /// Decides how many commands share an entry. With this, the counts are near those of the drill on two busy cores.
 const SYNC_TAKES: Duration = millis(5);
-/// All that follows from a message or a closed connection has happened after this time.
-const REST: Duration = secs(2);
+/// All that follows from a message or a closed connection has happened after this time. Its heartbeats add about 0.6
+/// writes between nodes to each message.
+const REST: Duration = secs(7);
 
 type Counters = BTreeMap<String, f64>;
 
@@ -51,7 +55,6 @@ fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
         .automatic_shards()
         .fast_machines()
         .set("http.connections_max", 2_000)
-        .set("presence.grace_ms", 500)
         // The simulator would compare the replicas sixty times as often as a real cluster.
         .set("storage.compare_every_ms", 0);
     setup.run(async |cluster| {
@@ -130,5 +133,6 @@ fn counters(cluster: SimCluster) -> Counters {
             *sums.entry(name).or_default() += count;
         }
     }
+    sums.insert(STORE_READS.to_owned(), sums["rows_read_total"] - sums["rows_cached_total"]);
     sums
 }
