@@ -10,7 +10,7 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, Outcome, Refusal, Reply};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
-use super::heat_report::{HeatReport, LOOK_EVERY, NextLook};
+use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
 use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
@@ -128,9 +128,10 @@ impl Actor for Owner {
                 state.carry_out_with(effects, read.err(), &myself);
             }
             RoomMessage::MeasureHeat => {
-                let then = state.heat.look(&state.around.cluster.tuned().heat, state.now_us() / 1_000);
+                let now_ms = state.now_us() / 1_000;
+                let then = state.heat.look(&state.around.cluster.tuned().heat, now_ms);
                 state.machine.heated(state.heat.is_hot());
-                look_again(then, &myself);
+                look_again(then, now_ms, &myself);
             }
             #[cfg(test)]
             RoomMessage::Fail => panic!("told to fail"),
@@ -143,7 +144,7 @@ impl OwnerState {
     fn count(&mut self, asked: Option<RequestKind>, myself: &ActorRef<RoomMessage>) {
         let now_ms = self.now_us() / 1_000;
         if let Some(asked) = asked {
-            look_again(self.heat.count(asked, now_ms), myself);
+            look_again(self.heat.count(asked, now_ms), now_ms, myself);
         }
     }
 
@@ -281,9 +282,9 @@ impl OwnerState {
     }
 }
 
-fn look_again(then: NextLook, myself: &ActorRef<RoomMessage>) {
+fn look_again(then: NextLook, now_ms: u64, myself: &ActorRef<RoomMessage>) {
     if then == NextLook::Look {
         // If the owner has stopped by then, the message is dropped.
-        myself.send_after(LOOK_EVERY, || RoomMessage::MeasureHeat);
+        myself.send_after(until_next_look(now_ms), || RoomMessage::MeasureHeat);
     }
 }

@@ -10,7 +10,14 @@ use crate::heat::{HeatMeter, RequestKind};
 use crate::hot_rooms::HotRoomBoard;
 
 /// How often a warm room is reported.
-pub(super) const LOOK_EVERY: Duration = Duration::from_secs(1);
+const LOOK_EVERY_MS: u64 = 1_000;
+/// Reports are due at multiples of this time, so that many rooms share the wake-up of a thread.
+const LOOK_TICK_MS: u64 = 100;
+
+/// The time until the next report.
+pub(super) fn until_next_look(now_ms: u64) -> Duration {
+    Duration::from_millis(LOOK_EVERY_MS - now_ms % LOOK_TICK_MS)
+}
 
 /// The heat of one room.
 #[derive(Debug)]
@@ -22,7 +29,7 @@ pub(super) struct HeatReport {
     looks: bool,
 }
 
-/// Whether the owner must set a timer of [`LOOK_EVERY`].
+/// Whether the owner must set a timer of [`until_next_look`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum NextLook {
     /// Yes.
@@ -49,7 +56,8 @@ impl HeatReport {
 
     /// Reads the heat and reports it to the board.
     pub(super) fn look(&mut self, limits: &HeatLimits, now_ms: u64) -> NextLook {
-        let reading = self.thermometer.look(limits, now_ms);
+        // As of its tick, so that two readings are whole seconds apart.
+        let reading = self.thermometer.look(limits, now_ms - now_ms % LOOK_TICK_MS);
         self.looks = self.thermometer.is_warm();
         if self.looks {
             self.board.tell(self.room, reading);
