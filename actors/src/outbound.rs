@@ -10,6 +10,7 @@ mod coarse_time;
 mod direct_write;
 pub mod frame;
 mod queue;
+mod turn;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::fmt;
@@ -22,6 +23,7 @@ use bytes::Bytes;
 pub use coarse_time::CoarseTime;
 pub use direct_write::Direct;
 use queue::{Kept, Queue};
+use turn::TurnPhase;
 
 /// Frames in one vectored write at most.
 pub const BATCH_FRAMES_MAX: usize = 64;
@@ -103,6 +105,9 @@ struct OutboundState {
     direct: OnceCell<Weak<dyn Direct>>,
     phase: Cell<OutboundPhase>,
     heard: Cell<CoarseTime>,
+    /// When the client last sent a request or got a response.
+    active: Cell<CoarseTime>,
+    turn: Cell<TurnPhase>,
     /// Bytes that the client's commands in progress may bring to it.
     expected: Cell<u32>,
     holds_commands: Cell<bool>,
@@ -134,16 +139,18 @@ impl Outbound {
             direct: OnceCell::new(),
             phase: Cell::new(OutboundPhase::Open),
             heard: Cell::new(CoarseTime::now()),
+            active: Cell::new(CoarseTime::now()),
+            turn: Cell::new(TurnPhase::Outside),
             expected: Cell::new(0),
             holds_commands: Cell::new(false),
             spoke: Cell::new(false),
         }))
     }
 
-    /// Queues an encoded frame and wakes the driver.
+    /// Queues an encoded frame and wakes the driver, unless the queue is corked.
     pub fn push(&self, frame: Bytes) -> Pushed {
         let put = self.put(frame);
-        if put == Pushed::Queued {
+        if put == Pushed::Queued && !self.is_corked() {
             self.wake();
         }
         put

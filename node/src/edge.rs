@@ -55,6 +55,9 @@ mod refusal;
 pub use handshake_rate::ConnectionAdmission;
 mod upgrade;
 
+mod request_turns;
+pub(crate) use request_turns::until_next_turn;
+
 mod driver;
 mod frame_guard;
 #[doc(hidden)]

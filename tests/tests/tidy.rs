@@ -114,6 +114,7 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("cluster/src/remote_reads/read_barrier.rs", 1),
     ("cluster/src/replication/batcher.rs", 1),
     ("cluster/src/replication/raft/runtime.rs", 1),
+    ("node/src/edge/request_turns.rs", 1),
     ("node/src/edge/upgrade.rs", 2),
     ("node/src/edge/waiting.rs", 1),
     ("node/src/edge/workers.rs", 1),

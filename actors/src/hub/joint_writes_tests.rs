@@ -11,7 +11,7 @@ use bytes::Bytes;
 
 use super::machine_tests::{Bench, OTHER, ROOM};
 use super::sessions::SessionKey;
-use crate::outbound::{Direct, Outbound};
+use crate::outbound::{CoarseTime, Direct, Outbound};
 
 /// Keeps each write.
 #[derive(Default)]
@@ -58,6 +58,12 @@ impl Client {
         let client = Self::new(bench, "minji");
         bench.machine.send_began(client.key);
         client
+    }
+
+    fn send_in_turn(&self, bench: &mut Bench) {
+        self.outbound.begin_turn(CoarseTime::now());
+        self.writes();
+        bench.machine.send_began(self.key);
     }
 
     fn respond(&self, bench: &mut Bench, seq: Option<u64>) {
@@ -152,4 +158,36 @@ fn a_refusal_a_full_queue_and_a_response_in_a_large_room_do_not_wait() {
     }
     sender.respond(&mut bench, Some(2));
     assert_eq!(sender.writes(), ["ack", long, "ack"]);
+}
+
+#[test]
+fn all_that_follows_a_send_of_a_turn_leaves_in_one_write_without_a_tick() {
+    let mut bench = Bench::new();
+    let sender = Client::new(&mut bench, "minji");
+    sender.send_in_turn(&mut bench);
+    let _ = sender.outbound.push(Bytes::from_static(b"ok"));
+    deliver(&mut bench, 1, "1");
+    assert!(sender.writes().is_empty() && !bench.machine.needs_tick());
+    sender.respond(&mut bench, Some(1));
+    assert_eq!(sender.writes(), ["ok1ack"]);
+
+    sender.send_in_turn(&mut bench);
+    sender.respond(&mut bench, Some(2));
+    assert_eq!(sender.writes(), ["ok1ack"]);
+    deliver(&mut bench, 2, "2");
+    assert_eq!(sender.writes(), ["ok1ack", "ack2"]);
+}
+
+#[test]
+fn a_corked_queue_is_written_when_the_turn_ends_or_another_send_begins() {
+    let mut bench = Bench::new();
+    let senders = ["minji", "jun"].map(|user| Client::new(&mut bench, user));
+    for sender in &senders {
+        sender.send_in_turn(&mut bench);
+        sender.respond(&mut bench, Some(1));
+        assert!(sender.writes().is_empty());
+    }
+    senders[0].outbound.end_turn();
+    bench.machine.send_began(senders[1].key);
+    assert!(senders.iter().all(|sender| sender.writes() == ["ack"]));
 }

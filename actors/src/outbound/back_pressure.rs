@@ -12,6 +12,9 @@ impl Outbound {
     /// Sets how many bytes the commands in progress may bring to this client.
     pub fn set_expected(&self, bytes: usize) {
         self.0.expected.set(u32::try_from(bytes).unwrap_or(u32::MAX));
+        if bytes == 0 {
+            self.all_answered();
+        }
         self.go_on();
     }
 

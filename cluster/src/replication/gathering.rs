@@ -6,7 +6,7 @@
 //!
 //! A node gathers only while that pays. A command on a quiet node, or of a single client that waits for each answer,
 //! does not wait. With a single shard a turn is one entry, which is cheap enough to be proposed more often. So such a node
-//! waits the whole time only while commands come fast.
+//! waits the whole time only while commands come fast, and not only in short bursts.
 //!
 //! An overloaded node takes longer to commit a turn than to gather one. Small turns would then add to its load, so it
 //! prolongs a turn until the one before is answered and its clients had a moment to send again.
@@ -26,6 +26,10 @@ const IN_VAIN: u32 = 16;
 const SHORT_TURNS_PER_WAIT: u32 = 4;
 /// With a single shard, turns are short below this many commands in the whole time.
 const COMMANDS_FOR_LONG_TURNS: u32 = 32;
+/// They are also short below this many on average. A busy node takes its clients' requests in bursts.
+const COMMANDS_ON_AVERAGE: u32 = 20;
+/// A burst counts towards that average for at most so many times the whole time.
+const AVERAGED_TIMES: u32 = 20;
 /// A prolonged turn waits at most so many times the whole time.
 const PROLONGED_TIMES_MAX: u32 = 4;
 /// A turn is prolonged by this part of the whole time. After an answer, clients get two such parts to send again.
@@ -56,6 +60,8 @@ pub(super) struct Gathering {
     wait: Duration,
     /// How many commands the last turn would have gathered in `wait_max`.
     pace: u32,
+    /// Until when the commands so far keep the average at [`COMMANDS_ON_AVERAGE`].
+    fast_until: Option<Instant>,
     next: Turn,
     /// When the next turn's time is up, and how many commands wait for it; `None`: none.
     waiting: Option<(Instant, usize)>,
@@ -90,8 +96,11 @@ impl Gathering {
             self.expected = 2 * self.under_way;
         }
         self.prolong(now, self.under_way - 1);
+        let ahead = self.fast_until.map_or(Duration::ZERO, |until| until.saturating_duration_since(now));
+        let each = self.wait_max / COMMANDS_ON_AVERAGE;
+        self.fast_until = Some(now + (ahead + each).min(self.wait_max * AVERAGED_TIMES));
         if self.waiting.is_none() {
-            let is_short = shards == 1 && self.pace < COMMANDS_FOR_LONG_TURNS;
+            let is_short = shards == 1 && (self.pace < COMMANDS_FOR_LONG_TURNS || ahead < 2 * self.wait_max);
             self.wait = if is_short { self.wait_max / SHORT_TURNS_PER_WAIT } else { self.wait_max };
             self.prolonged_until_max = (!is_short).then(|| now + self.wait_max * PROLONGED_TIMES_MAX);
         }

@@ -96,6 +96,13 @@ fn a_single_shard_waits_the_whole_time_only_while_commands_come_fast() {
 }
 
 #[test]
+fn a_single_shard_does_not_wait_the_whole_time_after_a_short_burst() {
+    let bursts = each(20_000, 100).flat_map(|us| each(100, 20).chain([8_000]).map(move |later| us + later));
+    let waits = turns_of_shards((1, COMMIT_US), WAIT_US, bursts, 0).concat();
+    assert_eq!(waits.into_iter().max(), Some(WAIT_US / 4));
+}
+
+#[test]
 fn nothing_waits_where_it_would_not_pay() {
     let after_a_rush = each(500, 1_000).chain([700_000]);
     assert_eq!(turns(WAIT_US, after_a_rush, 0).last().unwrap(), &[0]);

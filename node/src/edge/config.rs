@@ -32,6 +32,8 @@ pub struct EdgeConfig {
     pub sockets_max: usize,
     /// The rate at which WebSocket connections are admitted.
     pub admission: ConnectionAdmission,
+    /// The time between the turns in which a busy node takes requests. Zero: it takes each at once.
+    pub request_turn: Duration,
     /// The longest message in bytes, all fragments together.
     pub frame_bytes_max: usize,
     /// The most bytes that may wait for one connection; with more, the client is closed as a slow reader.
@@ -82,6 +84,7 @@ impl Default for EdgeConfig {
             connections_max: 50_000,
             sockets_max: 60_000,
             admission: ConnectionAdmission::default(),
+            request_turn: Duration::ZERO,
             frame_bytes_max: 64 * 1024,
             outbound_bytes_max: 256 * 1024,
             send_buffer_bytes: 64 * 1024,

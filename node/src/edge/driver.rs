@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::Stream;
-use madang_actors::outbound::Close;
+use madang_actors::outbound::{Close, CoarseTime};
 use tokio::time::Sleep;
 
 use super::open_connections::Permit;
@@ -148,7 +148,14 @@ where
         }
         // From here on, everything that the hub or the session pushes wakes this task.
         this.wire.outbound().register(cx);
-        let Ok(flushed) = this.wire.flush(cx) else { return Poll::Ready(()) };
+        let Ok(flushed) = this.wire.flush(cx) else {
+            // A client may send a request and hang up.
+            if this.wire.outbound().waits_for_turn() {
+                this.wire.outbound().begin_turn(CoarseTime::now());
+                this.poll_session(cx);
+            }
+            return Poll::Ready(());
+        };
         this.poll_ending(cx, &flushed).map(drop)
     }
 }

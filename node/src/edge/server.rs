@@ -30,8 +30,10 @@ use super::handler::{LastFrameWriter, SessionFactory};
 use super::handover::{DispatchedConnection, Handover};
 use super::http_connection::HttpConnection;
 use super::open_connections::{Connections, Worker};
+use super::request_turns::{RequestLoad, ThreadTurns};
 use super::tls::Tls;
 use super::upgrade::Upgrader;
+use super::websocket_io::ThreadIo;
 use super::workers::{EdgeWorkers, WorkerService};
 
 /// The edge: serves HTTP and WebSocket on the same ports.
@@ -60,6 +62,7 @@ impl EdgeServer {
         let places = ConnectionLimit::new(config.sockets_max);
         let stopping = CancellationToken::new();
         let parts = (config.clone(), connections.clone(), places.clone(), stopping.clone());
+        let load = Arc::<RequestLoad>::default();
         let service = move |addr| {
             let (config, connections, places, stopping) = parts.clone();
             let app = app().into_factory().map_err(|error| error.into().error_response());
@@ -71,7 +74,7 @@ impl EdgeServer {
                 .client_disconnect_timeout(config.close_timeout)
                 .local_addr(addr)
                 .on_connect_ext(DispatchedConnection::offer_handover)
-                .upgrade(upgrades(config.clone(), connections.clone(), sessions.clone()))
+                .upgrade(upgrades(config.clone(), connections.clone(), load.clone(), sessions.clone()))
                 .finish(map_config(app, |()| AppConfig::default()));
             let enter = move |(socket, handover): (Socket, Handover)| {
                 // A socket without a permit is closed here, before anything is allocated for it.
@@ -120,6 +123,7 @@ async fn enter(
 fn upgrades(
     config: EdgeConfig,
     connections: Arc<Connections>,
+    load: Arc<RequestLoad>,
     factory: SessionFactory,
 ) -> impl ServiceFactory<
     (Request, Framed<DispatchedConnection, h1::Codec>),
@@ -130,7 +134,9 @@ fn upgrades(
 > {
     fn_factory(move || {
         let worker = Worker::start(connections.clone(), config.supervisor.clone());
-        let upgrader = Rc::new(Upgrader { config: config.clone(), worker, factory: factory.clone() });
+        let turns = ThreadTurns::new(config.request_turn, load.clone());
+        let io = Rc::new(ThreadIo { writes: worker.socket_writes(), turns });
+        let upgrader = Rc::new(Upgrader { config: config.clone(), worker, io, factory: factory.clone() });
         async move {
             Ok(fn_service(move |(request, framed): (Request, Framed<DispatchedConnection, h1::Codec>)| {
                 upgrader.clone().upgrade(request, framed)

@@ -22,7 +22,7 @@ use super::inbound::Frames;
 use super::open_connections::{AdmissionRefusal, ConnectionKind, Permit, Worker};
 use super::refusal::{ConnectionRefusal, REFUSAL_TIMEOUT, refuse};
 use super::session::DrivenSession;
-use super::websocket_io::WebSocketIo;
+use super::websocket_io::{ThreadIo, WebSocketIo};
 use crate::client::RequestSource;
 
 /// How much a client may have sent while it waits for its turn. It should send nothing before the response (RFC
@@ -33,6 +33,7 @@ const EARLY_BYTES_MAX: usize = 4 * 1024;
 pub(super) struct Upgrader {
     pub(super) config: EdgeConfig,
     pub(super) worker: Rc<Worker>,
+    pub(super) io: Rc<ThreadIo>,
     pub(super) factory: SessionFactory,
 }
 
@@ -104,7 +105,7 @@ impl Upgrader {
     ) {
         let outbound = link.outbound().clone();
         let guard = Guard::new(self.config.frame_bytes_max, protocol);
-        let wire = Rc::new(WebSocketIo::new(connection, outbound, early, guard, self.worker.socket_writes()));
+        let wire = Rc::new(WebSocketIo::new(connection, outbound, early, guard, Rc::clone(&self.io)));
         let direct: Weak<WebSocketIo> = Rc::downgrade(&wire);
         wire.outbound().write_to(direct);
         let frames = Frames::new(wire.clone(), self.config.frame_bytes_max);

@@ -4,6 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::io::{self, IoSlice};
 use std::pin::Pin;
+use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
@@ -14,6 +15,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::connection::Connection;
 use super::frame_guard::{EndedFrame, Guard, PassedBytes};
+use super::request_turns::ThreadTurns;
 
 /// Bytes per read. The buffer belongs to the thread, so idle connections need none.
 const READ_BYTES: usize = 16 * 1024;
@@ -29,8 +31,14 @@ pub(super) struct WebSocketIo {
     inbound: RefCell<Inbound>,
     outbound: Outbound,
     peer_closed: Cell<bool>,
-    /// Counts the writes of all connections.
-    writes: Arc<AtomicU64>,
+    thread: Rc<ThreadIo>,
+}
+
+/// What the connections of a thread share.
+pub(super) struct ThreadIo {
+    /// Counts the writes of all connections of the node.
+    pub(super) writes: Arc<AtomicU64>,
+    pub(super) turns: Rc<ThreadTurns>,
 }
 
 struct Inbound {
@@ -65,7 +73,7 @@ impl WebSocketIo {
         outbound: Outbound,
         early: &[u8],
         guard: Guard,
-        writes: Arc<AtomicU64>,
+        thread: Rc<ThreadIo>,
     ) -> Self {
         let inbound = Inbound { guard, rest: Bytes::copy_from_slice(early) };
         Self {
@@ -73,7 +81,7 @@ impl WebSocketIo {
             inbound: RefCell::new(inbound),
             outbound,
             peer_closed: Cell::new(false),
-            writes,
+            thread,
         }
     }
 
@@ -94,7 +102,13 @@ impl WebSocketIo {
             if inbound.rest.is_empty() {
                 return Poll::Ready(Ok(Arrived::End));
             }
-            self.outbound.mark_alive(CoarseTime::now());
+            let now = CoarseTime::now();
+            self.outbound.mark_alive(now);
+            self.thread.turns.arrived(&self.outbound, inbound.rest.len(), now);
+        }
+        if self.outbound.waits_for_turn() {
+            // The turn wakes the driver.
+            return Poll::Pending;
         }
         let Inbound { guard, rest } = &mut *inbound;
         Poll::Ready(Ok(match guard.pass(rest) {
@@ -168,7 +182,7 @@ impl WebSocketIo {
     }
 
     fn count_write(&self) {
-        self.writes.fetch_add(1, Ordering::Relaxed);
+        self.thread.writes.fetch_add(1, Ordering::Relaxed);
     }
 
     fn poll_read(&self, cx: &mut Context<'_>) -> Poll<io::Result<Bytes>> {

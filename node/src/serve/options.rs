@@ -397,6 +397,7 @@ pub(super) fn sessions(config: &Config, node: u64) -> SessionOptions {
         ping_ms: config.session.ping_ms,
         limits: client_limits(config),
         page_backlog_bytes_max: config.limits.outbound_bytes_max / 2,
+        request_turn: request_turn(config),
     }
 }
 
@@ -415,6 +416,13 @@ pub(super) fn client_tls(config: &Config) -> Result<Option<Arc<Tls>>, TlsError> 
         handshake_timeout: Duration::from_millis(http.request_ms),
     };
     http.has_tls().then(|| Tls::load(options())).transpose()
+}
+
+/// No request waits longer for its turn, whatever `raft.gather_ms` is.
+const REQUEST_TURN_MS_MAX: u64 = 40;
+
+fn request_turn(config: &Config) -> Duration {
+    Duration::from_millis(REQUEST_TURN_MS_MAX.min(2 * config.raft.gather_ms))
 }
 
 pub(super) fn edge(config: &Config, room: SocketLimits) -> EdgeConfig {
@@ -436,6 +444,7 @@ pub(super) fn edge(config: &Config, room: SocketLimits) -> EdgeConfig {
         },
         frame_bytes_max: config.limits.frame_bytes_max,
         outbound_bytes_max: config.limits.outbound_bytes_max,
+        request_turn: request_turn(config),
         send_buffer_bytes: http.send_buffer_bytes,
         allowed_origins: http.allowed_origins.clone(),
         trusted_proxies: TrustedProxies::new(&http.trusted_proxies),

@@ -4,6 +4,7 @@
 mod forwarded;
 mod lease;
 mod opening;
+mod read_markers;
 mod token_expiry;
 
 use std::cell::{Cell, RefCell};
@@ -12,6 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::FutureExt;
 use madang_actors::hub::{Hubs, LocalHub, SendInFlight, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
@@ -21,7 +23,7 @@ use madang_protocol::operation::AnswerSize;
 use madang_protocol::response::WebSocketReply;
 use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
 use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
@@ -77,6 +79,8 @@ pub struct SessionOptions {
     /// While more bytes than this wait to be sent to the client, page reads and replies wait too. So a client's
     /// own requests cannot make it a slow reader.
     pub page_backlog_bytes_max: usize,
+    /// The time between the turns in which a busy node takes requests.
+    pub request_turn: Duration,
 }
 
 /// One WebSocket session.
@@ -116,6 +120,7 @@ impl SessionHandler for WebSocketSession {
 
     fn on_text(&mut self, text: &str) {
         if let Some(live) = &self.live {
+            live.release_marker();
             let text_bytes_max = live.parts.options.limits.text_bytes_max;
             let object = expected_bytes::read(text, text_bytes_max, |request| live.may_forward(request));
             let effect = live.machine.borrow_mut().on_object(object, live.room());
@@ -154,6 +159,8 @@ pub(super) struct SessionShared {
     last_waiting: Cell<Option<lease::CommandStarted>>,
     /// The commands in flight to shards for which this node has no voter.
     order: RefCell<CommandOrder>,
+    /// Releases the read marker that waits for a turn.
+    waiting_marker: Cell<Option<Rc<Notify>>>,
 }
 
 /// The session's registration in the hub of this thread. It is undone exactly once.
@@ -176,6 +183,7 @@ impl SessionShared {
             used: Cell::default(),
             last_waiting: Cell::default(),
             order: RefCell::default(),
+            waiting_marker: Cell::default(),
         }
     }
 
@@ -210,6 +218,13 @@ impl SessionShared {
                         page
                     };
                     return self.answer(id, answer, then, echo);
+                }
+                // A request with its text may be forwarded, which begins at once.
+                if written.is_none()
+                    && let Some(turn) = self.marker_turn(&request)
+                {
+                    let answer = self.run(caller, request, None);
+                    return self.answer(id, turn.then(|()| answer), then, echo);
                 }
                 // Called here and not in the spawned task, so that sends keep the order in which they arrive.
                 let answer = self.run(caller, request, written);

@@ -2,7 +2,7 @@
 //!
 //! The two reach this thread by different ways, in either order. On a thread with many senders the first stays in the
 //! session's queue until the second comes, or for two ticks at most. Only sessions with a send in flight wait, and on
-//! a thread with few senders nothing does.
+//! a thread with few senders only those whose queue is corked, because their send has waited for the node's turn.
 
 use madang_model::id::RoomId;
 
@@ -12,8 +12,6 @@ use crate::outbound::Outbound;
 
 /// Writes are deferred while this many sessions of the thread have a send in flight.
 const SENDERS_MIN: usize = 8;
-/// A queue with more bytes is written at once.
-const DEFERRED_BYTES_MAX: usize = 4 * 1024;
 /// In a room with more listeners on the thread, an event may take long to reach its sender. The response does not wait.
 const LISTENERS_MAX: usize = 64;
 
@@ -59,6 +57,10 @@ impl JointWrites {
 
     /// Writes the events that a turn has given a session, unless they can wait for a response.
     pub(super) fn write_events(&mut self, index: u32, session: &mut HubSession) {
+        if session.sends > 0 && session.outbound.is_corked() {
+            return;
+        }
+        session.outbound.uncork();
         let awaits_response = session.sends > 0 && session.deferred != Some(DeferredWrite::Response);
         if !(awaits_response && self.defer(index, session, DeferredWrite::Events)) {
             session.deferred = None;
@@ -68,8 +70,7 @@ impl JointWrites {
 
     /// Returns whether the session's queue may wait.
     fn defer(&mut self, index: u32, session: &mut HubSession, what: DeferredWrite) -> bool {
-        let bytes_max = DEFERRED_BYTES_MAX.min(session.outbound.own_bytes_max() / 2);
-        let waits = self.is_on && (1..=bytes_max).contains(&session.outbound.waiting_bytes());
+        let waits = self.is_on && session.outbound.waiting_bytes() > 0 && session.outbound.may_defer();
         if waits && session.deferred.replace(what).is_none() {
             self.new.push(index);
         }
@@ -83,6 +84,7 @@ impl HubMachine {
         if let Some(session) = self.sessions.by_key(key) {
             self.joint_writes.senders += usize::from(session.sends == 0);
             session.sends = session.sends.saturating_add(1);
+            session.outbound.cork_for_send();
         }
     }
 
@@ -98,6 +100,10 @@ impl HubMachine {
         session.sends = session.sends.saturating_sub(1);
         let awaits_event = session.held.is_none()
             && event.is_some_and(|(room, seq)| self.rooms.is_coming(room, seq, key.index, LISTENERS_MAX));
+        if awaits_event && outbound.is_corked() {
+            return;
+        }
+        outbound.uncork();
         if awaits_event && self.joint_writes.defer(key.index, session, DeferredWrite::Response) {
             return;
         }
