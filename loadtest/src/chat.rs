@@ -6,6 +6,8 @@
 pub mod options;
 mod plan;
 
+mod vocabulary;
+
 mod payload;
 
 mod delivery_check;
@@ -33,3 +35,4 @@ pub use plan::{Load, Plan, due};
 pub use report::ChatReport;
 pub use run::run;
 pub(crate) use steered::run_steered;
+pub use vocabulary::Vocabulary;

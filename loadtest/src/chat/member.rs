@@ -11,6 +11,7 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use super::delivery_check::{Faults, Ledger};
 use super::payload::Payload;
 use super::plan::{Load, Plan, due};
+use super::vocabulary::Vocabulary;
 use crate::client::{
     ClientConnection, ClientError, ClientEventKind, PushFeed, SendAck, SendMessage, ServerPush,
 };
@@ -83,6 +84,7 @@ pub(super) struct ChatRole {
     pub(super) plan: Plan,
     pub(super) load: Load,
     pub(super) text_bytes: usize,
+    pub(super) words: Vocabulary,
     pub(super) command_timeout: Duration,
     /// Every so many deliveries become a row of goose's report.
     pub(super) hear_every: u64,
@@ -247,7 +249,8 @@ impl ChatMember {
     async fn send(&mut self, intended: Instant) -> Result<(), ClientError> {
         let started = Instant::now();
         let sent = started.saturating_duration_since(self.role.epoch);
-        let text = Payload { user: self.role.user, number: self.next, sent }.text(self.role.text_bytes);
+        let text = Payload { user: self.role.user, number: self.next, sent }
+            .text_of(&self.role.words, self.role.text_bytes);
         let number = self.next;
         let cid = format!("{}-{}-{number}", self.role.run_id, self.role.user);
         self.next += 1;
@@ -300,7 +303,7 @@ impl ChatMember {
         let Some(MemberRoom { ledger, .. }) = room else { return };
         ledger.hear(event.seq);
         let ClientEventKind::Message { text, .. } = &event.kind else { return };
-        let Some(payload) = Payload::read(text) else {
+        let Some(payload) = Payload::read_of(&self.role.words, text) else {
             ledger.hear_changed();
             return;
         };

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::chat::plan::{Load, Plan};
+use crate::chat::vocabulary::Vocabulary;
 use crate::client::{ClientRoomKind, NodeUrls};
 use crate::goose_attack::AttackOptions;
 
@@ -19,6 +20,8 @@ pub struct ChatOptions {
     pub load: Load,
     /// Bytes of a text.
     pub text_bytes: usize,
+    /// What fills a text.
+    pub words: Vocabulary,
     /// Not counted.
     pub warm_up: Duration,
     /// Counted.

@@ -115,6 +115,7 @@ impl ChatHall {
             plan,
             load: self.options.load,
             text_bytes: self.options.text_bytes,
+            words: self.options.words.clone(),
             command_timeout: self.options.command_timeout,
             hear_every: self.options.hear_every,
             epoch: self.epoch,

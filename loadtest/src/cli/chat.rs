@@ -1,5 +1,6 @@
 //! The command line of `chat`.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::bail;
@@ -8,7 +9,7 @@ use clap::builder::RangedU64ValueParser;
 
 use super::common::CommonArgs;
 use crate::chat;
-use crate::chat::{ChatOptions, Load, Plan};
+use crate::chat::{ChatOptions, Load, Plan, Vocabulary};
 use crate::client::ClientRoomKind;
 use crate::local::{LOAD_SETTINGS, LocalCluster};
 use crate::report::{chat_text, write_json};
@@ -42,6 +43,9 @@ pub(super) struct ChatArgs {
     /// Bytes of a message
     #[arg(long, default_value_t = 200, value_name = "BYTES")]
     text_bytes: usize,
+    /// An IRC log, or a folder of them, whose words fill the messages; without it the words are made up
+    #[arg(long, value_name = "PATH")]
+    words: Option<PathBuf>,
     /// Seconds before it counts
     #[arg(long, default_value_t = 2.0, value_name = "S", conflicts_with_all = Steering::FLAGS)]
     warm_up: f64,
@@ -77,6 +81,7 @@ impl ChatArgs {
         let seconds = |name: &str, value: f64| {
             Duration::try_from_secs_f64(value).map_err(|error| anyhow::anyhow!("--{name}: {error}"))
         };
+        let words = Vocabulary::read(args.words.as_deref())?;
         // They end with it.
         let own = args.common.start_own(&LOAD_SETTINGS).await?;
         args.server_pid.extend(own.iter().flat_map(LocalCluster::pids));
@@ -87,6 +92,7 @@ impl ChatArgs {
             room_kind: ClientRoomKind::Open,
             load,
             text_bytes: args.text_bytes,
+            words,
             warm_up: seconds("warm-up", args.warm_up)?,
             duration: seconds("duration", args.duration)?,
             drain: seconds("drain", args.drain)?,

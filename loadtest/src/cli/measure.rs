@@ -153,6 +153,7 @@ mod tests {
             "x measure peers --seconds 3",
             "x measure peers --before old/madang --without-nats --turns 1 acks-ring hot",
             "x measure peers --madang new/madang --without-page --turns 9 acks-ring-8-shards acks-ring-many-rooms",
+            "x measure peers --before old/madang --words logs acks life life-ring-rate",
             "x measure stages sends-ring",
             "x measure drills failover rolling -- --kills 2 --keep",
             "x measure drills -- --sockets 10",

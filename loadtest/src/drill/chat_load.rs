@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::DrillSetting;
 use super::faults::Wrong;
-use crate::chat::{ChatOptions, ChatReport, Faults, Load, Plan};
+use crate::chat::{ChatOptions, ChatReport, Faults, Load, Plan, Vocabulary};
 use crate::client::ClientRoomKind;
 use crate::goose_attack::{AttackOptions, Tables};
 use crate::local::LocalCluster;
@@ -39,6 +39,7 @@ impl ChatLoad {
             room_kind: ClientRoomKind::Open,
             load: self.load,
             text_bytes: 200,
+            words: Vocabulary::MadeUp,
             warm_up: self.warm_up,
             duration: self.duration,
             drain: Duration::from_secs(10),

@@ -15,6 +15,8 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use hyper_util::server::conn::auto::Builder;
 use parking_lot::Mutex;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 use tokio::net::TcpListener;
@@ -79,6 +81,19 @@ struct Counts {
     taken: Mutex<HashSet<String>>,
     /// From a message to its notification, by the notification's reason.
     delays: Mutex<HashMap<String, Latencies>>,
+}
+
+/// What is read of a request's body.
+#[derive(Default, Deserialize)]
+struct StubBody {
+    data: StubNotification,
+}
+
+#[derive(Default, Deserialize)]
+struct StubNotification {
+    reason: Option<String>,
+    silent: Option<IgnoredAny>,
+    at_ms: Option<u64>,
 }
 
 impl PushServiceStub {
@@ -222,16 +237,16 @@ impl Counts {
             *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
             return response;
         }
-        let said: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let reason = said.pointer("/data/reason").and_then(Value::as_str).unwrap_or_default();
-        if let Some(id) = id.filter(|_| matches!(reason, "mention" | "everybody")) {
+        let said = serde_json::from_slice::<StubBody>(&body).unwrap_or_default().data;
+        let reason = said.reason.unwrap_or_default();
+        if let Some(id) = id.filter(|_| matches!(reason.as_str(), "mention" | "everybody")) {
             self.taken.lock().insert(id);
         }
-        if said.pointer("/data/silent").is_none()
-            && let Some(at_ms) = said.pointer("/data/at_ms").and_then(Value::as_u64)
+        if said.silent.is_none()
+            && let Some(at_ms) = said.at_ms
         {
             let delay = SystemTime::now().duration_since(UNIX_EPOCH + Duration::from_millis(at_ms));
-            self.delays.lock().entry(reason.to_owned()).or_default().record(delay.unwrap_or_default());
+            self.delays.lock().entry(reason).or_default().record(delay.unwrap_or_default());
         }
         response
     }

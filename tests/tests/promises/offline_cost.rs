@@ -20,9 +20,11 @@ async fn a_small_load_like_life_notifies_phones_and_reads_the_backlogs() {
     let args = LifeArgs {
         nodes: 1,
         shards: None,
-        groups: 4,
+        groups: 8,
+        groups_each: 2,
         recipients: 5,
         rate: 50.0,
+        find_rate: false,
         direct_percent: 70,
         only_messages: false,
         duration: 4 * SECOND,
@@ -31,6 +33,8 @@ async fn a_small_load_like_life_notifies_phones_and_reads_the_backlogs() {
     let report = life::run(&args, &setting()).await.unwrap();
     let (found, text) = (&report.figures, report.text());
     assert!(found.periods.iter().all(|period| period.failed == 0), "{text}");
+    assert!(found.periods.iter().any(|period| period.deliveries.count > 0), "{text}");
+    assert_eq!(found.acks.count + found.unsent, 200, "every message that was due is counted: {text}");
     assert!(found.periods.iter().any(|period| period.to_phones > 0), "{text}");
     assert!(found.periods.iter().any(|period| period.notifications.count > 0), "{text}");
     assert!(found.periods.iter().any(|period| period.backlog_s.len() == 4), "{text}");

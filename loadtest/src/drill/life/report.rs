@@ -1,6 +1,7 @@
 //! The figures and goals of the drill `life`. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use serde::Serialize;
 
@@ -10,6 +11,18 @@ use crate::latency::LatencySummary;
 
 /// A backlog has grown if its age is so many seconds greater late in the run than early.
 const GROWTH_MAX_S: f64 = 1.0;
+/// At a steady rate, fewer than [`LATE_ACKS_MAX_PERCENT`] of the messages wait so long for their ack.
+pub(super) const ACK_WITHIN: Duration = Duration::from_millis(250);
+pub(super) const LATE_ACKS_MAX_PERCENT: f64 = 1.0;
+/// At a steady rate, a median delay grows by less than this.
+const MEDIAN_GROWTH_MAX_S: f64 = 0.5;
+/// At a steady rate, nothing stays so far behind. Growth alone would miss a full queue in which new notifications replace
+/// those that wait. A busy node gathers events for up to a second on purpose.
+const BEHIND_MAX_S: f64 = 2.0;
+/// Even an idle node reports up to 4 s: a notification waits 2 s for an open page, and the age is renewed every 2 s.
+const NOTIFICATIONS_BEHIND_MAX_S: f64 = 5.0;
+/// Who has just disconnected misses a message.
+const DELIVERED_MIN_PERCENT: f64 = 97.0;
 
 /// One part of the run. Memory is that of the largest node at the period's end.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -23,6 +36,10 @@ pub struct LifePeriod {
     pub acks: LatencySummary,
     /// Requests that failed.
     pub failed: u64,
+    /// The recipients of the acknowledged messages who are online.
+    pub to_online: u64,
+    /// From a message to its arrival at such a recipient, who counts it at the next own message.
+    pub deliveries: LatencySummary,
     /// The recipients with a phone of the acknowledged messages. One notification can stand for several messages.
     pub to_phones: u64,
     /// From a message to its notification at the push service.
@@ -36,14 +53,39 @@ pub struct LifePeriod {
     pub backlog_s: BTreeMap<String, f64>,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub struct LifeFigures {
     pub periods: Vec<LifePeriod>,
+    /// Of all periods together.
+    pub acks: LatencySummary,
+    /// Acks that took 250 ms or more.
+    pub late_acks: u64,
+    /// Messages that were due, but whose sender still waited for an earlier ack at the end.
+    pub unsent: u64,
+    /// Of the load generator, with its push service.
+    pub own_cpu_seconds: f64,
+}
+
+/// The result of a search for the highest steady rate.
+#[derive(Debug, Clone, Serialize)]
+pub struct RateFigures {
+    /// Messages a second; `None` if no rate was steady.
+    pub steady_rate: Option<f64>,
+    pub trials: Vec<RateTrial>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct RateTrial {
+    pub rate: f64,
+    #[serde(flatten)]
+    pub figures: LifeFigures,
+    /// The rate is steady if all are met.
+    pub goals: Vec<Goal>,
 }
 
 impl LifeFigures {
     /// The sum of a figure over all periods.
-    fn sum(&self, figure: impl Fn(&LifePeriod) -> f64) -> f64 {
+    pub(crate) fn sum(&self, figure: impl Fn(&LifePeriod) -> f64) -> f64 {
         self.periods.iter().map(figure).sum()
     }
 
@@ -56,7 +98,6 @@ impl LifeFigures {
         };
         let mut goals = vec![
             Goal::about("messages", rate, 5.0, sent_per_s, "/s"),
-            Goal::none_of("requests that failed", self.periods.iter().map(|period| period.failed).sum()),
             Goal::below("growth of the notifications' delay p95", GROWTH_MAX_S, self.growth(delay_s), "s"),
         ];
         for name in self.backlogs() {
@@ -66,15 +107,57 @@ impl LifeFigures {
         goals
     }
 
+    /// The goals that a steady rate meets. Delays are medians, because some notifications wait for a minute on purpose.
+    pub(super) fn steadiness(&self) -> Vec<Goal> {
+        let late = 100.0 * (self.late_acks + self.unsent) as f64 / (self.acks.count + self.unsent) as f64;
+        let missing = self.sum(|period| period.to_online as f64 - period.deliveries.count as f64);
+        let delivered = 100.0 - 100.0 * missing / self.sum(|period| period.to_online as f64).max(1.0);
+        let late_name = format!("messages without an ack after {} ms", ACK_WITHIN.as_millis());
+        let mut goals = vec![
+            Goal::none_of("requests that failed", self.failed()),
+            Goal::below(&late_name, LATE_ACKS_MAX_PERCENT, late, "%"),
+            Goal::above("deliveries to those who are online", DELIVERED_MIN_PERCENT, delivered, "%"),
+        ];
+        goals.extend(self.delay_goals("deliveries", |period| period.deliveries));
+        goals.extend(self.delay_goals("notifications", |period| period.notifications));
+        for name in self.backlogs() {
+            let age_s = self.least_late(|period| period.backlog_s.get(name).copied().unwrap_or_default());
+            goals.push(Goal::below(&format!("backlog of {name} at the end"), age_max_s(name), age_s, "s"));
+        }
+        goals
+    }
+
+    pub(crate) fn failed(&self) -> u64 {
+        self.periods.iter().map(|period| period.failed).sum()
+    }
+
+    fn delay_goals(&self, name: &str, delays: impl Fn(&LifePeriod) -> LatencySummary) -> [Goal; 2] {
+        let median_s = |period: &LifePeriod| match delays(period) {
+            LatencySummary { count: 0, .. } => period.end_s,
+            delays => delays.p50_us as f64 / 1e6,
+        };
+        let (growth_s, late_s) = (self.growth(median_s), self.least_late(median_s));
+        [
+            Goal::below(&format!("growth of the {name}' delay p50"), MEDIAN_GROWTH_MAX_S, growth_s, "s"),
+            Goal::below(&format!("{name}' delay p50 at the end"), BEHIND_MAX_S, late_s, "s"),
+        ]
+    }
+
+    /// The least value in the last third of the run.
+    fn least_late(&self, figure: impl Fn(&LifePeriod) -> f64) -> f64 {
+        let third = self.periods.len().div_ceil(3);
+        self.periods.iter().rev().take(third).map(figure).fold(f64::INFINITY, f64::min)
+    }
+
     /// The least value in the last third of the run, minus the greatest in the first third. So a value that rises and
     /// falls again, as with work that is done in batches, has not grown.
     fn growth(&self, figure: impl Fn(&LifePeriod) -> f64) -> f64 {
         let third = self.periods.len().div_ceil(3);
         let early = self.periods.iter().take(third).map(&figure).fold(0.0, f64::max);
-        self.periods.iter().rev().take(third).map(&figure).fold(f64::INFINITY, f64::min) - early
+        self.least_late(figure) - early
     }
 
-    fn per_second(&self, count: impl Fn(&LifePeriod) -> u64) -> f64 {
+    pub(crate) fn per_second(&self, count: impl Fn(&LifePeriod) -> u64) -> f64 {
         self.sum(|period| count(period) as f64) / self.sum(|period| period.seconds)
     }
 
@@ -90,6 +173,7 @@ impl DrillFigures for LifeFigures {
             label(period)
                 .figure("messages", period.acks.count as f64 / period.seconds, "/s")
                 .figure("ack p99", period.acks.p99_us as f64 / 1e3, "ms")
+                .figure("delivery p99", period.deliveries.p99_us as f64 / 1e3, "ms")
                 .figure("notifications", period.notifications.count as f64 / period.seconds, "/s")
                 .times("delay", &period.notifications)
                 .figure("cores", period.cpu_seconds / period.seconds, "")
@@ -110,9 +194,57 @@ impl DrillFigures for LifeFigures {
             .figure("to phones", self.per_second(|period| period.to_phones), "/s")
             .figure("notifications", self.per_second(|period| period.notifications.count), "/s")
             .figure("CPU of a message", cpu_us, "µs")
+            .figure("of the load generator", self.own_cpu_seconds * 1e6 / self.acks.count as f64, "µs")
             .megabytes("memory at the end", self.periods.last().map_or(0, |period| period.memory_bytes))
             .headline(&["messages", "notifications", "CPU of a message", "memory at the end"]);
         self.periods.iter().map(speed).chain(self.periods.iter().map(state)).chain([whole]).collect()
+    }
+}
+
+/// Whether all work that waits has come after a load that ended so many whole seconds ago. Some always does, since
+/// notifications that were put off keep falling due.
+pub(super) fn has_caught_up(ages_s: &BTreeMap<String, f64>, since_end_s: u64) -> bool {
+    ages_s.iter().all(|(name, age_s)| *age_s < age_max_s(name).min(since_end_s as f64))
+}
+
+fn age_max_s(backlog: &str) -> f64 {
+    if backlog == "notifications" { NOTIFICATIONS_BEHIND_MAX_S } else { BEHIND_MAX_S }
+}
+
+impl RateTrial {
+    pub(super) fn is_steady(&self) -> bool {
+        self.goals.iter().all(|goal| goal.met)
+    }
+
+    /// "steady", or the first goal that was missed.
+    pub(super) fn verdict(&self) -> String {
+        let missed = self.goals.iter().find(|goal| !goal.met);
+        missed.map_or_else(|| "steady".to_owned(), |goal| goal.text().trim_end().to_owned())
+    }
+}
+
+impl RateFigures {
+    /// The trial of the highest steady rate.
+    pub(crate) fn best(&self) -> Option<&RateTrial> {
+        self.trials.iter().find(|trial| Some(trial.rate) == self.steady_rate)
+    }
+}
+
+impl DrillFigures for RateFigures {
+    fn rows(&self) -> Vec<FigureRow> {
+        let tried = |trial: &RateTrial| {
+            let figures = &trial.figures;
+            let seconds = figures.sum(|period| period.seconds);
+            row(format!("{:.0}/s", trial.rate))
+                .figure("ack p99", figures.acks.p99_us as f64 / 1e3, "ms")
+                .figure("notifications", figures.per_second(|period| period.notifications.count), "/s")
+                .figure("cores", figures.sum(|period| period.cpu_seconds) / seconds, "")
+                .figure("of the load generator", figures.own_cpu_seconds / seconds, "")
+                .cell("result", trial.verdict())
+        };
+        let found =
+            row("highest steady rate").figure("messages", self.steady_rate, "/s").headline(&["messages"]);
+        self.trials.iter().map(tried).chain([found]).collect()
     }
 }
 
@@ -133,8 +265,75 @@ mod tests {
             backlog_s: BTreeMap::from([("search".to_owned(), age_s)]),
             ..LifePeriod::default()
         };
-        let figures = LifeFigures { periods: delays_s.into_iter().zip(ages_s).map(period).collect() };
+        let figures = LifeFigures {
+            periods: delays_s.into_iter().zip(ages_s).map(period).collect(),
+            ..LifeFigures::default()
+        };
         figures.goals(10.0).into_iter().filter(|goal| !goal.met).map(|goal| goal.wanted).collect()
+    }
+
+    /// Checks which goals of steadiness a steady run of three periods and 300 messages misses after this change.
+    #[track_caller]
+    fn check(change: impl FnOnce(&mut LifeFigures), expected: &[&str]) {
+        let quick = LatencySummary { count: 100, ..LatencySummary::default() };
+        let period = |end_s| LifePeriod {
+            end_s,
+            to_online: 100,
+            deliveries: quick,
+            notifications: quick,
+            ..LifePeriod::default()
+        };
+        let mut run =
+            LifeFigures { periods: [5.0, 10.0, 15.0].map(period).to_vec(), ..LifeFigures::default() };
+        run.acks.count = 300;
+        change(&mut run);
+        let missed = run.steadiness().into_iter().filter(|goal| !goal.met).map(|goal| goal.wanted);
+        assert_eq!(missed.collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn a_rate_is_not_steady_if_acks_deliveries_notifications_or_the_index_fall_behind() {
+        let late = "messages without an ack after 250 ms under 1 %";
+        check(|run| run.late_acks = 2, &[]);
+        check(|run| run.late_acks = 3, &[late]);
+        check(|run| run.unsent = 4, &[late]);
+        check(|run| run.acks.count = 0, &[late]);
+        check(|run| run.periods[0].failed = 1, &["no requests that failed"]);
+
+        check(
+            |run| run.periods[2].deliveries.count = 90,
+            &["deliveries to those who are online at least 97 %"],
+        );
+        check(
+            |run| run.periods[2].deliveries.p50_us = 600_000,
+            &["growth of the deliveries' delay p50 under 0.5 s"],
+        );
+
+        let grows = "growth of the notifications' delay p50 under 0.5 s";
+        let stays = "notifications' delay p50 at the end under 2 s";
+        check(|run| run.periods[2].notifications.p50_us = 600_000, &[grows]);
+        check(|run| run.periods.iter_mut().for_each(|all| all.notifications.p50_us = 3_000_000), &[stays]);
+        check(|run| run.periods[2].notifications.count = 0, &[grows, stays]);
+
+        let behind = || BTreeMap::from([("search".to_owned(), 2.0)]);
+        check(|run| run.periods[1].backlog_s = behind(), &[]);
+        check(|run| run.periods[2].backlog_s = behind(), &["backlog of search at the end under 2 s"]);
+        check(|run| run.periods[2].backlog_s = notifications(4.0), &[]);
+        check(
+            |run| run.periods[2].backlog_s = notifications(5.0),
+            &["backlog of notifications at the end under 5 s"],
+        );
+    }
+
+    fn notifications(age_s: f64) -> BTreeMap<String, f64> {
+        BTreeMap::from([("notifications".to_owned(), age_s)])
+    }
+
+    #[test]
+    fn nodes_have_caught_up_when_what_waits_is_new() {
+        let looks = [(0.0, 1), (1.0, 1), (3.0, 4), (5.0, 30)];
+        let found = looks.map(|(age_s, since_end_s)| has_caught_up(&notifications(age_s), since_end_s));
+        assert_eq!(found, [true, false, true, false]);
     }
 
     #[test]

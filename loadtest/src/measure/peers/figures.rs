@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use crate::latency::Latencies;
+use crate::latency::LatencySummary;
 use crate::report::table;
 
-/// One run of a load on new servers.
+/// One run of a load.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct PeerTurn {
     /// How long it counted.
@@ -17,11 +17,14 @@ pub(super) struct PeerTurn {
     /// Of those that arrived meanwhile.
     pub(super) deliveries: PeerWaits,
     pub(super) room_size: usize,
+    pub(super) notifications_per_s: f64,
+    /// What a search has found, or 0. The other figures are then those of that rate.
+    pub(super) steady_rate: f64,
     /// CPU time of all servers, from when it began to count until they had stopped.
     pub(super) cpu: Duration,
     /// Cores that neither the servers nor the load used while it counted.
     pub(super) idle_cores: f64,
-    /// Whether a delivery was lost, doubled or swapped, or a connection lost.
+    /// Whether a delivery was lost, doubled or swapped, a connection lost, or a request like life failed.
     pub(super) is_faulty: bool,
 }
 
@@ -45,6 +48,10 @@ pub(super) enum PeerFigure {
     DeliveryP50,
     DeliveryP99,
     IdleCores,
+    Messages,
+    MessageCpu,
+    Notifications,
+    SteadyRate,
 }
 
 /// The turns of all servers; none of those that did not take part.
@@ -56,7 +63,7 @@ pub(super) struct PeerTurns {
     pub(super) nats_synced: Vec<PeerTurn>,
 }
 
-const FAULTY: &str = "deliveries or connections went wrong";
+const FAULTY: &str = "requests, deliveries or connections went wrong";
 pub(super) const NATS_SYNCED: &str = "NATS synced";
 
 impl PeerTurns {
@@ -107,9 +114,8 @@ impl PeerTurn {
     }
 }
 
-impl From<&Latencies> for PeerWaits {
-    fn from(latencies: &Latencies) -> Self {
-        let summary = latencies.summary();
+impl From<LatencySummary> for PeerWaits {
+    fn from(summary: LatencySummary) -> Self {
         Self { count: summary.count, p50_us: summary.p50_us, p99_us: summary.p99_us }
     }
 }
@@ -132,14 +138,17 @@ impl PeerFigure {
             Self::DeliveryP50 => "delivery p50",
             Self::DeliveryP99 => "delivery p99",
             Self::IdleCores => "idle cores",
+            Self::Messages | Self::SteadyRate => "messages",
+            Self::MessageCpu => "CPU of a message",
+            Self::Notifications => "notifications",
         }
     }
 
     fn of(self, turn: &PeerTurn) -> f64 {
         let cpu_us_each = turn.cpu.as_secs_f64() * 1e6 / turn.acks.count as f64;
         match self {
-            Self::Acks => turn.acks.count as f64 / turn.lasts.as_secs_f64(),
-            Self::AckCpu => cpu_us_each,
+            Self::Acks | Self::Messages => turn.acks.count as f64 / turn.lasts.as_secs_f64(),
+            Self::AckCpu | Self::MessageCpu => cpu_us_each,
             Self::AckP50 => turn.acks.p50_us as f64,
             Self::AckP99 => turn.acks.p99_us as f64,
             Self::Deliveries => turn.deliveries.count as f64 / turn.lasts.as_secs_f64(),
@@ -148,6 +157,8 @@ impl PeerFigure {
             Self::DeliveryP50 => turn.deliveries.p50_us as f64,
             Self::DeliveryP99 => turn.deliveries.p99_us as f64,
             Self::IdleCores => turn.idle_cores,
+            Self::Notifications => turn.notifications_per_s,
+            Self::SteadyRate => turn.steady_rate,
         }
     }
 
@@ -165,8 +176,10 @@ impl PeerFigure {
             _ => format!("{value:.0}"),
         };
         match self {
-            Self::Acks | Self::Deliveries => format!("{value:.0}/s"),
-            Self::AckCpu | Self::DeliveryCpu => format!("{} µs", rounded(value)),
+            Self::Acks | Self::Deliveries | Self::Messages | Self::Notifications | Self::SteadyRate => {
+                format!("{value:.0}/s")
+            }
+            Self::AckCpu | Self::DeliveryCpu | Self::MessageCpu => format!("{} µs", rounded(value)),
             Self::AckP50 | Self::AckP99 | Self::DeliveryP50 | Self::DeliveryP99 => {
                 format!("{} ms", rounded(value / 1e3))
             }

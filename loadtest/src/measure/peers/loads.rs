@@ -12,7 +12,9 @@ pub(super) const TEXT_BYTES: usize = 200;
 const WARM_UP: Duration = Duration::from_secs(2);
 /// Everybody sends the next message when the last one is acknowledged.
 const ONE_IN_FLIGHT: &[Load] = &[Load::Closed { in_flight: 1 }];
-const PAIRS: Plan = Plan { users: 200, room_size: 2, senders: 200, rooms_each: 1 };
+/// In each room one member sends, and the other only listens. If both wrote, nobody would have unread messages, and the
+/// nodes would never have to consider a notification.
+const PAIRS: Plan = Plan { users: 400, room_size: 2, senders: 200, rooms_each: 1 };
 const HOT_ROOM: Plan = Plan { users: 5_000, room_size: 5_000, senders: 20, rooms_each: 1 };
 const JETSTREAM: &[NatsMode] = &[NatsMode::Stored, NatsMode::Synced];
 
@@ -68,7 +70,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         row: "three nodes, 200 × 1 in 20,000 rooms of 2",
         nodes: 3,
         settings: &[],
-        plan: Plan { rooms_each: 200, ..PAIRS },
+        plan: Plan { rooms_each: 100, ..PAIRS },
         paces: ONE_IN_FLIGHT,
         nats: JETSTREAM,
         figures: &[Acks, AckCpu, AckP99],
@@ -143,11 +145,6 @@ impl PeerLoad {
     }
 }
 
-/// The loads that can be named.
-pub(super) fn peer_load_names() -> impl Iterator<Item = &'static str> {
-    LOADS.iter().map(|load| load.name)
-}
-
 /// A load at one of its paces.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PeerRun {
@@ -172,6 +169,16 @@ impl PeerRun {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_room_of_the_acks_has_a_sender_and_a_member_who_only_listens() {
+        for PeerLoad { name, plan, .. } in LOADS.iter().filter(|load| load.name.starts_with("acks")) {
+            for members in plan.groups() {
+                let sends: Vec<bool> = members.map(|user| plan.sender_number(user).is_some()).collect();
+                assert_eq!(sends, [false, true], "{name}");
+            }
+        }
+    }
 
     #[test]
     fn only_the_load_with_eight_shards_sets_the_number_of_shards() {

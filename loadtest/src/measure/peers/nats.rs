@@ -16,7 +16,7 @@ use tokio::time::{sleep, sleep_until, timeout};
 
 use super::figures::{PeerTurn, idle_cores};
 use super::loads::{NatsMode, PeerRun, TEXT_BYTES};
-use crate::chat::{Load, Payload, due};
+use crate::chat::{Load, Payload, Vocabulary, due};
 use crate::latency::Latencies;
 use crate::local::LocalAddress;
 use crate::process::{cpu_time, ended_children_cpu_time};
@@ -28,7 +28,8 @@ const ASK_WITHIN: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Until all servers know who listens.
 const LISTENING_AFTER: Duration = Duration::from_secs(1);
-const NOT_INSTALLED: &str = "it comes with Debian's package nats-server; --without-nats measures without it";
+const NOT_INSTALLED: &str =
+    "docs/benchmarks.md says how to install nats-server; --without-nats measures without it";
 
 /// One user of a load.
 struct NatsMember {
@@ -38,6 +39,7 @@ struct NatsMember {
     subject: String,
     run: PeerRun,
     mode: NatsMode,
+    words: Vocabulary,
     /// When the first message is sent; texts tell time from here.
     talks: Instant,
 }
@@ -53,6 +55,7 @@ pub(super) async fn can_sync() -> anyhow::Result<bool> {
 pub(super) async fn measure(
     run: PeerRun,
     mode: NatsMode,
+    words: &Vocabulary,
     addresses: &[LocalAddress],
 ) -> anyhow::Result<PeerTurn> {
     let folder = tempfile::tempdir()?;
@@ -71,7 +74,8 @@ pub(super) async fn measure(
     let talks = Instant::now() + LISTENING_AFTER;
     let mut members = JoinSet::new();
     for (user, heard, client, subject) in clients {
-        members.spawn(NatsMember { client, user, subject, run, mode, talks }.live(heard));
+        members
+            .spawn(NatsMember { client, user, subject, run, mode, words: words.clone(), talks }.live(heard));
     }
     let used = || {
         let of_servers = servers.iter().map(|server| cpu_time(server.pid())).sum::<Option<Duration>>();
@@ -91,15 +95,15 @@ pub(super) async fn measure(
     drop(servers);
     Ok(PeerTurn {
         lasts: run.lasts,
-        acks: (&acks).into(),
-        deliveries: (&deliveries).into(),
+        acks: acks.summary().into(),
+        deliveries: deliveries.summary().into(),
         room_size: run.load.plan.room_size,
         cpu: ended_children_cpu_time()?.saturating_sub(others + servers_before),
         idle_cores: idle_cores(
             (servers_after + own_after).saturating_sub(servers_before + own_before),
             run.lasts,
         ),
-        is_faulty: false,
+        ..PeerTurn::default()
     })
 }
 
@@ -205,7 +209,8 @@ impl NatsMember {
                 message = heard.next() => message.context("nats-server has gone")?,
             };
             let now = Instant::now();
-            let payload = Payload::read(str::from_utf8(&message.payload)?).context("a text was changed")?;
+            let payload = Payload::read_of(&self.words, str::from_utf8(&message.payload)?)
+                .context("a text was changed")?;
             let is_own = payload.user == self.user;
             if self.counts(now) {
                 all.record(payload.took(self.talks, now));
@@ -230,7 +235,7 @@ impl NatsMember {
     }
 
     fn text(&self, number: u64) -> String {
-        Payload { user: self.user, number, sent: self.talks.elapsed() }.text(TEXT_BYTES)
+        Payload { user: self.user, number, sent: self.talks.elapsed() }.text_of(&self.words, TEXT_BYTES)
     }
 
     fn counts(&self, at: Instant) -> bool {

@@ -33,6 +33,7 @@ struct PeerChat {
 pub(super) async fn measure(
     run: PeerRun,
     madang: &Path,
+    logs: Option<&Path>,
     addresses: &[LocalAddress],
 ) -> anyhow::Result<PeerTurn> {
     let mut cluster =
@@ -42,6 +43,9 @@ pub(super) async fn measure(
     let folder = tempfile::tempdir()?;
     let (report, log) = (folder.path().join("chat.json"), folder.path().join("chat.log"));
     let mut command = loadtest(&words(run, &cluster)?)?;
+    if let Some(logs) = logs {
+        command.arg("--words").arg(logs);
+    }
     let out = File::create(&log)?;
     command.arg("--report-json").arg(&report).stdout(out.try_clone()?).stderr(out);
     let status = program::run(&mut command).await?;
@@ -62,6 +66,7 @@ pub(super) async fn measure(
         cpu: whole.saturating_sub(Duration::try_from_secs_f64(chat.server_cpu_s_before)?),
         idle_cores: idle_cores(Duration::try_from_secs_f64(busy_us / 1e6)?, run.lasts),
         is_faulty: !status.success(),
+        ..PeerTurn::default()
     })
 }
 

@@ -1,0 +1,138 @@
+//! The loads like life, which NATS has no part in.
+//!
+//! Each program gets its people and rooms once. Its nodes are started for each turn and stopped after it, so the rows
+//! of the set-up are on the disk, and the last flush writes only those of the turn.
+
+use std::path::Path;
+use std::time::Duration;
+
+use clap::{Args, Command, FromArgMatches};
+
+use super::figures::PeerFigure::{self, AckP99, IdleCores, MessageCpu, Messages, Notifications, SteadyRate};
+use super::figures::{PeerTurn, idle_cores};
+use crate::accounts::fresh_run_id;
+use crate::drill::DrillSetting;
+use crate::drill::life::{LifeArgs, LifeFigures, LifeWorld, RateSearch};
+use crate::process::ended_children_cpu_time;
+
+const COST: &[PeerFigure] = &[MessageCpu, Messages, Notifications, AckP99];
+/// Two in each third of a turn. Each costs the nodes a request for their metrics.
+const PERIODS: u32 = 6;
+
+pub(super) struct LifePeerLoad {
+    pub(super) name: &'static str,
+    pub(super) row: &'static str,
+    /// As `drill life` takes them.
+    flags: &'static str,
+    pub(super) figures: &'static [PeerFigure],
+}
+
+pub(super) static LIFE_LOADS: [LifePeerLoad; 5] = [
+    LifePeerLoad {
+        name: "life-ring-rate",
+        row: "the highest steady rate like life, three nodes",
+        flags: "--find-rate",
+        figures: &[SteadyRate, Notifications, AckP99, IdleCores],
+    },
+    LifePeerLoad {
+        name: "life-ring",
+        row: "a load like life, three nodes",
+        flags: "--nodes 3",
+        figures: COST,
+    },
+    LifePeerLoad { name: "life", row: "a load like life", flags: "--nodes 1", figures: COST },
+    // Few messages of a group share a notification here. Nodes that fell behind would merge more, and seem cheaper.
+    LifePeerLoad {
+        name: "life-ring-many-groups",
+        row: "a load like life in 20,000 groups, three nodes",
+        flags: "--groups 20000 --groups-each 10 --rate 400",
+        figures: COST,
+    },
+    LifePeerLoad {
+        name: "life-many-groups",
+        row: "a load like life in 20,000 groups",
+        flags: "--groups 20000 --groups-each 10 --rate 400 --nodes 1",
+        figures: COST,
+    },
+];
+
+/// One program under one load. Between its turns the nodes do not run.
+pub(super) struct LifePeer {
+    world: LifeWorld,
+    /// How the next turn begins, if the load is a search.
+    search: Option<RateSearch>,
+}
+
+impl LifePeerLoad {
+    fn args(&self, duration: Duration) -> anyhow::Result<LifeArgs> {
+        let command = LifeArgs::augment_args(Command::new("life").no_binary_name(true));
+        let args = LifeArgs::from_arg_matches(&command.try_get_matches_from(self.flags.split(' '))?)?;
+        Ok(LifeArgs { duration, periods: PERIODS, ..args })
+    }
+}
+
+impl LifePeer {
+    pub(super) async fn set_up(load: &LifePeerLoad, lasts: Duration, madang: &Path) -> anyhow::Result<Self> {
+        eprintln!("{}: making the people and rooms for {}", load.name, madang.display());
+        let args = load.args(lasts)?;
+        let setting = DrillSetting { madang: Some(madang.to_owned()), keep: false, run_id: fresh_run_id() };
+        let mut world = LifeWorld::found(&args, &setting).await?;
+        world.drain().await?;
+        world.stop().await?;
+        Ok(Self { world, search: args.find_rate.then(|| RateSearch::from_guess(args.rate)) })
+    }
+
+    pub(super) async fn measure(&mut self) -> anyhow::Result<PeerTurn> {
+        let world = &mut self.world;
+        world.cluster.start_all().await?;
+        world.warm_up().await?;
+        if let Some(search) = &mut self.search {
+            let found = world.find_rate(*search).await?;
+            world.stop().await?;
+            let Some(best) = found.best() else { return Ok(PeerTurn::default()) };
+            *search = RateSearch::near(best.rate);
+            return Ok(PeerTurn { steady_rate: best.rate, ..turn_of(&best.figures) });
+        }
+        let (others, before) = (ended_children_cpu_time()?, world.cluster.cpu_total()?);
+        let figures = world.play().await?;
+        world.drain().await?;
+        let until_stop = world.cluster.cpu_total()?.saturating_sub(before);
+        world.stop().await?;
+        let cpu = ended_children_cpu_time()?.saturating_sub(others + before);
+        eprintln!(
+            "CPU time of the nodes {:.2} s, of which {:.2} s under load and {:.2} s to stop; of the load generator {:.2} s",
+            cpu.as_secs_f64(),
+            figures.sum(|period| period.cpu_seconds),
+            cpu.saturating_sub(until_stop).as_secs_f64(),
+            figures.own_cpu_seconds
+        );
+        Ok(PeerTurn { cpu, ..turn_of(&figures) })
+    }
+}
+
+fn turn_of(figures: &LifeFigures) -> PeerTurn {
+    let lasts = Duration::from_secs_f64(figures.sum(|period| period.seconds));
+    let busy = Duration::from_secs_f64(figures.sum(|period| period.cpu_seconds) + figures.own_cpu_seconds);
+    PeerTurn {
+        lasts,
+        acks: figures.acks.into(),
+        notifications_per_s: figures.per_second(|period| period.notifications.count),
+        idle_cores: idle_cores(busy, lasts),
+        is_faulty: figures.failed() > 0,
+        ..PeerTurn::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_drill_takes_the_flags_of_each_load_and_they_fit_its_row() {
+        for load in &LIFE_LOADS {
+            let args = load.args(Duration::ZERO).unwrap();
+            let said = ["three nodes", "20,000 groups", "highest"].map(|words| load.row.contains(words));
+            assert_eq!([args.nodes == 3, args.groups == 20_000, args.find_rate], said, "{}", load.name);
+        }
+    }
+}
