@@ -41,8 +41,11 @@ impl DiskChecks {
     }
 }
 
-/// Checks again and again, until the cluster stops or damage is found. Does nothing if checks are switched off.
+/// Opens the files. Then checks again and again, unless that is switched off, until the cluster stops or damage is found.
 pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<DiskChecks>, stop: CancellationToken) {
+    if let Some(state) = router.upgrade().map(|router| router.groups.state().clone()) {
+        let _: Option<()> = stop.run_until_cancelled(open_files(state)).await;
+    }
     if router.upgrade().is_none_or(|router| router.groups.options().disk_check.every_ms == 0) {
         return;
     }
@@ -60,6 +63,14 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<DiskChecks>, st
         }
     };
     let _: Option<()> = stop.run_until_cancelled(turns).await;
+}
+
+/// See [`StateStore::keys_to_open`].
+async fn open_files(state: StateStore) {
+    for key in state.keys_to_open() {
+        let state = state.clone();
+        let _ = madang_system::blocking(move || state.open_files_at(&key)).await;
+    }
 }
 
 /// What a check needs, without the parts of the node that would keep it from stopping.

@@ -8,8 +8,33 @@ use std::collections::VecDeque;
 
 use madang_model::StorageError;
 
+use super::scan::{self, KeyRange};
 use super::store::StateStore;
 use super::table_set::{TableFile, TableSet};
+
+/// So many files RocksDB opens itself at a start. Source: RocksDB 11.8, `kInitialLoadLimit`.
+const OPENED_AT_START: usize = 16;
+/// A start reads no more for a longer history. The indexes and filters of so many files would fill the default cache.
+const OPENED_AHEAD_MAX: usize = 64;
+/// Those of a smaller file do not matter.
+const OPENED_AHEAD_BYTES_MIN: u64 = 1 << 20;
+
+impl StateStore {
+    /// A key of each of the newest files that may not be open yet. The first ordinary read of such a file would put its whole
+    /// index and filter into the block cache, about 3 % of its size.
+    pub fn keys_to_open(&self) -> Vec<Vec<u8>> {
+        let files = TableFile::all(self.db()).ok().filter(|files| files.len() > OPENED_AT_START);
+        let large = files.into_iter().flatten().filter(|file| file.bytes >= OPENED_AHEAD_BYTES_MIN);
+        large.rev().take(OPENED_AHEAD_MAX).map(|file| file.last_key).collect()
+    }
+
+    /// Opens the files that may have this key, and adds nothing to the block cache. Later reads report any error.
+    pub fn open_files_at(&self, key: &[u8]) {
+        let mut options = scan::bounded(&KeyRange { from: key.to_vec(), to: [key, &[0]].concat() });
+        options.fill_cache(false);
+        self.db().raw_iterator_opt(options).seek_to_first();
+    }
+}
 
 /// How far a check is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
