@@ -292,7 +292,7 @@ impl SearchShared {
     async fn read_missed(&self, shard: ShardId) -> Result<(), FollowError> {
         self.counters.behind.fetch_add(1, Ordering::Relaxed);
         let _behind = UndoneOnDrop(|| _ = self.counters.behind.fetch_sub(1, Ordering::Relaxed));
-        let reader = self.cluster.reader_now(shard)?.uncached();
+        let reader = self.cluster.reader_now(shard)?;
         if let Some(begun) = self.place(shard).catch_up {
             self.read_up_to(shard, &reader, begun.goal).await?;
         }
@@ -327,7 +327,7 @@ impl SearchShared {
             if !page.more && first.row.pos > known && known > 0 {
                 self.remove_range(shard, (first.room, 1..first.seq), place).await?;
             }
-            let changes = changes(reader, new.iter().map(Arc::as_ref)).await?;
+            let changes = changes(&reader.uncached(), new.iter().map(Arc::as_ref)).await?;
             events += new.len() as u64;
             place.catch_up = Some(IndexCatchUp { goal, room: first.room.0, seq: first.seq, events });
             self.apply(shard, place, changes).await?;

@@ -36,7 +36,7 @@ enum CandidateRooms {
 
 impl MissedPages {
     pub(crate) fn after(reader: &ShardReader, pos: u64) -> Self {
-        let (reader, candidates) = (reader.uncached(), CandidateRooms::NotAsked);
+        let (reader, candidates) = (reader.clone(), CandidateRooms::NotAsked);
         Self { reader, pos, candidates, listed: None, rooms: VecDeque::new(), older: None }
     }
 
@@ -76,6 +76,10 @@ impl MissedPages {
     async fn next_candidates(&mut self) -> Result<Vec<RoomId>, ClusterError> {
         if matches!(self.candidates, CandidateRooms::NotAsked) {
             let changed = self.reader.rooms_changed_since(self.pos).await;
+            // Rooms that have just changed are worth caching, but not a whole shard.
+            if changed.is_none() || self.pos == 0 {
+                self.reader = self.reader.uncached();
+            }
             self.candidates = changed.map_or(CandidateRooms::All, CandidateRooms::Changed);
         }
         let CandidateRooms::Changed(rooms) = &self.candidates else {

@@ -66,7 +66,10 @@ async fn fill(cluster: SimCluster) {
         join_all((0..AT_ONCE).map(|_| create())).await;
     }
     sleep(SETTLED_AFTER).await;
-    say(&minji, &url, &create().await, "hello").await;
+    // The position of the first event after a pause is stored at once.
+    let room = create().await;
+    sleep(secs(1)).await;
+    say(&minji, &url, &room, "hello").await;
 }
 
 async fn assert_few_reads(node: &Machine, before: u64) {
