@@ -65,7 +65,7 @@ async fn fill(cluster: SimCluster) {
     for _ in 0..ROOMS / AT_ONCE {
         join_all((0..AT_ONCE).map(|_| create())).await;
     }
-    sleep(SETTLED_AFTER).await;
+    sleep(2 * SETTLED_AFTER).await;
     // The position of the first event after a pause is stored at once.
     let room = create().await;
     sleep(secs(1)).await;
