@@ -65,11 +65,13 @@ async fn fill(cluster: SimCluster) {
     for _ in 0..ROOMS / AT_ONCE {
         join_all((0..AT_ONCE).map(|_| create())).await;
     }
-    sleep(2 * SETTLED_AFTER).await;
+    sleep(SETTLED_AFTER).await;
     // The position of the first event after a pause is stored at once.
     let room = create().await;
     sleep(secs(1)).await;
     say(&minji, &url, &room, "hello").await;
+    // A follower that has not applied the message yet would get it from the feed, and have nothing to catch up on.
+    sleep(secs(1)).await;
 }
 
 async fn assert_few_reads(node: &Machine, before: u64) {
