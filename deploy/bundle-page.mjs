@@ -1,6 +1,6 @@
 // Writes node/web/dist, the page as users get it: few files, named by their content, which browsers keep for good.
 // Before that it writes node/web/js/sdk.js, the part of the SDK that the page uses, for the sources of both, and
-// node/web/js/sdk-secret.js, the SDK's secret rooms, which the page loads on demand.
+// node/web/js/sdk-secret.js, the SDK's secret rooms, which the page loads on demand, and node/web/js/preact.js.
 //
 //   node deploy/bundle-page.mjs            write it (`make page`)
 //   node deploy/bundle-page.mjs --check    fail if it is not what the sources give (`make lint`)
@@ -29,6 +29,9 @@ export { newId } from './new-id.js';
 import * as errors from './errors.js';
 ${SHARED_ERRORS} = errors;`;
 const SECRET_EXPORTS = "export * from './secret.js';";
+const PREACT = path.join(ROOT, 'tests/browser/node_modules/preact');
+const PREACT_EXPORTS = `export { Fragment, h, render } from 'preact';
+export { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';`;
 /** Files in this folder have their content's hash in the name. The node and the worker rely on that. */
 const KEPT = 'page';
 /** These keep their name, because others know it. */
@@ -78,6 +81,16 @@ async function sdk(contents, options = {}) {
     ...options,
   });
   return Buffer.from(`// \`make page\` writes this file from sdk/typescript.\n${outputFiles[0].text}`);
+}
+
+/** Preact as one module, with its licence. Browsers find no package by its name. */
+async function preact() {
+  const { version } = JSON.parse(await readFile(path.join(PREACT, 'package.json'), 'utf8'));
+  const licence = await readFile(path.join(PREACT, 'LICENSE'), 'utf8');
+  const stdin = { contents: PREACT_EXPORTS, resolveDir: PREACT };
+  const { outputFiles } = await build({ ...OPTIONS, stdin, format: 'esm', outdir: DIST });
+  const banner = `/*! Preact ${version}. ${licence.trim().replace(/\s+/g, ' ')} */`;
+  return Buffer.from(`// \`make page\` writes this file.\n${banner}\n${outputFiles[0].text}`);
 }
 
 /** The styles of an HTML file in their order, as one file. */
@@ -174,10 +187,11 @@ const secret = { plugins: [sharedErrors, correctedMls], banner: { js: await mlsL
 for (const [name, bytes] of [
   ['js/sdk.js', await sdk(SDK_EXPORTS)],
   ['js/sdk-secret.js', await sdk(SECRET_EXPORTS, secret)],
+  ['js/preact.js', await preact()],
 ]) {
   if (!isCheck) await writeFile(path.join(SOURCES, name), bytes);
   else if (!(await read(name).catch(() => null))?.equals(bytes)) {
-    console.error(`node/web/${name} is older than its sources in sdk/typescript: run \`make page\` and commit it`);
+    console.error(`node/web/${name} is older than its sources: run \`make page\` and commit it`);
     process.exit(1);
   }
 }

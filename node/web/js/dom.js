@@ -28,7 +28,7 @@ function setProp(el, name, value) {
   else el.setAttribute(name, value === true ? '' : value);
 }
 
-const ICONS = {
+export const ICONS = {
   plus: 'M12 5v14M5 12h14',
   unread: 'M13 5H4v15l4-3.5h12V12M19 8.5a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5Z',
   back: 'M15 5l-7 7 7 7',
@@ -134,50 +134,6 @@ export function iconButton(name, label, onclick, props = {}) {
     { type: 'button', class: 'icon-button', title: label, 'aria-label': label, onclick, ...props },
     icon(name),
   );
-}
-
-/** People can tell this many avatar colours apart. */
-const HUES = 12;
-
-/**
- * A circle with the first letter of a name. The colour follows from the id, so it never changes. A dot shows `online`
- * or `idle`. `picture` is the address of a picture that takes the place of the letter once it is loaded.
- * @param {string} id
- * @param {string | null | undefined} name
- * @param {string | null} [presence]
- * @param {string | null} [picture]
- */
-export function avatar(id, name, presence, picture = null) {
-  let hash = 7;
-  for (const char of id) hash = Math.imul(hash ^ char.codePointAt(0), 0x01000193);
-  const hue = ((((hash >>> 15) ^ hash) >>> 0) % HUES) * (360 / HUES);
-  const letter = [...(name || id)][0]?.toUpperCase() ?? '?';
-  const el = h(
-    'span',
-    { class: `avatar${presence && presence !== 'offline' ? ` ${presence}` : ''}`, 'aria-hidden': 'true' },
-    letter,
-  );
-  el.style.setProperty('--hue', String(hue));
-  if (picture !== null) showPicture(el, picture);
-  return el;
-}
-
-/** The addresses of pictures that were shown. The browser has them in memory, so drawn again they need not flicker. */
-const shownPictures = new Set();
-
-function showPicture(el, src) {
-  const letter = el.firstChild;
-  // A chosen file has its address only until it is sent, so it is loaded at once.
-  const isKnown = src.startsWith('blob:') || shownPictures.has(src);
-  const onload = () => {
-    shownPictures.add(src);
-    letter.remove();
-  };
-  const onerror = () => el.replaceChildren(letter);
-  const loading = isKnown ? 'eager' : 'lazy';
-  const image = h('img', { alt: '', loading, decoding: 'sync', draggable: 'false', onload, onerror, src });
-  if (isKnown) el.replaceChildren(image);
-  else el.append(image);
 }
 
 /** Makes `wanted` the children of `parent`, in order, and touches only what differs. */

@@ -1,6 +1,6 @@
 // The user's own picture, and the buttons that change it.
 
-import { avatar } from '../../dom.js';
+import { avatar } from '../../vdom.js';
 import { personAvatar } from '../people/person-avatar.js';
 import { pictureChooser } from '../shared/picture-chooser.js';
 

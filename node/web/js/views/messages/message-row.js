@@ -1,9 +1,10 @@
 // Draws one message, or an album: several pictures of one user in a grid.
 
-import { avatar, h, icon } from '../../dom.js';
+import { h, icon } from '../../dom.js';
 import { errorText, fullTime, t, time } from '../../i18n/index.js';
 import { isWriting } from '../../state/messages.js';
 import { HAS_LOCATION } from '../../state/outbox.js';
+import { avatar } from '../../vdom.js';
 import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { personAvatar } from '../people/person-avatar.js';

@@ -1,11 +1,12 @@
 // The inbox: what concerned the user, newest first, with the words. It has one entry for each room, thread, invitation
 // or request; its mentions are listed one by one.
 
-import { avatar, h, iconButton, reconcile } from '../../dom.js';
+import { h, iconButton, reconcile } from '../../dom.js';
 import { errorText, knownText, shortTime, t } from '../../i18n/index.js';
 import { handleOf } from '../../state/profiles.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { allEntries } from '../../sync/ended-notifications.js';
+import { avatar } from '../../vdom.js';
 import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
 import { messageLink, roomTitle } from '../messages/message-link.js';

@@ -1,8 +1,9 @@
 // A notification inside the page: one at a time, in a corner. A click leads to what it is about.
 
 import { notificationAddress } from '../../address.js';
-import { avatar, h, iconButton } from '../../dom.js';
+import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { avatar } from '../../vdom.js';
 import { personAvatar } from '../people/person-avatar.js';
 
 const SHOWN_MS = 7_000;

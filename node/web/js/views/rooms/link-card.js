@@ -1,7 +1,8 @@
 // The card of an invite link: who invites, and to which room.
 
-import { avatar, h } from '../../dom.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { avatar } from '../../vdom.js';
 
 /** An older node names no `host`. */
 export function linkCardView({ title, host, members }) {
