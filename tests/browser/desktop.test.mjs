@@ -110,7 +110,7 @@ test('the frame shows the user, the members are closed at first, and the setting
   assert.equal(await page.locator('.people').isVisible(), false);
   await page.locator('[data-do=room-title]').click();
   await checkView(minji, 'desktop-title-menu');
-  await choose('My preferences');
+  await choose('Notifications and pinning');
   await page.locator('dialog [data-do=pin-room]').waitFor();
   await minji.closeDialogs();
 });

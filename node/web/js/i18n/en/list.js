@@ -5,7 +5,7 @@ export default {
   'list.direct': 'Direct messages',
   'list.unread': 'Unread',
   'list.allRead': 'You’re all caught up.',
-  'list.options': 'Options of the list',
+  'list.options': 'Room list options',
   'list.compact': 'Use compact rows',
   'list.roomy': 'Show last messages',
 

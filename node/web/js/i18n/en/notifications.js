@@ -28,7 +28,7 @@ export default {
   'notifications.quietHint': 'All your devices stay silent during these hours. Time zone: {zone}',
   'notifications.from': 'From',
   'notifications.to': 'To',
-  'notifications.rooms': 'To change this for a single room, open “My preferences” there.',
+  'notifications.rooms': 'To change this for a single room, open “Notifications and pinning” there.',
 
   'notify.title': 'Notify me about',
   'notify.all': 'All messages',

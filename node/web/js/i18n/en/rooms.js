@@ -3,7 +3,7 @@
 export default {
   'rooms.title': 'Rooms',
   'rooms.new': 'New room',
-  'rooms.browse': 'Open rooms',
+  'rooms.browse': 'Browse rooms',
   'rooms.more': 'Show more',
   'rooms.stale': 'Some rooms can’t be reached or may be out of date. We keep trying.',
   'rooms.none': 'No rooms yet.',
@@ -72,7 +72,7 @@ export default {
   'room.leaveDirectText': 'This chat comes back when the other person writes again, unless you block them.',
   'room.ownerLeaves': 'You own this room. Transfer ownership to another member before you leave.',
 
-  'preferences.title': 'My preferences',
+  'preferences.title': 'Notifications and pinning',
   'preferences.pin': 'Pin to the top of my list',
   'preferences.pinHint': 'Only you see this.',
   'preferences.dnd': 'Do not disturb',
@@ -149,8 +149,8 @@ export default {
   'links.join': 'Join with a link',
   'links.code': 'Link or code',
 
-  'listeners.title': 'Programs that listen',
-  'listeners.none': 'No webhook gets what is said here.',
+  'listeners.title': 'Connected apps',
+  'listeners.none': 'No app gets this room’s messages by webhook.',
   'webhooks.title': 'Webhooks',
   'webhooks.create': 'Add webhook',
   'webhooks.name': 'Name',

@@ -23,7 +23,7 @@ export default {
     'If @{user} logged in at another service, they get a new, empty account with another username at their next login. The audit log shows that you did this.',
   'accounts.readmitted': 'They can log in again.',
   'accounts.created': 'Joined',
-  'accounts.noRole': 'Not in the staff',
+  'accounts.noRole': 'Regular user',
   'accounts.own': 'This is you. Your own devices and password are in the chat, under your account.',
   'accounts.ofStaff':
     'An admin can log out a moderator, or help them back in. To do that for an admin, or to suspend staff, an admin changes their role first.',

@@ -33,7 +33,7 @@ export default {
   'reports.deleted': 'The message is deleted.',
 
   'move.open': 'Reopen',
-  'move.taken': 'Take',
+  'move.taken': 'Start review',
   'move.resolved': 'Resolve',
   'move.dismissed': 'Dismiss',
 

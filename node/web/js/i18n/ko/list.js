@@ -5,7 +5,7 @@ export default {
   'list.direct': '1:1 대화',
   'list.unread': '안 읽음',
   'list.allRead': '모두 읽었어요.',
-  'list.options': '목록 옵션',
+  'list.options': '대화방 목록 설정',
   'list.compact': '한 줄로 보기',
   'list.roomy': '마지막 메시지 보기',
 

@@ -28,7 +28,7 @@ export default {
   'notifications.quietHint': '이 시간에는 모든 기기가 조용해요. 시간대: {zone}',
   'notifications.from': '시작',
   'notifications.to': '끝',
-  'notifications.rooms': '방마다 다르게 하려면 그 방의 ‘나만의 방 설정’을 여세요.',
+  'notifications.rooms': '방마다 다르게 하려면 그 방의 ‘알림과 고정’을 여세요.',
 
   'notify.title': '알림 받을 메시지',
   'notify.all': '모든 메시지',

@@ -3,7 +3,7 @@
 export default {
   'rooms.title': '대화방',
   'rooms.new': '새 대화방',
-  'rooms.browse': '열린 대화방',
+  'rooms.browse': '대화방 둘러보기',
   'rooms.more': '더 보기',
   'rooms.stale': '일부 대화방에 연결할 수 없거나 최신 내용이 아닐 수 있어요. 계속 시도하고 있어요.',
   'rooms.none': '아직 대화방이 없어요.',
@@ -72,7 +72,7 @@ export default {
   'room.leaveDirectText': '상대방을 차단하지 않으면, 새 메시지가 올 때 이 대화가 다시 열려요.',
   'room.ownerLeaves': '이 방의 방장이에요. 나가려면 먼저 다른 사람에게 방장을 넘겨 주세요.',
 
-  'preferences.title': '나만의 방 설정',
+  'preferences.title': '알림과 고정',
   'preferences.pin': '내 목록 맨 위에 두기',
   'preferences.pinHint': '나에게만 보여요.',
   'preferences.dnd': '방해 금지',
@@ -149,8 +149,8 @@ export default {
   'links.join': '링크로 들어가기',
   'links.code': '링크 또는 코드',
 
-  'listeners.title': '대화를 받는 프로그램',
-  'listeners.none': '이 방의 대화를 받는 웹훅이 없어요.',
+  'listeners.title': '연결된 앱',
+  'listeners.none': '이 방의 대화를 웹훅으로 받는 앱이 없어요.',
   'webhooks.title': '웹훅',
   'webhooks.create': '웹훅 추가',
   'webhooks.name': '이름',

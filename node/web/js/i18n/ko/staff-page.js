@@ -23,7 +23,7 @@ export default {
     '@{user}님이 다른 서비스로 로그인했었다면, 다음 로그인 때 다른 아이디로 빈 계정이 새로 만들어져요. 이 조치는 기록에 남아요.',
   'accounts.readmitted': '다시 로그인할 수 있어요.',
   'accounts.created': '가입',
-  'accounts.noRole': '운영진 아님',
+  'accounts.noRole': '일반 사용자',
   'accounts.own': '내 계정이에요. 내 기기와 비밀번호는 채팅의 계정 설정에서 바꿀 수 있어요.',
   'accounts.ofStaff':
     '진행자의 로그아웃과 계정 복구는 관리자가 할 수 있어요. 관리자에게 그렇게 하거나 운영진을 정지하려면 먼저 역할을 바꿔야 해요.',

@@ -33,7 +33,7 @@ export default {
   'reports.deleted': '메시지를 삭제했어요.',
 
   'move.open': '되돌리기',
-  'move.taken': '맡기',
+  'move.taken': '검토 시작',
   'move.resolved': '해결',
   'move.dismissed': '기각',
 
