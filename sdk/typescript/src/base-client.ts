@@ -32,6 +32,9 @@ const BODY_MS = 300_000;
 /** @internal The user of all server keys. */
 export const SERVER = '_server';
 
+/** The server has refused the token, or another tab has logged out. */
+const SESSION_OVER = new Set(['logged_out', 'unauthenticated', 'suspended']);
+
 type Online = Extract<ConnectionState, { state: 'online' }>;
 
 /**
@@ -50,6 +53,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   #sender: Sender | null = null;
   #unsent: UnsentMessage[] = [];
   #user = '';
+  #isLoggedOut = false;
   #server: Connected | undefined;
   #stopWatching = () => {};
   #ready = new Deferred<void>();
@@ -79,6 +83,11 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
 
   /** The user who is logged in, or an empty text. */
   get user(): string {
+    return this.#isLoggedOut ? '' : this.#user;
+  }
+
+  /** @internal Whose things the storages hold, also after the session has ended. */
+  get lastUser(): string {
     return this.#user;
   }
 
@@ -132,6 +141,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   connect({ user = '', token }: { user?: string; token: string }): Promise<void> {
     this.close();
     this.#user = user;
+    this.#isLoggedOut = false;
     this.#sender = this.#createSender(user);
     this.#typing = new TypingNotices(this.calls.call);
     this.#presses = new Presses(this.calls.call);
@@ -146,7 +156,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   }
 
   /**
-   * Closes, forgets what is unsent, and ends the session on the server. All tabs that share the connection are logged out.
+   * Closes, forgets the user and what is unsent, and ends the session on the server. All tabs that share the connection
+   * are logged out.
    */
   async logOut(): Promise<void> {
     this.connection.endOthers();
@@ -156,6 +167,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       throw notCleared(error);
     });
     const erased = [...this.#atLogOut].map((erase) => erase());
+    this.#forgetUser();
     // Neither waits for the other: the session ends whatever the storage does.
     for (const outcome of await Promise.allSettled([...ended, cleared, ...erased]))
       if (outcome.status === 'rejected') throw outcome.reason;
@@ -264,7 +276,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return () => void this.#atLogOut.delete(erase);
   }
 
-  /** @internal A session begins, before it connects. */
+  /** @internal A session begins, before it connects. It is also called without a user when one has ended. */
   protected begin(_user: string): void {}
 
   /** @internal What else is due before the client is ready. Repeated after a failure while the connection lasts. */
@@ -312,6 +324,13 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return { user, token };
   }
 
+  /** The next person at this device must see nothing of the last. */
+  #forgetUser(): void {
+    this.#isLoggedOut = true;
+    this.#server = undefined;
+    this.begin('');
+  }
+
   #createSender(user: string): Sender {
     const { storage, outboxMax, sendTries, timeoutMs } = this.settings;
     return new Sender({
@@ -342,6 +361,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       this.#sender?.close(state.error);
       this.#sender = null;
       this.#ready.reject(state.error);
+      if (SESSION_OVER.has(state.error.name)) this.#forgetUser();
     }
     this.emit('state', state as Events['state']);
   }

@@ -45,12 +45,6 @@ export class Client extends BaseClient<ClientEvents> {
     return super.connect(session);
   }
 
-  override logOut(): Promise<void> {
-    const done = super.logOut();
-    this.#sync.end();
-    return done;
-  }
-
   override async call<Name extends OperationName>(
     operation: Name,
     request: Operations[Name]['request'],

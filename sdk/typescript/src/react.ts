@@ -214,7 +214,8 @@ function useClientValue<Value>(client: Client, name: keyof ClientEvents, read: (
 
 /** An object that is the same for as long as the client, its user and the subject are. */
 function useScope(client: Client, subject: RoomId): object {
-  const user = useClientValue(client, 'state', () => client.user);
+  // A client that is closed already changes only its rooms when it logs out.
+  const user = useClientValue(client, 'rooms', () => client.user);
   return useMemo(() => ({ client, user, subject }), [client, user, subject]);
 }
 

@@ -160,7 +160,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   }
 
   #records(): Records {
-    return new Records(this.#storage, this.#client.user);
+    return new Records(this.#storage, this.#client.lastUser);
   }
 
   /** The sender keeps what receivers will read. */

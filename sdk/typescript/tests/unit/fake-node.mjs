@@ -19,6 +19,9 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
   node.push = (push) => {
     for (const socket of sockets) socket.onmessage?.({ data: `${JSON.stringify(push)}\n` });
   };
+  node.hangUp = () => {
+    for (const socket of sockets) socket.onclose?.({ code: 1006, reason: '' });
+  };
   node.log = (fields, room = 'r') => {
     const seq = logs[room].length + 1;
     const event = { room, seq, at_ms: seq, kind: 'message', user: 'jun', ...fields };

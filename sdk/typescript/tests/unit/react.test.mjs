@@ -144,3 +144,30 @@ test('who types is shown until a message comes, or the notice runs out', async (
   await shows([]);
   t.mock.timers.reset();
 });
+
+for (const [how, end] of Object.entries({
+  'a logout': ({ client }) => client.logOut(),
+  'the logout of a closed client': async ({ client, seen }) => {
+    client.close();
+    await until(() => seen.now.state === 'closed');
+    await client.logOut();
+  },
+  'a refused token': ({ node }) => {
+    node.refuse = () => 'unauthenticated';
+    node.hangUp();
+  },
+}))
+  test(`nothing of the user is shown after ${how}`, async (t) => {
+    t.mock.method(globalThis, 'fetch', async () => Response.json({}));
+    const { node, client, seen } = await mounted(t, (client, room) => ({
+      ...hooks.useRooms(client),
+      ...hooks.useTimeline(client, room),
+      state: hooks.useConnection(client).state,
+    }));
+    node.log({ text: 'private' });
+    await until(() => seen.now.messages.length === 1);
+    await end({ node, client, seen });
+    await until(() => seen.now.state === 'closed');
+    assert.deepEqual([client.user, client.rooms.list()], ['', []]);
+    await until(() => seen.now.rooms.length + seen.now.messages.length === 0);
+  });
