@@ -40,8 +40,10 @@ test('a vote, a reaction, saving and marking as unread wait, and a room says why
   await page.getByText('This is done as soon as it is back').first().waitFor();
   await haru.rowOf('Bring a saw').hover();
   await haru.rowOf('Bring a saw').getByRole('button', { name: /👍/ }).click();
+  await haru.rowOf('Bring a saw').locator('.reactions [aria-pressed=true]').waitFor();
   await haru.act('Bring a saw', 'save');
   await haru.act('Bring a saw', 'markUnread');
+  await page.locator('.room-item', { hasText: 'Garden' }).locator('.badge').waitFor();
   assert.ok((await page.locator('.toast').count()) <= 1, 'the same notice stands only once');
   await haru.openRoom('Kitchen');
   // The locator is strict: it fails if the room says this twice.

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { forgetUnsent } from '../../../node/web/js/browser-storage.js';
 import { MadangError } from '../../../node/web/js/sdk.js';
+import { isSaved } from '../../../node/web/js/state/saved.js';
+import { withWaitingChanges, withWaitingMark } from '../../../node/web/js/state/waiting.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { WAITING_MAX, withWaiting } from '../../../node/web/js/sync/waiting.js';
 import { advance } from './clock.mjs';
@@ -50,6 +52,30 @@ test('a request without a response is repeated, and a refusal reaches its caller
   await connect();
   await refused;
   assert.deepEqual(sent, ['vote 1 0', 'vote 1 0']);
+});
+
+test('what waits is shown at once, also after a reload, counts once, and goes with a refusal', async () => {
+  const message = { room: 'r', seq: 1, poll: {}, reactions: [{ emoji: '👍', count: 2 }] };
+  const shown = ({ store: { state } }, from = message) => {
+    const { reactions, poll } = withWaitingChanges(state, from);
+    const { my } = withWaitingMark(state, { room: 'r', my: { unread: 0 } });
+    return [reactions, poll.mine, isSaved(state, from), my.unread];
+  };
+  const page = offlinePage(Array(5).fill('forbidden'));
+  const asked = Promise.allSettled([
+    page.call('react', { seq: 1, emoji: '👍', on: true }),
+    page.call('react', { seq: 1, emoji: '🎉', on: true }),
+    page.call('react', { seq: 1, emoji: '🎉', on: false }),
+    page.call('vote', { seq: 1, answers: [1] }),
+    page.call('save_message', { seq: 1 }),
+    page.call('mark_unread', { seq: 1 }),
+  ]);
+  const reactions = [{ emoji: '👍', count: 3, mine: true }];
+  for (const each of [shown(page), shown(offlinePage()), shown(page, { ...message, reactions })])
+    assert.deepEqual(each, [reactions, [1], true, 1]);
+  await page.connect();
+  await asked;
+  assert.deepEqual(shown(page), [message.reactions, undefined, false, 0]);
 });
 
 test('what waits is limited, and is sent after a reload', async () => {

@@ -7,6 +7,7 @@ import { MadangError } from '../sdk.js';
 import { typeOf } from '../state/files.js';
 import { isSecretRoom, sealed, withFile } from '../state/secret.js';
 import { createOrderedPushes } from './secret-pushes.js';
+import { shownMeanwhile } from './waiting.js';
 
 /** @import { BaseClient, Event, OperationName, Room } from '../sdk.js' */
 /** @import { SecretFile, SecretRooms } from '../sdk-secret.js' */
@@ -93,7 +94,8 @@ export function createSecret(store, client, device) {
     /** @type {(rooms: SecretRooms, request: RequestOf<'edit'>) => Promise<unknown>} */
     edit: (rooms, { room, seq, text }) => rooms.edit(room, seq, text ?? ''),
     /** @type {(rooms: SecretRooms, request: RequestOf<'react'>) => Promise<unknown>} */
-    react: (rooms, { room, seq, emoji, on }) => rooms.react(room, seq, emoji, on),
+    react: (rooms, { room, seq, emoji, on }) =>
+      shownMeanwhile(store, 'react', { room, seq, emoji, on }, rooms.react(room, seq, emoji, on)),
     /** @type {(rooms: SecretRooms, request: RequestOf<'reactions'>) => Promise<unknown>} */
     reactions: async (rooms, { room, seq, emoji, limit }) => ({
       reactions: (await rooms.reactions(room, seq))

@@ -7,7 +7,7 @@ import { MadangError } from '../sdk.js';
 
 /** @import { OperationName } from '../sdk.js' */
 /** @import { Call, Store } from '../types.js' */
-/** @typedef {{ room: string, seq: number, emoji?: string, thread?: number, scope?: string }} Request */
+/** @typedef {{ room: string, seq: number, emoji?: string, on?: boolean, thread?: number, scope?: string }} Request */
 /** @typedef {{ resolve(response: unknown): void, reject(error: unknown): void }} Caller */
 /** @typedef {{ operation: OperationName, request: Request, callers: Caller[], isOnItsWay: boolean }} Entry */
 /** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */
@@ -15,6 +15,8 @@ import { MadangError } from '../sdk.js';
 /** One more is refused with `too_many_waiting`. */
 export const WAITING_MAX = 200;
 const RETRY_MS = 1_500;
+/** The event of a reaction may follow its response. */
+const EVENT_LATE_MS = 2_000;
 /** The server has not decided on these. */
 const UNDECIDED = new Set(['offline', 'timeout', 'rate_limited']);
 
@@ -44,6 +46,19 @@ function replaces({ operation, request }, earlier) {
   const { thread, scope, seq } = earlier.request;
   const covers = operation === 'mark_read' ? request.seq >= seq : request.seq === seq;
   return operation === earlier.operation && request.thread === thread && request.scope === scope && covers;
+}
+
+/**
+ * Shows a change as made until the server has decided on it. Returns `response`.
+ * @type {(store: Store, operation: OperationName, request: Request, response: Promise<unknown>) => Promise<unknown>}
+ */
+export function shownMeanwhile(store, operation, request, response) {
+  if (operation === 'mark_read') return response;
+  const change = { operation, ...request };
+  const end = () => store.dispatch({ type: 'change_ended', change });
+  store.dispatch({ type: 'change_asked', change });
+  response.then(() => (operation === 'react' ? setTimeout(end, EVENT_LATE_MS) : end()), end);
+  return response;
 }
 
 /**
@@ -104,6 +119,14 @@ export function withWaiting(store, call, { onWait, onError }) {
     if (!isOnline() && entry.operation !== 'mark_read') onWait();
   }
 
+  /** @type {(operation: OperationName, request: Request, enter: (entry: Entry) => void) => Promise<unknown>} */
+  function ask(operation, request, enter) {
+    const response = new Promise((resolve, reject) =>
+      enter({ operation, request, callers: [{ resolve, reject }], isOnItsWay: false }),
+    );
+    return shownMeanwhile(store, operation, request, response);
+  }
+
   store.subscribe(({ me }, { type }) => {
     // Nothing is sent in the name of the next user. The views that waited are gone.
     if (type === 'session_started' || type === 'session_ended') [entries, stored] = [[], null];
@@ -111,16 +134,15 @@ export function withWaiting(store, call, { onWait, onError }) {
       stored = unsentStore(me.user, 'requests');
       /** @type {Pick<Entry, 'operation' | 'request'>[]} */
       const found = stored.read();
-      const restored = found.filter(({ operation }) => waitsForConnection(operation));
-      const callers = () => [{ resolve() {}, reject: onError }];
-      keep([...restored.map((entry) => ({ ...entry, callers: callers(), isOnItsWay: false })), ...entries]);
+      const newer = entries.splice(0);
+      for (const { operation, request } of found.filter(({ operation }) => waitsForConnection(operation)))
+        ask(operation, request, (entry) => entries.push(entry)).catch(onError);
+      keep([...entries, ...newer]);
     } else if (type === 'connection_changed') pump();
   });
 
   /** @type {LooseCall} */
   const waitingCall = (operation, request) =>
-    request && waitsForConnection(operation)
-      ? new Promise((resolve, reject) => add({ operation, request, callers: [{ resolve, reject }], isOnItsWay: false }))
-      : send(operation, request);
+    request && waitsForConnection(operation) ? ask(operation, request, add) : send(operation, request);
   return /** @type {Call} */ (waitingCall);
 }

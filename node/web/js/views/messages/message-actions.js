@@ -9,6 +9,7 @@ import { withNames } from '../../state/mentions.js';
 import { messageRights } from '../../state/permissions.js';
 import { isSaved, offersSaved } from '../../state/saved.js';
 import { messageAt } from '../../state/thread.js';
+import { withWaitingChanges } from '../../state/waiting.js';
 import { opener } from '../files/message-file.js';
 import { personDialog } from '../people/person-card.js';
 import { reportDialog } from '../people/report.js';
@@ -86,13 +87,14 @@ function items(app, { room, thread }, message, rights) {
 
 const mayBeUnread = (state, { user, imported }) => user !== state.me?.user && !imported;
 
-const hasOwn = ({ reactions = [] }, emoji) => reactions.some((each) => each.emoji === emoji && each.mine);
+const hasOwn = (app, message, emoji) =>
+  withWaitingChanges(app.store.state, message).reactions?.some((each) => each.emoji === emoji && each.mine) ?? false;
 
 /** Lets the user choose any emoji. One that they have reacted with already is removed. */
 export function pickReaction(app, room, seq, anchor, then = () => {}) {
   openEmojiPicker(anchor, (emoji) => {
     const message = messageAt(app.store.state, room, seq);
-    if (message) void app.actions.react(room, seq, emoji, !hasOwn(message, emoji));
+    if (message) void app.actions.react(room, seq, emoji, !hasOwn(app, message, emoji));
     then();
   });
 }
@@ -112,7 +114,7 @@ function emojiRow(app, room, message, close) {
     icon('plus'),
   );
   const one = (emoji) => {
-    const mine = hasOwn(message, emoji);
+    const mine = hasOwn(app, message, emoji);
     const onclick = () => {
       close();
       rememberEmoji(emoji);
