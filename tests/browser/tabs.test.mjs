@@ -101,6 +101,80 @@ test('all tabs use one connection, and go on when the tab that has it is closed'
   assert.deepEqual(first.problems, []);
 });
 
+/** Makes every write to `sessionStorage` ('Storage') or to the database ('IDBObjectStore') fail. */
+const fillUp = (page, kind) =>
+  page.evaluate((name) => {
+    const { prototype } = globalThis[name];
+    const { setItem } = prototype;
+    prototype[name === 'Storage' ? 'setItem' : 'put'] = function (key, value) {
+      if (this === localStorage || value === '') return setItem.call(this, key, value);
+      throw new DOMException('full', 'QuotaExceededError');
+    };
+  }, kind);
+
+/** Calls `getAll` or `delete` for the copies of what tabs have not sent. */
+const onCopies = (page, method) =>
+  page.evaluate(async (name) => {
+    const done = (request) =>
+      new Promise((resolve) => request.addEventListener('success', () => resolve(request.result)));
+    const database = await done(indexedDB.open('madang'));
+    const values = database.transaction('values', 'readwrite').objectStore('values');
+    database.close();
+    return JSON.stringify(await done(values[name](IDBKeyRange.bound('unsent.', 'unsent/'))));
+  }, method);
+
+test('no unsent message is lost in silence', async (t) => {
+  const { first, open, line, room, haru } = await minjisTabs(t);
+  const [closed, full, reloaded] = [await open(), await open(), await open()];
+  const { page } = first;
+  const copied = (text) => until(`"${text}" has a copy`, async () => (await onCopies(page, 'getAll')).includes(text));
+  await line.cut();
+  for (const tab of [page, closed, full, reloaded]) await tab.locator('.connection-status').waitFor();
+
+  await t.test('an open tab takes over from a closed one, in the order of writing', async () => {
+    await say(page, 'first');
+    await say(closed, 'second');
+    await say(page, 'third');
+    await copied('second');
+    // Any open tab may take them, so the others are kept from it.
+    for (const tab of [full, reloaded])
+      await tab.evaluate(() => {
+        navigator.locks.query = () => Promise.reject(new DOMException('', 'SecurityError'));
+      });
+    await closed.close();
+    await page.locator('.bubble').getByText('second').waitFor();
+    assert.deepEqual(await first.bubbles(), ['first', 'second', 'third']);
+  });
+
+  await t.test('an evicted copy is written again', async () => {
+    await onCopies(page, 'delete');
+    await show(page, 'hidden');
+    await copied('third');
+    await show(page, 'visible');
+  });
+
+  await t.test('a full database is reported, closing asks first, and the loss is told', async () => {
+    await fillUp(full, 'IDBObjectStore');
+    await Promise.all([full.getByText('Keep this page open').waitFor(), say(full, 'lost')]);
+    const [question] = await Promise.all([full.waitForEvent('dialog'), full.close({ runBeforeUnload: true })]);
+    await question.accept();
+    await page.getByRole('dialog', { name: 'Unsent messages' }).waitFor();
+  });
+
+  await t.test('a tab whose own storage is full finds its message after a reload', async () => {
+    await fillUp(reloaded, 'Storage');
+    await say(reloaded, 'fourth');
+    await copied('fourth');
+    await page.close();
+    await reloaded.goto('about:blank');
+    await line.mend();
+    await reloaded.goto(`${line.url}/#${room}`);
+    for (const text of ['third', 'fourth']) await heard(reloaded, text);
+    const { events } = await haru.get(`rooms/${room}/messages`);
+    assert.deepEqual(events.flatMap(({ text }) => text ?? []).sort(), ['first', 'fourth', 'second', 'third']);
+  });
+});
+
 test('a log-out in one tab logs out the others', async (t) => {
   const { first, open, minji } = await minjisTabs(t);
   const other = await open();
@@ -192,8 +266,6 @@ test('where the user blocks site data, and so locks, each tab has a connection o
     const denied = await page.evaluate(() => navigator.locks.query().catch(({ name }) => name));
     assert.equal(denied, 'SecurityError');
     await logIn(page);
-    // Before the page is connected, the dialog would show an error in the place of the devices.
-    await page.locator('.no-rooms:not([hidden])').waitFor({ state: 'attached' });
     await page.locator('[data-do=account]').click();
     // The devices come over the connection.
     await page.locator('dialog [data-tab=security]').click();

@@ -14,6 +14,7 @@ const LANGUAGE = 'madang.language';
 const THEME = 'madang.theme';
 const NOTIFIES = 'madang.notifies.';
 const TAB = 'madang.tab';
+const SENDING = 'madang.sending.';
 const EMOJI = 'madang.emoji';
 const FOLDED_NOTICES = 'madang.foldedNotices';
 const TEAM = 'madang.team';
@@ -37,29 +38,26 @@ function openStorage(name) {
       return fallback;
     }
   };
+  const keys = () => [...memory.keys(), ...attempt((store) => Object.keys(store), [])];
   const forget = (key) => {
     memory.delete(key);
     attempt((store) => store.removeItem(key));
   };
   return {
     read: (key) => memory.get(key) ?? attempt((store) => store.getItem(key)),
+    /** Returns whether the browser has taken it. */
     write(key, value) {
       memory.delete(key);
-      if (
-        attempt((store) => {
-          store.setItem(key, value);
-          return true;
-        }, false)
-      )
-        return;
+      if (attempt((store) => store.setItem(key, value) ?? true)) return true;
       // The new value does not fit. The old one must not outlive it.
       forget(key);
       memory.set(key, value);
+      return false;
     },
     forget,
+    keys,
     forgetAllBut(kept) {
-      const keys = [...memory.keys(), ...attempt((store) => Object.keys(store), [])];
-      for (const key of keys) if (key.startsWith(PREFIX) && !kept.includes(key)) forget(key);
+      for (const key of keys()) if (key.startsWith(PREFIX) && !kept.includes(key)) forget(key);
     },
   };
 }
@@ -258,7 +256,13 @@ export const unsentStore = (user, what) => ({
 export const forgetUnsent = ({ but = null } = {}) =>
   tab.forgetAllBut(but === null ? [] : [TAB, ...Object.values(UNSENT).map((key) => key + but)]);
 
-/** The id of the page that was last in this tab (unsent-backup.js). */
+/** The pages that have unsent messages. It is apart from the database, so that a loss of that is noticed. */
+export const sendingTabs = {
+  read: () => browser.keys().flatMap((key) => (key.startsWith(SENDING) ? key.slice(SENDING.length) : [])),
+  write: (id, isSending) => (isSending ? browser.write(SENDING + id, 'true') : browser.forget(SENDING + id)),
+};
+
+/** The id of the page that was last in this tab, if the tab has all that it left unsent (unsent-backup.js). */
 export const tabId = { read: () => tab.read(TAB), write: (id) => tab.write(TAB, id) };
 
 /** Whether the page itself has begun the login at the provider that this tab is in. */

@@ -10,6 +10,9 @@ export function holdTab(id) {
   return navigator.locks !== undefined;
 }
 
+/** Resolves once that tab is closed. */
+export const untilClosed = (id) => navigator.locks.request(PREFIX + id, () => {});
+
 /** Runs `use(isOpen)` while no other tab or worker does. */
 export function withOpenTabs(use) {
   const locked = navigator.locks.request('madang.unsent', async () => {

@@ -1,13 +1,17 @@
 // A copy of what this tab has not sent, where other tabs and the worker find it. A phone may end a page at any time, and
-// then the next one that opens takes over what is left (state/restored.js).
+// then an open tab, or the next one that opens, takes over what is left.
 
-import { tabId } from './browser-storage.js';
-import { holdTab, withOpenTabs } from './open-tabs.js';
+import { sendingTabs, tabId } from './browser-storage.js';
+import { holdTab, untilClosed, withOpenTabs } from './open-tabs.js';
 import { newId } from './sdk.js';
-import { forget, readAll, UNSENT, write } from './shared-storage.js';
+import { forget, read, readAll, UNSENT, write } from './shared-storage.js';
 
 const SAVE_AFTER_MS = 300;
+/** A page that is only reloaded has taken back its own by then. */
+const RELOAD_MS = 2_000;
 
+/** A duplicated tab has the same drafts. */
+const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 const isSecret = ([, entries]) => entries.some(({ secret }) => secret);
 
 /** The worker, and pages of earlier releases, send what is in `outbox` as plain text. */
@@ -22,57 +26,80 @@ function withSecretApart({ outbox, ...rest }) {
 
 const withSecret = ({ outbox, secretOutbox = [], ...rest }) => ({ ...rest, outbox: [...outbox, ...secretOutbox] });
 
-export function createUnsentBackup() {
+/** `onLost()`: a closed tab had unsent messages, and there is no copy of them. */
+export function createUnsentBackup(store, onLost) {
   const id = newId();
   /** Whether this browser can tell which tabs are open. */
   const shares = holdTab(id);
+  /** After a reload the tab itself knows better than the copy of this page. */
+  const before = tabId.read();
+  const watched = new Set([id]);
   let timer = 0;
   let latest = null;
 
-  function save() {
+  /** Resolves with whether the copy is stored. */
+  async function save() {
     clearTimeout(timer);
+    if (!shares || latest === null) return false;
     const { outbox, drafts } = latest;
+    sendingTabs.write(id, outbox.length > 0);
     return outbox.length + drafts.length > 0 ? write(UNSENT + id, withSecretApart(latest)) : forget(UNSENT + id);
   }
 
+  function watch(tab) {
+    if (watched.has(tab)) return;
+    watched.add(tab);
+    void untilClosed(tab).then(() => watched.delete(tab) && setTimeout(takeOver, RELOAD_MS));
+  }
+
+  /** Takes the messages of this user's closed tabs. A page that `opens` also takes drafts, and deletes those of others. */
+  async function takeOver({ opens = false } = {}) {
+    if (!shares || latest === null) return;
+    // A tab that opens after the locks were read would seem closed.
+    const tabs = new Set([...sendingTabs.read(), ...(await readAll(UNSENT)).keys()]);
+    await withOpenTabs(async (isOpen) => {
+      for (const tab of tabs) {
+        if (isOpen(tab)) watch(tab);
+        else await takeFrom(tab, await read(UNSENT + tab), opens);
+      }
+    });
+  }
+
+  async function takeFrom(tab, copy, opens) {
+    const user = latest?.user;
+    if (user === undefined || (copy && copy.user !== user && !opens)) return;
+    const isKnown = opens && tab === before;
+    let drafts = [];
+    if (!isKnown && copy === null && sendingTabs.read().includes(tab)) onLost();
+    if (!isKnown && copy?.user === user) {
+      const own = store.state.drafts;
+      drafts = copy.drafts.filter(([key, draft]) => !opens || (own.has(key) && !isSame(own.get(key), draft)));
+      store.dispatch({ type: 'unsent_found', outbox: withSecret(copy).outbox, drafts: opens ? copy.drafts : [] });
+      // In a full storage theirs is the only copy.
+      if (!(await save()) || latest?.user !== user) return;
+    }
+    sendingTabs.write(tab, false);
+    await (drafts.length > 0 ? write(UNSENT + tab, { user, outbox: [], drafts }) : forget(UNSENT + tab));
+  }
+
+  if (shares) addEventListener('storage', () => sendingTabs.read().forEach(watch));
+
   return {
-    /** Typing changes the copy soon, everything else at once: nothing may come back that was sent. */
-    change(user, { outbox, drafts }) {
-      if (!shares) return;
-      const typed = latest?.outbox.length === outbox.length && latest.drafts.length <= drafts.length;
-      latest = { user, outbox, drafts };
+    save,
+    takeOver,
+    /** Typing changes the copy soon. A draft that has gone does so at once: nothing may come back that was sent. */
+    change(unsent, { isInTab }) {
+      const isTyped = latest === null || latest.drafts.length <= unsent.drafts.length;
+      latest = unsent;
+      tabId.write(isInTab ? id : '');
       clearTimeout(timer);
-      if (typed) timer = setTimeout(save, SAVE_AFTER_MS);
+      if (isTyped) timer = setTimeout(save, SAVE_AFTER_MS);
       else void save();
     },
-
-    /**
-     * Passes what closed tabs of this user left to `use({ outbox, drafts })`, and deletes it there. The drafts that `use`
-     * returns stay for a later page.
-     */
-    async takeOver(user, use) {
-      if (!shares) return;
-      // After a reload the tab itself knows better.
-      const before = tabId.read();
-      tabId.write(id);
-      await withOpenTabs(async (isOpen) => {
-        const left = [...(await readAll(UNSENT))].filter(([tab]) => !isOpen(tab));
-        const later = new Map();
-        for (const [tab, unsent] of left)
-          if (tab !== before && unsent.user === user) later.set(tab, use(withSecret(unsent)));
-        // What this tab kept may be another user's.
-        await (latest === null ? forget(UNSENT + id) : save());
-        for (const [tab] of left) {
-          const drafts = later.get(tab) ?? [];
-          await (drafts.length > 0 ? write(UNSENT + tab, { user, outbox: [], drafts }) : forget(UNSENT + tab));
-        }
-      });
-    },
-
     /** The session ends. */
     clear() {
-      clearTimeout(timer);
       latest = null;
+      for (const tab of sendingTabs.read()) sendingTabs.write(tab, false);
     },
   };
 }

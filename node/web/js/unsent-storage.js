@@ -16,27 +16,44 @@ const filesIn = ({ outbox, drafts }) =>
     ...[...drafts.values()].flatMap(({ files = [] }) => files.map(({ id }) => id)),
   ]);
 
-/** A duplicated tab has the same drafts. */
-const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
-
-/** `backup` has a copy for other tabs (unsent-backup.js). */
-export function createUnsentStorage(store, files = NO_FILES, backup = NO_BACKUP) {
+/** `backup` has a copy for other tabs (unsent-backup.js). `onRisk()`: messages wait that would end with this tab. */
+export function createUnsentStorage(store, files, backup, onRisk) {
   let user = null;
-  let { outbox, drafts } = store.state;
+  let seen = store.state;
+  const inTab = { outbox: true, drafts: true };
+  let isCopied = true;
+  let hasWarned = false;
 
-  store.subscribe((state) => {
-    if (user !== null && state.outbox !== outbox) unsentStore(user, 'outbox').write(waiting(state.outbox));
-    if (user !== null && state.drafts !== drafts) unsentStore(user, 'drafts').write([...state.drafts]);
-    if (user !== null && (state.outbox !== outbox || state.drafts !== drafts)) files.keepOnly(filesIn(state));
-    if (user !== null && (state.outbox !== outbox || state.drafts !== drafts))
-      backup.change(user, { outbox: waiting(state.outbox), drafts: [...state.drafts] });
-    ({ outbox, drafts } = state);
+  const isAtRisk = () =>
+    waiting(seen.outbox).some(([, entries]) => !isCopied || (!seen.keepsFiles && entries.some(({ file }) => file)));
+
+  async function copy() {
+    isCopied = Boolean(await backup.save());
+    const warns = isAtRisk() && seen.connection.state !== 'online';
+    if (warns && !hasWarned) onRisk();
+    hasWarned = warns;
+  }
+
+  store.subscribe((state, { type }) => {
+    const changed = ['outbox', 'drafts'].filter((what) => state[what] !== seen[what]);
+    seen = state;
+    if (user === null) return;
+    if (changed.length > 0) {
+      const unsent = { user, outbox: waiting(state.outbox), drafts: [...state.drafts] };
+      for (const what of changed) inTab[what] = unsentStore(user, what).write(unsent[what]) !== false;
+      files.keepOnly(filesIn(state));
+      backup.change(unsent, { isInTab: inTab.outbox && inTab.drafts });
+    }
+    // The browser may have evicted the copy, so each try to connect writes it again.
+    if (changed.includes('outbox') || type === 'connection_changed') void copy();
   });
 
   return {
-    /** Restores what this user left in the tab. */
+    isAtRisk,
+    copy,
+    /** Restores what this user left in the tab, and takes over from closed ones. */
     restore(newUser) {
-      if (user === newUser) return;
+      if (user === newUser) return void backup.takeOver();
       user = newUser;
       displacedUser.write(null);
       forgetUnsent({ but: newUser });
@@ -46,11 +63,7 @@ export function createUnsentStorage(store, files = NO_FILES, backup = NO_BACKUP)
         outbox: unsentStore(newUser, 'outbox').read(),
         drafts: unsentStore(newUser, 'drafts').read(),
       });
-      void backup.takeOver(newUser, (unsent) => {
-        const own = store.state.drafts;
-        store.dispatch({ type: 'unsent_found', ...unsent });
-        return unsent.drafts.filter(([key, draft]) => own.has(key) && !isSame(own.get(key), draft));
-      });
+      void backup.takeOver({ opens: true });
     },
     /** Deletes it for the next user of the browser, but for that of a displaced user. */
     clear() {
@@ -62,9 +75,3 @@ export function createUnsentStorage(store, files = NO_FILES, backup = NO_BACKUP)
     },
   };
 }
-
-function ignore() {}
-
-/** For tests of the texts alone. */
-const NO_BACKUP = { change: ignore, takeOver: ignore, clear: ignore };
-const NO_FILES = { open: ignore, keepOnly: ignore, clear: ignore };

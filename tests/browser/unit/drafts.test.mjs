@@ -70,13 +70,16 @@ class Storage {
 test('a tab stores drafts for one user until the session ends', () => {
   globalThis.sessionStorage = new Storage(Infinity);
   const store = createStore();
-  const unsent = createUnsentStorage(store);
+  const ignore = () => {};
+  const files = { open: ignore, keepOnly: ignore, clear: ignore };
+  const backup = { change: ignore, save: ignore, takeOver: ignore, clear: ignore };
+  const unsent = createUnsentStorage(store, files, backup);
   unsent.restore('minji');
   store.dispatch(write('half a'));
   unsent.restore('haru');
   assert.deepEqual([draftText(store.state, 'R'), Object.keys(sessionStorage)], ['', []]);
   store.dispatch(write('mine'));
-  createUnsentStorage(store).restore('haru');
+  createUnsentStorage(store, files, backup).restore('haru');
   assert.equal(draftText(store.state, 'R'), 'mine');
   unsent.clear();
   assert.deepEqual(Object.keys(sessionStorage), []);

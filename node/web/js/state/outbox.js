@@ -38,6 +38,12 @@ export const outbox = {
     outbox: new Map(outbox.map(([room, entries]) => [room, entries.map(unanswered)])),
   }),
 
+  /** Another tab was closed before it could send this. */
+  unsent_found(state, { outbox, drafts }) {
+    const next = outbox.reduce((all, [room, found]) => put(all, room, merged(get(all, room), found)), state);
+    return { ...next, drafts: new Map([...drafts, ...state.drafts]) };
+  },
+
   /**
    * `extra` holds the fields beside the text, such as `reply`. `file` describes a file whose bytes wait under the same
    * cid (unsent-files.js). A message says that it is `secret`, since it may be restored before its room.
@@ -99,6 +105,17 @@ export const outbox = {
     return drop(state, room, (entry) => cids.has(entry.cid));
   },
 };
+
+/** The messages of two tabs by their times. Each tab's keep their order, whatever the clock did. */
+function merged(own, found) {
+  const left = found.filter(({ cid }) => !own.some((entry) => entry.cid === cid)).map(unanswered);
+  const all = [];
+  for (const entry of own) {
+    while (left.length > 0 && left[0].at_ms <= entry.at_ms) all.push(left.shift());
+    all.push(entry);
+  }
+  return [...all, ...left];
+}
 
 /** Errors after which the server no longer has the file. */
 const FILE_GONE = new Set(['not_found', 'gone']);

@@ -2,7 +2,7 @@
 // other browsers the next page sends it. Messages for secret rooms always wait for a page, which can encrypt them.
 
 import { withOpenTabs } from '../open-tabs.js';
-import { forget, read, readAll, SESSION, UNSENT, write } from '../shared-storage.js';
+import { read, readAll, SESSION, UNSENT, write } from '../shared-storage.js';
 import { toSend, unanswered } from '../state/outbox.js';
 
 /** Pages that open wait until the worker is done (open-tabs.js). */
@@ -20,17 +20,13 @@ export async function sendOrphans() {
       // An open page sends its messages itself. It may be closed before.
       const outbox = isOpen(tab) || unsent.user !== session.user ? unsent.outbox : await send(unsent);
       waiting += outbox.flatMap(([, entries]) => entries.filter(({ status }) => status !== 'failed')).length;
-      if (outbox !== unsent.outbox) await store(tab, { ...unsent, outbox });
+      // An empty copy stays: a page takes a missing one for lost.
+      if (outbox !== unsent.outbox) await write(UNSENT + tab, { ...unsent, outbox });
     }
     return waiting;
   });
   if (left > 0) throw new Error(`${left} messages wait`);
 }
-
-const store = (tab, unsent) =>
-  unsent.outbox.length + unsent.drafts.length > 0 || unsent.secretOutbox
-    ? write(UNSENT + tab, unsent)
-    : forget(UNSENT + tab);
 
 /** Returns the outbox without what was sent. */
 async function sendAll({ outbox }, token, signal) {

@@ -6,6 +6,9 @@ export default {
 
   'action.back': 'Back to rooms',
   'action.cancel': 'Cancel',
+  'unsent.title': 'Unsent messages',
+  'unsent.lost': 'This browser lost messages that a closed tab was still sending. Check that your last ones arrived.',
+  'unsent.notKept': 'Keep this page open until your messages are sent. This browser can’t store them.',
   'action.waits': 'No connection. This is done as soon as it is back.',
   'action.close': 'Close',
   'action.create': 'Create',

@@ -6,6 +6,9 @@ export default {
 
   'action.back': '대화 목록으로',
   'action.cancel': '취소',
+  'unsent.title': '보내지 못한 메시지',
+  'unsent.lost': '닫힌 탭에서 보내던 메시지가 이 브라우저에서 사라졌어요. 마지막 메시지가 도착했는지 확인해 주세요.',
+  'unsent.notKept': '다 보낼 때까지 이 페이지를 닫지 마세요. 이 브라우저는 메시지를 보관하지 못해요.',
   'action.waits': '연결이 끊겼어요. 다시 연결되면 바로 처리할게요.',
   'action.close': '닫기',
   'action.create': '만들기',
