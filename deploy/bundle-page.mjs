@@ -10,6 +10,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { correctedMls, mlsLicences } from '../sdk/typescript/scripts/mls-plugin.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -18,6 +19,8 @@ const DIST = path.join(SOURCES, 'dist');
 const SDK = path.join(ROOT, 'sdk/typescript/src');
 /** Where sdk.js leaves its errors for sdk-secret.js. An import would split the page's first file in two. */
 const SHARED_ERRORS = "globalThis[Symbol.for('madang.errors')]";
+/** Where the page's first file leaves what it shares with the views of the chat. */
+const SHARED_CODE = "globalThis[Symbol.for('madang.page')]";
 const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
 export { READS } from './api.js';
 export { post, request } from './connection/http.js';
@@ -34,6 +37,7 @@ const PREACT_EXPORTS = `export { Fragment, h, render } from 'preact';
 export { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';`;
 /** Files in this folder have their content's hash in the name. The node and the worker rely on that. */
 const KEPT = 'page';
+const LANGUAGES = ['en', 'ko'];
 /** These keep their name, because others know it. */
 const COPIED = ['icon.svg', 'icon-192.png', 'icon-512.png', 'icon-maskable.png', 'manifest.webmanifest'];
 
@@ -51,6 +55,7 @@ const OPTIONS = {
 };
 
 const hashOf = (bytes) => createHash('sha256').update(bytes).digest('hex').slice(0, 10);
+const keptName = (name, bytes, ending) => `${KEPT}/${name}-${hashOf(bytes)}.${ending}`;
 const read = (name) => readFile(path.join(SOURCES, name));
 
 /** Both modules of the SDK must have the same `MadangError`. */
@@ -100,31 +105,77 @@ async function styles(name, html) {
   const stdin = { contents, resolveDir: SOURCES, loader: 'css' };
   const { outputFiles } = await build({ ...OPTIONS, stdin, outdir: 'dist' });
   const [{ contents: css }] = outputFiles;
-  return [`${KEPT}/${name}-${hashOf(css)}.css`, css];
+  return [keptName(name, css, 'css'), css];
 }
 
-/** A module with all that it imports. What it imports on demand stays in files of its own. */
-async function scripts(name, entry) {
-  const { outputFiles } = await build({
-    ...OPTIONS,
-    entryPoints: [{ in: entry, out: name }],
-    outdir: DIST,
-    format: 'esm',
-    splitting: true,
-    entryNames: `${KEPT}/[name]-[hash]`,
-    chunkNames: `${KEPT}/[name]-[hash]`,
-    define: { 'globalThis.MADANG_BUNDLED': 'true' },
-  });
-  const files = outputFiles.map((file) => [path.relative(DIST, file.path), file.contents]);
-  // The entry comes first.
-  return files.sort(([a], [b]) => Number(b.startsWith(`${KEPT}/${name}-`)) - Number(a.startsWith(`${KEPT}/${name}-`)));
+/** The files of a module with all that it imports. */
+async function scripts(entry, options = {}) {
+  const define = { 'globalThis.MADANG_BUNDLED': 'true' };
+  return (await build({ ...OPTIONS, entryPoints: [entry], outdir: DIST, format: 'esm', define, ...options }))
+    .outputFiles;
 }
+
+/** esbuild makes a chunk of what two modules share. With this import, that chunk is all of main.js. */
+const wholeMain = {
+  name: 'whole-main',
+  setup(plugin) {
+    plugin.onLoad({ filter: /\bjs.chat\.js$/ }, async () => ({
+      contents: `import './main.js';\n${await read('js/chat.js')}`,
+    }));
+  },
+};
 
 /**
- * The worker is a plain script. `first` are the files that the page starts with, `later` those it loads on demand. The
- * worker keeps them under the name `version`.
+ * Lets `chat` take from `main` without an import. start.js may have loaded `main` at another address after a failure, and
+ * an import would then fail too, or run it twice. The values are copied, so no module may export a variable that changes.
  */
-async function worker(first, later, version) {
+function linked(main, chat) {
+  const [exports, given] = /export\{([^}]+)\};\s*$/.exec(main);
+  const [imports, taken] = /^import\{([^}]+)\}from"[^"]+";/.exec(chat);
+  return [
+    `${SHARED_CODE}=()=>({${given.replace(/([\w$]+) as ([\w$]+)/g, '$2:$1')}});${main.slice(0, -exports.length)}`,
+    `const{${taken.replaceAll(' as ', ':')}}=${SHARED_CODE}();${chat.slice(imports.length)}`,
+  ];
+}
+
+/** A dictionary without the subjects that `code` never names, which are those of the other pages. */
+async function dictionaryFor(code, dictionary) {
+  const { default: texts } = await import(`data:text/javascript,${encodeURIComponent(dictionary)}`);
+  const subjects = new Set(code.match(/(?<=["'`])\w+(?=\.)/g));
+  const used = Object.entries(texts).filter(([key]) => subjects.has(key.split('.')[0]));
+  return `export default ${JSON.stringify(Object.fromEntries(used))}`;
+}
+
+/** The scripts of the chat page by name, each as `{ file, text }`: `main`, and what that loads on demand. */
+async function chatScripts() {
+  const options = { splitting: true, chunkNames: `${KEPT}/[name]-[hash]`, plugins: [wholeMain] };
+  const parts = {};
+  for (const { path: where, text } of await scripts('js/main.js', options)) {
+    const file = path.relative(DIST, where);
+    // The entry only imports its chunk.
+    if (!file.startsWith(KEPT)) continue;
+    const name = path
+      .basename(file)
+      .replace(/-\w+\.js$/, '')
+      .replace('chunk', 'main');
+    if (name in parts || (name !== 'chat' && text.startsWith('import')))
+      throw new Error(`${file}: of the modules that are loaded on demand, only js/chat.js may share code with others`);
+    // js/on-demand.js sets the query.
+    parts[name] = { file, text: text.replace(/\bimport\(("[^"]+")\)/g, 'import($1+globalThis.MADANG_AGAIN)') };
+  }
+  const { main, chat } = parts;
+  [main.text, chat.text] = linked(main.text, chat.text);
+  for (const tag of LANGUAGES) parts[tag].text = await dictionaryFor(main.text + chat.text, parts[tag].text);
+  for (const name of [...LANGUAGES, 'chat', 'main']) {
+    const file = keptName(name, parts[name].text, 'js');
+    main.text = main.text.replaceAll(path.basename(parts[name].file), path.basename(file));
+    parts[name].file = file;
+  }
+  return parts;
+}
+
+/** The worker is a plain script. It keeps the files under the name `version` (js/worker/page-files.js). */
+async function worker({ first, dictionaries, later }, version) {
   const { outputFiles } = await build({
     ...OPTIONS,
     entryPoints: ['sw.js'],
@@ -132,6 +183,7 @@ async function worker(first, later, version) {
     format: 'iife',
     define: {
       'globalThis.MADANG_FILES': JSON.stringify(first),
+      'globalThis.MADANG_DICTIONARIES': JSON.stringify(dictionaries),
       'globalThis.MADANG_LATER_FILES': JSON.stringify(later),
       'globalThis.MADANG_VERSION': JSON.stringify(version),
     },
@@ -139,40 +191,66 @@ async function worker(first, later, version) {
   return outputFiles[0].contents;
 }
 
-/** Names the bundled files in place of the sources. */
-function bundledHtml(html, icon, css, [js]) {
+/** Names the bundled files in place of the sources. `modules` are those that start.js loads. */
+function bundledHtml(html, icon, css, modules) {
   const [first, ...others] = html.split(/ *<link rel="stylesheet" href="[^"]+">\n/);
-  return `${first.replace('href="icon.svg"', `href="${icon}"`)}  <link rel="stylesheet" href="${css}">\n  <link rel="modulepreload" href="${js}">\n${others.join('')}`.replace(
-    /data-page="[^"]+"/,
-    `data-page="${js}"`,
-  );
+  const links = `  <link rel="stylesheet" href="${css}">\n  <link rel="modulepreload" href="${modules.page}">\n`;
+  const data = Object.entries(modules).map(([name, file]) => `data-${name}="${file}"`);
+  return [first, links, ...others]
+    .join('')
+    .replaceAll('"icon.svg"', `"${icon}"`)
+    .replace(/data-page="[^"]+"/, data.join(' '));
 }
 
-async function bundle() {
+/**
+ * The bytes in Brotli, for which the node has no encoder. What was written `before` stays if it has the same content:
+ * compressing is slow, and each version of Node.js does it differently.
+ */
+function compressed(bytes, before) {
+  try {
+    if (brotliDecompressSync(before).equals(bytes)) return before;
+  } catch {
+    // It is missing or damaged.
+  }
+  return brotliCompressSync(bytes);
+}
+
+async function bundle(found) {
   const files = new Map();
   for (const name of COPIED) files.set(name, await read(name));
   // It imports what the page names, so there is nothing to bundle.
   const start = await build({ ...OPTIONS, bundle: false, entryPoints: ['start.js'], outdir: DIST });
   files.set('start.js', start.outputFiles[0].contents);
-  const icon = `${KEPT}/icon-${hashOf(files.get('icon.svg'))}.svg`;
+  const icon = keptName('icon', files.get('icon.svg'), 'svg');
   files.set(icon, files.get('icon.svg'));
-  let kept = [];
-  for (const [name, page, entry] of [
-    ['cluster', 'cluster.html', 'js/cluster/main.js'],
-    ['staff', 'staff.html', 'js/staff/main.js'],
-    ['main', 'index.html', 'js/main.js'],
-  ]) {
+  const addPage = async (name, page, modules) => {
     const html = (await read(page)).toString();
-    const [css, modules] = await Promise.all([styles(name, html), scripts(name, entry)]);
-    for (const [file, bytes] of [css, ...modules]) files.set(file, bytes);
-    files.set(page, Buffer.from(bundledHtml(html, icon, css[0], modules[0])));
-    const [main, ...later] = modules.map(([file]) => file);
-    kept = [[css[0], main, 'start.js'], later];
+    const [css, bytes] = await styles(name, html);
+    files.set(css, bytes).set(page, bundledHtml(html, icon, css, modules));
+    return css;
+  };
+  for (const name of ['cluster', 'staff']) {
+    const [{ text }] = await scripts(`js/${name}/main.js`);
+    const page = keptName(name, text, 'js');
+    files.set(page, text);
+    await addPage(name, `${name}.html`, { page });
   }
+  const parts = await chatScripts();
+  for (const { file, text } of Object.values(parts)) files.set(file, text);
+  const modules = { page: parts.main.file };
+  for (const name of ['chat', ...LANGUAGES]) modules[name] = parts[name].file;
+  const kept = {
+    first: [await addPage('main', 'index.html', modules), icon, 'start.js', modules.page, modules.chat],
+    dictionaries: LANGUAGES.map((tag) => modules[tag]),
+    later: Object.values(parts).flatMap(({ file }) => (Object.values(modules).includes(file) ? [] : file)),
+  };
   // The worker names the other files by their content.
-  const unnamed = [files.get('index.html'), files.get('start.js'), await worker(...kept, '')];
-  files.set('sw.js', await worker(...kept, hashOf(Buffer.concat(unnamed))));
-  return new Map([...files].map(([name, bytes]) => [name, Buffer.from(bytes)]));
+  const unnamed = [Buffer.from(files.get('index.html')), files.get('start.js'), await worker(kept, '')];
+  files.set('sw.js', await worker(kept, hashOf(Buffer.concat(unnamed))));
+  for (const [name, bytes] of files) files.set(name, Buffer.from(bytes));
+  for (const name of [...Object.values(kept).flat(), 'sw.js'])
+    files.set(`${name}.br`, compressed(files.get(name), found.get(`${name}.br`)));
+  return files;
 }
 
 /** The files in the folder, or none if it does not exist. */
@@ -195,9 +273,9 @@ for (const [name, bytes] of [
     process.exit(1);
   }
 }
-const wanted = await bundle();
+const found = await written();
+const wanted = await bundle(found);
 if (isCheck) {
-  const found = await written();
   const same = found.size === wanted.size && [...wanted].every(([name, bytes]) => found.get(name)?.equals(bytes));
   if (!same) {
     console.error('node/web/dist is older than its sources in node/web: run `make page` and commit it');

@@ -29,8 +29,16 @@
 {
   const TRIES_MAX = 6;
   const WAIT_MS = 250;
-  const { page } = document.currentScript.dataset;
+  const { page, chat, ...dictionaries } = document.currentScript.dataset;
   const later = (tries, action) => setTimeout(() => action(tries + 1), WAIT_MS * 2 ** tries);
+
+  const stored = (name) => {
+    try {
+      return localStorage.getItem(`madang.${name}`);
+    } catch {
+      return null;
+    }
+  };
 
   const loadScript = async (tries) => {
     try {
@@ -51,6 +59,12 @@
     };
     again(1);
   };
+
+  // The page's script imports these, but only once it has arrived. js/i18n/index.js chooses the language.
+  const tags = [stored('language'), ...navigator.languages];
+  const dictionary = tags.map((tag) => dictionaries[tag?.slice(0, 2)]).find(Boolean) ?? dictionaries.en;
+  for (const href of [dictionary, stored('token') && chat].filter(Boolean))
+    document.head.append(Object.assign(document.createElement('link'), { rel: 'modulepreload', href }));
 
   document.addEventListener('DOMContentLoaded', () => loadScript(0));
   // Scripts wait for the styles, so a link without any has failed.

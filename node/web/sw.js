@@ -7,7 +7,8 @@ import { sendOrphans } from './js/worker/send-orphans.js';
 
 /** What a page may ask for, by the `type` of its message. */
 const REQUESTS = {
-  connected: ({ nodes }) => Promise.all([renewPolicy(nodes), storeRest()]),
+  connected: ({ nodes }) => renewPolicy(nodes),
+  store_rest: storeRest,
   /** The page's policy has kept it from one of these. */
   blocked: async ({ nodes }, [port]) => port.postMessage(await renewPolicy(nodes)),
   /** A newer version waits. It takes over when nobody looks at a page of the older one. */

@@ -1,6 +1,7 @@
-// The page as an installed app: few requests, opens without a connection, changes to a new version as a whole.
+// The page as an installed app: few bytes, opens without a connection, changes to a new version as a whole.
 
 import assert from 'node:assert/strict';
+import { gzipSync } from 'node:zlib';
 import { after, before, test } from './harness.mjs';
 import { lineTo } from './line.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
@@ -16,6 +17,9 @@ const OTHER = `Kitchen ${run}`;
 /** A name for this machine that browsers do not take for a secure one. */
 const PLAIN = 'madang.test';
 const FLAGS = [`--host-resolver-rules=MAP ${PLAIN} 127.0.0.1`];
+const LOGIN_FORM_BYTES = 125_000;
+/** Until the first messages, with the worker and the keys for secret rooms. */
+const FIRST_VISIT_BYTES = 240_000;
 let browser;
 let host;
 let haru;
@@ -80,25 +84,77 @@ const stored = (person) =>
     return values;
   });
 
+function gate() {
+  let open;
+  const opened = new Promise((resolve) => {
+    open = resolve;
+  });
+  return { open, opened };
+}
+
 let minji;
 
-test('a first visit takes at most 8 requests, a reload 2', async () => {
-  minji = await personAt(browser, line.url);
+/** The bodies of the answers so far must fit a budget. Who raises one makes every first visit slower. */
+function assertBytes(budget, isCounted = () => true) {
+  const counted = line.bytes.filter(([path]) => isCounted(path));
+  const sum = counted.reduce((sum, [, bytes]) => sum + bytes, 0);
+  assert.ok(sum <= budget, `${sum} bytes, not ${budget}: ${counted.join(' ')}`);
+}
+
+test('a first visit stays within its budget of bytes, and a reload takes 2 requests', async () => {
+  const [script, views] = [gate(), gate()];
+  const html = await (await fetch(line.url)).text();
+  line.bytes.length = 0;
+  line.waits.set(`/${/data-page="(.+?)"/.exec(html)[1]}`, script.opened);
+  line.waits.set(`/${/data-chat="(.+?)"/.exec(html)?.[1]}`, views.opened);
+  minji = await personAt(browser, 'about:blank');
+  await minji.page.goto(line.url, { waitUntil: 'commit' });
+  const logo = minji.page.locator('.splash');
+  await logo.waitFor().finally(script.open);
   await minji.page.locator('input[name=user]').waitFor();
-  await until('the worker keeps the page', async () => (await worker(minji)) === 'activated');
-  assert.ok(line.requests.length <= 8, line.requests.join(' '));
-  await minji.logIn(id('minji'));
+  assert.equal(await logo.isVisible(), false);
+  assertBytes(LOGIN_FORM_BYTES, (path) => path !== '/sw.js');
+  // The login is faster than the views of the chat.
+  await Promise.all([minji.logIn(id('minji')), logo.waitFor().finally(views.open)]);
   await minji.openRoom(ROOM);
   await minji.hears('soup is ready');
-  // After the log-in the worker also stores what the page loads on demand.
-  for (const file of ['/page/emoji-data', '/page/highlighter', '/page/sdk-secret'])
-    await until(`it has ${file}`, async () => (await cached(minji)).some((path) => path.startsWith(file)));
   await untilDevice(minji);
+  await until('the worker keeps the page', async () => (await worker(minji)) === 'activated');
+  assertBytes(FIRST_VISIT_BYTES);
+  assert.doesNotMatch(line.requests.join(' '), /page.(ko|emoji-data|highlighter)-/);
+  // The worker has only English so far, which is better than no page.
+  await line.cut();
+  await minji.page.evaluate(() => localStorage.setItem('madang.language', 'ko'));
+  await minji.page.reload();
+  await minji.hears('soup is ready');
+  await minji.page.evaluate(() => localStorage.removeItem('madang.language'));
+  minji.problems.splice(0, Infinity, ...minji.problems.filter((problem) => !problem.includes('ERR_FAILED')));
+  await line.mend();
+  await minji.page.reload();
+  for (const file of ['/page/ko', '/page/emoji-data', '/page/highlighter', '/page/sdk-secret'])
+    await until(`it has ${file}`, async () => (await cached(minji)).some((path) => path.startsWith(file)));
   line.requests.length = 0;
   await minji.page.reload();
   await minji.hears('soup is ready');
   await until('it is connected', () => line.requests.includes('/v1/ws'));
   assert.ok(line.requests.length <= 2, line.requests.join(' '));
+});
+
+test('a file is the same in each encoding, and gzip is as small as it can be', async () => {
+  const address = `${line.url}/${await version(minji)}`;
+  const plain = await (await fetch(address, { headers: { 'accept-encoding': 'identity' } })).text();
+  for (const [accepted, sent] of [
+    ['gzip, deflate, br, zstd', 'br'],
+    ['zstd', null],
+    ['br;q=0, gzip', 'gzip'],
+    ['gzip, deflate', 'gzip'],
+  ]) {
+    const answer = await fetch(address, { headers: { 'accept-encoding': accepted } });
+    assert.equal(answer.headers.get('content-encoding'), sent, accepted);
+    assert.match(answer.headers.get('vary'), /accept-encoding/);
+    assert.ok((await answer.text()) === plain, accepted);
+    if (sent) assert.ok(answer.headers.get('content-length') < 1.03 * gzipSync(plain, { level: 9 }).length, accepted);
+  }
 });
 
 test('it opens without a connection, says so, and sends later what is written', async () => {
@@ -188,9 +244,9 @@ test('the kept page gets a new policy when there is a new node', async () => {
 });
 
 test('a first visit in the middle of an upgrade asks until a node has the files', async () => {
-  const main = `/${await version(minji)}`;
+  const scripts = await minji.page.evaluate(() => Object.values(document.querySelector('script').dataset));
   const styles = await minji.page.locator('link[rel=stylesheet]').getAttribute('href');
-  const missing = new Map([main, `/${styles}`].map((path) => [path, 2]));
+  const missing = new Map([...scripts, styles].map((file) => [`/${file}`, 2]));
   for (const path of missing.keys())
     line.answers.set(path, (answer) => {
       missing.set(path, missing.get(path) - 1);
@@ -201,6 +257,8 @@ test('a first visit in the middle of an upgrade asks until a node has the files'
   await until('it has its styles', () =>
     visitor.page.locator('.auth-card').evaluate((el) => getComputedStyle(el).borderRadius !== '0px'),
   );
+  await visitor.logIn(id('minji'));
+  await visitor.openRoom(ROOM);
   line.answers.clear();
   await visitor.context.close();
 });
@@ -223,6 +281,21 @@ test('without https the page works and says what is missing', async () => {
     plain.problems.filter((problem) => !problem.includes('Cross-Origin-Opener-Policy')),
     [],
   );
+  // No worker keeps the other language. After an upgrade it is gone, so the page changes to the new release.
+  await upgrade(true);
+  line.answers.delete('/sw.js');
+  const english = await plain.page.locator('script').getAttribute('data-en');
+  let isReloaded = false;
+  plain.page.on('request', (request) => {
+    isReloaded ||= request.isNavigationRequest();
+  });
+  line.answers.set(`/${english}`, (answer) => (isReloaded ? answer : { ...answer, status: 404, headers: {} }));
+  await plain.closeDialogs();
+  await plain.openAccount('settings');
+  await plain.applyLanguage('en');
+  await plain.page.locator('[aria-label="Rooms"]').waitFor();
+  assert.match(await version(plain), /-next/);
+  line.answers.clear();
   await plain.context.close();
 });
 

@@ -6,9 +6,10 @@ import { connect } from 'node:net';
 import { freePorts } from './ports.mjs';
 
 /**
- * Returns `{ url, requests, answers, rename, cut(), mend() }`. `requests` are the paths that were asked for. `answers`
- * maps a path to a function that gets the node's answer `{ status, headers, body }` and returns another. `rename(path)`
- * returns the path to ask the node for.
+ * Returns `{ url, requests, bytes, answers, waits, rename, cut(), mend() }`. `requests` are the paths that were asked for, and
+ * `bytes` has `[path, length of the body]` for each answer. `answers` maps a path to a function that gets the node's
+ * answer `{ status, headers, body }` and returns another. `rename(path)` returns the path to ask the node for.
+ * `waits` maps a path to a promise for which its answer waits.
  */
 export async function lineTo(url) {
   const { hostname: host, port } = new URL(url);
@@ -28,11 +29,13 @@ export async function lineTo(url) {
       async (answer) => {
         const parts = [];
         for await (const part of answer) parts.push(part);
+        await line.waits.get(request.url);
         const { status, headers, body } = change({
           status: answer.statusCode,
           headers: answer.headers,
           body: Buffer.concat(parts),
         });
+        line.bytes.push([request.url, body.length]);
         const { 'transfer-encoding': _, ...kept } = headers;
         response.writeHead(status, { ...kept, ...(status !== 304 && { 'content-length': body.length }) });
         response.end(request.method === 'HEAD' ? undefined : body);
@@ -71,7 +74,9 @@ export async function lineTo(url) {
   const line = {
     url: `http://127.0.0.1:${own}`,
     requests,
+    bytes: [],
     answers,
+    waits: new Map(),
     rename: (path) => path,
     cut,
     mend: listen,

@@ -1,6 +1,7 @@
 // The emoji of the picker: reads the data file, searches in English and Korean, and applies skin tones.
 
 import { typedKeys } from './name-match.js';
+import { onDemand } from './on-demand.js';
 
 /** The groups in the order of the data file, with an emoji that stands for each. */
 export const GROUPS = [
@@ -17,24 +18,16 @@ export const GROUPS = [
 /** No tone, then from light to dark. */
 export const TONES = ['', '\u{1F3FB}', '\u{1F3FC}', '\u{1F3FD}', '\u{1F3FE}', '\u{1F3FF}'];
 
-let loaded = null;
-
 /** Loads the data once. Resolves with `{ groups, search }`. */
-export function loadEmoji() {
-  loaded ??= import('./emoji-data.js').then(({ default: text }) => {
-    const groups = readEmoji(text);
-    let find = null;
-    const search = (words) => {
-      find ??= emojiSearch(groups);
-      return find(words);
-    };
-    return { groups, search };
-  });
-  loaded.catch(() => {
-    loaded = null;
-  });
-  return loaded;
-}
+export const loadEmoji = /* @__PURE__ */ onDemand(async () => {
+  const groups = readEmoji((await import('./emoji-data.js')).default);
+  let find = null;
+  const search = (words) => {
+    find ??= emojiSearch(groups);
+    return find(words);
+  };
+  return { groups, search };
+});
 
 /** Returns the groups as lists of `{ emoji, tones, en, ko, words }`. `tones` is true if a skin tone can be applied. */
 export const readEmoji = (text) => text.split('\n').map((group) => group.split(';').map(readEntry));

@@ -2,19 +2,12 @@
 
 import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
-import {
-  displacedUser,
-  emojiMemory,
-  foldedNotices,
-  knownUrls,
-  language,
-  token,
-  webPreviewsShown,
-} from './browser-storage.js';
+import { displacedUser, emojiMemory, foldedNotices, knownUrls, token, webPreviewsShown } from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
-import { applyLanguage, chooseLanguage, errorText, t } from './i18n/index.js';
+import { chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
 import { createNotificationTarget } from './notification-target.js';
+import { loadOrUpgrade, onDemand } from './on-demand.js';
 import { createPageWorker } from './page-worker.js';
 import { createRouter } from './routing/router.js';
 import { showMessage } from './routing/show-message.js';
@@ -59,8 +52,11 @@ import { isPageCovered } from './views/shared/panel.js';
 import { keepPressedButtons } from './views/shared/pressed-buttons.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
-import { shellView } from './views/shell.js';
 import { finishFirstRun } from './views/staff/first-run.js';
+
+const loadChat = onDemand(() => import('./chat.js'));
+/** Null until the first session starts. */
+let chat = token.read() === null ? null : await loadOrUpgrade(loadChat);
 
 const store = createStore();
 keepPressedButtons(store);
@@ -142,12 +138,12 @@ const app = {
   endSession,
   /** The code of the invitation to sign up that opened the page. */
   invitation: null,
-  setLanguage,
+  setLanguage: (tag) => chooseLanguage(tag).then(mount, () => toast(t('error.offline'))),
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
   showNewest,
 };
 
-const target = createNotificationTarget(app);
+const target = createNotificationTarget(app, () => chat.accountDialog(app, 'security'));
 const gate = createGate(app, { mount, hasSession: () => ownToken !== null });
 const notes = createNotes(app, target.follow);
 const focus = createFocus(store, call, { isInSight: () => sees('thread') });
@@ -195,10 +191,11 @@ function urlOf(path) {
 
 /** Starts a session after a login, a sign-up, or with the stored token. The room of the link `code` is entered. */
 function startSession(value, code = null) {
+  token.write(value);
+  if (chat === null) return void startFirstSession(value, code);
   acceptedCode = code;
   joinCode = code ?? joinCode;
   ownToken = value;
-  token.write(value);
   app.sync.disconnected();
   app.sync.readMarks.stop();
   Object.assign(app, sessionServices());
@@ -206,6 +203,15 @@ function startSession(value, code = null) {
   connect();
   mount();
   void showLastState(value);
+}
+
+/** The logo shows until the views are there. */
+async function startFirstSession(value, code) {
+  view?.el.remove();
+  chat = await loadOrUpgrade(loadChat).catch(() => null);
+  if (chat !== null) return startSession(value, code);
+  mount();
+  toast(t('error.offline'));
 }
 
 /** Tabs share a connection where they know whose it is. The answer to a refusal comes as a state. */
@@ -327,15 +333,9 @@ function showNewest(room) {
   if (store.state.timelines.get(room)?.through === 0) app.sync.openRoom(room);
 }
 
-function setLanguage(tag) {
-  language.write(tag);
-  applyLanguage(tag);
-  mount();
-}
-
 function mount() {
   view?.destroy?.();
-  view = gate.view() ?? (ownToken === null ? authView : shellView)(app);
+  view = gate.view() ?? (ownToken === null ? authView : chat.shellView)(app);
   document.body.querySelector('#app').replaceChildren(view.el);
   view.update?.(store.state);
 }
@@ -388,10 +388,9 @@ document.addEventListener('visibilitychange', () => {
   if (!document.hidden) return;
   store.dispatch({ type: 'page_hidden' });
   lastState.save();
-  worker.changeVersion();
+  worker.hidden();
 });
 
-chooseLanguage();
 const storedToken = token.read();
 if (storedToken === null) {
   // The browser may restore a closed tab whose user has logged out elsewhere since.
@@ -401,6 +400,7 @@ if (storedToken === null) {
   eraseSecretDevice();
   void loadTeam();
   mount();
+  loadChat().catch(() => {});
 } else startSession(storedToken);
 if (storedToken !== null && handBackProof()) toast(t('proof.goBack'));
 router.start();

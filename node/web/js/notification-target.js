@@ -2,13 +2,15 @@
 // Leads to what a notification is about: a message, a room, the inbox or the devices.
 
 import { forget, read, TARGET } from './shared-storage.js';
-import { accountDialog } from './views/accounts/account.js';
 
 /** A phone may open the page at its start instead. After this time the user meant to do that. */
 const FRESH_MS = 60_000;
 
-/** @param {import('./types.js').App} app */
-export function createNotificationTarget(app) {
+/**
+ * @param {import('./types.js').App} app
+ * @param {() => void} openDevices
+ */
+export function createNotificationTarget(app, openDevices) {
   /** @param {string} fragment An address such as `#<room>/<seq>`. */
   function follow(fragment) {
     void forget(TARGET);
@@ -27,7 +29,7 @@ export function createNotificationTarget(app) {
   let wantsDevices = false;
   function showDevices() {
     wantsDevices = app.store.state.me === null;
-    if (!wantsDevices) accountDialog(app, 'security');
+    if (!wantsDevices) openDevices();
   }
   app.store.subscribe(({ me }) => wantsDevices && me !== null && showDevices());
 

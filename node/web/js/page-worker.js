@@ -19,6 +19,7 @@ export function createPageWorker({ client, mayReload, onMessage }) {
   let started = Promise.resolve();
   /** The first worker finds a page of its own version. With each later one this page is outdated until its reload. */
   let hasWorker = container !== null && container.controller !== null;
+  const isFirstVisit = !hasWorker;
   let outdated = false;
   let connects = 0;
 
@@ -58,9 +59,18 @@ export function createPageWorker({ client, mayReload, onMessage }) {
     else registration?.waiting?.postMessage({ type: 'take_over' });
   }
 
+  /** A first visit has the line to itself: what it has not used is stored when it is hidden, or connects again. */
+  const storeRest = () => container?.controller?.postMessage({ type: 'store_rest' });
+
+  function hidden() {
+    if (connects > 0) storeRest();
+    changeVersion();
+  }
+
   /** The page is connected. `nodes` are the addresses to which it may go on. */
   function connected(nodes) {
     registration?.active?.postMessage({ type: 'connected', nodes });
+    if (!isFirstVisit || connects > 0) storeRest();
     // The browser looked for a new version when it opened the page.
     if (connects++ === 0) return;
     setTimeout(
@@ -95,7 +105,7 @@ export function createPageWorker({ client, mayReload, onMessage }) {
 
   return {
     start,
-    changeVersion,
+    hidden,
     connected,
     sendLater,
     /** Waits while the worker is being registered. */

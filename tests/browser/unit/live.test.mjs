@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { applyLanguage } from '../../../node/web/js/i18n/index.js';
 import { readThrough } from '../../../node/web/js/state/messages.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { linkIn } from '../../../node/web/js/state/web-previews.js';
@@ -156,8 +155,6 @@ test('a message that ended after the marker is new, and reading it passes no uns
     [1, 2, 4].map((seq) => readThrough(events, seq)),
     [1, 3, 4],
   );
-  globalThis.document ??= { documentElement: {} };
-  applyLanguage('en');
   const rows = rowsOf(store.state, { room, events, waiting: [], divider: 2 });
   assert.deepEqual(rows.map(({ key }) => key).slice(1), ['divider', '1', '2', '4']);
 });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { applyLanguage } from '../../../node/web/js/i18n/index.js';
+import { chooseLanguage } from '../../../node/web/js/i18n/index.js';
 import { commandChoices, typedCommand } from '../../../node/web/js/state/commands.js';
 import { outbox } from '../../../node/web/js/state/outbox.js';
 import { knownPeople } from '../../../node/web/js/state/people.js';
@@ -79,30 +79,35 @@ test('commands are found while they are typed, and Enter sends one that is whole
 });
 
 test('the system has a name in each language, or that of the product, and is not among the people', async (t) => {
-  t.after(() => applyLanguage('en'));
+  t.after(() => chooseLanguage('en'));
   const store = {
     state: EMPTY,
     dispatch(input) {
       store.state = reduce(store.state, input);
     },
   };
-  const call = t.mock.fn(async () => ({ user: '_server', display_name: 'Shop' }));
+  let respond;
+  const response = new Promise((resolve) => {
+    respond = resolve;
+  });
+  const call = t.mock.fn(() => response);
   const request = createNameLoader(store, call);
-  const shown = (language) => {
-    applyLanguage(language);
+  const shown = async (language) => {
+    await chooseLanguage(language);
     request('_server');
     return [
       store.state.names.get('_server'),
       eventText({ kind: 'kicked', user: '_server', target: 'haru' }, store.state),
     ];
   };
-  assert.deepEqual(shown('en'), ['System', 'System removed haru']);
-  assert.deepEqual(shown('ko'), ['시스템', '시스템이 haru님을 내보냈어요']);
+  assert.deepEqual(await shown('en'), ['System', 'System removed haru']);
+  assert.deepEqual(await shown('ko'), ['시스템', '시스템이 haru님을 내보냈어요']);
+  respond({ user: '_server', display_name: 'Shop' });
   await settled();
-  assert.deepEqual(shown('en'), ['Shop', 'Shop removed haru']);
+  assert.deepEqual(await shown('en'), ['Shop', 'Shop removed haru']);
   assert.deepEqual([knownPeople(store.state), call.mock.callCount()], [[], 1]);
   store.dispatch({ type: 'names_loaded', profiles: [{ user: '_server', display_name: 'Server' }] });
-  assert.equal(shown('en')[0], 'System');
+  assert.equal((await shown('en'))[0], 'System');
 });
 
 test("what a server sends in the user's name does not pass for an unsent message with its cid", () => {

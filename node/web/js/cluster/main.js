@@ -1,7 +1,6 @@
 // The cluster page. Any node serves it to operators, even without a quorum.
 
-import { language } from '../browser-storage.js';
-import { applyLanguage, chooseLanguage, t } from '../i18n/index.js';
+import { chooseLanguage, t } from '../i18n/index.js';
 import { present, presentRooms } from './model.js';
 import { startPolling } from './poll.js';
 import { clusterView } from './view.js';
@@ -16,11 +15,7 @@ function mount() {
   if (last !== null) view.update(last);
 }
 
-function setLanguage(tag) {
-  language.write(tag);
-  applyLanguage(tag);
-  mount();
-}
+const setLanguage = (tag) => chooseLanguage(tag).then(mount);
 
 function heard(outcome) {
   const known = last?.shown ?? null;
@@ -32,6 +27,5 @@ function heard(outcome) {
 
 const shownOf = ({ report, rooms }) => ({ ...present(report), busy: rooms && presentRooms(rooms) });
 
-chooseLanguage();
 mount();
 const polling = startPolling(heard);

@@ -1,27 +1,38 @@
 // Texts, dates and times in the language of the user.
 
 import { language } from '../browser-storage.js';
-import en from './en.js';
-import ko from './ko.js';
+import { loadOrUpgrade, onDemand } from '../on-demand.js';
 
-const DICTIONARIES = { en, ko };
+const DICTIONARIES = { en: onDemand(() => import('./en.js')), ko: onDemand(() => import('./ko.js')) };
 export const LANGUAGES = [
   ['ko', '한국어'],
   ['en', 'English'],
 ];
 
 let current = 'en';
+let texts = {};
 let formats = {};
 
-/** Takes the language that the user chose, or else the first one of the browser's languages that has a dictionary. */
-export function chooseLanguage() {
-  const wanted = [language.read(), ...(navigator.languages ?? [navigator.language])];
-  applyLanguage(wanted.map((tag) => tag?.slice(0, 2)).find((tag) => tag in DICTIONARIES) ?? 'en');
+// The language that the user chose, or else the first one of the browser's languages that has a dictionary.
+const wanted = [language.read(), ...(globalThis.window?.navigator?.languages ?? [])];
+const first = wanted.map((tag) => tag?.slice(0, 2)).find((tag) => tag in DICTIONARIES) ?? 'en';
+const load = async (tag) => [tag, await DICTIONARIES[tag]()];
+// After a first visit the worker may have only another language.
+const loadAny = () => load(first).catch(() => Promise.any(Object.keys(DICTIONARIES).map(load)));
+applyLanguage(...(await loadOrUpgrade(loadAny)));
+
+/** Remembers the user's choice, and resolves when `t` follows it. */
+export async function chooseLanguage(tag) {
+  language.write(tag);
+  const dictionary = await loadOrUpgrade(DICTIONARIES[tag]);
+  // The user may have chosen again meanwhile.
+  if (language.read() === tag) applyLanguage(tag, dictionary);
 }
 
-export function applyLanguage(tag) {
+function applyLanguage(tag, dictionary) {
   current = tag;
-  document.documentElement.lang = tag;
+  texts = dictionary.default;
+  if (globalThis.document?.documentElement) document.documentElement.lang = tag;
   const format = (options) => new Intl.DateTimeFormat(tag, options);
   formats = {
     time: format({ hour: 'numeric', minute: '2-digit' }),
@@ -46,26 +57,26 @@ export const currentLanguage = () => current;
  * @returns {string}
  */
 export function t(key, values = {}) {
-  const text = DICTIONARIES[current][key] ?? en[key];
+  const text = texts[key];
   if (text === undefined) {
     console.error(`no text for ${key}`);
     return key;
   }
   const plural = typeof text === 'string' ? text : values.n === 1 ? text.one : text.other;
   // The system is no person, so it gets no 님. The particles after both words are the same.
-  const filled = (_, name, title) => `${values[name] ?? ''}${values[name] === ko['server.name'] ? '' : title}`;
+  const filled = (_, name, title) => `${values[name] ?? ''}${values[name] === texts['server.name'] ? '' : title}`;
   return plural.replace(/\{(\w+)\}(님?)/g, filled);
 }
 
 /** The text of a key that comes from the server. `otherwise` if this version does not know it. */
-export const knownText = (key, otherwise, values = {}) => (key in en ? t(key, values) : otherwise);
+export const knownText = (key, otherwise, values = {}) => (key in texts ? t(key, values) : otherwise);
 
 /** The text for an error. Errors without a text of their own show the server's message. */
 export function errorText(error) {
   const [, nobody] = /^there is no user (\S+)$/.exec(error.message) ?? [];
   if (nobody !== undefined) return t('people.nobody', { user: nobody });
   const key = `error.${error.name}`;
-  return key in en ? t(key, { message: error.message }) : (error.message ?? String(error));
+  return key in texts ? t(key, { message: error.message }) : (error.message ?? String(error));
 }
 
 export const time = (at_ms) => formats.time.format(at_ms);

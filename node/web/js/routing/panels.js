@@ -11,7 +11,7 @@ import { searchPanel } from '../views/search/search.js';
 
 /** @import { App } from '../types.js' */
 
-/** These stay open while the user goes from room to room. @type {Map<string, (app: App) => void>} */
+/** @type {Map<string, (app: App) => void>} */
 const OF_PAGE = new Map([
   ['directory', directoryPanel],
   ['inbox', inboxPanel],
@@ -20,14 +20,11 @@ const OF_PAGE = new Map([
   ['threads', threadsPanel],
 ]);
 
-/** These close with their room. @type {Map<string, (app: App, room: string) => void>} */
+/** Those of `isOfRoom` in state/place.js. @type {Map<string, (app: App, room: string) => void>} */
 const OF_ROOM = new Map([
   ['files', roomFilesPanel],
   ['pins', pinsPanel],
 ]);
-
-/** @param {string} name */
-export const isOfRoom = (name) => OF_ROOM.has(name);
 
 /**
  * Builds the panel that the address names, once the page knows the user and the room. An unknown name leaves the address.

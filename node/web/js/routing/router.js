@@ -6,9 +6,9 @@
 
 import { fragmentOf, LIST, parseAddress } from '../address.js';
 import { peopleShown } from '../browser-storage.js';
+import { isOfRoom } from '../state/place.js';
 import { lacksFirstPage } from '../state/timeline.js';
 import { PHONE, THREE_COLUMNS } from '../views/shared/screen.js';
-import { isOfRoom } from './panels.js';
 import { createSteps } from './steps.js';
 
 /** @import { Address, Place } from '../address.js' */

@@ -1,7 +1,7 @@
 // The staff page: accounts, reports, rooms, and settings of the running cluster. It uses the session of the chat page.
 
-import { displacedUser, language, token } from '../browser-storage.js';
-import { applyLanguage, chooseLanguage, errorText, t } from '../i18n/index.js';
+import { displacedUser, token } from '../browser-storage.js';
+import { chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { loadTeam } from '../team.js';
 import { withFreshProof } from '../views/accounts/fresh-proof.js';
@@ -35,7 +35,7 @@ const app = {
   request: (path, options) => client.request(path, options),
   startSession,
   logOut,
-  setLanguage,
+  setLanguage: (tag) => chooseLanguage(tag).then(mount),
   loadRole,
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
 };
@@ -109,12 +109,6 @@ async function loadRole() {
   }
 }
 
-function setLanguage(tag) {
-  language.write(tag);
-  applyLanguage(tag);
-  mount();
-}
-
 function mount() {
   document.title = `${t('app.name')} · ${t('manage.title')}`;
   view?.destroy?.();
@@ -125,7 +119,6 @@ function mount() {
 
 const follow = () => dispatch({ type: 'address_changed', fragment: location.hash });
 
-chooseLanguage();
 void loadTeam();
 follow();
 addEventListener('hashchange', follow);

@@ -3,6 +3,12 @@
 
 /** @import { State } from '../types.js' */
 
+/**
+ * These panels close with their room. The others stay open while the user goes from room to room.
+ * @param {string} panel
+ */
+export const isOfRoom = (panel) => ['files', 'pins'].includes(panel);
+
 export const place = {
   /** @type {(state: State, input: Pick<State, 'panel' | 'peopleShown'>) => State} */
   panels_chosen: (state, { panel, peopleShown }) =>

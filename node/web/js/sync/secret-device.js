@@ -2,6 +2,7 @@
 // This browser as a device for secret rooms. The cryptography is loaded on demand, so the page starts without it.
 
 import { secretRoomIds } from '../browser-storage.js';
+import { onDemand } from '../on-demand.js';
 import { MadangError } from '../sdk.js';
 
 /** @import { BaseClient } from '../sdk.js' */
@@ -11,6 +12,7 @@ import { MadangError } from '../sdk.js';
 const DATABASE = 'madang.secret';
 /** A busy page sets the device up after this time at the latest. */
 const IDLE_WITHIN_MS = 1_000;
+const loadSdk = /* @__PURE__ */ onDemand(() => import('../sdk-secret.js'));
 
 /** Browsers have WebCrypto and Web Locks only with https or on localhost. */
 export const supportsSecretRooms = () =>
@@ -32,7 +34,7 @@ export function createSecretDevice(store, client) {
   /** @param {AbortSignal} ended */
   async function load(ended) {
     if (!supportsSecretRooms()) throw failure('secret_unsupported', 'this browser lacks WebCrypto or Web Locks');
-    const sdk = await import('../sdk-secret.js').catch(() => null);
+    const sdk = await loadSdk().catch(() => null);
     if (ended.aborted || client.state.state === 'closed') throw failure('closed', 'the session has ended');
     if (sdk === null) throw failure('secret_not_loaded', 'the code for secret rooms could not be loaded');
     const rooms = new sdk.SecretRooms(client, { storage: sdk.indexedDbSecrets(DATABASE) });

@@ -4,11 +4,13 @@
 import { missingIn, withNodes } from '../policy.js';
 import { read, SESSION } from '../shared-storage.js';
 
-/** The files of this version, named by their content. While the page is served from its sources there are none. */
+/** The files that this version cannot do without. While the page is served from its sources there are none. */
 const FIRST_FILES = globalThis.MADANG_FILES ?? [];
-/** What the page loads on demand. */
+/** What only some visits use. */
 const LATER_FILES = globalThis.MADANG_LATER_FILES ?? [];
-const FILES = [...FIRST_FILES, ...LATER_FILES];
+/** The page needs one of these. */
+const DICTIONARIES = globalThis.MADANG_DICTIONARIES ?? [];
+const FILES = [...FIRST_FILES, ...DICTIONARIES, ...LATER_FILES];
 const PREFIX = 'madang-page-';
 /** Each version has a cache of its own, because the worker before still serves from the other. */
 const CACHE = `${PREFIX}${globalThis.MADANG_VERSION}`;
@@ -32,11 +34,21 @@ export async function storePage() {
   try {
     const isOurs = (html) => FIRST_FILES.every((file) => html.includes(file));
     await cache.put(PAGE, await find('./', isOurs));
-    await storeFiles(self.registration.active === null ? FIRST_FILES : FILES);
+    await storeFiles(self.registration.active === null ? [...FIRST_FILES, ...(await usedDictionaries())] : FILES);
   } catch (error) {
     await caches.delete(CACHE);
     throw error;
   }
+}
+
+/** Those that the page has loaded, or all if the browser's cache does not tell. */
+async function usedDictionaries() {
+  const used = [];
+  for (const file of DICTIONARIES) {
+    const response = await fetch(PAGE + file, { cache: 'only-if-cached', mode: 'same-origin' }).catch(() => null);
+    if (response?.ok && (await response.blob())) used.push(file);
+  }
+  return used.length > 0 ? used : DICTIONARIES;
 }
 
 async function storeFiles(files) {
@@ -47,7 +59,7 @@ async function storeFiles(files) {
 /** Stores what the first visit left out. */
 export async function storeRest() {
   const missing = [];
-  for (const file of LATER_FILES) if (!(await cached(PAGE + file))) missing.push(file);
+  for (const file of FILES) if (!(await cached(PAGE + file))) missing.push(file);
   if (missing.length > 0) await storeFiles(missing);
 }
 
