@@ -111,7 +111,7 @@ function merged(own, found) {
   const left = found.filter(({ cid }) => !own.some((entry) => entry.cid === cid)).map(unanswered);
   const all = [];
   for (const entry of own) {
-    while (left.length > 0 && left[0].at_ms <= entry.at_ms) all.push(left.shift());
+    while (left.length > 0 && !(left[0].at_ms > entry.at_ms)) all.push(left.shift());
     all.push(entry);
   }
   return [...all, ...left];
