@@ -1,9 +1,10 @@
 // The server's settings: first what a community needs, then the rest, and who changed them.
 
 import { h } from '../dom.js';
-import { errorText, fullTime, knownText, t } from '../i18n/index.js';
+import { fullTime, knownText, t } from '../i18n/index.js';
 import { confirmDialog } from '../views/shared/dialog.js';
 import { field, form, refuse } from '../views/shared/form.js';
+import { drawLate } from '../views/shared/late.js';
 import { toast } from '../views/shared/toast.js';
 import { communityList } from './community.js';
 
@@ -25,14 +26,15 @@ function unitOf(name) {
 }
 
 export function settingsView(app) {
-  const el = h('div', { class: 'staff-one' }, h('p', { class: 'hint', role: 'status' }, t('room.loading')));
+  const el = h('div', { class: 'staff-one' });
   const changes = h('ul', { class: 'paged changes' });
 
   function show(settings) {
     const list = (rows) => h('ul', { class: 'settings' }, rows);
     const tunables = (isWanted) =>
       list(settings.tunables.filter(({ name }) => isWanted(name)).map((each) => settingRow(app, each, showChanges)));
-    el.replaceChildren(
+    showChanges(settings);
+    return [
       h('h2', {}, t('configured.title')),
       h('p', { class: 'hint' }, t('configured.hint')),
       communityList(app, settings.configured),
@@ -48,8 +50,7 @@ export function settingsView(app) {
       ),
       h('h2', {}, t('tunables.changes')),
       changes,
-    );
-    showChanges(settings);
+    ];
   }
 
   function showChanges(settings) {
@@ -57,9 +58,7 @@ export function settingsView(app) {
     changes.replaceChildren(...(rows.length > 0 ? rows : [h('li', {}, t('tunables.unchanged'))]));
   }
 
-  app.call('tunables').then(show, (error) => {
-    el.firstChild.textContent = errorText(error);
-  });
+  drawLate(el, () => app.call('tunables').then(show));
   return [el];
 }
 

@@ -1,18 +1,18 @@
 // The list of the user's sessions, with a button that ends each of them.
 
 import { h } from '../../dom.js';
-import { errorText, fullTime, shortTime, t } from '../../i18n/index.js';
+import { fullTime, shortTime, t } from '../../i18n/index.js';
 import { actionButton } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { toast } from '../shared/toast.js';
 
 export function devicesSection(app) {
-  const list = h('ul', { class: 'sessions' }, h('li', {}, t('room.loading')));
-  const load = async () => {
+  const el = h('section');
+  const load = drawLate(el, async () => {
     const { sessions } = await app.call('sessions');
-    list.replaceChildren(
-      ...sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms).map(row),
-    );
-  };
+    sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms);
+    return [h('h3', {}, t('account.sessions')), h('ul', { class: 'sessions' }, sessions.map(row))];
+  });
   const row = ({ session, device, created_ms, seen_ms, online, current }) =>
     h(
       'li',
@@ -46,6 +46,5 @@ export function devicesSection(app) {
           toast,
         ),
     );
-  load().catch((error) => list.replaceChildren(h('li', {}, errorText(error))));
-  return h('section', {}, h('h3', {}, t('account.sessions')), list);
+  return el;
 }

@@ -2,14 +2,13 @@
 // "Forgot your password?": sends a link by mail if the server can, and says who else can make one.
 
 import { h } from '../../dom.js';
-import { currentLanguage, errorText, t } from '../../i18n/index.js';
+import { currentLanguage, t } from '../../i18n/index.js';
 import { requestReset, signUpPolicy } from '../../sync/authentication.js';
 import { openDialog } from '../shared/dialog.js';
 import { form } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { addressField } from './mail.js';
 import { unlessRefused } from './secret-fields.js';
-
-/** @import { ResponseOf } from '../../types.js' */
 
 export function forgotButton() {
   const onclick = () => openDialog(t('forgot.title'), forgotView);
@@ -18,19 +17,16 @@ export function forgotButton() {
 
 function forgotView() {
   const byMail = h('div', { class: 'fields', 'aria-live': 'polite' });
-  /** @param {ResponseOf<'sign_up_policy'>} policy */
-  const offer = ({ mail }) => {
-    if (!mail) return;
-    byMail.append(mailForm(byMail), h('h3', {}, t('forgot.otherWays')));
-    byMail.querySelector('input')?.focus();
-  };
-  signUpPolicy(null).then(offer, (error) => byMail.append(h('p', { class: 'problem' }, errorText(error))));
+  drawLate(byMail, async () =>
+    (await signUpPolicy(null)).mail ? [mailForm(byMail), h('h3', {}, t('forgot.otherWays'))] : null,
+  );
   return [byMail, h('p', {}, t('forgot.ask'))];
 }
 
 /** @param {HTMLElement} within */
 function mailForm(within) {
   const address = addressField(t('forgot.addressHint'));
+  address.input.autofocus = true;
   const action = async () => {
     const typed = address.read();
     if (typed === null) return;

@@ -24,17 +24,10 @@ export function authView(app) {
   acceptedLink.write(address.openid === null ? null : code);
   const head = authBrand();
   const invited = h('div', { class: 'invitation', role: 'status', hidden: true });
-  const card = h('div', { class: 'auth-card', hidden: code !== null || app.invitation !== null });
-  const el = h(
-    'main',
-    { class: `auth${code === null ? '' : ' with-link'}` },
-    head,
-    displacedNote(),
-    invited,
-    card,
-    languageSwitch(app),
-  );
-  /** Who may sign up. Until the server has said it, everybody may try. */
+  // What the server offers decides on the forms and their place, so they wait for it.
+  const card = h('div', { class: 'auth-card', hidden: true });
+  const el = h('main', { class: `auth${code === null ? '' : ' with-link'}` }, head, displacedNote(), invited, card);
+  /** Who may sign up. If the server does not say it, everybody may try. */
   let policy = 'open';
   /** What the link shows. Who has seen it and logs in enters the room. */
   let link = null;
@@ -44,26 +37,25 @@ export function authView(app) {
     app.startSession(token, link !== null || address.openid !== null ? code : null);
   };
   const provider = providerLogin({ leaves: () => acceptedLink.write(link && code), start });
-  if (!card.hidden) show('login', 'input');
+  const isInvited = code !== null || app.invitation !== null;
   void Promise.all([loadPolicy(), code !== null && loadLink(), app.invitation !== null && checkInvitation()]).then(
-    ([hasProvider, isOver]) => {
-      const open = card.querySelector('[aria-selected=true]')?.id;
+    ([answer, isOver]) => {
       const lacksInvitation = policy === 'invited' && link?.sign_up === false && app.invitation === null;
-      if (lacksInvitation && !hasProvider)
+      // At a provider people get an account without an invitation.
+      if (lacksInvitation && !answer?.provider)
         invited.append(h('p', { class: 'invited', data: { do: 'room-only' } }, t('start.roomOnly')));
-      if (card.hidden) show(policy === 'closed' || isOver || lacksInvitation ? 'login' : 'signup', 'input');
-      else if (policy === 'closed') show('login', 'input');
-      else if (policy === 'invited' && open === 'tab-signup') show('signup', 'input');
+      const isNew = isInvited ? !isOver && !lacksInvitation : answer?.empty && !answer.provider;
+      show(isNew ? 'signup' : 'login', 'input');
       card.hidden = false;
+      el.append(languageSwitch(app));
     },
   );
 
-  /** Resolves with whether there is a provider, where people get an account without an invitation. */
   async function loadPolicy() {
     const answer = await signUpPolicy(null).catch(() => null);
     policy = answer?.sign_up ?? policy;
     provider.offer(answer?.provider ?? null);
-    return Boolean(answer?.provider);
+    return answer;
   }
 
   /** Resolves with whether the link is over. An older node, or a busy one, does not say where it leads. */

@@ -2,8 +2,8 @@
 // A part of the account dialog that says how something stands on the server, with buttons that change it.
 
 import { h } from '../../dom.js';
-import { errorText } from '../../i18n/index.js';
 import { MadangError } from '../../sdk.js';
+import { drawLate } from '../shared/late.js';
 
 /** @import { Child } from '../../types.js' */
 
@@ -15,20 +15,12 @@ import { MadangError } from '../../sdk.js';
  * @param {(reload: () => Promise<void>) => Promise<{ text: string, buttons: Child[] } | null>} load
  */
 export function loadedSection(name, title, load) {
-  const heading = h('h3', {}, title);
-  const state = h('p', { role: 'status' });
-  const buttons = h('div', { class: 'staff-links' });
-  const el = h('section', { class: 'security', hidden: true, data: { section: name } }, heading, state, buttons);
-  async function reload() {
-    const shown = await load(reload).catch((error) =>
-      isUnknown(error) ? null : { text: errorText(error), buttons: [] },
-    );
-    el.hidden = shown === null;
-    state.textContent = shown?.text ?? '';
-    buttons.replaceChildren(...(shown?.buttons ?? []).flatMap((button) => button || []));
-  }
+  const el = h('section', { class: 'security', hidden: true, 'aria-live': 'polite', data: { section: name } });
+  const reload = drawLate(el, async (again) => {
+    const shown = await load(again).catch((error) => (isUnknown(error) ? null : Promise.reject(error)));
+    return shown && [h('h3', {}, title), h('p', {}, shown.text), h('div', { class: 'staff-links' }, shown.buttons)];
+  });
   el.addEventListener('reload', reload);
-  void reload();
   return el;
 }
 

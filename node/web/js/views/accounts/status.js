@@ -1,10 +1,11 @@
 // The user's own status and visibility.
 
 import { h } from '../../dom.js';
-import { dayEnd, errorText, fullTime, t } from '../../i18n/index.js';
+import { dayEnd, fullTime, t } from '../../i18n/index.js';
 import { lacks } from '../../state/permissions.js';
 import { ownStatus } from '../../state/presence.js';
 import { actionButton, field, form, selectField, switchRow } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { toast } from '../shared/toast.js';
 
 const MINUTE_MS = 60_000;
@@ -19,11 +20,8 @@ const DURATIONS = {
 };
 
 export function statusSection(app) {
-  const el = h('section', {}, h('h3', {}, t('status.title')), h('p', { class: 'hint' }, t('room.loading')));
-  app.activity.loadOwnPresence().then(
-    () => el.replaceChildren(h('h3', {}, t('status.title')), ...controls(app)),
-    (error) => el.replaceChildren(h('h3', {}, t('status.title')), h('p', { class: 'hint' }, errorText(error))),
-  );
+  const el = h('section');
+  drawLate(el, () => app.activity.loadOwnPresence().then(() => [h('h3', {}, t('status.title')), ...controls(app)]));
   return el;
 }
 
@@ -82,7 +80,7 @@ function controls(app) {
       { name: 'invisible' },
       t('status.invisibleHint'),
     ),
-  ].filter(Boolean);
+  ];
 }
 
 function statusText(status) {

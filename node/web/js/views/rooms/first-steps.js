@@ -12,7 +12,9 @@ import { browseDialog } from './open-rooms.js';
 
 /** The way to a first room, while the user has none. */
 export function firstStepsView(app) {
-  const admin = h('p', { class: 'hint', hidden: true }, t('start.noAdmin'), ' ');
+  const admin = h('p', { class: 'hint' }, t('start.noAdmin'), ' ');
+  // It keeps its place, or the buttons above it would move.
+  admin.style.visibility = 'hidden';
   admin.append(h('a', { href: 'staff', data: { do: 'first-admin' } }, t('start.appoint')));
   const button = (name, text, open, props) =>
     h('button', { type: 'button', data: { do: name }, onclick: () => open(app), ...props }, text);
@@ -41,7 +43,7 @@ export function firstStepsView(app) {
     isAsked = true;
     firstAdminCommand(app.call).then(
       (command) => {
-        admin.hidden = command === null;
+        if (command !== null) admin.style.visibility = '';
       },
       () => {},
     );

@@ -1,10 +1,11 @@
 // Joining a room by an invite link, for somebody who is logged in.
 
 import { h } from '../../dom.js';
-import { errorText, t } from '../../i18n/index.js';
+import { t } from '../../i18n/index.js';
 import { linkCard } from '../../sync/authentication.js';
 import { openDialog } from '../shared/dialog.js';
 import { field, form } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { linkCardView } from './link-card.js';
 
 /** Joins the room of a link and opens it. `joined` is called in between. */
@@ -18,9 +19,8 @@ export async function enterByLink(app, code, joined) {
 /** Shows the card of a link, after asking for the link unless it is `known`. `done` is called when the dialog closes. */
 export function joinLinkDialog(app, known = null, done = () => {}) {
   openDialog(t('links.join'), (close) => {
-    const el = h('div', {}, known === null ? question() : h('p', { class: 'hint', role: 'status' }, t('room.loading')));
-    if (known !== null)
-      show(known).catch((error) => el.replaceChildren(h('p', { class: 'problem', role: 'alert' }, errorText(error))));
+    const el = h('div', {}, known === null && question());
+    if (known !== null) drawLate(el, () => card(known));
     // It is not yet part of the dialog.
     queueMicrotask(() => el.closest('dialog')?.addEventListener('close', done));
 
@@ -32,13 +32,17 @@ export function joinLinkDialog(app, known = null, done = () => {}) {
         spellcheck: 'false',
         maxlength: 400,
       });
-      return form({ fields: [link.el], submit: t('auth.continue'), action: () => show(codeIn(link.input.value)) });
+      const action = async () => {
+        el.replaceChildren(...(await card(codeIn(link.input.value))));
+        el.querySelector('button').focus();
+      };
+      return form({ fields: [link.el], submit: t('auth.continue'), action });
     }
 
-    async function show(code) {
+    async function card(code) {
       const preview = await app.call('preview_link', { code });
       const host = await linkCard(code).then(
-        (card) => card.host,
+        ({ host }) => host,
         () => null,
       );
       const joined = () => {
@@ -46,8 +50,9 @@ export function joinLinkDialog(app, known = null, done = () => {}) {
         done();
       };
       const fields = [linkCardView({ ...preview, host })];
-      el.replaceChildren(form({ fields, submit: t('room.join'), action: () => enterByLink(app, code, joined) }));
-      el.querySelector('button').focus();
+      const join = form({ fields, submit: t('room.join'), action: () => enterByLink(app, code, joined) });
+      join.querySelector('button').autofocus = true;
+      return [join];
     }
     return el;
   });

@@ -23,6 +23,7 @@ export function openDialog(title, build, kind = null) {
   );
   closesBeside(el);
   body.append(...[build(close)].flat());
+  el.classList.toggle('grows', kind === null && body.querySelector('[data-loading], [type=search]') !== null);
   openModal(el);
   return close;
 }
