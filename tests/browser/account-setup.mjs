@@ -45,12 +45,6 @@ export async function startWithAdmin(settings = []) {
             await (await top()).locator(`input[name=${name}]`).fill(value);
           await page.keyboard.press('Enter');
         },
-        /** Waits for the parts that move the buttons below them when they have loaded. */
-        async openSecurity() {
-          await person.openAccount('security');
-          await page.locator('.sessions [data-session]').first().waitFor();
-          await page.locator('[data-do=second-factor]').waitFor();
-        },
         sees: (text) => page.getByText(text).last().waitFor(),
         isInChat: () => page.locator('.shell').waitFor(),
         check: (name) => checkView(person, `${look.phone ? 'phone' : 'desktop'}-${name}`, look),

@@ -24,7 +24,7 @@ test('an admin changes the community, and the audit log says so in words', async
   ]) {
     const input = rowOf(admin, name).locator('input, select');
     await (['sign_up', 'web_previews'].includes(name) ? input.selectOption(typed) : input.fill(typed));
-    await Promise.all([admin.sees(`Saved: ${label}`), rowOf(admin, name).locator('button').press('Enter')]);
+    await Promise.all([admin.sees(`Saved: ${label}`), rowOf(admin, name).locator('button').click()]);
   }
   const { configured } = await site.admin.get('tunables');
   const { team_name, sign_up, web_previews, web_push, file_bytes_max } = configured;

@@ -8,7 +8,7 @@ import { startWithAdmin } from './account-setup.mjs';
 import { createClient, PASSWORD } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
-import { OWN_NODE, startNode } from './node.mjs';
+import { DEFAULT_SHARDS, OWN_NODE, startNode } from './node.mjs';
 import { personAt, until } from './person.mjs';
 import { needs } from './skip.mjs';
 
@@ -19,7 +19,7 @@ let minji;
 let haru;
 
 before(async () => {
-  node = await startNode();
+  node = await startNode({ settings: [DEFAULT_SHARDS] });
   needs(node.canRestart, OWN_NODE);
   browser = await launch();
 });
@@ -55,7 +55,6 @@ test('from a node with defaults to an admin, a room, and a second person on a ph
   const banner = await step(until('the banner', () => node.said().includes('Ctrl-C stops') && node.said()));
   assert.match(banner, /Only this machine reaches the chat page/);
   minji = await step(personAt(browser, /chat page +(\S+)/.exec(banner)[1]));
-  await step(minji.page.getByRole('tab', { name: 'Sign up' }).click());
   await signUp(minji, 'minji', 'Sign up');
 
   // Being the first makes nobody an admin. The staff page shows the banner's command, and opens when it has run.

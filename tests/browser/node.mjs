@@ -19,6 +19,8 @@ const CHEAP_PASSWORDS = ['auth.argon2_memory_kib=8', 'auth.argon2_iterations=1']
 const PATIENT = ['notifications.focus_ms=3600000'];
 /** Rooms and their members are in different shards, and each of three nodes leads some. */
 const SEVERAL_SHARDS = 'raft.shards=8';
+/** Leaves the number to the cluster, as it is shipped. */
+export const DEFAULT_SHARDS = 'raft.shards=0';
 /** Tests prepare thousands of messages. */
 const TEST_SETTINGS = ['limits.sends_per_second=100000', 'limits.sends_burst=100000', ...CHEAP_PASSWORDS, ...PATIENT];
 /** What a test needs that kills or freezes its node. */

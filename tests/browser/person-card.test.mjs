@@ -46,8 +46,6 @@ test('two people with one name are told apart in the room and on their cards', a
   await card(haru)
     .getByText(`@${id('other')}`)
     .waitFor();
-  // The profile draws the buttons anew, which would lose a click.
-  await card(haru).getByText('Joined').waitFor();
 });
 
 test('the card asks for a contact, blocks and unblocks, and opens the chat', async () => {

@@ -100,7 +100,7 @@ describe('with mail', () => {
     const address = 'haru@example.org';
     const linkInMail = async () => /\/#\S+/.exec(await mailbox.next(address, /\/#(reset|confirm-mail)\//))[0];
     const haru = await site.open('/', await site.signUp('haru'));
-    await haru.openSecurity();
+    await haru.openAccount('security');
     await haru.press('set-mail');
     await haru.enter({ address: 'haru', password: 'not my password' });
     await haru.sees('Enter an address such as');
@@ -126,7 +126,7 @@ describe('with mail', () => {
     await phone.page.goto(site.node.url + (await linkInMail()));
     await phone.sees('저장하고 로그인');
     await phone.enter({ password: NEW });
-    await phone.openSecurity();
+    await phone.openAccount('security');
     await phone.sees(`${address} 주소가 확인됐어요`);
     await phone.press('set-mail');
     await phone.enter({ address: 'new@example.org', password: NEW });
@@ -139,7 +139,7 @@ describe('with mail', () => {
 
     await (await site.logIn('haru', { password: NEW })).put('me/mail', { address, password: NEW });
     const laptop = await site.open('/', await site.logIn('haru', { password: NEW }));
-    await laptop.openSecurity();
+    await laptop.openAccount('security');
     await laptop.sees(`${address} is not confirmed yet`);
     await laptop.dialog().locator('summary', { hasText: 'Change password' }).click();
     await laptop.enter({ old_password: NEW, new_password: PASSWORD });

@@ -28,7 +28,7 @@ const drawnQr = ({ page }, size) =>
 test('a user sets it up, saves the recovery codes, renews them and turns it off', async () => {
   const password = PASSWORD;
   const haru = await site.open('/', await site.signUp('haru'));
-  await haru.openSecurity();
+  await haru.openAccount('security');
   await haru.press('second-factor');
   await haru.enter({ password: 'not my password' });
   await haru.sees('Wrong password.');
@@ -159,7 +159,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   await shownCodes(sora);
   await sora.check('factor-demanded-codes');
   await sora.press('codes-kept');
-  await sora.openSecurity();
+  await sora.openAccount('security');
   await sora.sees('이 서버에서는 필수라서');
   await sora.leave();
 });

@@ -273,8 +273,6 @@ test('a logout erases the device, and the next message removes it from the room'
 test("a person's card opens a secret chat beside the plain one", async () => {
   const { room: plain } = await people.host.post('rooms', { kind: 'direct', with: id('haru') });
   await minji.act('from the page', 'sender');
-  // The profile moves the buttons down.
-  await minji.page.locator('.person-card').getByText('Joined').waitFor();
   await minji.page.locator('.person-card [data-do=new-secret]').click();
   await minji.page.getByRole('dialog', { name: 'New secret chat' }).locator('[type=submit]').click();
   await minji.page.locator('.room-head h1').getByText('Haru').waitFor();

@@ -77,7 +77,7 @@ test('a new login is in the inbox and in a notification, which lead to the devic
     await minji.sees(`New login on “${device}”`);
     await minji.check('inbox-login');
     await minji.press('inbox-entry');
-    await minji.page.locator('[data-do=revoke]').press('Enter');
+    await minji.page.locator('[data-do=revoke]').click();
     await minji.dialog().getByText(device).waitFor({ state: 'detached' });
     await assert.rejects(tablet.get('me'), /unauthenticated/);
 

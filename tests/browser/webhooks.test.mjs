@@ -48,7 +48,7 @@ test('a webhook is made in the room settings, and others see that a program post
   await message.locator('.sender .program').getByText('봇').waitFor();
   await haru.shot('webhook-message-ko');
   await haru.roomAction('listeners');
-  await dialog(haru).getByText('이 방의 대화를 받는 웹훅이 없어요.').waitFor();
+  await dialog(haru).getByText('이 방의 대화를 웹훅으로 받는 앱이 없어요.').waitFor();
   await haru.closeDialogs();
   await minji.closeDialogs();
   await minji.roomAction('settings');
@@ -61,9 +61,6 @@ test('a webhook is made in the room settings, and others see that a program post
 
 test('a bot is created with a token, which ends when it is revoked', async () => {
   await minji.openAccount('security');
-  // These parts move the bots down when they have loaded, which would lose a click.
-  await minji.page.locator('.sessions [data-session]').first().waitFor();
-  await minji.page.locator('[data-do=second-factor]').waitFor();
   await minji.page.locator('summary').getByText('Your bots').click();
   await minji.page.locator('[data-do=create-bot]').click();
   await dialog(minji).locator('[name=user]').fill(id('ci'));
