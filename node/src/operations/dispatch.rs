@@ -1,6 +1,7 @@
 //! Carries out requests. The table of operations names the handler of each operation; this file calls it.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use futures_util::FutureExt;
@@ -71,6 +72,8 @@ pub struct Operations {
     pub(super) mailer: Mailer,
     pub(super) command_line: Arc<OperatorCommandLine>,
     pub(super) forwarder: Arc<Forwarder>,
+    /// Cleared for good by the first look that does not find the server without accounts.
+    pub(super) may_be_empty: Arc<AtomicBool>,
     times: OperationTimes,
 }
 
@@ -95,6 +98,7 @@ impl Operations {
             mailer: parts.mailer,
             command_line: Arc::new(parts.command_line),
             forwarder: Arc::new(parts.forwarder),
+            may_be_empty: Arc::new(AtomicBool::new(true)),
             times: OperationTimes::default(),
         }
     }

@@ -211,3 +211,11 @@ async fn a_deletion_by_the_staff_resolves_all_reports_of_the_message_and_the_log
     root.ask("delete_any_room", json!({ "room": room })).await;
     assert!(!root.ask("audit", json!({})).await.to_string().contains("a room"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_server_is_empty_until_the_first_sign_up() {
+    let node = TestNode::start().await;
+    assert_eq!(policy(&node).await["empty"], true);
+    node.newcomer("minji").await;
+    assert_eq!(policy(&node).await.get("empty"), None);
+}

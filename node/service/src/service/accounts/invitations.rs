@@ -39,6 +39,12 @@ impl Service {
         Ok(policy)
     }
 
+    /// Whether anybody has an account, or may have one in a shard that cannot be read.
+    pub async fn has_accounts(&self) -> Result<bool, ServiceError> {
+        let (page, completeness) = self.account_page("", 1, None).await?;
+        Ok(!page.accounts.is_empty() || page.next.is_some() || completeness.is_partial())
+    }
+
     /// Whether anybody is an admin of the staff, or becomes one by signing up with a name of the settings.
     pub async fn has_admin(&self) -> Result<bool, ServiceError> {
         Ok(self.all_staff().await?.iter().any(|member| member.role == json::StaffRole::Admin))
