@@ -15,6 +15,8 @@ cd "$(dirname "$0")/.."
 # Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
 release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs:: further_seeds::
   load_test::further_runs:: replay::a_replay_ live_cost:: container::)
+skip_release=()
+for module in "${release_modules[@]}"; do skip_release+=(--skip "$module"); done
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -106,8 +108,7 @@ for part; do
       ;;
     rust)
       step "previous release" build_releases PREVIOUS
-      # shellcheck disable=SC2046 # Each word is an argument.
-      step "Rust" cargo_tests -- $(printf -- '--skip %s ' "${release_modules[@]}")
+      step "Rust" cargo_tests -- "${skip_release[@]}"
       ;;
     browser) step "browser" node_tests tests/browser test ;;
     sdk)
@@ -117,6 +118,7 @@ for part; do
     release)
       step "older releases" build_releases '\w+'
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
+      TEST_DEFAULT_SHARDS=1 step "server, with the default shards" cargo_tests --test server -- "${skip_release[@]}"
       step "browser, for a release" node_tests tests/browser test:release
       step "openmls client" build_openmls
       step "SDK, for a release" node_tests sdk/typescript test:release

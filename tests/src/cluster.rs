@@ -69,6 +69,8 @@ pub struct TestCluster {
     settings: Vec<(String, String)>,
     /// `None`: nobody has asked for more.
     wanted_shards: Option<u16>,
+    /// Known once [`Self::form`] has formed it.
+    formed_shards: Option<u16>,
     logs: PathBuf,
     home: TempDir,
 }
@@ -85,7 +87,7 @@ impl TestCluster {
         let mut cluster = Self::prepare(nodes, ground);
         cluster.start_all();
         cluster.wait_whole(WHOLE_WITHIN).await;
-        cluster.wait_balanced().await;
+        cluster.formed_shards = u16::try_from(cluster.wait_balanced().await.groups.len() - 1).ok();
         cluster
     }
 
@@ -129,6 +131,7 @@ impl TestCluster {
             network: ground.network,
             settings,
             wanted_shards: None,
+            formed_shards: None,
             logs,
             home,
         }
@@ -251,10 +254,10 @@ impl TestCluster {
         self.urls().iter().position(|url| *url == most).expect("one of these nodes")
     }
 
-    /// The number of shards that its settings name.
+    /// The number of shards with which it was formed, or else that its settings name.
     pub fn first_shards(&self) -> u16 {
         let setting = self.settings.iter().rfind(|(name, _)| name == SHARDS);
-        setting.and_then(|(_, shards)| shards.parse().ok()).expect("a number of shards")
+        self.formed_shards.or_else(|| setting?.1.parse().ok()).expect("a number of shards")
     }
 
     /// Asks one node after the other for so many more shards, until one takes it. The cluster is whole once it has them.

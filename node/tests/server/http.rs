@@ -97,7 +97,7 @@ pub(crate) async fn commands(node: &TestNode) -> f64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_nobody_uses_takes_no_commands_but_probes() {
-    let node = TestNode::start().await;
+    let node = TestNode::start_with(|config| config.raft.shards = 4).await;
     let probes = async || metric(&node, "madang_probe_commands_total").await;
     let after_a_round = async || {
         let before = probes().await;
@@ -140,7 +140,8 @@ async fn metrics_move_with_what_happens() {
     for (counter, before) in counters.iter().zip(before) {
         assert!(metric(&node, &format!("madang_{counter}")).await > before, "{counter}");
     }
-    assert_eq!(metric(&node, "madang_raft_groups").await, 5.0, "META and four shards");
+    let shards = f64::from(node.cluster().slots().shards());
+    assert_eq!(metric(&node, "madang_raft_groups").await, 1.0 + shards, "META and the shards");
     assert_eq!(metric(&node, "madang_raft_groups_led").await, 5.0);
 
     let refused = metric(&node, "madang_command_refusals_total").await;

@@ -123,7 +123,10 @@ impl TestNode {
         config.peer.listen = ([127, 0, 0, 1], 0).into();
         config.auth.argon2_memory_kib = 64;
         config.auth.argon2_iterations = 1;
-        config.raft.shards = 4;
+        // Several are the harder case. A test that needs them sets their number itself.
+        if std::env::var_os("TEST_DEFAULT_SHARDS").is_none() {
+            config.raft.shards = 4;
+        }
         // Tests search again and again until something is found.
         config.limits.searches_per_minute = 0;
         change(&mut config);

@@ -51,15 +51,41 @@ async fn possible_kinds(missing: &mut BTreeSet<String>) -> Vec<Kind> {
     kinds
 }
 
+/// The settings in which the nodes of two schedules differ.
+#[derive(Clone, Copy)]
+struct NodeVariant {
+    /// 0 leaves the number to the cluster.
+    shards: u16,
+    single_thread: bool,
+}
+
+impl NodeVariant {
+    fn of_environment() -> Self {
+        Self {
+            shards: setting("MADANG_FAULT_SHARDS").unwrap_or(6),
+            single_thread: setting::<u8>("MADANG_FAULT_SINGLE_THREAD") == Some(1),
+        }
+    }
+
+    /// The seed modulo 2 and 3 chooses splits and gateways, so each variant meets them all.
+    fn of_seed(seed: u64) -> Self {
+        let Self { shards, single_thread } = Self::of_environment();
+        Self {
+            shards: if seed / 3 % 3 == 1 { 0 } else { shards },
+            single_thread: single_thread || seed % 5 == 4,
+        }
+    }
+}
+
 /// A host for each node if the schedule touches the network, and a disk if it touches these.
-fn ground(name: &str, schedule: &Schedule) -> Ground {
+fn ground(name: &str, schedule: &Schedule, variant: NodeVariant) -> Ground {
     let nodes = schedule.nodes + schedule.spares();
     let has = |needs: fn(Kind) -> bool| schedule.episodes.iter().any(|episode| needs(episode.fault.kind()));
     let network =
         has(Kind::needs_network).then(|| Network::try_new(nodes + schedule.gateways).expect("a network"));
     let disks = if has(Kind::needs_disks) { nodes } else { 0 };
     let disks = (0..disks).map(|_| Disk::try_new(DISK_MIB).expect("a disk")).collect();
-    let (admin, shards) = (Workload::host_of(name), std::env::var("MADANG_FAULT_SHARDS").ok());
+    let (admin, shards) = (Workload::host_of(name), variant.shards.to_string());
     let settings = [
         // Purging the log behind checkpoints, as it happens to a node that runs for long.
         ("MADANG_RAFT__CHECKPOINT_MS", "2000"),
@@ -69,19 +95,19 @@ fn ground(name: &str, schedule: &Schedule) -> Ground {
         ("MADANG_SAFETY__ADMINS", &admin),
         // Gateways come with far regions, where a leader sends several appends at a time.
         ("MADANG_RAFT__ENTRIES_IN_FLIGHT", if schedule.gateways > 0 { "16" } else { "2" }),
+        ("MADANG_RAFT__SHARDS", &shards),
+        ("MADANG_NODE__SINGLE_THREAD", if variant.single_thread { "true" } else { "false" }),
     ];
-    let settings =
-        settings.into_iter().chain(shards.as_deref().map(|shards| ("MADANG_RAFT__SHARDS", shards)));
     Ground {
         network,
         disks,
-        settings: settings.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
+        settings: settings.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
     }
 }
 
 /// Runs one schedule. Answers what was checked, and what went wrong.
-async fn judge(name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
-    let mut cluster = TestCluster::form(schedule.nodes, ground(name, schedule)).await;
+async fn judge(name: &str, schedule: &Schedule, variant: NodeVariant) -> (Verdict, Vec<String>) {
+    let mut cluster = TestCluster::form(schedule.nodes, ground(name, schedule, variant)).await;
     (0..schedule.spares()).for_each(|_| cluster.add_node().put_outside());
     let moves = |kind: Kind| kind.changes_nodes() || kind == Kind::MoreShards;
     if schedule.episodes.iter().any(|episode| moves(episode.fault.kind())) {
@@ -192,11 +218,16 @@ struct Summary {
 
 impl Summary {
     /// Runs one more schedule, which must have tried enough for so many seconds. One that fails does not end the others.
-    async fn run(&mut self, name: &str, schedule: &Schedule, seconds: Option<usize>) {
-        eprintln!("{name}: MADANG_FAULT_SCHEDULE='{schedule}'");
+    async fn run(&mut self, name: &str, schedule: &Schedule, variant: NodeVariant, seconds: Option<usize>) {
+        let replay = format!(
+            "{name}: MADANG_FAULT_SHARDS={} MADANG_FAULT_SINGLE_THREAD={} MADANG_FAULT_SCHEDULE='{schedule}'",
+            variant.shards,
+            u8::from(variant.single_thread)
+        );
+        eprintln!("{replay}");
         self.schedules += 1;
         let began = Instant::now();
-        let failed = match AssertUnwindSafe(judge(name, schedule)).catch_unwind().await {
+        let failed = match AssertUnwindSafe(judge(name, schedule, variant)).catch_unwind().await {
             Ok((verdict, mut wrong)) => {
                 let mut tally = Tally::default();
                 tally.add(schedule, &verdict);
@@ -217,7 +248,7 @@ impl Summary {
         };
         if !failed.is_empty() {
             eprintln!("{name} FAILED: {failed}");
-            self.failed.push(format!("{name}: MADANG_FAULT_SCHEDULE='{schedule}'"));
+            self.failed.push(replay);
         }
     }
 }
@@ -226,7 +257,7 @@ impl Summary {
 async fn no_schedule_of_faults_costs_anybody_a_message() {
     let (mut summary, mut missing) = (Summary::default(), BTreeSet::new());
     if let Ok(text) = std::env::var("MADANG_FAULT_SCHEDULE") {
-        summary.run("replayed", &text.parse().unwrap(), None).await;
+        summary.run("replayed", &text.parse().unwrap(), NodeVariant::of_environment(), None).await;
     } else {
         let seconds: usize = setting("MADANG_FAULT_SECONDS").unwrap_or(9);
         let terms = Terms {
@@ -240,7 +271,7 @@ async fn no_schedule_of_faults_costs_anybody_a_message() {
             let gateways =
                 setting("MADANG_FAULT_GATEWAYS").unwrap_or_else(|| usize::try_from(seed % 3).unwrap());
             let schedule = with_gateways(generate(seed, &terms), gateways, seed, &terms);
-            summary.run(&format!("seed{seed}"), &schedule, Some(seconds)).await;
+            summary.run(&format!("seed{seed}"), &schedule, NodeVariant::of_seed(seed), Some(seconds)).await;
         }
         let gaps = summary.total.coverage.gaps();
         summary.failed.extend(gaps.iter().map(|gap| format!("the run is not much of a test: {gap}")));
@@ -256,7 +287,7 @@ async fn no_schedule_of_faults_costs_anybody_a_message() {
 async fn gateways_that_are_frozen_killed_and_replaced_cost_nobody_a_message() {
     let schedule = "3 nodes; 2 gateways; at 1000 for 2500 pause gateway 1; at 2000 for 0 more-shards 2; \
         at 4000 for 500 kill gateway 2; at 5500 for 1000 kill 1; at 6000 for 0 wipe gateway 1";
-    let (verdict, wrong) = judge("gateways", &schedule.parse().unwrap()).await;
+    let (verdict, wrong) = judge("gateways", &schedule.parse().unwrap(), NodeVariant::of_environment()).await;
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(verdict.acked > 0, "not much of a test: {verdict}");
 }
