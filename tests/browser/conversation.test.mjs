@@ -178,5 +178,9 @@ test('a report reaches the moderators, who resolve it', async () => {
   await minji.shot('moderation-ko');
   await minji.page.locator('.report [data-do=resolved]').click();
   await minji.page.locator('.report').waitFor({ state: 'detached' });
+  await minji.page.locator('.report-states [data-state=resolved]').click();
+  await minji.page.locator('[data-do=reported-room]').click();
+  assert.equal(await minji.page.locator('dialog').count(), 0);
+  await minji.hears('line 120');
   assert.deepEqual([minji.problems, haru.problems], [[], []]);
 });

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { createClient, fill, PASSWORD, signedUp } from './api.mjs';
+import { changingLists, useWhileChanging } from './changing-lists.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
@@ -63,14 +64,28 @@ after(async () => {
   await node?.stop();
 });
 
-/** The rooms that are wholly in sight at the top of the list. */
+/** The rooms that are wholly in sight at the top of the list, and in the strip below it. */
 const inSight = (on) =>
   on.locator('.rooms-scroll').evaluate((scroll) => {
     scroll.scrollTop = 0;
     const { bottom } = scroll.getBoundingClientRect();
-    return [...scroll.querySelectorAll('.room-item')].filter((el) => el.getBoundingClientRect().bottom <= bottom)
-      .length;
+    const rows = [...scroll.querySelectorAll('.room-item')].filter((el) => el.getBoundingClientRect().bottom <= bottom);
+    return rows.length + document.querySelectorAll('.out-of-sight li').length;
   });
+
+test('unread direct chats and mentions are in sight, wherever the list is scrolled', async () => {
+  for (const [top, wanted] of [
+    [9_999, 'incidents'],
+    [0, 'Haru Sato,박준'],
+  ]) {
+    await page.locator('.rooms-scroll').evaluate((scroll, to) => scroll.scrollTo(0, to), top);
+    await until(
+      `the strip has ${wanted}`,
+      async () => String(await page.locator('.out-of-sight strong').allTextContents()) === wanted,
+    );
+  }
+  await minji.shot('desktop-out-of-sight');
+});
 
 test('18 rooms are in sight, bold means unread, "@" counts mentions, and no message changes the order', async () => {
   assert.equal((await names()).length, 40);
@@ -123,7 +138,7 @@ test('keys lead through the rooms and are listed, and the list is one tab stop',
   await page.locator('[data-do=list-options]').press('Tab');
   assert.ok(await focused(minji, '.room-item[aria-current]'));
   await page.keyboard.press('ArrowDown');
-  await say('hiring', 'This gives the row a new element.');
+  await say('hiring', 'This changes the row.');
   await item('hiring').and(page.locator('.has-unread:focus')).waitFor();
   await page.keyboard.press('Tab');
   assert.ok(await focused(minji, ':not(.room-groups *)'));
@@ -272,3 +287,34 @@ for (const [locale, width] of LOOKS)
     assert.deepEqual([...person.problems, ...minji.problems], []);
     await person.context.close();
   });
+
+test('every list keeps the click, the focus, the selection and its place while it changes', async (t) => {
+  await page.locator('.out-of-sight').getByText('박준').click();
+  await isIn('박준');
+  // So low that each list scrolls.
+  await page.setViewportSize({ width: 1280, height: 420 });
+  const lists = await changingLists(minji, { url: node.url, me, user: `minji-${run}`, other: haru });
+  for (const [name, list] of Object.entries(lists))
+    await t.test(name, async () => {
+      await minji.closeDialogs();
+      if (await page.locator('.panel').isVisible()) await minji.closePanel();
+      await minji.openRoom('general');
+      await minji.openRoom('busy');
+      await useWhileChanging(minji, list);
+    });
+  assert.deepEqual(minji.problems, []);
+});
+
+test('an entry of the inbox shows the mention, and leads to it, although somebody has written on', async () => {
+  const sora = await signedUp(node.url, `sora-${run}`, 'Sora');
+  await sora.post(`rooms/${rooms.product}/join`);
+  const { seq: thread } = await me.post(`rooms/${rooms.product}/messages`, { cid: 'plan', text: 'The plan' });
+  const mention = await say('product', 'please sign', { thread, mentions: { users: [`minji-${run}`] } });
+  await sora.post(`rooms/${rooms.product}/messages`, { cid: 'lunch', thread, text: 'lunch anybody' });
+  await until('the inbox has both', async () => JSON.stringify(await me.get('me/inbox')).includes('lunch anybody'));
+  await page.locator('[data-do=inbox]').click();
+  const entry = page.locator('[data-do=inbox-entry]', { hasText: 'product' });
+  assert.match(await entry.textContent(), /Haru Sato.*please sign.*mentioned you/i);
+  await entry.click();
+  await page.locator(`.thread .message[data-seq="${mention.seq}"]`).waitFor();
+});

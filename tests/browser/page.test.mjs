@@ -169,6 +169,9 @@ test('an owner renames the room, promotes a member and removes them', async () =
     .getByText('Admin')
     .waitFor();
   await row.getByRole('button', { name: '내보내기' }).click();
+  await minji.page.locator('dialog').getByRole('button', { name: '내보내기' }).click();
+  // The room's removal may overtake the event that has the reason.
+  await haru.page.getByText(/You (were removed from|are no longer in) Garden/).waitFor();
   await haru.page
     .locator('.room-item')
     .filter({ hasText: `Garden ${run}` })

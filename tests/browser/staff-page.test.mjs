@@ -70,7 +70,12 @@ test('a report leads to the account, and is closed', async () => {
   const person = await openPage(moderator, {}, '#reports');
   const report = person.page.locator('.report');
   await report.getByText('NOBODY NEEDS A BENCH').waitFor();
-  await report.getByRole('link').click();
+  const room = report.locator('[data-do=reported-room]');
+  const title = (await room.textContent()).replace('Room: ', '');
+  await room.click();
+  await person.page.locator('h2').getByText(title).waitFor();
+  await person.page.goBack();
+  await report.locator('.actions').getByRole('link').click();
   await person.page.locator('h2').getByText(MARKUP).waitFor();
   await person.page.goBack();
   await report.locator('[data-do=taken]').click();

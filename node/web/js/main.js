@@ -48,8 +48,8 @@ import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
 import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 import { closeDialogs } from './views/shared/dialog.js';
+import { deliverMovedClicks } from './views/shared/moved-clicks.js';
 import { isPageCovered } from './views/shared/panel.js';
-import { keepPressedButtons } from './views/shared/pressed-buttons.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
 import { finishFirstRun } from './views/staff/first-run.js';
@@ -59,7 +59,7 @@ const loadChat = onDemand(() => import('./chat.js'));
 let chat = token.read() === null ? null : await loadOrUpgrade(loadChat);
 
 const store = createStore();
-keepPressedButtons(store);
+deliverMovedClicks();
 const attention = createAttention(store);
 const client = createClient({
   knownUrls: knownUrls.read(),

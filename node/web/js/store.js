@@ -181,17 +181,15 @@ export function createStore(state = EMPTY) {
   const listeners = new Set();
   const painters = new Set();
   let due = false;
-  let isHeld = false;
 
   const paint = () => {
     due = false;
     for (const painter of painters) painter(state);
   };
-  const paintUnlessHeld = () => isHeld || paint();
   const paintSoon = () => {
     // A hidden page gets no frames, but its title still counts unread messages.
-    if (document.hidden) setTimeout(paintUnlessHeld, 100);
-    else requestAnimationFrame(paintUnlessHeld);
+    if (document.hidden) setTimeout(paint, 100);
+    else requestAnimationFrame(paint);
   };
   return {
     get state() {
@@ -205,14 +203,6 @@ export function createStore(state = EMPTY) {
       if (due) return;
       due = true;
       paintSoon();
-    },
-    /** Changes wait with their painting until `releasePaint`. */
-    holdPaint() {
-      isHeld = true;
-    },
-    releasePaint() {
-      if (isHeld && due) paintSoon();
-      isHeld = false;
     },
     subscribe(listener) {
       listeners.add(listener);

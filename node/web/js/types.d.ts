@@ -193,8 +193,6 @@ export interface Store {
   subscribe(listener: (state: State, input: Input) => void): () => void;
   onPaint(painter: (state: State) => void): () => void;
   paint(): void;
-  holdPaint(): void;
-  releasePaint(): void;
 }
 
 export interface View {

@@ -33,7 +33,6 @@ test('an edit gives the same result when it is applied twice, and none if its se
 /** A page and a server. `server.faults` are thrown by the next writes. */
 async function start() {
   const store = createStore();
-  store.holdPaint();
   globalThis.document = { hidden: false };
   globalThis.requestAnimationFrame = () => {};
   const server = { stored: { version: 1, sections: [section('a', '1')] }, faults: [] };

@@ -2,8 +2,9 @@
 
 import { h } from '../dom.js';
 import { dateText, errorText, fullTime, shortTime, t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 import { resetLinkDialog } from '../views/accounts/reset-link.js';
-import { personAvatar } from '../views/people/person-avatar.js';
+import { personAvatar, vPersonAvatar } from '../views/people/person-avatar.js';
 import { confirmDialog, openDialog } from '../views/shared/dialog.js';
 import { form, selectField } from '../views/shared/form.js';
 import { secretContent } from '../views/shared/secret-dialog.js';
@@ -21,18 +22,18 @@ export const userList = (app) =>
   });
 
 const userRow = (app, { user, display_name, created_ms, devices, role, suspended, logs_in_elsewhere }) =>
-  h(
+  v(
     'li',
-    { data: { user } },
-    h(
+    { key: user, 'data-user': user },
+    v(
       'a',
       { class: 'staff-row', href: app.addressOfUser(user) },
-      personAvatar(app, user, display_name),
-      h(
+      vPersonAvatar(app, user, display_name),
+      v(
         'span',
         { class: 'grow' },
-        h('strong', {}, display_name),
-        h(
+        v('strong', {}, display_name),
+        v(
           'small',
           {},
           [
@@ -45,8 +46,8 @@ const userRow = (app, { user, display_name, created_ms, devices, role, suspended
             .join(' · '),
         ),
       ),
-      role && h('span', { class: 'pill' }, t(`staff.${role}`)),
-      suspended && h('span', { class: 'pill warns' }, t('accounts.suspended')),
+      role && v('span', { class: 'pill' }, t(`staff.${role}`)),
+      suspended && v('span', { class: 'pill warns' }, t('accounts.suspended')),
     ),
   );
 
@@ -159,7 +160,7 @@ export function readmitButton(app, { act, user }) {
         },
       }),
     );
-  return h('div', {}, h('button', { type: 'button', data: { do: 'readmit' }, onclick: ask }, label));
+  return v('div', {}, v('button', { type: 'button', 'data-do': 'readmit', onclick: ask }, label));
 }
 
 /** Asks first. Then the same dialog shows the password. */

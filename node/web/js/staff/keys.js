@@ -2,7 +2,9 @@
 
 import { h } from '../dom.js';
 import { dateText, fullTime, knownText, t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 import { confirmDialog } from '../views/shared/dialog.js';
+import { vButton } from '../views/shared/live-list.js';
 import { pagedList } from '../views/shared/paged-list.js';
 
 export const keyList = (app) => [
@@ -24,16 +26,16 @@ function keyRow(app, { id, name, scopes, created_ms, seen_ms }, reload) {
     t('keys.made', { time: dateText(created_ms) }),
     seen_ms > created_ms && t('keys.used', { time: fullTime(seen_ms) }),
   ];
-  return h(
+  return v(
     'li',
-    { data: { key: id } },
-    h(
+    { key: id, 'data-key': id },
+    v(
       'div',
       { class: 'grow' },
-      h('strong', { dir: 'auto' }, name),
-      h('small', {}, scopes.map((scope) => knownText(`keys.scope.${scope}`, scope)).join(', ')),
-      h('small', {}, [id, ...times].filter(Boolean).join(' · ')),
+      v('strong', { dir: 'auto' }, name),
+      v('small', {}, scopes.map((scope) => knownText(`keys.scope.${scope}`, scope)).join(', ')),
+      v('small', {}, [id, ...times].filter(Boolean).join(' · ')),
     ),
-    h('button', { type: 'button', class: 'danger', data: { do: 'revoke-key' }, onclick: revoke }, t('keys.revoke')),
+    vButton('revoke-key', t('keys.revoke'), revoke, 'danger'),
   );
 }

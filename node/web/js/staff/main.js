@@ -8,11 +8,13 @@ import { withFreshProof } from '../views/accounts/fresh-proof.js';
 import { createGate } from '../views/accounts/gate.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
+import { deliverMovedClicks } from '../views/shared/moved-clicks.js';
 import { clearToasts, toast } from '../views/shared/toast.js';
 import { finishFirstRun } from '../views/staff/first-run.js';
 import { addressOf, reduce, START } from './state.js';
 import { staffPageView } from './view.js';
 
+deliverMovedClicks();
 const client = createClient({ onLink: connectionChanged, onPush: () => {} });
 let state = START;
 let view = null;

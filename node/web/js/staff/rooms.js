@@ -3,6 +3,7 @@
 
 import { h } from '../dom.js';
 import { dateText, fullTime, t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 import { defaultRoomSection, defaultRoomText } from '../views/rooms/default-room.js';
 import { confirmDialog } from '../views/shared/dialog.js';
 import { actionButton } from '../views/shared/form.js';
@@ -52,17 +53,17 @@ function defaultRoomList(app) {
 }
 
 const roomRow = (app, { room, title, kind, owner, members, seq, archived, last_event_ms }) =>
-  h(
+  v(
     'li',
-    { data: { room } },
-    h(
+    { key: room, 'data-room': room },
+    v(
       'a',
       { class: 'staff-row', href: app.addressOfRoom(room) },
-      h(
+      v(
         'span',
         { class: 'grow' },
-        h('strong', {}, title || t('room.untitled')),
-        h(
+        v('strong', {}, title || t('room.untitled')),
+        v(
           'small',
           {},
           [
@@ -75,8 +76,8 @@ const roomRow = (app, { room, title, kind, owner, members, seq, archived, last_e
             .join(' · '),
         ),
       ),
-      archived && h('span', { class: 'pill' }, t('allrooms.archived')),
-      h('span', { class: 'pill' }, t(`allrooms.${kind}`)),
+      archived && v('span', { class: 'pill' }, t('allrooms.archived')),
+      v('span', { class: 'pill' }, t(`allrooms.${kind}`)),
     ),
   );
 
@@ -148,13 +149,13 @@ function roomActions(app, { room, title, archived }, reload) {
 }
 
 const memberRow = (app, { user, role, state }) =>
-  h(
+  v(
     'li',
-    { data: { user } },
-    h(
+    { key: user, 'data-user': user },
+    v(
       'a',
       { class: 'staff-row', href: app.addressOfUser(user) },
-      h('span', { class: 'grow' }, h('strong', {}, `@${user}`)),
-      h('span', { class: 'pill' }, state === 'invited' ? t('allrooms.invited') : t(`role.${role}`)),
+      v('span', { class: 'grow' }, v('strong', {}, `@${user}`)),
+      v('span', { class: 'pill' }, state === 'invited' ? t('allrooms.invited') : t(`role.${role}`)),
     ),
   );

@@ -3,6 +3,7 @@
 
 export default {
   'list.direct': 'Direct messages',
+  'list.outOfSight': 'Unread direct chats and mentions',
   'list.unread': 'Unread',
   'list.allRead': 'You’re all caught up.',
   'list.options': 'Room list options',

@@ -26,6 +26,7 @@ export default {
   'reports.taken': 'In progress',
   'reports.resolved': 'Resolved',
   'reports.dismissed': 'Dismissed',
+  'reports.room': 'Room: {name}',
   'reports.by': 'by @{by}, {time}',
   'reports.context': 'Context',
   'reports.delete': 'Delete message',

@@ -3,6 +3,7 @@
 
 export default {
   'list.direct': '1:1 대화',
+  'list.outOfSight': '읽지 않은 1:1 대화와 멘션',
   'list.unread': '안 읽음',
   'list.allRead': '모두 읽었어요.',
   'list.options': '대화방 목록 설정',

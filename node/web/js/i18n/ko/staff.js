@@ -26,6 +26,7 @@ export default {
   'reports.taken': '처리 중',
   'reports.resolved': '해결',
   'reports.dismissed': '기각',
+  'reports.room': '대화방: {name}',
   'reports.by': '@{by}, {time}',
   'reports.context': '나눈 말',
   'reports.delete': '메시지 삭제',

@@ -3,11 +3,12 @@
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
+import { v } from '../../vdom.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { actionButton, field, form } from '../shared/form.js';
+import { field, form } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { secretDialog } from '../shared/secret-dialog.js';
-import { toast } from '../shared/toast.js';
 
 const SCOPES = ['read', 'send', 'rooms'];
 
@@ -38,19 +39,15 @@ function botRow(app, { user, display_name }, reload) {
       await app.call('delete_bot', { bot: user });
       await reload();
     });
-  return h(
+  return v(
     'li',
-    { data: { bot: user } },
-    h('div', { class: 'grow' }, h('strong', { dir: 'auto' }, display_name), h('small', {}, ` @${user}`)),
-    h(
+    { key: user, 'data-bot': user },
+    v('div', { class: 'grow' }, v('strong', { dir: 'auto' }, display_name), v('small', {}, ` @${user}`)),
+    v(
       'div',
       { class: 'row-actions' },
-      h(
-        'button',
-        { type: 'button', data: { do: 'bot-tokens' }, onclick: () => tokensDialog(app, user) },
-        t('bots.tokens'),
-      ),
-      h('button', { type: 'button', class: 'danger', data: { do: 'delete-bot' }, onclick: remove }, t('bots.remove')),
+      vButton('bot-tokens', t('bots.tokens'), () => tokensDialog(app, user)),
+      vButton('delete-bot', t('bots.remove'), remove, 'danger'),
     ),
   );
 }
@@ -107,15 +104,15 @@ function tokenRow(app, bot, { session, name, scopes, seen_ms, created_ms }, relo
   };
   const may = scopes.map((scope) => t(`bots.scope.${scope}`)).join(', ');
   const seen = t('account.seen', { time: shortTime(seen_ms || created_ms) });
-  return h(
+  return v(
     'li',
-    { data: { session } },
-    h(
+    { key: session, 'data-session': session },
+    v(
       'div',
       { class: 'grow' },
-      h('strong', { dir: 'auto' }, name || t('bots.token')),
-      h('small', {}, ` ${may} · ${seen}`),
+      v('strong', { dir: 'auto' }, name || t('bots.token')),
+      v('small', {}, ` ${may} · ${seen}`),
     ),
-    actionButton(t('bots.revoke'), revoke, { class: 'danger', data: { do: 'revoke-token' } }, toast),
+    vButton('revoke-token', t('bots.revoke'), revoke, 'danger'),
   );
 }

@@ -4,9 +4,11 @@ import { copyText } from '../../clipboard.js';
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
+import { v } from '../../vdom.js';
 import { localLinkNote } from '../rooms/link-card.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, selectField } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { needsProof } from './fresh-proof.js';
@@ -54,19 +56,15 @@ function invitationRow(app, { link, code, by, until_ms, uses, uses_max }, reload
       await app.call('revoke_sign_up_invitation', { link });
       await reload();
     });
-  return h(
+  return v(
     'li',
-    { data: { link } },
-    h('div', { class: 'grow' }, h('strong', {}, used), h('small', {}, `${ends} · @${by}`)),
-    h(
+    { key: link, 'data-link': link },
+    v('div', { class: 'grow' }, v('strong', {}, used), v('small', {}, `${ends} · @${by}`)),
+    v(
       'div',
       { class: 'row-actions' },
-      h('button', { type: 'button', data: { do: 'copy-invitation' }, onclick: () => copy(code) }, t('links.copy')),
-      h(
-        'button',
-        { type: 'button', class: 'danger', data: { do: 'revoke-invitation' }, onclick: revoke },
-        t('links.revoke'),
-      ),
+      vButton('copy-invitation', t('links.copy'), () => copy(code)),
+      vButton('revoke-invitation', t('links.revoke'), revoke, 'danger'),
     ),
   );
 }

@@ -1,8 +1,9 @@
 // All pictures and files of a room, newest first. The next ones come while the user scrolls.
 
-import { h, iconButton } from '../../dom.js';
+import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
+import { v, vIconButton } from '../../vdom.js';
 import { openRoomPanel } from '../shared/panel.js';
 import { messageList } from '../shared/removed.js';
 import { tabsView } from '../shared/tabs.js';
@@ -48,15 +49,13 @@ function filesList(app, room, has, leave) {
       };
       if (has === 'image') {
         const open = () => openViewer(app, [...pictures], event.seq, { left: leave });
-        const picture = pictureView(app, event, { open, box: null });
-        picture.tabIndex = 0;
-        return h('li', { data: { seq: event.seq } }, picture);
+        return v('li', { key: event.seq, 'data-seq': event.seq }, pictureView(app, event, { open, box: null }));
       }
-      return h(
+      return v(
         'li',
-        { data: { seq: event.seq } },
-        h('div', { class: 'grow' }, messageFile(app, event), h('small', {}, about(app, event))),
-        iconButton('jump', t('viewer.toMessage'), toMessage, { data: { do: 'to-message' } }),
+        { key: event.seq, 'data-seq': event.seq },
+        v('div', { class: 'grow' }, messageFile(app, event), v('small', {}, about(app, event))),
+        vIconButton('jump', t('viewer.toMessage'), toMessage, { 'data-do': 'to-message' }),
       );
     },
   });

@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { pagedList } from '../shared/paged-list.js';
 import { closingWith } from '../shared/removed.js';
@@ -24,11 +25,11 @@ export function editsDialog(app, message) {
         load: () =>
           app.call('edits', { room, seq }).then(({ versions }) => ({ rows: versions.toReversed(), next: null })),
         row: (version) =>
-          h(
+          v(
             'li',
             { class: 'version' },
-            h('small', {}, fullTime(version.at_ms)),
-            h('p', { class: 'about-message', dir: 'auto' }, previewText(version, app.store.state)),
+            v('small', {}, fullTime(version.at_ms)),
+            v('p', { class: 'about-message', dir: 'auto' }, previewText(version, app.store.state)),
           ),
       }).el,
     ),

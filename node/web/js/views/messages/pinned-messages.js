@@ -1,12 +1,11 @@
 // The pinned messages of a room. A click shows the message in the room.
 
-import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { may } from '../../state/permissions.js';
-import { actionButton } from '../shared/form.js';
+import { v } from '../../vdom.js';
+import { vButton } from '../shared/live-list.js';
 import { openRoomPanel } from '../shared/panel.js';
 import { messageList } from '../shared/removed.js';
-import { toast } from '../shared/toast.js';
 import { messageLink } from './message-link.js';
 
 export function pinsPanel(app, room) {
@@ -19,20 +18,15 @@ export function pinsPanel(app, room) {
       row: ({ event, user, at_ms }, reload) => {
         app.sync.requestName(user);
         const by = app.store.state.names.get(user) ?? `@${user}`;
-        return h(
+        return v(
           'li',
-          { data: { seq: event.seq } },
-          messageLink(app, event, leave, h('small', {}, t('pins.by', { name: by, time: shortTime(at_ms) }))),
+          { key: event.seq, 'data-seq': event.seq },
+          messageLink(app, event, leave, v('small', {}, t('pins.by', { name: by, time: shortTime(at_ms) }))),
           may(app.store.state.rooms.get(room), 'pin') &&
-            actionButton(
-              t('message.unpin'),
-              async () => {
-                await app.call('pin', { room, seq: event.seq, on: false });
-                await reload();
-              },
-              { data: { do: 'unpin' } },
-              toast,
-            ),
+            vButton('unpin', t('message.unpin'), async () => {
+              await app.call('pin', { room, seq: event.seq, on: false });
+              await reload();
+            }),
         );
       },
       none: t('pins.none'),

@@ -1,7 +1,7 @@
 // The users who reacted to a message.
 
-import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { pagedList } from '../shared/paged-list.js';
 import { closingWith } from '../shared/removed.js';
@@ -9,13 +9,14 @@ import { closingWith } from '../shared/removed.js';
 export function reactionsDialog(app, room, seq) {
   const row = ({ emoji, user }) => {
     app.sync.requestName(user);
-    return h('li', {}, h('span', { class: 'emoji' }, emoji), h('span', {}, app.store.state.names.get(user) ?? user));
+    return v('li', {}, v('span', { class: 'emoji' }, emoji), v('span', {}, app.store.state.names.get(user) ?? user));
   };
   openDialog(t('message.whoReacted'), () =>
     closingWith(
       app,
       { room, seq },
       pagedList({
+        app,
         load: (next) =>
           app
             .call('reactions', { room, seq, ...(next && { next }) })

@@ -1,15 +1,14 @@
 // The panel of saved messages, the last saved first, and the action that saves one.
 
-import { h, icon, iconButton } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
-import { SYSTEM } from '../../state/profiles.js';
 import { isRemoved } from '../../state/removed.js';
 import { isSaved } from '../../state/saved.js';
+import { v, vIcon, vIconButton } from '../../vdom.js';
 import { selfChatButton } from '../rooms/self-chat.js';
 import { pagedList } from '../shared/paged-list.js';
 import { openPanel } from '../shared/panel.js';
 import { toast } from '../shared/toast.js';
-import { messageLink, roomTitle } from './message-link.js';
+import { loadRoomsOf, messageLink, roomTitle } from './message-link.js';
 
 /** Saves a message, or takes it out. */
 export async function setSaved(app, { room, seq }, saved) {
@@ -28,8 +27,10 @@ export function savedPanel(app) {
 
 function savedList(app, leave) {
   const list = pagedList({
+    app,
     load: (next) => loadPage(app, next),
     row: (entry) => entryRow(app, entry, leave),
+    isShown: (entry) => entry.message === undefined || !isRemoved(app.store.state, entry),
     none: t('saved.none'),
   });
   const stopHearing = app.store.subscribe((state, { type, event }) => {
@@ -42,8 +43,10 @@ function savedList(app, leave) {
     if (!list.el.isConnected) return stop();
     const before = seen;
     seen = state;
-    if (state.saved === before.saved && state.removals === before.removals) return;
+    if (['saved', 'removals', 'waiting'].every((part) => state[part] === before[part])) return;
     let isOutdated = [...(state.saved ?? [])].some((key) => !before.saved?.has(key));
+    // The server may have refused to take one out.
+    isOutdated ||= before.waiting.some((change) => !isSaved(before, change) && isSaved(state, change));
     // Words go at once. The line that says so comes with the next answer.
     list.drop((entry) => {
       const hasGone = entry.message !== undefined && isRemoved(state, entry);
@@ -59,32 +62,22 @@ async function loadPage(app, next) {
   const { store } = app;
   const asked = store.state.saved;
   const page = await app.call('saved_messages', { ...(next && { next }) });
-  // Rooms outside the loaded list need a name too, and so do the authors.
   const messages = page.saved.flatMap(({ message }) => message ?? []);
-  const rooms = new Set(messages.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
-  await Promise.all([...[...rooms].map((room) => app.sync.loadRoom(room).catch(() => {})), loadAuthors(app, messages)]);
+  await loadRoomsOf(app, messages);
   // The list may change, and a message go, while its page is on the way.
   if (store.state.saved !== asked) return loadPage(app, next);
   const rows = page.saved.map((entry) => (isRemoved(store.state, entry) ? { ...entry, message: undefined } : entry));
   return { ...page, rows };
 }
 
-async function loadAuthors({ store, call }, messages) {
-  const users = new Set(messages.map(({ user }) => user).filter((user) => !store.state.names.has(user)));
-  users.delete(SYSTEM);
-  const outcomes = await Promise.allSettled([...users].map((user) => call('profile', { user })));
-  const profiles = outcomes.flatMap(({ value }) => value ?? []);
-  if (profiles.length > 0) store.dispatch({ type: 'names_loaded', profiles });
-}
-
 function entryRow(app, entry, leave) {
   const { room, message } = entry;
-  return h(
+  return v(
     'li',
-    {},
+    { key: `${room}/${entry.seq}` },
     message
-      ? messageLink(app, message, leave, h('small', {}, roomTitle(app.store.state, room)))
-      : h('p', { class: 'saved-gone' }, icon('alert'), t('saved.gone')),
-    iconButton('close', t('message.unsave'), () => setSaved(app, entry, false), { data: { do: 'unsave-entry' } }),
+      ? messageLink(app, message, leave, v('small', {}, roomTitle(app.store.state, room)))
+      : v('p', { class: 'saved-gone' }, vIcon('alert'), t('saved.gone')),
+    vIconButton('close', t('message.unsave'), () => setSaved(app, entry, false), { 'data-do': 'unsave-entry' }),
   );
 }

@@ -1,18 +1,19 @@
 // The inbox: what concerned the user, newest first, with the words. It has one entry for each room, thread, invitation
 // or request; its mentions are listed one by one.
 
-import { h, iconButton, reconcile } from '../../dom.js';
-import { errorText, knownText, shortTime, t } from '../../i18n/index.js';
+import { h, iconButton } from '../../dom.js';
+import { knownText, shortTime, t } from '../../i18n/index.js';
 import { handleOf } from '../../state/profiles.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { allEntries } from '../../sync/ended-notifications.js';
-import { avatar } from '../../vdom.js';
+import { v, vAvatar } from '../../vdom.js';
 import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
-import { messageLink, roomTitle } from '../messages/message-link.js';
+import { loadRoomsOf, messageItem, roomTitle } from '../messages/message-link.js';
 import { contactsDialog } from '../people/contacts.js';
-import { personAvatar } from '../people/person-avatar.js';
+import { vPersonAvatar } from '../people/person-avatar.js';
 import { actionButton } from '../shared/form.js';
+import { pagedList } from '../shared/paged-list.js';
 import { openPanel } from '../shared/panel.js';
 import { messageList } from '../shared/removed.js';
 import { toast } from '../shared/toast.js';
@@ -83,11 +84,9 @@ export function inboxPanel(app) {
   });
 }
 
-/** Rooms outside the loaded list need a name too, and so do people. */
 async function loadNames(app, rows) {
-  const unknown = new Set(rows.map(({ room }) => room).filter((room) => room && !app.store.state.rooms.has(room)));
   for (const { user } of rows) app.sync.requestName(user);
-  await Promise.all([...unknown].map((room) => app.sync.loadRoom(room).catch(() => {})));
+  await loadRoomsOf(app, rows);
   for (const { room, message } of rows)
     for (const user of mentionedInPlain(app.store.state, room, message)) app.sync.requestName(user);
 }
@@ -99,73 +98,48 @@ function mentionList(app, leave) {
       await loadNames(app, page.mentions);
       return { ...page, rows: page.mentions };
     },
-    row: (event) => h('li', {}, messageLink(app, event, leave, h('small', {}, roomTitle(app.store.state, event.room)))),
+    row: (event) => messageItem(app, event, leave),
     none: t('mentions.none'),
   });
 }
 
+/** An entry shows the message that has its reason, also if newer ones have followed. */
+function withItsReason({ reason_message: message, ...entry }) {
+  return message ? { ...entry, message, user: message.user, seq: message.seq } : entry;
+}
+
 /** The entries for which `isWanted(entry)` holds. It follows what changes while it is open. */
 function entryList(app, leave, isWanted) {
-  const list = h('ul', { class: 'paged' });
-  const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
-  const el = h('div', {}, list, note);
-  let entries = [];
-  /** Tag → `{ row, signature }`. A row that is the same stays, with the focus and under the pointer. */
-  let rows = new Map();
-  let isOutdated = false;
-  let isLoading = false;
-
-  async function load() {
-    isOutdated = true;
-    if (isLoading) return;
-    isLoading = true;
-    try {
-      while (isOutdated) {
-        isOutdated = false;
-        entries = (await allEntries(app.call)).filter(isWanted);
-        await loadNames(app, entries);
-        note.textContent = entries.length === 0 ? t('inbox.none') : '';
-        draw();
-      }
-    } catch (error) {
-      note.textContent = errorText(error);
-    }
-    isLoading = false;
-  }
-
-  function draw() {
-    const focused = list.contains(document.activeElement) ? document.activeElement.dataset.tag : null;
-    const rowOf = (entry) => {
-      const row = h('li', {}, entryButton(app, entry, leave));
-      const signature = JSON.stringify(entry) + row.textContent;
-      return [entry.tag, rows.get(entry.tag)?.signature === signature ? rows.get(entry.tag) : { row, signature }];
-    };
-    rows = new Map(entries.map(rowOf));
-    reconcile(
-      list,
-      [...rows.values()].map(({ row }) => row),
-    );
-    if (focused !== null && !list.contains(document.activeElement))
-      (rows.get(focused)?.row.firstElementChild ?? el.closest('.panel')).focus({ preventScroll: true });
-  }
+  const { el, reload, values, loaded } = pagedList({
+    app,
+    async load() {
+      const rows = (await allEntries(app.call)).filter(isWanted).map(withItsReason);
+      await loadNames(app, rows);
+      return { rows };
+    },
+    row: (entry) => v('li', { key: entry.tag }, entryButton(app, entry, leave)),
+    none: t('inbox.none'),
+  });
+  let loading = loaded;
+  let isDue = false;
 
   /** The server says nothing of entries that are read, or whose words have changed. */
   const changes = ({ type, event, room }) =>
     type === 'inbox_changed' ||
-    (type === 'room_removed' && entries.some((entry) => entry.room === room)) ||
+    (type === 'room_removed' && values().some((entry) => entry.room === room)) ||
     (type === 'event_heard' &&
-      entries.some(
+      values().some(
         ({ message }) => message?.room === event.room && (message.seq === event.target || event.kind === 'expired'),
       ));
-  let { names } = app.store.state;
-  const stop = app.store.subscribe((state, input) => {
+  const stop = app.store.subscribe((_, input) => {
     if (!el.isConnected) return stop();
-    if (changes(input)) void load();
-    if (state.names === names) return;
-    names = state.names;
-    draw();
+    if (isDue || !changes(input)) return;
+    isDue = true;
+    loading = loading.then(() => {
+      isDue = false;
+      return reload();
+    });
   });
-  void load();
   return el;
 }
 
@@ -197,22 +171,23 @@ function entryButton(app, entry, leave) {
     else void app.go(room);
   };
   const [why, where] = explanation(state, entry);
-  return h(
+  return v(
     'button',
     {
       type: 'button',
       class: `message-link${unread ? ' is-unread' : ''}`,
-      data: { do: 'inbox-entry', tag },
+      'data-do': 'inbox-entry',
+      'data-tag': tag,
       onclick: open,
     },
-    user ? personAvatar(app, user, name) : avatar(room ?? tag, name),
-    h(
+    user ? vPersonAvatar(app, user, name) : vAvatar(room ?? tag, name),
+    v(
       'span',
       { class: 'message-link-text' },
-      h('span', { class: 'message-link-author' }, h('strong', {}, name), h('time', {}, shortTime(at_ms))),
-      h('span', { class: 'message-link-preview', dir: 'auto' }, message ? previewText(message, state) : why),
-      h('small', {}, [message && why, where].filter(Boolean).join(' · ')),
-      unread && h('span', { class: 'sr-only' }, t('inbox.unread')),
+      v('span', { class: 'message-link-author' }, v('strong', {}, name), v('time', {}, shortTime(at_ms))),
+      v('span', { class: 'message-link-preview', dir: 'auto' }, message ? previewText(message, state) : why),
+      v('small', {}, [message && why, where].filter(Boolean).join(' · ')),
+      unread && v('span', { class: 'sr-only' }, t('inbox.unread')),
     ),
   );
 }

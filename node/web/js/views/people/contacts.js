@@ -4,48 +4,27 @@ import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { contactLists } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
+import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
+import { drawList, headedRows, steady, whileShown } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { personActions } from './person-actions.js';
-import { personAvatar } from './person-avatar.js';
 import { personButton } from './person-card.js';
-import { userSearch } from './user-search.js';
+import { personRow, userSearch } from './user-search.js';
 
 export function contactsDialog(app) {
   openDialog(t('contacts.title'), (close) => {
     const lists = h('div', { class: 'contact-lists' });
     const search = userSearch(app, (user) => contactButtons(app, user, close));
     const partial = partialNote();
-    let drawn = {};
 
     function draw(state) {
-      if (!lists.isConnected && drawn.contacts !== undefined) return stop();
-      const { contacts, blocks, names, presence } = state;
-      if (
-        drawn.contacts === contacts &&
-        drawn.blocks === blocks &&
-        drawn.names === names &&
-        drawn.presence === presence
-      )
-        return;
-      drawn = { contacts, blocks, names, presence };
-      const focused = document.activeElement;
-      const user = focused?.closest('li[data-user]')?.dataset.user;
       search.redraw();
       partial.show(state.contactsPartial);
-      lists.replaceChildren(...sections(app, state, close));
-      // A redraw may replace or remove the focused button. Then another button of the same user gets the focus.
-      if (focused?.dataset.focus && !focused.isConnected)
-        (
-          again(`[data-focus="${CSS.escape(focused.dataset.focus)}"]`) ??
-          again(`li[data-user="${CSS.escape(user)}"] button`) ??
-          search.input
-        ).focus();
+      drawList(contactList(app, state, close), lists);
     }
 
-    const again = (selector) => lists.parentElement?.querySelector(selector);
-    const stop = app.store.onPaint(draw);
-    draw(app.store.state);
+    whileShown(app, lists, ({ contacts, blocks, names, presence }) => [contacts, blocks, names, presence], draw);
     readAll(app).catch(() => {});
     return [search.el, partial.el, lists];
   });
@@ -67,49 +46,30 @@ async function readOn(app, what) {
   }
 }
 
-function sections(app, state, close) {
+function contactList(app, state, close) {
   const lists = contactLists(state);
-  const parts = ['asking', 'contact', 'asked', 'blocked']
-    .filter((what) => lists[what].length > 0)
-    .map((what) =>
-      h(
-        'section',
-        {},
-        h('h3', {}, t(`contacts.${what}`), ' ', h('span', { class: 'count' }, String(lists[what].length))),
-        h(
-          'ul',
-          { class: 'paged' },
-          lists[what].map((user) => personRow(app, state, user, close)),
-        ),
-      ),
-    );
-  return parts.length > 0 ? parts : [h('p', { class: 'hint' }, t('contacts.none'))];
+  const row = (user) => contactRow(app, state, user, close);
+  const rows = ['asking', 'contact', 'asked', 'blocked'].flatMap((what) =>
+    headedRows(t(`contacts.${what}`), lists[what].map(row)),
+  );
+  return rows.length > 0
+    ? v('ul', { class: 'paged', ref: steady }, rows)
+    : v('p', { class: 'hint' }, t('contacts.none'));
 }
 
-function personRow(app, state, user, close) {
+function contactRow(app, state, user, close) {
   app.sync.requestName(user);
   const name = state.names.get(user) ?? user;
-  const shown = presenceOf(state, user);
-  const known = state.contacts.get(user)?.state === 'contact';
-  return h(
-    'li',
-    { data: { user } },
-    personAvatar(app, user, name, shown),
-    h(
-      'div',
-      { class: 'grow' },
-      h('strong', {}, name),
-      h('small', {}, known ? `@${user} · ${t(`presence.${shown}`)}` : `@${user}`),
-    ),
-    contactButtons(app, user, close),
-  );
+  const presence = presenceOf(state, user);
+  const about = state.contacts.get(user)?.state === 'contact' ? `@${user} · ${t(`presence.${presence}`)}` : undefined;
+  return personRow(app, { user, name, presence, about }, contactButtons(app, user, close));
 }
 
 /** One line has room for one action, or for an answer. Everything else is on the user's card. */
 const contactButtons = (app, user, close) => {
   const { first } = personActions(app, user, close);
-  const shown = first.filter((button) => first.length === 1 || button.dataset.do !== 'message');
+  const shown = first.filter((button) => first.length === 1 || button.key !== 'message');
   return shown.length > 0
-    ? h('div', { class: 'row-actions' }, shown, personButton(app, user, app.store.state.names.get(user) ?? user, close))
+    ? v('div', { class: 'row-actions' }, shown, personButton(app, user, app.store.state.names.get(user) ?? user, close))
     : [];
 };

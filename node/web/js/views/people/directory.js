@@ -1,16 +1,14 @@
 // The panel with all people of the server, from which one starts a chat.
 
-import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { mayWriteTo } from '../../state/permissions.js';
+import { v } from '../../vdom.js';
 import { openDirectRoom } from '../rooms/new-room.js';
-import { actionButton } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { openPanel } from '../shared/panel.js';
-import { toast } from '../shared/toast.js';
-import { personAvatar } from './person-avatar.js';
 import { personButton } from './person-card.js';
-import { userSearch } from './user-search.js';
+import { personRow, userSearch } from './user-search.js';
 
 /** What the server says that has no such list: by its settings, or since it is older. */
 const WITHOUT_LIST = ['feature_off', 'bad_request'];
@@ -24,14 +22,7 @@ export function directoryPanel(app) {
       const search = userSearch(app, buttons);
       const all = pagedList({
         load: (next) => load(app, next),
-        row: ({ user, display_name }) =>
-          h(
-            'li',
-            { data: { user } },
-            personAvatar(app, user, display_name),
-            h('div', { class: 'grow' }, h('strong', { dir: 'auto' }, display_name), h('small', {}, `@${user}`)),
-            buttons(user),
-          ),
+        row: ({ user, display_name }) => personRow(app, { user, name: display_name }, buttons(user)),
         scrolls: true,
       });
       // A phone's keyboard would cover the list.
@@ -57,17 +48,17 @@ async function load(app, next) {
 
 function rowButtons(app, user, leave) {
   const { me, names } = app.store.state;
-  if (user === me?.user) return h('small', {}, t('room.you'));
+  if (user === me?.user) return v('small', {}, t('room.you'));
   const name = names.get(user) ?? user;
   const write = () => {
     leave();
     return openDirectRoom(app, user);
   };
-  const props = { 'aria-label': `${t('directory.chat')}: ${name}`, data: { do: 'message' } };
-  return h(
+  const props = { 'aria-label': `${t('directory.chat')}: ${name}` };
+  return v(
     'div',
     { class: 'row-actions' },
-    mayWriteTo(app.store.state, user) && actionButton(t('directory.chat'), write, props, toast),
+    mayWriteTo(app.store.state, user) && vButton('message', t('directory.chat'), write, null, props),
     personButton(app, user, name),
   );
 }

@@ -1,12 +1,11 @@
 // What can be done with a user, wherever they are shown. It depends on the relation to them.
 
-import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, mayWriteTo } from '../../state/permissions.js';
+import { Hosted, v } from '../../vdom.js';
 import { openDirectRoom } from '../rooms/new-room.js';
-import { selfChatButton } from '../rooms/self-chat.js';
-import { actionButton } from '../shared/form.js';
-import { toast } from '../shared/toast.js';
+import { offersSelfChat, selfChatButton } from '../rooms/self-chat.js';
+import { vButton } from '../shared/live-list.js';
 import { reportDialog } from './report.js';
 
 /**
@@ -15,41 +14,29 @@ import { reportDialog } from './report.js';
  */
 export function personActions(app, user, close) {
   const { contacts, blocks, bots, me } = app.store.state;
-  if (user === me?.user) return { first: [selfChatButton(app, close)].filter(Boolean), more: [] };
-  const button = (label, name, action, props = {}) =>
-    actionButton(label, action, { ...props, data: { do: name, focus: `${name}-${user}` } }, toast);
-  const change = (name, op, props) =>
-    button(
-      t(`contacts.${name}`),
-      name,
-      async () => {
-        const answer = await app.call(op, { user });
-        if (answer.state) app.store.dispatch({ type: 'contact_heard', ...answer });
-      },
-      props,
-    );
+  if (user === me?.user) {
+    const chat = v(Hosted, { build: () => selfChatButton(app, close) });
+    return { first: offersSelfChat(app.store.state) ? [chat] : [], more: [] };
+  }
+  const button = (name, look, action) => vButton(name, t(`contacts.${name}`), action, look);
+  const change = (name, op, look) =>
+    button(name, look, async () => {
+      const answer = await app.call(op, { user });
+      if (answer.state) app.store.dispatch({ type: 'contact_heard', ...answer });
+    });
   const block = (name, blocked) =>
-    button(
-      t(`contacts.${name}`),
-      name,
-      async () => {
-        await app.call(name, { user });
-        app.store.dispatch({ type: 'block_heard', user, blocked });
-        if (blocked) app.store.dispatch({ type: 'contact_heard', user, state: 'none' });
-      },
-      { class: blocked ? 'danger' : '' },
-    );
-  const report = h(
-    'button',
-    { type: 'button', data: { do: 'report', focus: `report-${user}` }, onclick: () => reportDialog(app, { user }) },
-    t('message.report'),
-  );
+    button(name, blocked ? 'danger' : null, async () => {
+      await app.call(name, { user });
+      app.store.dispatch({ type: 'block_heard', user, blocked });
+      if (blocked) app.store.dispatch({ type: 'contact_heard', user, state: 'none' });
+    });
+  const report = vButton('report', t('message.report'), () => reportDialog(app, { user }));
   if (blocks.has(user)) return { first: [block('unblock', false)], more: [report] };
   const write =
     mayWriteTo(app.store.state, user) &&
-    button(t('people.message'), 'message', () => openDirectRoom(app, user).then(close));
+    vButton('message', t('people.message'), () => openDirectRoom(app, user).then(close));
   const relation = contacts.get(user)?.state ?? 'none';
-  const ifAllowed = (name, op) => allows({ me }, 'find_people') && change(name, op, { class: 'primary' });
+  const ifAllowed = (name, op) => allows({ me }, 'find_people') && change(name, op, 'primary');
   const first = {
     asking: () => [ifAllowed('accept', 'accept_contact'), change('decline', 'decline_contact')],
     contact: () => [write],

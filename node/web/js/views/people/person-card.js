@@ -1,14 +1,16 @@
 // Who somebody is: name, id, status, and what can be done with them. Two people may have the same name, but not the same
 // id.
 
-import { h, iconButton } from '../../dom.js';
+import { h } from '../../dom.js';
 import { dateText, t } from '../../i18n/index.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { SYSTEM, systemName } from '../../state/profiles.js';
+import { Hosted, v, vIconButton } from '../../vdom.js';
 import { offersSecretRooms, secretButton, secretChatDialog } from '../rooms/new-room.js';
 import { openDialog } from '../shared/dialog.js';
+import { drawList, whileShown } from '../shared/live-list.js';
 import { personActions } from './person-actions.js';
-import { personAvatar } from './person-avatar.js';
+import { vPersonAvatar } from './person-avatar.js';
 
 /** `closeAll` closes the dialog below this one, when a room opens. */
 export function personDialog(app, user, closeAll = () => {}) {
@@ -19,26 +21,13 @@ export function personDialog(app, user, closeAll = () => {}) {
       close();
       closeAll();
     };
-    let drawn = {};
     let profile = null;
-
-    function draw(state) {
-      if (!el.isConnected && drawn.names !== undefined) return stop();
-      const { names, presence, contacts, blocks } = state;
-      const parts = { names, presence, contacts, blocks, profile };
-      if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
-      drawn = parts;
-      const focus = el.contains(document.activeElement) && document.activeElement.dataset.focus;
-      el.replaceChildren(...content(app, user, { state, profile, leave }));
-      if (focus) (el.querySelector(`[data-focus="${CSS.escape(focus)}"]`) ?? el.querySelector('button'))?.focus();
-    }
-
-    const stop = app.store.onPaint(draw);
-    draw(app.store.state);
+    const draw = (state) => drawList(content(app, user, { state, profile, leave }), el);
+    whileShown(app, el, ({ names, presence, contacts, blocks }) => [names, presence, contacts, blocks], draw);
     read(app, user)
       .then((answer) => {
-        // The paint that `read` has caused shows it. Drawing at once could replace a pressed button.
         profile = answer;
+        draw(app.store.state);
       })
       .catch(() => {});
     return el;
@@ -64,29 +53,32 @@ function content(app, user, { state, profile, leave }) {
   const isNobody = profile?.created_ms === 0;
   const { first, more } = isNobody ? { first: [], more: [] } : personActions(app, user, leave);
   if (offersSecretRooms(state) && !own && !isNobody && !state.bots.has(user) && !state.blocks.has(user))
-    first.push(secretButton(() => secretChatDialog(app, user, leave)));
+    first.push(v(Hosted, { key: 'secret', build: () => secretButton(() => secretChatDialog(app, user, leave)) }));
   return [
-    h(
+    v(
       'div',
       { class: 'person-who' },
-      personAvatar(app, user, name, here),
-      h(
+      vPersonAvatar(app, user, name, here),
+      v(
         'div',
         {},
-        h('strong', { dir: 'auto' }, name, own && ` (${t('room.you')})`),
-        h('span', { class: 'person-id' }, `@${user}`),
-        h('small', {}, [t(`presence.${here}`), status].filter(Boolean).join(' · ')),
-        profile?.owner && h('small', {}, t('person.botOf', { owner: profile.owner })),
-        profile?.created_ms > 0 && h('small', {}, t('person.since', { day: dateText(profile.created_ms) })),
+        v('strong', { dir: 'auto' }, name, own && ` (${t('room.you')})`),
+        v('span', { class: 'person-id' }, `@${user}`),
+        v('small', {}, [t(`presence.${here}`), status].filter(Boolean).join(' · ')),
+        // The line has its place before the profile is there.
+        v('small', {}, origin(profile) || '\u00a0'),
       ),
     ),
-    first.length > 0 && h('div', { class: 'person-actions' }, first),
-    more.length > 0 && h('div', { class: 'person-actions quiet-actions' }, more),
-  ].filter(Boolean);
+    first.length > 0 && v('div', { class: 'person-actions' }, first),
+    more.length > 0 && v('div', { class: 'person-actions quiet-actions' }, more),
+  ];
+}
+
+function origin(profile) {
+  const since = profile?.created_ms > 0 && t('person.since', { day: dateText(profile.created_ms) });
+  return [profile?.owner && t('person.botOf', { owner: profile.owner }), since].filter(Boolean).join(' · ');
 }
 
 /** Opens the card of a user in a list. */
 export const personButton = (app, user, name, closeAll) =>
-  iconButton('dots', t('person.about', { name }), () => personDialog(app, user, closeAll), {
-    data: { do: 'person', focus: `person-${user}` },
-  });
+  vIconButton('dots', t('person.about', { name }), () => personDialog(app, user, closeAll), { 'data-do': 'person' });

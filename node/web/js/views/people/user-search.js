@@ -3,9 +3,11 @@
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
+import { v } from '../../vdom.js';
+import { drawList, steady } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { findKnown, findOnServer, withoutRepeats } from './find-users.js';
-import { personAvatar } from './person-avatar.js';
+import { vPersonAvatar } from './person-avatar.js';
 
 /** The search waits for a pause in typing, to stay below the server's rate limit. */
 const PAUSE_MS = 300;
@@ -24,7 +26,7 @@ export function userSearch(app, buttons) {
     'aria-label': t('contacts.search'),
     oninput: typed,
   });
-  const list = h('ul', { class: 'paged search-results' });
+  const list = steady(h('ul', { class: 'paged search-results' }));
   const note = h('p', { class: 'hint', role: 'status' });
   const partial = partialNote({ retry: find });
   let timer = 0;
@@ -59,19 +61,18 @@ export function userSearch(app, buttons) {
 
   /** The buttons of the results depend on the relation to each user, which may change. */
   function redraw() {
-    const users = found;
-    list.replaceChildren(
-      ...users.map(({ user, name }) =>
-        h(
-          'li',
-          { data: { user } },
-          personAvatar(app, user, name),
-          h('div', { class: 'grow' }, h('strong', {}, name), h('small', {}, `@${user}`)),
-          buttons(user),
-        ),
-      ),
-    );
+    const rows = found.map(({ user, name }) => personRow(app, { user, name }, buttons(user)));
+    drawList(rows, list);
   }
 
   return { el: h('section', {}, input, partial.el, note, list), input, redraw };
 }
+
+export const personRow = (app, { user, name, presence, about = `@${user}` }, buttons) =>
+  v(
+    'li',
+    { key: user, 'data-user': user },
+    vPersonAvatar(app, user, name, presence),
+    v('div', { class: 'grow' }, v('strong', { dir: 'auto' }, name), v('small', {}, about)),
+    buttons,
+  );

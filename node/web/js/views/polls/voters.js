@@ -1,7 +1,7 @@
 // Who has voted in an open poll, and for what.
 
-import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { pagedList } from '../shared/paged-list.js';
 import { closingWith } from '../shared/removed.js';
@@ -11,24 +11,21 @@ export function votersDialog(app, { room, seq, content }) {
   const row = ({ user, answers }) => {
     app.sync.requestName(user);
     const chosen = answers.map((index) => content.answers[index]).join(' · ');
-    return h(
+    return v(
       'li',
-      {},
-      h('span', { class: 'grow' }, h('strong', { data: { user } }, nameOf(user)), h('span', { dir: 'auto' }, chosen)),
+      { key: user },
+      v(
+        'span',
+        { class: 'grow' },
+        v('strong', { 'data-user': user }, nameOf(user)),
+        v('span', { dir: 'auto' }, chosen),
+      ),
     );
   };
   const load = async (next) => {
     const page = await app.call('poll_votes', { room, seq, ...(next && { next }) });
     return { rows: page.votes, next: page.next };
   };
-  const { el } = pagedList({ load, row });
+  const { el } = pagedList({ app, load, row });
   openDialog(t('poll.whoVoted'), () => closingWith(app, { room, seq }, el));
-  // The names of those who have said nothing come later than the list.
-  let { names } = app.store.state;
-  const stop = app.store.onPaint((state) => {
-    if (!el.isConnected) return stop();
-    if (state.names === names) return;
-    ({ names } = state);
-    for (const name of el.querySelectorAll('[data-user]')) name.textContent = nameOf(name.dataset.user);
-  });
 }

@@ -2,11 +2,12 @@
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
-import { actionButton, choice, field, form } from '../shared/form.js';
+import { choice, field, form } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
-import { toast } from '../shared/toast.js';
 
 /** The protocol writes "without end" as the largest time. */
 const FOREVER_MS = Number.MAX_SAFE_INTEGER;
@@ -22,14 +23,14 @@ export function bansSection(app, room) {
   const list = pagedList({
     load: (next) => app.call('bans', { room, ...(next && { next }) }).then((page) => ({ ...page, rows: page.bans })),
     row: ({ user, display_name, until_ms, reason }, reload) =>
-      h(
+      v(
         'li',
-        { data: { user } },
-        h(
+        { key: user, 'data-user': user },
+        v(
           'div',
           { class: 'grow' },
-          h('strong', {}, display_name || user),
-          h(
+          v('strong', {}, display_name || user),
+          v(
             'small',
             {},
             [until_ms < FOREVER_MS ? t('duration.until', { time: fullTime(until_ms) }) : t('duration.forever'), reason]
@@ -37,15 +38,10 @@ export function bansSection(app, room) {
               .join(' · '),
           ),
         ),
-        actionButton(
-          t('moderation.unban'),
-          async () => {
-            await app.call('unban', { room, user });
-            await reload();
-          },
-          { data: { do: 'unban' } },
-          toast,
-        ),
+        vButton('unban', t('moderation.unban'), async () => {
+          await app.call('unban', { room, user });
+          await reload();
+        }),
       ),
   });
   const more = h(

@@ -7,10 +7,12 @@ import { requestsWaiting } from '../../state/contacts.js';
 import { allows } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { teamLogo, teamName } from '../../team.js';
+import { render, v } from '../../vdom.js';
 import { accountDialog } from '../accounts/account.js';
 import { keysDialog } from '../keys.js';
 import { contactsDialog } from '../people/contacts.js';
-import { personAvatar } from '../people/person-avatar.js';
+import { vPersonAvatar } from '../people/person-avatar.js';
+import { onChange } from '../shared/live-list.js';
 import { PHONE } from '../shared/screen.js';
 import { newRoomDialog } from './new-room.js';
 import { browseDialog } from './open-rooms.js';
@@ -35,10 +37,9 @@ export function frameView(app) {
   });
   const keys = iconButton('keyboard', t('keyboard.title'), keysDialog, { data: { do: 'keys' } });
   const foot = h('div', { class: 'sidebar-foot' }, account, contacts, keys);
-  let drawn = '';
 
   /** @param {State} state */
-  function update(state) {
+  function draw(state) {
     browse.hidden = !allows(state, 'find_people');
     create.hidden = !allows(state, 'create_rooms');
     // A phone has no room for a foot.
@@ -51,18 +52,22 @@ export function frameView(app) {
     const here = state.connection.state === 'online' ? presenceOf(state, user) : 'offline';
     const status = statusOf(state, user, Date.now()) || (user && `@${user}`);
     const n = requestsWaiting(state);
-    const signature = JSON.stringify([name, here, status, n, state.pictures.get(user)]);
-    if (signature === drawn) return;
-    drawn = signature;
-    account.replaceChildren(
-      personAvatar(app, user, name || ' ', here),
-      h('span', { class: 'sr-only' }, `${t('account.title')}: `),
-      h('span', { class: 'own-name' }, h('span', { dir: 'auto' }, name), h('small', {}, status)),
-    );
+    const label = [
+      vPersonAvatar(app, user, name || ' ', here),
+      v('span', { class: 'sr-only' }, `${t('account.title')}: `),
+      v('span', { class: 'own-name' }, v('span', { dir: 'auto' }, name), v('small', {}, status)),
+    ];
+    render(label, account);
     requests.hidden = n === 0;
-    requests.textContent = String(n);
+    render(n, requests);
     contacts.ariaLabel = n === 0 ? t('contacts.title') : `${t('contacts.title')}, ${t('contacts.waiting', { n })}`;
   }
 
+  /** @param {State} state */
+  const inputs = ({ me, names, connection, presence, contacts }) => [me, names, connection, presence, contacts];
+  const update = onChange(
+    (state) => [...inputs(state), PHONE.matches, statusOf(state, state.me?.user, Date.now())],
+    draw,
+  );
   return { head, foot, update };
 }

@@ -4,9 +4,11 @@ import { copyText } from '../../clipboard.js';
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
+import { v } from '../../vdom.js';
 import { needsProof } from '../accounts/fresh-proof.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, field, form, selectField } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { localLinkNote } from './link-card.js';
@@ -62,16 +64,16 @@ function linkRow(app, room, { link, code, until_ms, uses, uses_max, sign_up }, r
       await app.call('revoke_link', { room, link });
       await reload();
     });
-  return h(
+  return v(
     'li',
-    { data: { link } },
-    h('code', {}, code),
-    h('small', { class: 'grow' }, [ends, used, sign_up && t('start.signsUp')].filter(Boolean).join(' · ')),
-    h(
+    { key: link, 'data-link': link },
+    v('code', {}, code),
+    v('small', { class: 'grow' }, [ends, used, sign_up && t('start.signsUp')].filter(Boolean).join(' · ')),
+    v(
       'div',
       { class: 'row-actions' },
-      h('button', { type: 'button', data: { do: 'copy-link' }, onclick: () => copy(code) }, t('links.copy')),
-      h('button', { type: 'button', class: 'danger', data: { do: 'revoke-link' }, onclick: remove }, t('links.revoke')),
+      vButton('copy-link', t('links.copy'), () => copy(code)),
+      vButton('revoke-link', t('links.revoke'), remove, 'danger'),
     ),
   );
 }

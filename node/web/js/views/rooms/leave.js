@@ -1,6 +1,7 @@
-// The ways in which a user takes a room out of their list: a room is left, and a direct chat can also be hidden.
+// The ways in which a room leaves the list: the user leaves it or is removed, and a direct chat can also be hidden.
 
 import { t } from '../../i18n/index.js';
+import { roomName } from '../../state/rooms.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
 
@@ -18,6 +19,28 @@ export function confirmLeaving(app, room) {
   const text = t(kind === 'direct' ? 'room.leaveDirectText' : 'room.leaveText');
   confirmDialog(t('room.leave'), secret ? `${t('secret.leaveText')} ${text}` : text, t('room.leave'), async () => {
     await app.call('leave', { room });
-    app.store.dispatch({ type: 'room_removed', room });
+    app.store.dispatch({ type: 'room_removed', room, isOwn: true });
+  });
+}
+
+/** Says why a room has gone. Its removal can overtake the event with the reason. Returns `stop()`. */
+export function announceRemovals(store, say = toast) {
+  let last = store.state;
+  /** The room whose end needs no more words. */
+  let explained = null;
+  return store.subscribe((state, { type, event, room = event?.room, isOwn, isRefused }) => {
+    const before = last;
+    last = state;
+    const known = before.rooms.get(room);
+    if (known?.my?.state !== 'joined') return;
+    const tell = (key) => say(t(key, { name: roomName(before, known) ?? t('room.untitled') }));
+    if (type === 'event_heard' && event.seq > known.last_seq) {
+      const isOut = ['kicked', 'banned'].includes(event.kind) && event.target === state.me?.user;
+      if (isOut) tell('room.youWereRemoved');
+      if (isOut || (event.kind === 'left' && event.user === state.me?.user)) explained = room;
+    } else if (type === 'room_removed') {
+      if (room === explained) explained = null;
+      else if (room === before.open && !isOwn && !isRefused) tell('room.youAreOut');
+    }
   });
 }

@@ -61,7 +61,7 @@ export function offerDrags(app, list) {
     else if (section !== null) dropAt = (drag) => dropOfSection(section, drag);
     start.dataTransfer?.setData('application/x-madang-list', '1');
     if (start.dataTransfer) start.dataTransfer.effectAllowed = 'all';
-    // A message may replace the row meanwhile, and then the list does not get this event.
+    // The row may leave the list meanwhile, which then does not get this event.
     start.target?.addEventListener('dragend', end, { once: true });
   });
   list.addEventListener('dragenter', (drag) => dropAt && drag.preventDefault());

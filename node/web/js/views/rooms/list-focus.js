@@ -4,7 +4,7 @@
 const ROWS = '.room-item, .group-head:not([hidden]) .group-toggle';
 
 /**
- * Returns the function through which the list is redrawn. It keeps the tab stop and the focus.
+ * Returns the function that places the tab stop after the list was drawn.
  * @param {HTMLElement} list
  */
 export function oneTabStop(list) {
@@ -41,21 +41,7 @@ export function oneTabStop(list) {
     targets[key.key]?.focus();
   });
 
-  /** @param {() => void} draw */
-  return (draw) => {
-    const before = focused();
-    const line = lineOf(before);
-    const place = before && line[0] ? rows().indexOf(line[0]) : -1;
-    draw();
-    if (isHtml(before) && focused() === null) {
-      const all = rows();
-      const room = line[0]?.dataset.room;
-      // The row has moved, has a new element, or is gone.
-      const row = all.find((el) => el === line[0] || (room && el.dataset.room === room)) ?? all[place] ?? all.at(-1);
-      (lineOf(row ?? null)[line.indexOf(before)] ?? row)?.focus({ preventScroll: true });
-    }
-    placeStop();
-  };
+  return placeStop;
 }
 
 /** @type {(el: unknown) => el is HTMLElement} */

@@ -1,6 +1,6 @@
 // The menus of a room: in the list what is done without opening it, and behind its title its settings.
 
-import { h, iconButton } from '../../dom.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, may } from '../../state/permissions.js';
 import { isSelfChat, mutedUntil, roomName, unreadInRoom } from '../../state/rooms.js';
@@ -13,7 +13,7 @@ import { inviteDialog, offersInvite } from './invite.js';
 import { confirmLeaving, hideRoom, mustHandOver } from './leave.js';
 import { FOREVER_MS, roomPreferencesDialog, setPreferences } from './room-preferences.js';
 import { hasSettings, settingsDialog } from './room-settings.js';
-import { moveRoomMenu, sectionMenu } from './sections.js';
+import { moveRoomMenu, rowMenuButton, sectionMenu } from './sections.js';
 import { listenersDialog } from './webhooks.js';
 
 const one = (name, icon, text, run) => ({ name, icon, run, label: t(text) });
@@ -34,12 +34,7 @@ export function offerRoomMenus(app, list) {
 
 /** An invitation is answered in its room, so it has none. */
 export const roomMenuButton = (app, room, name) =>
-  room.my.state === 'joined' &&
-  iconButton('dots', t('rooms.actions', { name }), (press) => roomMenu(app, room.room, press.currentTarget), {
-    'aria-haspopup': 'menu',
-    tabindex: -1,
-    data: { do: 'room-menu' },
-  });
+  room.my.state === 'joined' && rowMenuButton('room-menu', name, (anchor) => roomMenu(app, room.room, anchor));
 
 function roomMenu(app, id, anchor) {
   const { state } = app.store;
@@ -47,7 +42,7 @@ function roomMenu(app, id, anchor) {
   // It may have gone during a long press.
   if (room?.my?.state !== 'joined') return;
   const name = roomName(state, room) ?? t('room.untitled');
-  // The row may have a new element by the time the next menu opens.
+  // The row may have gone by the time the next menu opens.
   const { x, bottom: y = anchor.y } = anchor.getBoundingClientRect?.() ?? anchor;
   openMenu(anchor, items(app, room, { x, y }), {
     label: t('rooms.actions', { name }),

@@ -2,15 +2,17 @@
 // What the user does with sections: their headings, menus and dialogs.
 
 import { roomListChoices } from '../../browser-storage.js';
-import { h, icon, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { SECTIONS_MAX, shownSections } from '../../state/sections.js';
+import { v, vIcon, vIconButton } from '../../vdom.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, refuse } from '../shared/form.js';
+import { steady } from '../shared/live-list.js';
 import { openMenu, SEPARATOR } from '../shared/menu.js';
 import { toast } from '../shared/toast.js';
 
+/** @import { VNode } from '../../preact.js' */
 /** @import { SectionEdit } from '../../state/sections.js' */
 /** @import { App } from '../../types.js' */
 /** @import { RoomGroup } from './room-groups.js' */
@@ -122,48 +124,40 @@ export function sectionMenu(app, id, anchor) {
 }
 
 /**
- * The element of a group. The list puts its rows into `items`.
- * @param {App} app
- * @param {RoomGroup} first
- * @param {() => void} changed Redraws the list.
+ * A group with its heading. `changed` redraws the list.
+ * @type {(app: App, group: RoomGroup, rows: VNode[], changed: () => void) => VNode}
  */
-export function groupView(app, { id, isOwn }, changed) {
-  const label = h('span', { dir: 'auto' });
-  const toggle = h(
-    'button',
-    { type: 'button', class: 'group-toggle', tabindex: -1, onclick: fold },
-    icon('more'),
-    label,
-  );
-  const menu = iconButton('dots', '', () => sectionMenu(app, id, menu), {
-    'aria-haspopup': 'menu',
-    tabindex: -1,
-    data: { do: 'section-menu' },
-  });
-  const head = h('div', { class: 'group-head', draggable: String(isOwn) }, h('h2', {}, toggle), isOwn && menu);
-  const items = h('ul', { class: 'rooms' });
-  const empty = h('p', { class: 'group-empty' }, t('sections.empty'));
-  const el = h('div', { class: 'room-group', data: isOwn ? { section: id } : {} }, head, items, isOwn && empty);
-  let drawn = '';
-
+export function groupView(app, { id, isOwn, name, folded }, rows, changed) {
   function fold() {
-    const folded = toggle.getAttribute('aria-expanded') === 'true';
-    if (isOwn) editSections(app, { kind: 'fold', id, folded });
-    else roomListChoices.set(id, folded);
+    if (isOwn) editSections(app, { kind: 'fold', id, folded: !folded });
+    else roomListChoices.set(id, !folded);
     changed();
   }
-
-  /** @param {RoomGroup} group */
-  function update({ name, folded, rooms }) {
-    const signature = JSON.stringify([name, folded, rooms.length === 0]);
-    if (signature === drawn) return;
-    drawn = signature;
-    head.hidden = name === null;
-    empty.hidden = folded || rooms.length > 0;
-    label.textContent = name;
-    toggle.setAttribute('aria-expanded', String(!folded));
-    menu.title = menu.ariaLabel = t('rooms.actions', { name });
-  }
-
-  return { el, items, update };
+  const toggle = v(
+    'button',
+    { type: 'button', class: 'group-toggle', tabindex: -1, 'aria-expanded': String(!folded), onclick: fold },
+    vIcon('more'),
+    v('span', { dir: 'auto' }, name),
+  );
+  const menu = isOwn && rowMenuButton('section-menu', name, (anchor) => sectionMenu(app, id, anchor));
+  return v(
+    'div',
+    { key: id, class: 'room-group', 'data-section': isOwn ? id : null },
+    v(
+      'div',
+      { class: 'group-head', draggable: isOwn ? 'true' : null, hidden: name === null },
+      v('h2', {}, toggle),
+      menu,
+    ),
+    v('ul', { class: 'rooms', ref: steady }, rows),
+    isOwn && !folded && rows.length === 0 && v('p', { class: 'group-empty' }, t('sections.empty')),
+  );
 }
+
+/** @type {(what: string, name: string | null, open: (anchor: Element) => void) => VNode} */
+export const rowMenuButton = (what, name, open) =>
+  vIconButton('dots', t('rooms.actions', { name }), (click) => open(/** @type {Element} */ (click.currentTarget)), {
+    'aria-haspopup': 'menu',
+    tabindex: -1,
+    'data-do': what,
+  });

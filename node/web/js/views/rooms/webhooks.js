@@ -3,11 +3,12 @@
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
+import { v } from '../../vdom.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { actionButton, field, form } from '../shared/form.js';
+import { field, form } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { secretDialog } from '../shared/secret-dialog.js';
-import { toast } from '../shared/toast.js';
 
 export function webhooksSection(app, room) {
   const list = pagedList({
@@ -24,7 +25,7 @@ export function webhooksSection(app, room) {
 export function listenersDialog(app, room) {
   const load = () => app.call('listeners', { room }).then(({ listeners }) => ({ rows: listeners, next: null }));
   const row = ({ name, by }) =>
-    h('li', {}, h('div', { class: 'grow' }, h('strong', { dir: 'auto' }, name), h('small', {}, ` @${by}`)));
+    v('li', {}, v('div', { class: 'grow' }, v('strong', { dir: 'auto' }, name), v('small', {}, ` @${by}`)));
   openDialog(t('listeners.title'), () => pagedList({ load, row, none: t('listeners.none') }).el);
 }
 
@@ -39,25 +40,21 @@ function webhookRow(app, room, { webhook, name, address, state, since_ms, why },
     await reload();
   };
   const fails = state === 'failing' || state === 'off';
-  return h(
+  return v(
     'li',
-    { data: { webhook } },
-    h(
+    { key: webhook, 'data-webhook': webhook },
+    v(
       'div',
       { class: 'grow' },
-      h('strong', { dir: 'auto' }, name),
-      address && h('small', {}, ` → ${address}`),
-      fails && h('p', { class: 'problem' }, t(`webhooks.${state}`, { time: fullTime(since_ms), why })),
+      v('strong', { dir: 'auto' }, name),
+      address && v('small', {}, ` → ${address}`),
+      fails && v('p', { class: 'problem' }, t(`webhooks.${state}`, { time: fullTime(since_ms), why })),
     ),
-    h(
+    v(
       'div',
       { class: 'row-actions' },
-      fails && actionButton(t('webhooks.resume'), resume, { data: { do: 'resume-webhook' } }, toast),
-      h(
-        'button',
-        { type: 'button', class: 'danger', data: { do: 'delete-webhook' }, onclick: remove },
-        t('webhooks.remove'),
-      ),
+      fails && vButton('resume-webhook', t('webhooks.resume'), resume),
+      vButton('delete-webhook', t('webhooks.remove'), remove, 'danger'),
     ),
   );
 }

@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { roomName, sortedRooms } from '../../state/rooms.js';
 import { NO_FILTERS } from '../../state/search.js';
+import { render, v } from '../../vdom.js';
 
 const KINDS = ['image', 'file', 'link'];
 /** Longer lists of people help nobody. */
@@ -32,7 +33,6 @@ export function searchFilters(app) {
     h('summary', {}, t('search.filters'), chosen),
     h('div', { class: 'filters' }, Object.values(fields), since.el, until.el, reset),
   );
-  let drawn = {};
 
   function changed(name, input) {
     change(name, input);
@@ -40,10 +40,8 @@ export function searchFilters(app) {
       app.sync.loadMembers(input.value).catch(() => {});
   }
 
-  function update({ search, rooms, names, members }) {
-    if (drawn.search === search && drawn.rooms === rooms && drawn.names === names && drawn.members === members) return;
-    drawn = { search, rooms, names, members };
-    const { state } = app.store;
+  function update(state) {
+    const { search } = state;
     offer(fields.room, [
       ['', t('search.anyRoom')],
       ...sortedRooms(state)
@@ -75,10 +73,7 @@ function people({ names, members, me }, { room, from }) {
     .slice(0, PEOPLE_MAX);
 }
 
-/** Fills a select. An open one is left alone if its options did not change. */
 function offer(select, options) {
-  const signature = JSON.stringify(options);
-  if (select.dataset.options === signature) return;
-  select.dataset.options = signature;
-  select.replaceChildren(...options.map(([value, text]) => h('option', { value }, text)));
+  const option = ([value, text]) => v('option', { key: value, value }, text);
+  render(options.map(option), select);
 }

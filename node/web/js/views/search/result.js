@@ -1,13 +1,13 @@
 // One found message: its room, sender and time, and its text with the found words marked.
 
-import { h } from '../../dom.js';
 import { isFolded } from '../../state/blocked.js';
 import { withNames } from '../../state/mentions.js';
 import { markedParts } from '../../state/search.js';
 import { plainWithMarks } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
+import { v } from '../../vdom.js';
 import { previewText } from '../messages/message-content.js';
-import { messageLink, roomTitle } from '../messages/message-link.js';
+import { messageItem } from '../messages/message-link.js';
 
 export function searchResult(app, { event, marks }, close) {
   const marked = event.text && marks?.length > 0 && !isFolded(app.store.state, event);
@@ -15,9 +15,8 @@ export function searchResult(app, { event, marks }, close) {
   const named = (text) => withNames({ ...event, text }, app.store.state.names);
   const text = marked
     ? markedParts(plain.text, plain.marks).map(({ text, marked }) =>
-        marked ? h('mark', {}, named(text)) : named(text),
+        marked ? v('mark', {}, named(text)) : named(text),
       )
     : previewText(event, app.store.state);
-  const room = h('small', {}, roomTitle(app.store.state, event.room));
-  return h('li', {}, messageLink(app, event, close, room, text));
+  return messageItem(app, event, close, text);
 }

@@ -4,7 +4,7 @@ import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { actionButton } from '../shared/form.js';
 import { pressInView } from '../shared/in-view.js';
-import { keepingFocus } from '../shared/paged-list.js';
+import { drawList, onChange, whileShown } from '../shared/live-list.js';
 import { openPanel } from '../shared/panel.js';
 import { searchFilters } from './filters.js';
 import { searchResult } from './result.js';
@@ -40,7 +40,14 @@ function searchView(app, leave) {
   const more = actionButton(t('rooms.more'), () => app.searcher.more(), { class: 'quiet', hidden: true });
   const again = actionButton(t('thread.again'), () => app.searcher.again(), { class: 'quiet', hidden: true });
   const look = pressInView(more);
-  let drawn = {};
+  const drawResults = onChange(
+    ({ search, names }) => [search.found, names],
+    ({ search }) =>
+      drawList(
+        search.found.map((each) => searchResult(app, each, leave)),
+        list,
+      ),
+  );
 
   /**
    * The search goes on while a Hangul syllable is unfinished, because the last one of a word stays so until the next key.
@@ -69,12 +76,11 @@ function searchView(app, leave) {
   }
   list.addEventListener('keydown', walk);
 
-  function draw({ search, rooms, names, members }) {
-    if (search === null || (!list.isConnected && drawn.search !== undefined)) return stop();
-    filters.update({ search, rooms, names, members });
-    if (drawn.search === search && drawn.names === names) return;
-    if (drawn.search?.found !== search.found || drawn.names !== names) drawResults(search.found, names);
-    drawn = { search, names };
+  function draw(state) {
+    const { search } = state;
+    if (search === null) return;
+    filters.update(state);
+    drawResults(state);
     more.hidden = search.next === null || search.status !== 'done';
     again.hidden = search.error === null;
     list.setAttribute('aria-busy', String(search.status === 'waiting' || search.status === 'loading'));
@@ -83,17 +89,7 @@ function searchView(app, leave) {
     look();
   }
 
-  /** Further pages are added at the end, so that the rows before keep their place and the focus. */
-  function drawResults(found, names) {
-    const before = drawn.search?.found ?? [];
-    const grows = drawn.names === names && before.length > 0 && before.every((each, n) => each === found[n]);
-    const rows = found.slice(grows ? before.length : 0).map((each) => searchResult(app, each, leave));
-    if (grows) list.append(...rows);
-    else keepingFocus(list, () => list.replaceChildren(...rows));
-  }
-
-  const stop = app.store.onPaint(draw);
-  draw(app.store.state);
+  whileShown(app, list, ({ search, rooms, names, members }) => [search, rooms, names, members], draw);
   return [h('div', { class: 'search-form', role: 'search' }, input, filters.el), count, list, more, again];
 }
 

@@ -165,7 +165,7 @@ export function form({ fields, submit, action, danger = false, beside = null }) 
  * Runs an action once, however often the button is pressed, and passes errors to `tell`. The button gets
  * `aria-disabled` instead of `disabled`, which would cost it the focus.
  */
-async function runOnce(button, action, tell) {
+export async function runOnce(button, action, tell) {
   if (button.getAttribute('aria-disabled') === 'true') return;
   button.setAttribute('aria-disabled', 'true');
   try {

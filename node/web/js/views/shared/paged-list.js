@@ -4,32 +4,38 @@ import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { actionButton } from './form.js';
 import { pressInView } from './in-view.js';
+import { drawList, steady, whileShown } from './live-list.js';
 import { partialNote } from './partial-note.js';
 import { toast } from './toast.js';
 
 /** The list keeps this many rows. What grows at the end is cut at the start. */
 const ROWS_MAX = 1_000;
+const NO_PAGES = { rows: [], next: null, partial: false, count: 0 };
+
+const withPage = (before, { rows, next = null, partial = false }) => ({
+  rows: [...before.rows, ...rows].slice(-ROWS_MAX),
+  next,
+  partial: before.partial || partial,
+  count: before.count + 1,
+});
 
 /**
- * A list that grows. `load(next)` returns `{ rows, next, partial }`, and `row(value, reload)` draws a row. `reload()`
- * starts again, `drop(isGone)` takes the rows of some values out. With `scrolls` the next page comes by itself when the
- * user nears the end.
+ * A list that grows. `load(next)` returns `{ rows, next, partial }`, and `row(value, reload)` describes a row with its
+ * key. `reload()` reads the shown pages again, `drop(isGone)` takes the rows of some values out, and `loaded` resolves
+ * after the first page. With `scrolls` the next page comes by itself when the user nears the end. With `app` the rows
+ * follow people's names, and what `inputs(state, values)` lists. `isShown(value)` sifts what was loaded.
  */
-export function pagedList({ load, row, none, scrolls = false }) {
+export function pagedList({ scrolls = false, app = null, inputs = () => [], ...rest }) {
   const more = actionButton(t('rooms.more'), () => read(), { class: 'quiet', hidden: true }, toast);
   const look = scrolls ? pressInView(more) : () => {};
-  const { partial, list, note, reload, read, drop } = pages({
-    load,
-    row,
-    none,
-    keep: true,
-    after: (next) => {
-      more.hidden = next === null;
-      look();
-    },
-  });
-  void reload();
-  return { el: h('div', {}, partial.el, list, note, more), reload, drop };
+  const after = (next) => {
+    more.hidden = next === null;
+    look();
+  };
+  const { parts, reload, read, drop, draw, values } = pages({ ...rest, keep: true, after });
+  const el = h('div', { 'data-loading': true }, parts, more);
+  if (app) whileShown(app, el, (state) => [state.names, values(), ...inputs(state, values())], draw);
+  return { el, reload, drop, values, loaded: reload().then(() => el.removeAttribute('data-loading')) };
 }
 
 /** A list that shows a single page at a time. */
@@ -39,7 +45,7 @@ export function pager({ load, row, none }) {
   const turn = (name, action) => actionButton(t(`list.${name}`), action, { hidden: true, data: { do: name } }, toast);
   const newest = turn('newest', () => reload());
   const older = turn('older', () => read());
-  const { partial, list, note, reload, read } = pages({ load, row, none, keep: false, after: turned });
+  const { parts, list, reload, read } = pages({ load, row, none, keep: false, after: turned });
 
   function turned(next, first) {
     page = first ? 1 : page + 1;
@@ -53,74 +59,49 @@ export function pager({ load, row, none }) {
       [older, newest].find((button) => !button.hidden)?.focus();
   }
 
-  void reload();
-  return {
-    el: h(
-      'div',
-      { class: 'pager' },
-      partial.el,
-      list,
-      note,
-      h('div', { class: 'pager-buttons' }, newest, where, older),
-    ),
-    reload,
-  };
+  const buttons = h('div', { class: 'pager-buttons' }, newest, where, older);
+  const el = h('div', { class: 'pager', 'data-loading': true }, parts, buttons);
+  void reload().then(() => el.removeAttribute('data-loading'));
+  return { el };
 }
 
-/** Runs `redraw`. If that takes the row with the focus, the row in its place gets it. */
-export function keepingFocus(list, redraw) {
-  const at = [...list.children].findIndex((row) => row.contains(document.activeElement));
-  redraw();
-  if (at < 0 || list.contains(document.activeElement)) return;
-  const row = list.children[at] ?? list.lastElementChild ?? list.closest('dialog, .panel');
-  row?.querySelector('button')?.focus({ preventScroll: true });
-}
-
-function pages({ load, row, none = t('list.none'), keep, after }) {
-  const list = h('ul', { class: 'paged' });
+function pages({ load, row, none = t('list.none'), isShown = () => true, keep, after }) {
+  const list = steady(h('ul', { class: 'paged' }));
   const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
   const partial = partialNote({ retry: reload });
-  let isPartial = false;
-  /** Row → its value. */
-  const values = new WeakMap();
-  let next = null;
+  let shown = NO_PAGES;
   let reads = 0;
-  let shown = 0;
+  let answered = 0;
 
-  function draw(value) {
-    const el = row(value, reload);
-    values.set(el, value);
-    return el;
+  function draw() {
+    // A row that moves between two pages comes twice.
+    const rows = new Map(shown.rows.map((value) => row(value, reload)).map((each) => [each.key ?? each, each]));
+    drawList([...rows.values()], list);
   }
 
-  function sayIfEmpty() {
-    note.textContent = list.childElementCount === 0 && next === null && !isPartial ? none : '';
+  function show(pages) {
+    shown = pages;
+    draw();
+    partial.show(shown.partial);
+    note.textContent = shown.rows.length === 0 && shown.next === null && !shown.partial ? none : '';
   }
 
   function drop(isGone) {
-    const gone = [...list.children].filter((el) => isGone(values.get(el)));
-    if (gone.length === 0) return;
-    keepingFocus(list, () => {
-      for (const el of gone) el.remove();
-    });
-    sayIfEmpty();
+    const rows = shown.rows.filter((value) => !isGone(value));
+    if (rows.length < shown.rows.length) show({ ...shown, rows });
   }
 
   async function read(first = false) {
     const own = ++reads;
-    const page = await load(first ? null : next);
+    const page = await load(first ? null : shown.next);
+    let all = withPage(first || !keep ? NO_PAGES : shown, page);
+    while (all.count < shown.count && all.next !== null && all.rows.length < ROWS_MAX)
+      all = withPage(all, await load(all.next));
     // A late answer must not replace that to a newer question.
-    if (own < shown) return;
-    shown = own;
-    const rows = page.rows.map(draw);
-    if (first || !keep) keepingFocus(list, () => list.replaceChildren(...rows));
-    else list.append(...rows);
-    while (list.childElementCount > ROWS_MAX) list.firstElementChild.remove();
-    next = page.next ?? null;
-    isPartial = page.partial === true || (isPartial && keep && !first);
-    partial.show(isPartial);
-    sayIfEmpty();
-    after(next, first);
+    if (own < answered) return;
+    answered = own;
+    show({ ...all, rows: all.rows.filter(isShown) });
+    after(all.next, first);
   }
 
   async function reload() {
@@ -131,5 +112,5 @@ function pages({ load, row, none = t('list.none'), keep, after }) {
     }
   }
 
-  return { partial, list, note, read, reload, drop };
+  return { parts: [partial.el, list, note], list, read, reload, drop, draw, values: () => shown.rows };
 }

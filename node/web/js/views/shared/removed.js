@@ -24,14 +24,12 @@ export function closingWith(app, message, el) {
  * The element of a `pagedList` whose rows show messages: `messageOf(value)` has their `room` and `seq`. It loads again
  * after each event that `isChangedBy(event)` names.
  */
-export function messageList(app, { load, messageOf = (value) => value, isChangedBy = () => false, ...rest }) {
+export function messageList(app, { messageOf = (value) => value, isChangedBy = () => false, ...rest }) {
   const { el, drop, reload } = pagedList({
     ...rest,
+    app,
     // A message may go while its page is on the way.
-    async load(next) {
-      const page = await load(next);
-      return { ...page, rows: page.rows.filter((value) => !isRemoved(app.store.state, messageOf(value))) };
-    },
+    isShown: (value) => !isRemoved(app.store.state, messageOf(value)),
   });
   onRemovals(app, el, (isGone) => drop((value) => isGone(messageOf(value))));
   const stop = app.store.subscribe((_, input) => {

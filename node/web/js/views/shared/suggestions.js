@@ -3,14 +3,14 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { render, v } from '../../vdom.js';
 
 const STEPS = { ArrowDown: 1, ArrowUp: -1 };
 const HIDDEN = new Set(['Process', 'Unidentified']);
 let nextId = 1;
 
 /** Items are rooms, people, everyone in a room, emoji, or the commands of bots. */
-const isSame = (a, b) =>
-  b !== undefined && ['room', 'user', 'emoji', 'bot', 'name'].every((field) => a[field] === b[field]);
+const keyOf = ({ room, user, emoji, bot, name }) => JSON.stringify([room, user, emoji, bot, name]);
 
 /**
  * `row(item)` returns the content of an option, `pick(item)` uses it. `keydown` must hear the keys of the field first:
@@ -27,10 +27,6 @@ export function suggestions(input, { label, row, pick }) {
     hidden: true,
     // The field keeps the focus.
     onmousedown: (press) => press.preventDefault(),
-    onclick: (press) => {
-      const at = [...list.children].indexOf(press.target.closest('[role=option]'));
-      if (at >= 0) choose(at);
-    },
   });
   const status = h('span', { class: 'sr-only', role: 'status' });
   let items = [];
@@ -64,11 +60,12 @@ export function suggestions(input, { label, row, pick }) {
    * does: more items may arrive, and the end of a composition reports the same text again.
    */
   function show(next, first = 0) {
-    const kept = input.value === shownFor ? next.findIndex((item) => isSame(item, items[active])) : -1;
+    const kept =
+      input.value === shownFor ? next.findIndex((item) => active in items && keyOf(item) === keyOf(items[active])) : -1;
     items = next;
     active = Math.max(first, kept);
     shownFor = input.value;
-    drawOptions();
+    render(items.map(option), list);
     const open = items.length > 0;
     list.hidden = !open;
     // A field can have several lists, of which one is open.
@@ -79,17 +76,9 @@ export function suggestions(input, { label, row, pick }) {
     mark();
   }
 
-  /** An option that is replaced between press and release gets no click, so unchanged ones stay. */
-  function drawOptions() {
-    const before = [...list.children];
-    items.forEach((item, index) => {
-      const option = h('li', { id: `${id}-${index}`, role: 'option' }, row(item));
-      const old = before[index];
-      old?.removeAttribute('aria-selected');
-      if (!old) list.append(option);
-      else if (!old.isEqualNode(option)) old.replaceWith(option);
-    });
-    for (const old of before.slice(items.length)) old.remove();
+  function option(item, index) {
+    const ref = (el) => el?.replaceChildren(...[row(item)].flat().filter(Boolean));
+    return v('li', { key: keyOf(item), id: `${id}-${index}`, role: 'option', ref, onclick: () => choose(index) });
   }
 
   function mark() {

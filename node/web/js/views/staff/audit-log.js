@@ -3,6 +3,7 @@
 import { h } from '../../dom.js';
 import { fullTime, knownText, sizeText, t } from '../../i18n/index.js';
 import { handleOf, SYSTEM } from '../../state/profiles.js';
+import { v } from '../../vdom.js';
 import { roomTitle } from '../messages/message-link.js';
 import { openDialog } from '../shared/dialog.js';
 import { field, form, selectField } from '../shared/form.js';
@@ -57,11 +58,11 @@ const auditLog = (app, actionFor = () => false, filter = {}) =>
   pager({
     load: (next) => auditPage(app, filter, next),
     row: (entry) =>
-      h(
+      v(
         'li',
-        { class: 'entry' },
-        h('span', {}, entryText(entry, app.store.state)),
-        h('small', {}, [fullTime(entry.at_ms), entry.reason || entry.note].filter(Boolean).join(' · ')),
+        { key: entry, class: 'entry' },
+        v('span', {}, entryText(entry, app.store.state)),
+        v('small', {}, [fullTime(entry.at_ms), entry.reason || entry.note].filter(Boolean).join(' · ')),
         actionFor(app, entry),
       ),
   }).el;

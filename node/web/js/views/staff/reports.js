@@ -4,8 +4,10 @@ import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { handleOf, SYSTEM } from '../../state/profiles.js';
 import { nextStates } from '../../state/reports.js';
-import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { actionButton } from '../shared/form.js';
+import { v } from '../../vdom.js';
+import { roomTitle } from '../messages/message-link.js';
+import { closeDialogs, confirmDialog, openDialog } from '../shared/dialog.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 
@@ -38,15 +40,10 @@ export function reportQueue(app) {
 function reportRow(app, report, reload) {
   const { report: id, by, at_ms, user, seq, reason, note, context, steps, state } = report;
   const move = (to) =>
-    actionButton(
-      t(`move.${to}`),
-      async () => {
-        await app.call('move_report', { report: id, state: to });
-        await reload();
-      },
-      { data: { do: to } },
-      toast,
-    );
+    vButton(to, t(`move.${to}`), async () => {
+      await app.call('move_report', { report: id, state: to });
+      await reload();
+    });
   const remove = () =>
     confirmDialog(t('reports.delete'), t('reports.deleteText', { user }), t('reports.delete'), async () => {
       await app.call('delete_reported', { report: id });
@@ -56,39 +53,51 @@ function reportRow(app, report, reload) {
       setTimeout(() => toast(t('reports.deleted')));
     });
   const last = steps.at(-1);
-  return h(
+  return v(
     'li',
-    { class: 'report', data: { report: id } },
-    h(
+    { key: id, class: 'report', 'data-report': id },
+    v(
       'div',
       { class: 'grow' },
-      h('strong', {}, `${t(`report.${reason}`)} · ${handleOf(user)}`),
-      h('small', {}, t('reports.by', { by, time: fullTime(at_ms) })),
-      note && h('p', {}, note),
-      report.unverified && h('p', { class: 'hint unverified' }, t('secret.unverified')),
-      last && h('small', {}, `${t(`reports.${state}`)} · @${last.by}`),
+      v('strong', {}, `${t(`report.${reason}`)} · ${handleOf(user)}`),
+      v('small', {}, t('reports.by', { by, time: fullTime(at_ms) })),
+      report.room && roomLink(app, report),
+      note && v('p', {}, note),
+      report.unverified && v('p', { class: 'hint unverified' }, t('secret.unverified')),
+      last && v('small', {}, `${t(`reports.${state}`)} · @${last.by}`),
     ),
     context.length > 0 &&
-      h(
+      v(
         'ol',
         { class: 'context', tabindex: 0, 'aria-label': t('reports.context') },
         context.map((line) =>
-          h('li', { class: line.seq === seq ? 'reported' : '' }, h('b', {}, `${handleOf(line.user)} `), line.text),
+          v('li', { class: line.seq === seq ? 'reported' : '' }, v('b', {}, `${handleOf(line.user)} `), line.text),
         ),
       ),
-    h(
+    v(
       'div',
       { class: 'actions' },
       app.addressOfUser &&
         user !== SYSTEM &&
-        h('a', { class: 'button', href: app.addressOfUser(user) }, t('accounts.open')),
-      seq &&
-        h(
-          'button',
-          { type: 'button', class: 'danger', data: { do: 'delete-reported' }, onclick: remove },
-          t('reports.delete'),
-        ),
+        v('a', { class: 'button', href: app.addressOfUser(user) }, t('accounts.open')),
+      seq && vButton('delete-reported', t('reports.delete'), remove, 'danger'),
       nextStates(report, app.store.state.me?.user).map(move),
     ),
   );
+}
+
+/** Leads a member to the message, and other staff to what the staff page knows of the room. */
+function roomLink(app, { room, room_title, seq }) {
+  const { state } = app.store;
+  const isMember = state.rooms?.get(room)?.my?.state === 'joined';
+  const name = isMember ? roomTitle(state, room) : room_title || room;
+  const show = (click) => {
+    click.preventDefault();
+    closeDialogs();
+    void app.showMessage(room, seq);
+  };
+  const way = isMember
+    ? { href: `#${room}`, onclick: show }
+    : { href: app.addressOfRoom?.(room) ?? `staff#rooms/${room}` };
+  return v('small', {}, v('a', { ...way, 'data-do': 'reported-room' }, t('reports.room', { name })));
 }

@@ -2,10 +2,12 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
-import { personAvatar } from '../people/person-avatar.js';
+import { vPersonAvatar } from '../people/person-avatar.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { form, selectField } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { auditDialog } from './audit-log.js';
@@ -65,18 +67,17 @@ function staffRow(app, { user, role, by }, dismissable, reload) {
       await app.call('appoint', { user, role: 'none' });
       await reload();
     });
-  return h(
+  return v(
     'li',
-    { data: { user } },
-    personAvatar(app, user, user),
-    h(
+    { key: user, 'data-user': user },
+    vPersonAvatar(app, user, user),
+    v(
       'div',
       { class: 'grow' },
-      h('strong', {}, `@${user}`),
-      h('small', {}, [t(`staff.${role}`), by && t('staff.by', { by })].filter(Boolean).join(' · ')),
+      v('strong', {}, `@${user}`),
+      v('small', {}, [t(`staff.${role}`), by && t('staff.by', { by })].filter(Boolean).join(' · ')),
     ),
-    dismissable &&
-      h('button', { type: 'button', class: 'danger', data: { do: 'dismiss' }, onclick: ask }, t('staff.dismiss')),
+    dismissable && vButton('dismiss', t('staff.dismiss'), ask, 'danger'),
   );
 }
 

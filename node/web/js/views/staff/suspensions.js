@@ -2,9 +2,11 @@
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, selectField } from '../shared/form.js';
+import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 
@@ -46,11 +48,11 @@ function suspensionRow(app, suspension, reload) {
         await reload();
       },
     );
-  return h(
+  return v(
     'li',
-    { data: { user } },
-    h('div', { class: 'grow' }, h('strong', {}, `@${user}`), h('small', {}, suspensionText(suspension))),
-    h('button', { type: 'button', data: { do: 'restore' }, onclick: ask }, t('suspensions.restore')),
+    { key: user, 'data-user': user },
+    v('div', { class: 'grow' }, v('strong', {}, `@${user}`), v('small', {}, suspensionText(suspension))),
+    vButton('restore', t('suspensions.restore'), ask),
   );
 }
 
