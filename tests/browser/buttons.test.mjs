@@ -58,6 +58,25 @@ test('a press by keyboard or finger reaches the bot once, and is no line in the 
   assert.equal(await lines(), known + 1);
 });
 
+test('a double click is one press, also if the first half has its response', async () => {
+  const { page } = minji;
+  const buttons = ['Again', 'Enough'].map((label) => ({ id: label, label }));
+  const { seq } = await bot.post(`rooms/${room}/messages`, { cid: 'twice', text: 'Once more?', buttons });
+  const clock = await page.evaluateHandle(() => {
+    const [{ now }, at_ms] = [Date, Date.now()];
+    Date.now = () => at_ms;
+    return { now };
+  });
+  for (const name of ['Again', 'Again', 'Enough']) await page.getByRole('button', { name, exact: true }).click();
+  await page.getByText('You pressed “Enough”.').waitFor();
+  await clock.evaluate((real) => void Object.assign(Date, real));
+  const { events } = await bot.get(`rooms/${room}/messages?after=${seq}`);
+  assert.deepEqual(
+    events.map(({ button }) => button),
+    ['Again', 'Enough'],
+  );
+});
+
 test('buttons change with an edit, one that works once goes for everybody, and the choice stays in view', async () => {
   const buttons = [
     { id: 'refund', label: 'Refund', once: true },

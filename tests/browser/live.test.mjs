@@ -63,7 +63,7 @@ test('a message grows in place, keeps its size at the end, and is read out once'
   await row.getByText('Writing…').waitFor();
   await live.append('안녕하세요, ');
   await row.getByText('안녕하세요,').waitFor();
-  await row.locator('.bubble').evaluate((el) => getSelection().setBaseAndExtent(el.firstChild, 0, el.firstChild, 2));
+  await row.locator('.bubble p').evaluate((el) => getSelection().setBaseAndExtent(el.firstChild, 0, el.firstChild, 2));
   await row.locator('[data-do=stop]').focus();
   await live.append(`**Minji**${LINES}`);
   await row.getByText('line 24').waitFor();

@@ -32,29 +32,39 @@ const say = (client, room, text, more = {}) =>
 test('the number beside a message follows who reads, comes and goes', async () => {
   const { minji, host, guest, url } = people;
   const shows = (text, n) => minji.rowOf(text).locator(`.not-read[data-count="${n}"]`).waitFor({ state: 'attached' });
-  await host.post('me/bots', { bot: id('ci') });
-  await host.post(`rooms/${yard}/invite`, { user: id('ci') });
-  const { seq } = await say(host, yard, 'soup is ready');
   const sora = await signedUp(url, id('sora'), 'Sora');
-  await sora.post(`rooms/${yard}/join`);
-  await say(host, yard, 'and bread');
+  const { room } = await host.post('rooms', {
+    kind: 'group',
+    title: 'Attic',
+    members: ['haru', 'jun', 'sora'].map(id),
+  });
+  for (const member of [guest, jun]) await member.post(`rooms/${room}/join`);
+  await minji.openRoom('Attic');
+  await host.post('me/bots', { bot: id('ci') });
+  await host.post(`rooms/${room}/invite`, { user: id('ci') });
+  const { seq } = await say(host, room, 'soup is ready');
+  await sora.post(`rooms/${room}/join`);
+  await say(host, room, 'and bread');
   await shows('and bread', 3);
   await shows('soup is ready', 2);
   const drawn = await minji.rowOf('soup is ready').elementHandle();
-  await guest.post(`rooms/${yard}/read`, { seq });
+  await guest.post(`rooms/${room}/read`, { seq });
   await shows('soup is ready', 1);
   assert.ok(await drawn.evaluate((el) => el.isConnected), 'the row is not drawn again');
-  await sora.post(`rooms/${yard}/leave`);
+  await sora.post(`rooms/${room}/leave`);
   await shows('and bread', 2);
-  await say(jun, yard, 'coming');
+  await say(jun, room, 'coming');
   await shows('coming', 1);
   await shows('and bread', 1);
   assert.equal(await minji.rowOf('soup is ready').locator('.not-read').count(), 0);
 
-  await host.patch(`rooms/${yard}`, { features: { receipts: false } });
+  await host.patch(`rooms/${room}`, { features: { receipts: false } });
   await minji.page.locator('.not-read').first().waitFor({ state: 'detached' });
-  await host.patch(`rooms/${yard}`, { features: { receipts: true } });
+  await host.patch(`rooms/${room}`, { features: { receipts: true } });
   await shows('coming', 1);
+  await host.delete(`rooms/${room}`);
+  await minji.page.locator('.room').waitFor({ state: 'detached' });
+  await minji.openRoom('Yard');
 });
 
 test("a blocked person's message is folded everywhere until it is asked for", async () => {

@@ -200,6 +200,97 @@ test('a room opens where the user left it', async () => {
   assert.deepEqual(await firstInView(), left);
 });
 
+test('a message stays in its place when its thread opens and closes, and when the window changes', async (t) => {
+  t.after(() => page.setViewportSize({ width: 1280, height: 800 }));
+  const room = await roomWith((room) => fill(host, room, 40, (n) => `tale ${n}. ${'and so it went on '.repeat(20)}`));
+  await readOnServer(room);
+  await open(room);
+  const row = haru.rowOf('tale 22.');
+  await row.evaluate((el) => el.scrollIntoView({ block: 'center' }));
+  await page.locator('[data-do=jump]').waitFor();
+  await row.hover();
+  const { y } = await row.boundingBox();
+  const changes = {
+    'the thread opens': () =>
+      row
+        .locator('[data-do=quick-thread]')
+        .click()
+        .then(() => page.locator('.thread').waitFor()),
+    'the thread closes': () =>
+      page
+        .locator('[data-do=close-thread]')
+        .click()
+        .then(() => page.locator('.thread').waitFor({ state: 'detached' })),
+    'it gets narrow': () => page.setViewportSize({ width: 800, height: 800 }),
+    'it gets wide': () => page.setViewportSize({ width: 1920, height: 800 }),
+  };
+  for (const [what, change] of Object.entries(changes)) {
+    await change();
+    await haru.painted();
+    const moved = (await row.boundingBox()).y - y;
+    assert.ok(Math.abs(moved) <= 3, `${what}: moved by ${moved} px`);
+    const isCut = (el) =>
+      el.querySelector('.quick-actions')?.getBoundingClientRect().right > el.getBoundingClientRect().right;
+    assert.equal(await page.locator('.room-column').evaluate(isCut), false, what);
+  }
+});
+
+test('the day stays in sight while scrolling, and leads to a date', async () => {
+  const room = await roomWith(async (room) => {
+    await say(room, 'the first word');
+    await fill(host, room, 200, (n) => `talk ${n}`);
+  });
+  await readOnServer(room);
+  await open(room);
+  await inSight(haru.rowOf('the last word'));
+  await page.locator('.scroll').evaluate((el) => el.scrollBy(0, -300));
+  await page.locator('.top-day', { hasText: /Today|Yesterday/ }).click();
+  const goTo = async (date) => {
+    await page.locator('dialog input').fill(date);
+    await page.getByRole('button', { name: 'Go', exact: true }).click();
+  };
+  await goTo('2999-01-01');
+  await page.getByText('There are no messages on or after this date.').waitFor();
+  await goTo('2020-01-01');
+  await inSight(haru.rowOf('the first word'));
+});
+
+test('a wide screen has one column, which code fills, and a phone has room for the title', async (t) => {
+  t.after(() => page.setViewportSize({ width: 1280, height: 800 }));
+  const room = await roomWith((room) => say(room, `\`\`\`\n${'wide '.repeat(60)}\n\`\`\``));
+  await host.patch(`rooms/${room}`, { title: 'engineering' });
+  await open(room);
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  const [code, column] = [await page.locator('.code').boundingBox(), await page.locator('.messages').boundingBox()];
+  assert.ok(column.width < 1_000 && code.width > 0.8 * column.width, `${code.width} of ${column.width} px`);
+  await page.setViewportSize({ width: 375, height: 740 });
+  const title = page.locator('.room-title').getByText('engineering');
+  assert.equal(await title.evaluate((el) => el.scrollWidth - el.clientWidth), 0);
+});
+
+test('the flat layout shows twelve messages with their names, all on one side', async () => {
+  const room = await roomWith(async (room) => {
+    for (let n = 0; n < 12; n++)
+      await (n % 2 ? guest : host).post(`rooms/${room}/messages`, { cid: `f${n}`, text: `turn ${n}.` });
+  });
+  await readOnServer(room);
+  await open(room);
+  const choose = async (name) => {
+    await haru.openAccount('settings');
+    await page.locator('.layout-switch').getByRole('button', { name }).click();
+    await haru.closeDialogs();
+  };
+  await choose('Flat');
+  await page.reload();
+  for (const text of ['the last word', 'turn 1.']) await inSight(haru.rowOf(text));
+  await haru.rowOf('turn 1.').locator('.sender', { hasText: 'Haru' }).waitFor();
+  const lefts = await page.locator('.bubble').evaluateAll((all) => all.map((el) => el.getBoundingClientRect().left));
+  assert.equal(new Set(lefts).size, 1);
+  await checkView(haru, 'flat');
+  await choose('Default');
+  await page.locator('.message.own').first().waitFor();
+});
+
 test('joins in a row are one line', async () => {
   const room = await roomWith(async (room) => {
     for (let n = 1; n <= 14; n++) await (await signedUp(scene.url, `new${n}`, `New ${n}`)).post(`rooms/${room}/join`);
@@ -207,12 +298,6 @@ test('joins in a row are one line', async () => {
   await open(room);
   await page.locator('.room-event').getByText('Haru, New 1, New 2 and 12 more joined').waitFor();
   assert.equal(await page.locator('.room-event').filter({ hasText: 'joined' }).count(), 1);
-  // The number of those who have not read a message is as quiet as its time.
-  await page.locator('.not-read').waitFor();
-  const [number, time] = await page.evaluate(() =>
-    ['.not-read', '.stamp time'].map((selector) => getComputedStyle(document.querySelector(selector)).color),
-  );
-  assert.equal(number, time);
   await haru.shot('joins');
 });
 

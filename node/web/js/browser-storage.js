@@ -12,6 +12,7 @@ const FIRST_RUN = 'madang.firstRun';
 const LANGUAGE = 'madang.language';
 /** start.js reads it too. */
 const THEME = 'madang.theme';
+const LAYOUT = 'madang.layout';
 const NOTIFIES = 'madang.notifies.';
 const TAB = 'madang.tab';
 const SENDING = 'madang.sending.';
@@ -141,13 +142,16 @@ export const theme = {
   write: (name) => (name === 'system' ? browser.forget(THEME) : browser.write(THEME, name)),
 };
 
-/** The team's name and the path of its logo, so that the page has them before the server responds. */
+/** `bubbles`, `flat`, or empty for what the admin has chosen. */
+export const layoutChoice = { read: () => browser.read(LAYOUT) ?? '', write: (name) => browser.write(LAYOUT, name) };
+
+/** The team's name, the path of its logo and its layout, so that the page has them before the server responds. */
 export const teamMemory = {
   read() {
-    const [name = '', path = ''] = (browser.read(TEAM) ?? '').split('\n');
-    return { name, path };
+    const [name = '', path = '', layout = ''] = (browser.read(TEAM) ?? '').split('\n');
+    return { name, path, layout };
   },
-  write: ({ name, path }) => browser.write(TEAM, `${name}\n${path}`),
+  write: ({ name, path, layout }) => browser.write(TEAM, `${name}\n${path}\n${layout}`),
 };
 
 /** How this browser shows the room list: `compact` or `roomy` rows, and which of its own groups are folded. */

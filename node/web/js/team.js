@@ -6,7 +6,7 @@ import { h, logo } from './dom.js';
 import { t } from './i18n/index.js';
 import { signUpPolicy } from './sync/authentication.js';
 
-/** @type {{ name: string, path: string }} */
+/** @type {{ name: string, path: string, layout: string }} */
 let team = teamMemory.read();
 /** The number in the tab's title, or null on a page that has a title of its own. @type {number | null} */
 let unread = null;
@@ -41,17 +41,18 @@ export function showTitle(count) {
 }
 
 /**
- * Reads both from the server, by HTTP unless the page has asked over its connection. If that fails, the page shows what
- * it knows.
- * @param {Promise<{ team_name?: string, team_logo?: string }>} response
+ * Reads both, and the team's layout, from the server, by HTTP unless the page has asked over its connection. If that
+ * fails, the page shows what it knows.
+ * @param {Promise<{ team_name?: string, team_logo?: string, layout?: string }>} response
  */
 export async function loadTeam(response = signUpPolicy(null)) {
   const policy = await response.catch(() => null);
   if (policy === null) return;
-  const now = { name: policy.team_name ?? '', path: policy.team_logo ?? '' };
-  if (now.name === team.name && now.path === team.path) return;
+  const now = { name: policy.team_name ?? '', path: policy.team_logo ?? '', layout: policy.layout ?? '' };
+  if (now.name === team.name && now.path === team.path && now.layout === team.layout) return;
   team = now;
   teamMemory.write(team);
+  dispatchEvent(new Event('layout-chosen'));
   for (const el of document.querySelectorAll('.team-name')) el.textContent = name();
   for (const el of document.querySelectorAll('.team-logo')) el.replaceChildren(picture());
   if (unread !== null) showTitle(unread);

@@ -4,7 +4,6 @@ import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { buildPanel } from '../routing/panels.js';
 import { isSecretRoom } from '../state/secret.js';
-import { drawProgress } from './files/message-file.js';
 import { listenForKeys } from './keys.js';
 import { noRoomView } from './rooms/first-steps.js';
 import { roomView } from './rooms/room.js';
@@ -90,7 +89,6 @@ export function shellView(app) {
     list.update(state);
     status.update(state);
     (room ?? noRoom).update(state);
-    drawProgress(main, state);
   }
 
   function destroy() {

@@ -31,6 +31,15 @@ export default {
   'list.partial': 'Part of this list can’t be loaded right now.',
   'list.reload': 'Reload',
 
+  'layout.title': 'Message layout',
+  'layout.default': 'Default',
+  'layout.bubbles': 'Bubbles',
+  'layout.flat': 'Flat',
+  'day.goTo': 'Go to a date',
+  'day.date': 'Date',
+  'day.go': 'Go',
+  'day.incomplete': 'Enter a day, a month and a year.',
+  'day.nothingSince': 'There are no messages on or after this date.',
   'day.today': 'Today',
   'day.yesterday': 'Yesterday',
 

@@ -31,6 +31,15 @@ export default {
   'list.partial': '목록의 일부를 지금 불러올 수 없어요.',
   'list.reload': '다시 불러오기',
 
+  'layout.title': '메시지 모양',
+  'layout.default': '기본',
+  'layout.bubbles': '말풍선',
+  'layout.flat': '목록형',
+  'day.goTo': '날짜로 이동',
+  'day.date': '날짜',
+  'day.go': '이동',
+  'day.incomplete': '연도, 월, 일을 모두 입력해 주세요.',
+  'day.nothingSince': '이 날짜부터는 메시지가 없어요.',
   'day.today': '오늘',
   'day.yesterday': '어제',
 

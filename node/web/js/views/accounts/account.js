@@ -4,6 +4,7 @@ import { webPreviewsShown } from '../../browser-storage.js';
 import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
+import { layoutSection } from '../messages/layout.js';
 import { notificationSettingsDialog } from '../notifications/settings.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
 import { openDialog } from '../shared/dialog.js';
@@ -30,6 +31,7 @@ const SECTIONS = {
   profile: (app) => [profileSection(app), statusSection(app)],
   settings: (app, close) => [
     h('section', {}, h('h3', {}, t('theme.title')), themeSwitch()),
+    layoutSection(),
     languageSection(app, close),
     webPreviewsSection(app),
     h('section', {}, h('h3', {}, t('unread.title')), unreadActions(app, close)),

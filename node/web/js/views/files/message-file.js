@@ -1,22 +1,25 @@
 // The file of a message: a picture, a video, a voice message, or anything else to download. While it is uploaded, its
 // progress and a button to cancel.
 
-import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, isVideo } from '../../state/files.js';
 import { messageAt } from '../../state/thread.js';
+import { Hosted, v, vIconButton } from '../../vdom.js';
 import { fileCard } from './file-card.js';
-import { pictureView, videoView } from './picture.js';
+import { fileKey, pictureView, videoView } from './picture.js';
 import { openViewer } from './viewer.js';
 import { voiceView } from './voice.js';
 
 export function messageFile(app, message) {
   const { room, content } = message;
   if (isPicture(message)) return pictureView(app, message, { open: opener(app, message) });
-  if (content.type === 'voice') return voiceView(app, message);
-  if (isVideo(content) && content.file !== undefined) return videoView(app, room, content);
-  return fileCard(app, room, content);
+  const build = () => {
+    if (content.type === 'voice') return voiceView(app, message);
+    if (isVideo(content) && content.file !== undefined) return videoView(app, room, content);
+    return fileCard(app, room, content);
+  };
+  return v(Hosted, { build, inputs: [fileKey(content)] });
 }
 
 /** Opens a logged picture among all pictures that are loaded around it. `act(seq)` offers the actions of a message. */
@@ -31,22 +34,20 @@ export function opener(app, { room, seq }, act = null) {
   };
 }
 
-/** Below a message whose file is on its way: how far it is, and a button to cancel. `drawProgress` moves the bar. */
+/** Below a message whose file is on its way: how far it is, and a button to cancel. */
 export function drawnUpload(app, room, { status, event: { cid, content } }) {
   if (status !== 'waiting' || !content?.uploading) return null;
   const name = content.name ?? '';
-  return h(
+  return v(
     'span',
     { class: 'upload' },
-    h('progress', { max: 1, value: 0, data: { upload: cid }, 'aria-label': t('files.uploading', { name }) }),
-    iconButton('close', t('files.cancel', { name }), () => app.uploader.cancel(room, cid), {
-      data: { do: 'cancel-upload' },
+    v('progress', {
+      max: 1,
+      value: app.store.state.uploads.get(cid) ?? 0,
+      'aria-label': t('files.uploading', { name }),
+    }),
+    vIconButton('close', t('files.cancel', { name }), () => app.uploader.cancel(room, cid), {
+      'data-do': 'cancel-upload',
     }),
   );
-}
-
-/** Moves the progress bars below `el`. Their messages are not drawn again. */
-export function drawProgress(el, { uploads }) {
-  if (uploads.size === 0) return;
-  for (const bar of el.querySelectorAll('progress[data-upload]')) bar.value = uploads.get(bar.dataset.upload) ?? 0;
 }

@@ -1,9 +1,10 @@
 // Pictures and videos in messages. Their size is known before they are loaded, so nothing moves.
 
-import { h, icon } from '../../dom.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { boxOf } from '../../state/files.js';
 import { plainText } from '../../text/plain-text.js';
+import { useLayoutEffect, useRef, useState, v, vIcon } from '../../vdom.js';
 import { whenNear } from '../shared/in-view.js';
 import { fileCard } from './file-card.js';
 import { setSource } from './source.js';
@@ -20,40 +21,44 @@ export const pictureLabel = (state, message) =>
   plainText(message.text ?? '') ||
   t('files.pictureBy', { name: state.names.get(message.user) ?? message.user ?? t('room.you') });
 
+/** What shows a file is made anew only with another key. A file that is not yet sent has no id. */
+export const fileKey = (content) => content.file ?? JSON.stringify(content);
+
 /** A picture as a button that calls `open`. Without `open` it is only shown, such as during its upload. */
-export function pictureView(app, message, { open = null, box = boxOf(message.content) } = {}) {
-  const { room, content } = message;
-  const label = pictureLabel(app.store.state, message);
+export const pictureView = (app, message, { open = null, box = boxOf(message.content) } = {}) =>
+  v(Picture, { key: `${fileKey(message.content)} ${open === null}`, app, message, open, box });
+
+function Picture({ app, message, open, box }) {
+  const ref = useRef(null);
+  const [isMissing, setMissing] = useState(false);
+  useLayoutEffect(() => loadPicture(app, ref.current, message, () => setMissing(true)), []);
+  const style = box && { width: `${box.width}px`, aspectRatio: `${box.width} / ${box.height}` };
+  const button = open && { type: 'button', tabindex: -1, 'data-do': 'open-picture', onclick: open };
+  return v(
+    open ? 'button' : 'span',
+    { class: 'picture', style, ...button },
+    isMissing && v('span', { class: 'picture-missing' }, vIcon('picture'), t('files.notShown')),
+    !isMissing &&
+      v('img', { ref, alt: pictureLabel(app.store.state, message), decoding: 'sync', draggable: false, ...box }),
+    v('span', { class: 'picture-place' }, vIcon('picture')),
+  );
+}
+
+function loadPicture(app, image, { room, content }, failed) {
   // A picture that is drawn again must not flicker, so it does not wait until it is in view.
-  const loading = app.addresses.shown.has(app.addresses.peek(content)) ? 'eager' : 'lazy';
-  const onload = () => {
+  image.loading = app.addresses.shown.has(app.addresses.peek(content)) ? 'eager' : 'lazy';
+  image.classList.toggle('chequered', image.loading === 'eager');
+  image.onload = () => {
     app.addresses.shown.add(app.addresses.peek(content));
     image.classList.add('chequered');
   };
-  const image = h('img', { alt: label, loading, decoding: 'sync', draggable: 'false', ...box, onload });
-  image.classList.toggle('chequered', loading === 'eager');
   const moves = content.mime === MOVING && content.bytes <= MOVING_BYTES_MAX;
-  const place = h('span', { class: 'picture-place' }, icon('picture'));
-  const el = open
-    ? h(
-        'button',
-        { type: 'button', class: 'picture', tabindex: -1, data: { do: 'open-picture' }, onclick: open },
-        image,
-        place,
-      )
-    : h('span', { class: 'picture' }, image, place);
-  if (box) {
-    el.style.width = `${box.width}px`;
-    el.style.aspectRatio = `${box.width} / ${box.height}`;
-  }
-  const failed = () => image.replaceWith(h('span', { class: 'picture-missing' }, icon('picture'), t('files.notShown')));
   const load = () => setSource(app, image, { room, content, size: moves ? undefined : 'small', failed });
   // The browser's lazy loading does not cover what the page downloads to decrypt it.
   if (content.encrypted && app.addresses.peek(content) === null) {
     image.classList.add('unloaded');
-    whenNear(el, load);
+    whenNear(image.parentElement, load);
   } else load();
-  return el;
 }
 
 /** A video that plays in its place, with its name and a download below. */
@@ -61,7 +66,6 @@ export function videoView(app, room, content) {
   const box = content.width > 0 ? boxOf(content) : WIDE_SCREEN;
   const video = h('video', {
     class: 'video',
-    data: { file: content.file },
     controls: true,
     playsinline: true,
     preload: 'metadata',

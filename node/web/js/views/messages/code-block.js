@@ -1,33 +1,39 @@
 // A block of code in a message: its language, a button to copy it, and colours, which are loaded with the first such block.
 
 import { copyText } from '../../clipboard.js';
-import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { onDemand } from '../../on-demand.js';
+import { useLayoutEffect, useMemo, useState, v } from '../../vdom.js';
 import { toast } from '../shared/toast.js';
 
 /** Longer code stays plain: for some texts the time of the colouring grows with the square of their length. */
 const COLOURED_CHARS_MAX = 5_000;
+const loadHighlighter = onDemand(() => import('../../highlighter.js'));
 
 /** `lines` may be only the beginning (text/shortened.js). `source` is all of it. Growing code gets no colours yet. */
-export function codeBlock({ language, lines, source }, { isGrowing }) {
+export function CodeBlock({ language, lines, source, isGrowing }) {
   const text = lines.map((line) => line.text).join('\n');
-  const code = h('code', {}, text);
-  if (!isGrowing && language !== '' && text.length <= COLOURED_CHARS_MAX) void colour(code, text, language);
+  const isColoured = !isGrowing && language !== '' && text.length <= COLOURED_CHARS_MAX;
+  const [highlighter, setHighlighter] = useState(null);
+  useLayoutEffect(() => {
+    // Without a connection the code stays as it is.
+    if (isColoured) loadHighlighter().then(setHighlighter, () => {});
+  }, [isColoured]);
+  const code = useMemo(() => {
+    const tokens = (isColoured && highlighter?.tokensOf(text, language)) || [[text]];
+    return v(
+      'code',
+      {},
+      tokens.map(([part, type]) => (type ? v('span', { 'data-token': type }, part) : part)),
+    );
+  }, [highlighter, isColoured, text, language]);
   const copy = async () => toast(t((await copyText(source)) ? 'message.copied' : 'message.notCopied'));
-  const button = h('button', { type: 'button', data: { do: 'copy-code' }, onclick: copy }, t('message.copyCode'));
-  return h(
+  const button = v('button', { type: 'button', 'data-do': 'copy-code', onclick: copy }, t('message.copyCode'));
+  return v(
     'div',
     { class: 'code' },
-    h('div', { class: 'code-head' }, h('span', {}, language), button),
+    v('div', { class: 'code-head' }, v('span', {}, language), button),
     // It takes the focus, so that the keyboard can scroll it.
-    h('pre', { tabindex: 0 }, code),
+    v('pre', { tabindex: 0 }, code),
   );
-}
-
-async function colour(code, text, language) {
-  // Without a connection the code stays as it is.
-  const highlighter = await import('../../highlighter.js').catch(() => null);
-  const tokens = highlighter?.tokensOf(text, language);
-  if (tokens)
-    code.replaceChildren(...tokens.map(([part, type]) => (type ? h('span', { data: { token: type } }, part) : part)));
 }

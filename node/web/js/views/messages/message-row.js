@@ -1,13 +1,12 @@
 // Draws one message, or an album: several pictures of one user in a grid.
 
-import { h, icon } from '../../dom.js';
 import { errorText, fullTime, t, time } from '../../i18n/index.js';
 import { isWriting } from '../../state/messages.js';
 import { HAS_LOCATION } from '../../state/outbox.js';
-import { avatar } from '../../vdom.js';
+import { v, vAvatar, vIcon } from '../../vdom.js';
 import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
-import { personAvatar } from '../people/person-avatar.js';
+import { vPersonAvatar } from '../people/person-avatar.js';
 import { personDialog } from '../people/person-card.js';
 import { messageButtons, pressedNote } from './buttons.js';
 import { endNote, stopButton } from './live.js';
@@ -19,19 +18,19 @@ import { webCard } from './web-card.js';
 export function messageRow(app, place, row, state) {
   const { room } = place;
   const message = row.event;
-  return h(
+  return v(
     'li',
     { class: `message ${classesOf(row)}`, ...focusable(row) },
     gutter(app, row),
-    h(
+    v(
       'div',
       { class: 'message-body' },
       senderName(app, row),
       !row.folded && message.reply && message.reply !== place.thread && quote(app, room, message.reply, state),
-      h(
+      v(
         'div',
         { class: 'line' },
-        row.folded ? blockedBubble(app, room, message) : bubble(app, message, state, place.unfolded),
+        row.folded ? blockedBubble(app, room, message) : bubble(app, message, state),
         stamp(row, state, row.mayStop && stopButton(app, message)),
       ),
       endNote(message, state),
@@ -41,7 +40,7 @@ export function messageRow(app, place, row, state) {
       drawnUpload(app, room, row),
       reactions(app, room, message),
       place.thread === undefined && threadLink(app, room, message),
-      row.reached && h('small', { class: 'receipts' }, row.reached),
+      receipts(row),
       row.status === 'failed' && failedNote(app, row, room),
     ),
   );
@@ -50,42 +49,43 @@ export function messageRow(app, place, row, state) {
 /** The number of larger pictures at the start of an album, two in a row, so that its rows of three are full. */
 const LARGE_TILES = [0, 4, 2];
 
-/** `tiles` are the elements of the pictures. The caption and the quoted message are those of the first. */
-export function albumRow(app, { room, unfolded }, row, state, tiles) {
+/** The caption and the quoted message are those of the first. */
+export function albumRow(app, place, row, state) {
+  const tiles = row.parts.map((part) => tile(app, place, part, state));
   const { event } = row.parts[0];
-  return h(
+  return v(
     'li',
     { class: `album ${classesOf(row)}` },
     gutter(app, row),
-    h(
+    v(
       'div',
       { class: 'message-body' },
       senderName(app, row),
-      event.reply && quote(app, room, event.reply, state),
-      h(
+      event.reply && quote(app, place.room, event.reply, state),
+      v(
         'div',
         { class: 'line' },
-        h('div', { class: 'album-grid', data: { large: LARGE_TILES[tiles.length % 3] } }, tiles),
+        v('div', { class: 'album-grid', 'data-large': LARGE_TILES[tiles.length % 3] }, tiles),
         stamp(row, state),
       ),
-      event.text && h('div', { class: 'bubble album-caption', dir: 'auto' }, richText(app, event, state, unfolded)),
-      row.reached && h('small', { class: 'receipts' }, row.reached),
+      event.text !== '' && v('div', { class: 'bubble album-caption', dir: 'auto' }, richText(app, event, state)),
+      receipts(row),
     ),
   );
 }
 
 /** One picture of an album. It is a message of its own, with its own reactions. */
-export function tile(app, place, row, state) {
+function tile(app, place, row, state) {
   const { room } = place;
   const message = row.event;
   // On phones the picture leaves no room for the button of its actions, so they are in the viewer too.
   const open = opener(app, message, (seq) => messageMenu(app, place, seq));
-  return h(
+  return v(
     'div',
-    { class: `message tile ${row.status}`, ...focusable(row) },
+    { key: row.key, class: `message tile ${row.status}`, ...focusable(row) },
     pictureView(app, message, { open, box: null }),
     drawnUpload(app, room, row),
-    h(
+    v(
       'div',
       { class: 'tile-marks' },
       marks(message, state),
@@ -108,93 +108,92 @@ const classesOf = (row) =>
 
 const focusable = ({ status, event }) => ({
   tabindex: status === 'logged' ? -1 : null,
-  data: { status, ...(event.seq && { seq: event.seq }) },
+  'data-status': status,
+  'data-seq': event.seq,
 });
+
+const receipts = ({ reached }) => (reached ? v('small', { class: 'receipts' }, reached) : null);
 
 /** A click on the picture or the name of a sender shows who it is. A webhook is nobody. */
 const gutter = (app, row) =>
   !row.own &&
-  h(
+  v(
     'span',
     { class: 'gutter' },
-    row.first && row.event?.webhook && h('span', { class: 'face' }, avatar(row.event.webhook.webhook, row.name)),
+    row.first && row.event?.webhook && v('span', { class: 'face' }, vAvatar(row.event.webhook.webhook, row.name)),
     row.first &&
       !row.event?.webhook &&
-      h(
+      v(
         'button',
         {
           type: 'button',
           class: 'face',
           tabindex: -1,
-          data: { do: 'person' },
+          'data-do': 'person',
           'aria-label': t('person.about', { name: row.name }),
           onclick: () => personDialog(app, row.user),
         },
-        personAvatar(app, row.user, row.name),
+        vPersonAvatar(app, row.user, row.name),
       ),
   );
 
 const senderName = (app, row) =>
   row.named
-    ? h(
+    ? v(
         'span',
         { class: 'sender', onclick: row.event?.webhook ? null : () => personDialog(app, row.user) },
         row.name,
-        row.program && h('small', { class: 'program' }, t('message.program')),
-        row.namesake && h('small', {}, ` @${row.user}`),
+        row.program && v('small', { class: 'program' }, t('message.program')),
+        row.namesake && v('small', {}, ` @${row.user}`),
+        row.isTimeAbove && timeOf(row),
       )
-    : h('span', { class: 'sr-only' }, row.own ? t('room.you') : row.name);
+    : v('span', { class: 'sr-only' }, row.own ? t('room.you') : row.name);
 
 const stamp = (row, state, stop = null) =>
-  h(
+  v(
     'span',
     { class: 'stamp' },
     statusMark(row),
     row.event && marks(row.event, state),
-    h('time', { datetime: new Date(row.at_ms).toISOString(), title: fullTime(row.at_ms) }, time(row.at_ms)),
+    !row.isTimeAbove && timeOf(row),
     stop,
+    row.notRead > 0 && notRead(row.notRead),
   );
 
-/**
- * Writes how many have not read a message into its row. The row is not drawn again, which would stop a video and end a
- * selection whenever somebody reads.
- */
-export function drawNotRead(row, count = 0) {
-  const known = row.querySelector('.not-read');
-  if (Number(known?.dataset.count ?? 0) === count) return;
-  known?.remove();
-  if (count === 0) return;
-  const label = t('receipt.notRead', { n: count });
-  const props = { class: 'not-read', role: 'img', title: label, 'aria-label': label, data: { count } };
-  row.querySelector('.stamp')?.append(h('span', props));
+const timeOf = ({ at_ms }) =>
+  v('time', { datetime: new Date(at_ms).toISOString(), title: fullTime(at_ms) }, time(at_ms));
+
+function notRead(n) {
+  const label = t('receipt.notRead', { n });
+  return v('span', { class: 'not-read', role: 'img', title: label, 'aria-label': label, 'data-count': n });
 }
 
 function statusMark({ status }) {
   if (status === 'waiting' || status === 'sending')
-    return h('span', { class: 'mark', role: 'img', 'aria-label': t('send.waiting') }, icon('clock'));
+    return v('span', { class: 'mark', role: 'img', 'aria-label': t('send.waiting') }, vIcon('clock'));
   if (status === 'failed')
-    return h('span', { class: 'mark', role: 'img', 'aria-label': t('send.failed') }, icon('alert'));
+    return v('span', { class: 'mark', role: 'img', 'aria-label': t('send.failed') }, vIcon('alert'));
   return null;
 }
 
 function failedNote(app, row, room) {
   const asks = row.error === HAS_LOCATION;
-  return h(
+  return v(
     'div',
     { class: 'failed-note', role: 'alert' },
-    h(
+    v(
       'span',
       {},
       asks ? t('files.location') : `${t('send.failed')} ${errorText({ name: row.error, message: row.detail })}`,
     ),
-    h(
+    v(
       'button',
-      { type: 'button', data: { do: 'retry' }, onclick: () => app.sender.retry(room, row.key) },
+      { type: 'button', 'data-do': 'retry', onclick: () => app.sender.retry(room, row.key) },
       t(asks ? 'files.sendAnyway' : 'send.retry'),
     ),
-    h(
+    v(
       'button',
-      { type: 'button', data: { do: 'discard' }, onclick: () => app.sender.discard(room, row.key) },
+      { type: 'button', 'data-do': 'discard', onclick: () => app.sender.discard(room, row.key) },
       t('send.discard'),
     ),
   );

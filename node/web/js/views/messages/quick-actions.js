@@ -1,55 +1,58 @@
 // The actions on the message under the pointer or with the focus: a small bar, and the ways to its menu. There is
 // one bar for a whole list. It moves from message to message.
 
-import { h, iconButton } from '../../dom.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { draftKey } from '../../state/drafts.js';
 import { messageRights } from '../../state/permissions.js';
 import { messageAt } from '../../state/thread.js';
+import { withWaitingChanges } from '../../state/waiting.js';
+import { render, v, vIconButton } from '../../vdom.js';
+import { hasOpenDialog } from '../shared/dialog.js';
 import { recentEmoji } from '../shared/emoji-picker.js';
 import { onMenuRequest } from '../shared/menu-request.js';
 import { messageMenu, pickReaction } from './message-actions.js';
 import { showWhoReacted } from './reaction-tip.js';
+import { isSameList } from './row-blocks.js';
 import { onSwipe } from './swipe.js';
 
 /** So many reactions take one click. */
 const ONE_CLICK_REACTIONS = 3;
 
-/** `place` is `{ room }`, or `{ room, thread }` in an open thread. `list` has the elements of the messages. */
+/** `list` has the elements of the messages of a place. Returns what brings the bar up to date with them. */
 export function quickActions(app, place, list) {
   const { room, thread = null } = place;
   const bar = h('div', { class: 'quick-actions', role: 'group', 'aria-label': t('message.actions') });
-  let shown = null;
+  let shown = [];
 
   function showOn(row) {
     const seq = Number(row?.dataset.seq);
     const state = app.store.state;
     const message = row?.dataset.status === 'logged' && messageAt(state, room, seq);
-    if (!message || message.deleted) return hide();
+    if (!message || message.deleted) return row?.contains(bar) ? bar.remove() : hide();
     const rights = messageRights(state.rooms.get(room), message, state.me?.user, state.me?.may_not);
     const host = row.querySelector('.line') ?? row;
-    if (shown === message && bar.parentElement === host) return;
-    shown = message;
-    const one = (name, icon, label, action) => iconButton(icon, label, action, { data: { do: name } });
-    bar.replaceChildren(
-      ...[
-        ...(rights.react
-          ? recentEmoji(ONE_CLICK_REACTIONS).map((emoji) => reactionButton(app, room, message, emoji))
-          : []),
-        rights.react &&
-          one('react', 'smile', t('message.react'), (press) => pickReaction(app, room, seq, press.currentTarget)),
-        rights.reply &&
-          one('quick-reply', 'reply', t('message.reply'), () => app.actions.reply(room, seq, draftKey(room, thread))),
-        rights.thread &&
-          thread === null &&
-          one('quick-thread', 'thread', t('message.thread'), () => app.threads.open(room, message.thread ?? seq)),
-        one('message-actions', 'dots', t('message.actions'), (press) =>
-          messageMenu(app, place, seq, press.currentTarget),
+    const now = [message, state.waiting, list.clientWidth];
+    if (bar.parentElement === host && isSameList(now, shown)) return;
+    shown = now;
+    const one = (name, icon, label, action, more) => vIconButton(icon, label, action, { 'data-do': name, ...more });
+    const menu = (press) => messageMenu(app, place, seq, press.currentTarget);
+    const buttons = [
+      rights.react &&
+        recentEmoji(ONE_CLICK_REACTIONS).map((emoji) =>
+          reactionButton(app, room, withWaitingChanges(state, message), emoji),
         ),
-      ].filter(Boolean),
-    );
-    bar.lastElementChild.setAttribute('aria-haspopup', 'menu');
-    host.append(bar);
+      rights.react &&
+        one('react', 'smile', t('message.react'), (press) => pickReaction(app, room, seq, press.currentTarget)),
+      rights.reply &&
+        one('quick-reply', 'reply', t('message.reply'), () => app.actions.reply(room, seq, draftKey(room, thread))),
+      rights.thread &&
+        thread === null &&
+        one('quick-thread', 'thread', t('message.thread'), () => app.threads.open(room, message.thread ?? seq)),
+      one('message-actions', 'dots', t('message.actions'), menu, { 'aria-haspopup': 'menu' }),
+    ];
+    render(buttons, bar);
+    if (bar.parentElement !== host) host.append(bar);
     const { left, right } = list.getBoundingClientRect();
     // The sender's face stays in reach.
     keepWithin(bar, { left: row.classList.contains('own') ? left : host.getBoundingClientRect().left, right });
@@ -57,36 +60,21 @@ export function quickActions(app, place, list) {
 
   function hide() {
     // An open dialog returns the focus to the bar.
-    if (document.querySelector('dialog[open]')) return;
-    shown = null;
-    bar.remove();
+    if (!hasOpenDialog()) bar.remove();
   }
 
   const rowOf = (target) => target.closest?.('.message');
-  /** The message with the focus, or null. */
-  let focused = null;
 
   list.addEventListener('pointerover', ({ target, pointerType }) => {
     if (pointerType !== 'touch' && rowOf(target)) showOn(rowOf(target));
   });
-  list.addEventListener('pointerleave', () => (focused ? showOn(focused) : hide()));
-  list.addEventListener('focusin', ({ target }) => {
-    focused = rowOf(target);
-    // A press also gives the focus to a message.
-    if (target.matches(':focus-visible')) showOn(focused);
-  });
+  list.addEventListener('pointerleave', () => showOn(list.querySelector('.message:focus-within')));
+  // A press also gives the focus to a message.
+  list.addEventListener('focusin', ({ target }) => target.matches(':focus-visible') && showOn(rowOf(target)));
   list.addEventListener('focusout', ({ relatedTarget }) => {
-    if (list.contains(relatedTarget)) return;
-    // A redraw removes the focused element, and the observer below needs to know which message it was.
-    setTimeout(() => {
-      if (focused?.isConnected && !list.contains(document.activeElement)) focused = null;
-    });
-    if (!list.matches(':hover')) hide();
+    // The focus also goes while its element is being removed, and the bar cannot be removed then.
+    if (!list.contains(relatedTarget)) setTimeout(() => list.matches(':hover, :focus-within') || hide());
   });
-  new MutationObserver(() => {
-    if (focused === null || focused.isConnected || document.activeElement !== document.body) return;
-    list.querySelector(`.message[data-seq="${Number(focused.dataset.seq)}"]`)?.focus({ preventScroll: true });
-  }).observe(list, { childList: true, subtree: true });
   onMenuRequest(
     list,
     // Links, fields and players have a menu of the browser.
@@ -100,6 +88,7 @@ export function quickActions(app, place, list) {
     const mayReply = message && !message.deleted && messageRights(state.rooms.get(room), message, state.me?.user).reply;
     return mayReply ? () => app.actions.reply(room, message.seq, draftKey(room, thread)) : null;
   });
+  return () => void (bar.isConnected && showOn(rowOf(bar)));
 }
 
 /** Without room beside the message the bar stands above it, and moves sideways as far as it must. */
@@ -119,7 +108,7 @@ function keepWithin(bar, inside) {
 function reactionButton(app, room, { seq, reactions = [] }, emoji) {
   const mine = reactions.some((each) => each.emoji === emoji && each.mine);
   const label = t('message.reactWith', { emoji });
-  const props = { title: label, 'aria-label': label, 'aria-pressed': String(mine), data: { do: 'quick-react' } };
+  const props = { title: label, 'aria-label': label, 'aria-pressed': String(mine), 'data-do': 'quick-react' };
   const onclick = () => app.actions.react(room, seq, emoji, !mine);
-  return h('button', { type: 'button', class: 'icon-button', ...props, onclick }, emoji);
+  return v('button', { type: 'button', class: 'icon-button', ...props, onclick }, emoji);
 }

@@ -23,6 +23,8 @@ export function showWhoReacted(app, room, list) {
   list.addEventListener('pointerover', ({ target, pointerType }) => {
     if (pointerType !== 'touch' && !target.closest('.reaction-tip')) show(reactionOf(target));
   });
+  // A click changes who has reacted.
+  list.addEventListener('click', () => show(null));
   list.addEventListener('pointerleave', () => show(null));
   list.addEventListener('focusout', () => show(null));
   list.addEventListener('focusin', ({ target }) => {

@@ -2,8 +2,9 @@
 // The rows of a timeline in blocks. A block far from the view keeps its elements, for screen readers and the browser's
 // search, but the browser skips its layout, and it is drawn again only when its own messages, the names or a setting change.
 
-import { h, reconcile } from '../../dom.js';
-import { createRowCache } from './row-cache.js';
+import { h } from '../../dom.js';
+import { render, v } from '../../vdom.js';
+import { TimelineRow } from './row.js';
 import { mayShareRow, rowsOf } from './rows.js';
 
 /** @import { App, Place, State } from '../../types.js' */
@@ -12,8 +13,7 @@ import { mayShareRow, rowsOf } from './rows.js';
 
 /**
  * `own` is what the block was drawn from, and `shared` what all blocks near the view are drawn from.
- * @typedef {{ el: HTMLElement, isNear: boolean, events: Event[], own: unknown[], shared: unknown[],
- *   elements: ReturnType<typeof createRowCache> }} Block
+ * @typedef {{ el: HTMLElement, isNear: boolean, events: Event[], own: unknown[], shared: unknown[] }} Block
  */
 
 const BLOCK_EVENTS = 12;
@@ -31,8 +31,6 @@ export const isSameList = (a, b) => a.length === b.length && a.every((each, at) 
  */
 export function createRowBlocks(app, place, scroll, onNear) {
   const el = h('div', { class: 'messages' });
-  /** Long messages that are shown in full. */
-  const shownIn = { ...place, unfolded: new Set() };
   /** @type {Block[]} */
   let blocks = [];
   /** @type {Map<number, Block>} Seq → its block, which never changes: a moved element would lose the focus. */
@@ -60,7 +58,14 @@ export function createRowBlocks(app, place, scroll, onNear) {
   function newBlock() {
     const list = h('ol', { class: 'rows' });
     observer.observe(list);
-    return { el: list, isNear: true, events: [], own: [], shared: [], elements: createRowCache(app, shownIn) };
+    return { el: list, isNear: true, events: [], own: [], shared: [] };
+  }
+
+  /** @param {Block} block */
+  function remove({ el: list }) {
+    observer.unobserve(list);
+    list.remove();
+    render(null, list);
   }
 
   /**
@@ -98,7 +103,7 @@ export function createRowBlocks(app, place, scroll, onNear) {
     const starts = divide(events);
     const old = blocks;
     blocks = [...starts.keys()];
-    for (const block of old) if (!starts.has(block)) observer.unobserve(block.el);
+    for (const block of old) if (!starts.has(block)) remove(block);
     // Seqs that have left the window.
     if (homes.size > 2 * events.length + BLOCK_EVENTS) {
       const kept = new Set(events.map(({ seq }) => seq));
@@ -115,7 +120,9 @@ export function createRowBlocks(app, place, scroll, onNear) {
         observer.observe(block.el);
       }
       const { el: list, isNear } = block;
+      if (el.children[index] !== list) el.insertBefore(list, el.children[index] ?? null);
       const own = [
+        content.isFlat,
         state.names,
         state.webPreviews === null,
         divider,
@@ -128,13 +135,12 @@ export function createRowBlocks(app, place, scroll, onNear) {
       }
       if (isSameList(own, block.own) && (!isNear || isSameList(shared, block.shared))) return;
       Object.assign(block, { own, shared: isNear ? shared : [], events: mine });
-      reconcile(list, block.elements(state, rowsOf(state, { ...content, from, to, withCounts: isNear })));
-    });
-    if (!isSameList(old, blocks))
-      reconcile(
-        el,
-        blocks.map((block) => block.el),
+      const rows = rowsOf(state, { ...content, from, to, withCounts: isNear });
+      render(
+        rows.map((row) => v(TimelineRow, { key: row.key, app, place, row, state })),
+        list,
       );
+    });
   }
 
   /**
@@ -161,6 +167,6 @@ export function createRowBlocks(app, place, scroll, onNear) {
     /** @type {(seq: number) => HTMLElement | null} */
     rowAt: (seq) => homes.get(seq)?.el.querySelector(`[data-seq="${Number(seq)}"]`) ?? null,
     nearEvents: () => blocks.flatMap((block) => (block.isNear ? block.events : [])),
-    destroy: () => observer.disconnect(),
+    destroy: () => blocks.forEach(remove),
   };
 }

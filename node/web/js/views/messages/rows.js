@@ -10,6 +10,7 @@ import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread, messageAt } from '../../state/thread.js';
 import { makesRow } from '../../state/timeline.js';
+import { withWaitingChanges } from '../../state/waiting.js';
 
 /** @import { OutboxEntry, State } from '../../types.js' */
 /** @import { Event, EventMessage } from '../../sdk.js' */
@@ -17,14 +18,14 @@ import { makesRow } from '../../state/timeline.js';
 /**
  * What a timeline shows. In a thread, `root` is the seq of its root message.
  * @typedef {{ room: string, events: Event[], waiting: readonly OutboxEntry[], divider: number | null,
- *   root?: number | null }} Content
+ *   root?: number | null, isFlat?: boolean }} Content
  */
 /**
  * @typedef {object} Look
  * @property {string} key
  * @property {string} user
  * @property {number} at_ms
- * @property {boolean} own
+ * @property {boolean} own It stands on the user's side, which the flat layout does not have.
  * @property {OutboxEntry['status'] | 'logged'} status
  * @property {string | null} [error]
  * @property {string | undefined} [detail]
@@ -32,6 +33,7 @@ import { makesRow } from '../../state/timeline.js';
  * @property {boolean} [last]
  * @property {string} [name]
  * @property {boolean} [named]
+ * @property {boolean} [isTimeAbove]
  * @property {boolean} [namesake]
  * @property {boolean} [folded]
  * @property {boolean} [program]
@@ -42,7 +44,7 @@ import { makesRow } from '../../state/timeline.js';
  * @property {string | undefined} [reached]
  */
 /**
- * @typedef {Look & { type: 'message' | 'tile', event: EventMessage }} MessageRow
+ * @typedef {Look & { type: 'message', event: EventMessage }} MessageRow
  * @typedef {Look & { type: 'album', parts: MessageRow[] }} AlbumRow
  * @typedef {{ key: string, type: 'event', events: [Event, ...Event[]] }} EventRow Several are joins.
  * @typedef {MessageRow | AlbumRow | EventRow | { key: string, type: 'day', at_ms: number, today: number }
@@ -51,10 +53,15 @@ import { makesRow } from '../../state/timeline.js';
 
 /** Messages of one author within this time form a group. */
 const GROUP_MS = 5 * 60_000;
+/** In larger groups, as in open rooms, somebody has always not read a message, and the number says nothing. */
+const COUNTED_MEMBERS_MAX = 8;
 
 /** @type {(a: Event | undefined, b: Event) => boolean} Joins become one line, and pictures an album. */
 export const mayShareRow = (a, b) =>
   a !== undefined && (b.kind === 'joined' ? a.kind === 'joined' : isPicture(a) && isPicture(b) && a.user === b.user);
+
+/** @type {(replies?: { count: number, deleted?: number }) => number} */
+export const replyCount = (replies) => (replies?.count ?? 0) - (replies?.deleted ?? 0);
 
 /**
  * The rows of the events from index `from` up to `to`, and behind the last event those of the outbox. `withCounts` adds to
@@ -84,14 +91,14 @@ export function rowsOf(state, content) {
       rows.push({ key: `day-${day}`, type: 'day', at_ms: event.at_ms, today: dayOf(Date.now()) });
     }
     if (event === firstNew) rows.push({ key: 'divider', type: 'divider' });
-    addEvent(rows, event, me);
+    addEvent(rows, event.kind === 'message' ? withWaitingChanges(state, event) : event, me);
     if (event.seq === root && event.kind === 'message')
-      rows.push({ key: 'replies', type: 'replies', n: event.replies?.count ?? 0 });
+      rows.push({ key: 'replies', type: 'replies', n: replyCount(event.replies) });
   }
   for (const entry of to === events.length ? waiting : [])
     if (root === null ? !isOnlyInThread(entry.extra ?? {}) : entry.extra?.thread === root)
       rows.push(outgoing(entry, room, me));
-  addLooks(rows, state, room);
+  addLooks(rows, state, content);
   const own = rows.slice(start, end);
   if (root === null) addReceipts(own, state, room, events.slice(from), withCounts);
   return withAlbums(own);
@@ -119,11 +126,14 @@ const isMessage = (row) => row?.type === 'message';
  * @type {(rows: Row[], state: State, room: string, later: Event[], withCounts: boolean) => void}
  */
 function addReceipts(rows, state, room, later, withCounts) {
-  const counts = withCounts ? notReadIn(state, room, later) : new Map();
+  const { kind, members = 0 } = state.rooms.get(room) ?? {};
+  const isCounted = withCounts && kind !== 'open' && members <= COUNTED_MEMBERS_MAX;
+  const counts = isCounted ? notReadIn(state, room, later) : new Map();
   const lastOwn = later.findLast((event) => event.kind === 'message' && event.user === state.me?.user);
   for (const row of rows.filter(isMessage)) {
     row.notRead = counts.get(row.event.seq);
-    if (row.event === lastOwn && !isWriting(lastOwn)) row.reached = receiptText(state, room, newsAt(lastOwn));
+    if (lastOwn && row.event.seq === lastOwn.seq && !isWriting(lastOwn))
+      row.reached = receiptText(state, room, newsAt(lastOwn));
   }
 }
 
@@ -160,8 +170,8 @@ const isOneGroup = (a, b) =>
   a.event.webhook?.name === b.event.webhook?.name &&
   Math.abs(b.at_ms - a.at_ms) < GROUP_MS;
 
-/** @type {(rows: Row[], state: State, id: string) => void} Adds groups, names, and what the user may do with programs. */
-function addLooks(rows, state, id) {
+/** @type {(rows: Row[], state: State, content: Content) => void} Adds groups, names, and what the user may do. */
+function addLooks(rows, state, { room: id, isFlat = false }) {
   const room = state.rooms.get(id);
   const direct = room?.kind === 'direct';
   const members = direct ? [] : (state.members.get(id)?.list ?? []);
@@ -170,11 +180,13 @@ function addLooks(rows, state, id) {
     const { event } = row;
     row.first = !isOneGroup(rows[index - 1], row);
     row.last = !isOneGroup(row, rows[index + 1]);
+    row.own &&= !isFlat;
+    row.isTimeAbove = isFlat && row.first;
     row.name = authorName(state, event);
     row.folded = isFolded(state, event);
     row.program = Boolean(event.bot || event.webhook) && row.user !== SYSTEM;
     row.picture = row.first && !row.own && state.pictures.get(row.user);
-    row.named = row.first && !row.own && (!direct || row.user === SYSTEM);
+    row.named = row.first && !row.own && (isFlat || !direct || row.user === SYSTEM);
     row.namesake = row.named && members.filter(({ user }) => state.names.get(user) === row.name).length > 1;
     if (event.buttons) row.mayPress = !isMuted(room);
     if (isWriting(event))

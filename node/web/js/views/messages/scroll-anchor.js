@@ -1,5 +1,5 @@
 // @ts-check
-// Keeps the place in a list of messages whose rows change: what is in view stays where it is.
+// Keeps the place in a list of messages whose rows or width change: what is in view stays where it is.
 
 /** @import { Position } from '../../types.js' */
 
@@ -14,10 +14,19 @@ const END_PX = 48;
 export function createScrollAnchor(scroll, rowsBetween, rowAt) {
   /** Where the end was when the page last scrolled there. It moves with the rows when something above them changes. */
   let endTop = 0;
+  /** @type {Position[]} The rows that were in view when the list was scrolled to `heldTop`. */
+  let held = [];
+  let heldTop = 0;
+  /** The message that the user has turned to last. While it is in view, the others move around it. */
+  let chosen = 0;
+  scroll.addEventListener('focusin', ({ target }) => {
+    chosen = Number(/** @type {Element} */ (target).closest('[data-seq]')?.getAttribute('data-seq'));
+  });
 
   function toEnd() {
     scroll.scrollTop = scroll.scrollHeight;
     endTop = scroll.scrollTop;
+    held = [];
   }
 
   const below = () => scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
@@ -40,7 +49,7 @@ export function createScrollAnchor(scroll, rowsBetween, rowAt) {
   }
 
   /**
-   * Scrolls so that the first of these rows that is still there is where it was. Its element may be a new one.
+   * Scrolls so that the first of these rows that is still there is where it was.
    * @param {Position[]} before
    */
   function restore(before) {
@@ -49,14 +58,29 @@ export function createScrollAnchor(scroll, rowsBetween, rowAt) {
       if (row === null) continue;
       const moved = textTop(row) - scroll.getBoundingClientRect().top - top;
       // Any assignment ends a swipe that is still rolling.
-      if (moved !== 0) scroll.scrollTop += moved;
+      if (Math.abs(moved) >= 0.5) scroll.scrollTop += moved;
       endTop += moved;
       return true;
     }
     return false;
   }
 
-  return { toEnd, below, isAtEnd, positions, restore };
+  /** Takes the present place as the one to keep. */
+  function hold() {
+    [held, heldTop] = [positions(), scroll.scrollTop];
+  }
+
+  /** Undoes what has moved the rows since `hold`, except scrolling. */
+  function keep() {
+    if (scroll.clientHeight === 0) return;
+    // The browser itself scrolls up when the list gets too short.
+    const scrolled = scroll.scrollTop < heldTop && below() < 1 ? 0 : scroll.scrollTop - heldTop;
+    const first = held.filter(({ seq, top }) => seq === chosen && top >= 0);
+    restore([...first, ...held].map(({ seq, top }) => ({ seq, top: top - scrolled })));
+    hold();
+  }
+
+  return { toEnd, below, isAtEnd, positions, restore, hold, keep, held: () => held };
 }
 
 /** @param {HTMLElement} row */

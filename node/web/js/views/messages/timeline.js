@@ -3,7 +3,7 @@
 // are there, and others keep their place. It tells sync/read-marks.js what it shows.
 
 import { h, icon, iconButton } from '../../dom.js';
-import { errorText, t } from '../../i18n/index.js';
+import { dayText, errorText, t } from '../../i18n/index.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
 import { unreadAt, windowOf } from '../../state/reading.js';
@@ -11,7 +11,9 @@ import { mentionedInPlain } from '../../state/secret.js';
 import { PAGE, WINDOW } from '../../state/timeline.js';
 import { createQuoteLoader } from '../../sync/quotes.js';
 import { createAnnouncer } from './announcer.js';
+import { dateDialog } from './go-to-date.js';
 import { messageKeyHandler } from './keyboard.js';
+import { isFlat, onLayout } from './layout.js';
 import { quickActions } from './quick-actions.js';
 import { createRowBlocks, isSameList } from './row-blocks.js';
 import { createScrollAnchor } from './scroll-anchor.js';
@@ -26,20 +28,6 @@ const DIVIDER_PX = 64;
 const MARKED_MS = 2_500;
 /** @type {never[]} */
 const NONE = [];
-
-/**
- * Loads a page for a place: at one end, the newest, or the `first` with an unread message.
- * @param {App} app
- * @param {Place} place
- * @param {'older' | 'newer' | 'newest' | 'first'} where
- */
-function load(app, { room, thread }, where) {
-  if (thread !== undefined) return void app.threads.read(where);
-  if (where === 'newest') return app.showNewest(room);
-  if (where !== 'first') return void app.sync.loadPage(room, where);
-  app.store.dispatch({ type: 'first_unread_requested', room });
-  void app.sync.openRoom(room);
-}
 
 /**
  * Why there are no rows, or none before the first.
@@ -67,8 +55,8 @@ export function timelineView(app, room, thread) {
   /** @type {(name: string, onclick: () => unknown, label?: string) => HTMLButtonElement} */
   const button = (name, onclick, label = '') => h('button', { type: 'button', data: { do: name }, onclick }, label);
   const noteText = h('span', { role: 'status' });
-  const earlier = button('earlier', () => load(app, place, 'older'), t('room.earlier'));
-  const again = button('again', () => app.threads.refresh(), t('thread.again'));
+  const earlier = button('earlier', () => app.sync.load(place, 'older'), t('room.earlier'));
+  const again = button('again', () => app.sync.load(place, 'again'), t('thread.again'));
   const leave = () => el.dispatchEvent(new CustomEvent('leave-messages', { bubbles: true }));
   const scroll = h('div', {
     class: 'scroll',
@@ -76,7 +64,10 @@ export function timelineView(app, room, thread) {
     role: 'log',
     'aria-live': 'off',
     'aria-label': t(thread === undefined ? 'room.messages' : 'thread.replies'),
-    onscroll: onScroll,
+    onscroll: () => {
+      if (!isFollowing()) anchor.keep();
+      onScroll();
+    },
   });
   scroll.addEventListener(
     'keydown',
@@ -86,7 +77,7 @@ export function timelineView(app, room, thread) {
   scroll.addEventListener('unfolded', () => store.dispatch({ type: 'scrolled', place, atEnd: false }));
   const rows = createRowBlocks(app, place, scroll, () => draw(store.state));
   scroll.append(h('div', { class: 'history-note' }, noteText, earlier, again), rows.el);
-  quickActions(app, place, rows.el);
+  const updateActions = quickActions(app, place, rows.el);
   const unreadCount = h('span', { class: 'jump-count' });
   const jump = h(
     'button',
@@ -98,8 +89,10 @@ export function timelineView(app, room, thread) {
   const toFirst = button('first-unread', showFirstUnread);
   const markRead = iconButton('check', t('room.markRead'), readAll, { data: { do: 'read-all' } });
   const skippedBar = h('div', { class: 'skipped', hidden: true }, toFirst, markRead);
+  const toDate = () => dateDialog(app, place, topEvent()?.at_ms ?? Date.now());
+  const day = h('button', { type: 'button', class: 'top-day', hidden: true, title: t('day.goTo'), onclick: toDate });
   const announcer = createAnnouncer();
-  const el = h('div', { class: 'timeline' }, skippedBar, scroll, jump, announcer.el);
+  const el = h('div', { class: 'timeline' }, skippedBar, day, scroll, jump, announcer.el);
   const anchor = createScrollAnchor(scroll, rows.rowsBetween, rows.rowAt);
   const requestQuote = createQuoteLoader(store, app.call, room);
   /** @type {unknown[]} */
@@ -115,8 +108,11 @@ export function timelineView(app, room, thread) {
   let markedSeq = null;
   let marking = 0;
 
+  const isFollowing = () => Boolean(drawn?.newest && windowOf(store.state, place)?.following);
+  const stopLayout = onLayout(() => drawn && isFlat() !== el.classList.contains('flat') && draw(store.state));
   const resized = new ResizeObserver(() => {
-    if (positioned && drawn?.newest && windowOf(store.state, place)?.following) scrollToEnd();
+    if (positioned) keepPlace();
+    updateActions();
     noteSight();
   });
   resized.observe(scroll);
@@ -124,8 +120,9 @@ export function timelineView(app, room, thread) {
 
   /** @type {(state: State) => unknown[]} What rows show beside their messages. A mute ends without an event. */
   function sharedOf(state) {
-    const { rooms, receipts, webPreviews, saved, quoted, pictures } = state;
-    return [rooms.get(room), isMuted(rooms.get(room)), receipts.get(room), webPreviews, saved, quoted, pictures];
+    const { receipts, webPreviews, saved, quoted, pictures, uploads, waiting } = state;
+    const shown = state.rooms.get(room);
+    return [shown, isMuted(shown), receipts.get(room), webPreviews, saved, quoted, pictures, uploads, waiting];
   }
 
   /** @param {State} state */
@@ -140,20 +137,24 @@ export function timelineView(app, room, thread) {
   function draw(state) {
     const log = windowOf(state, place);
     if (log === undefined) return;
-    const followsEnd = log.following && log.newest;
-    const before = followsEnd || !positioned ? [] : anchor.positions();
+    if (positioned && !(log.following && log.newest)) anchor.keep();
+    const focused = scroll.contains(document.activeElement) ? document.activeElement?.closest('.message') : null;
     // The server's first page replaces what the browser had kept. The room opens only then, unless the user has scrolled.
-    if (isRestored(drawn) && !isRestored(log) && (drawn?.following || log.divider !== null)) positioned = false;
+    if (drawn?.restored && !log.restored && (drawn.following || log.divider !== null)) positioned = false;
     drawn = log;
     const events = 'root' in log && log.root !== null && !log.older ? [log.root, ...log.events] : log.events;
     const waiting = log.newest ? (state.outbox.get(room) ?? NONE) : NONE;
-    rows.draw(state, { room, root: thread ?? null, events, waiting, divider: log.divider }, sharedOf(state));
-    el.classList.toggle('open-room', state.rooms.get(room)?.kind === 'open');
+    const content = { room, root: thread ?? null, events, waiting, divider: log.divider, isFlat: isFlat() };
+    el.classList.toggle('flat', content.isFlat);
+    rows.draw(state, content, sharedOf(state));
     drawNote(state, log);
     if (log.through === 0) positioned = false;
     else if (!positioned) scrollToStart(log);
-    else if (followsEnd) scrollToEnd();
-    else anchor.restore(before);
+    else keepPlace();
+    updateActions();
+    // A button that is gone leaves the focus to its message.
+    if (focused && document.activeElement === document.body)
+      rows.rowAt(Number(focused.getAttribute('data-seq')))?.focus({ preventScroll: true });
     if (markedSeq !== null) rows.rowAt(markedSeq)?.classList.add('marked');
     requestMissing();
     announce(state, log);
@@ -193,8 +194,9 @@ export function timelineView(app, room, thread) {
     onScroll();
   }
 
-  /** Follows the end, but not past new messages that wait for the user. */
-  function scrollToEnd() {
+  /** Stays with the rows in view, or follows the end, but not past new messages that wait for the user. */
+  function keepPlace() {
+    if (!isFollowing()) return anchor.keep();
     anchor.toEnd();
     if (windowOf(store.state, place)?.unseen && scrollToDivider()) onScroll();
   }
@@ -211,7 +213,7 @@ export function timelineView(app, room, thread) {
     const divider = readMarks.readSeq(place);
     readMarks.release(place);
     scroll.focus({ preventScroll: true });
-    if (drawn?.older && drawn.from > divider + 1) return load(app, place, 'first');
+    if (drawn?.older && drawn.from > divider + 1) return void app.sync.load(place, 'first');
     store.dispatch({ type: 'unread_marked', place, divider });
     draw(store.state);
     scrollToDivider();
@@ -226,13 +228,14 @@ export function timelineView(app, room, thread) {
 
   function showNewest() {
     if (windowOf(store.state, place)?.newest) store.dispatch({ type: 'scrolled', place, atEnd: true });
-    else load(app, place, 'newest');
+    else void app.sync.load(place, 'newest');
   }
 
   function onScroll() {
     // What the state says of the end is newer than these rows.
     if (!positioned || drawn === undefined || windowOf(store.state, place)?.through === 0) return;
     store.dispatch({ type: 'scrolled', place, atEnd: drawn.newest && anchor.isAtEnd() });
+    if (!isFollowing()) anchor.hold();
     noteSight();
     loadMore();
   }
@@ -249,10 +252,19 @@ export function timelineView(app, room, thread) {
     above = sight?.above ?? 0;
     readMarks.shown(place, sight);
     setHidden(jump, followsEnd);
+    // At the top the first day has its own line.
+    const top = followsEnd || scroll.scrollTop < DIVIDER_PX ? undefined : topEvent();
+    setHidden(day, top === undefined);
+    if (top) setText(day, dayText(top.at_ms));
     setText(unreadCount, unread > 0 && !followsEnd ? String(Math.min(unread, 999)) : '');
     const isPassed = (log.skipped && above > readMarks.readSeq(place)) || readMarks.isHeld(place);
     setHidden(skippedBar, unread === 0 || !isPassed);
     if (!skippedBar.hidden) setText(toFirst, t('room.toFirstNew', { n: unread }));
+  }
+
+  function topEvent() {
+    const seq = anchor.held()[0]?.seq;
+    return drawn?.events.find((event) => event.seq === seq);
   }
 
   /**
@@ -277,24 +289,26 @@ export function timelineView(app, room, thread) {
 
   function loadMore() {
     const log = windowOf(store.state, place);
-    if (!log?.through || log !== drawn || log.loading !== null || store.state.connection.state !== 'online') return;
+    if (!log?.through || log !== drawn || log.loading !== null) return;
     if (('error' in log && log.error !== null) || scroll.clientHeight === 0) return;
     const [nearStart, nearEnd] = [scroll.scrollTop < NEAR_PX, anchor.below() < NEAR_PX];
     // Folded joins can fill the window and not the screen. A page at one end would then drop what the other needs.
     if (nearStart && nearEnd && log.events.length + PAGE > WINDOW) return;
-    if (log.older && nearStart) load(app, place, 'older');
-    else if (!log.newest && nearEnd) load(app, place, 'newer');
+    if (log.older && nearStart) void app.sync.load(place, 'older');
+    else if (!log.newest && nearEnd) void app.sync.load(place, 'newer');
   }
 
   /**
-   * Scrolls to a message and focuses it. Returns false if it is not in the window.
+   * Focuses a message, and scrolls to it if it is marked or out of view. Returns false if it is not in the window.
    * @param {number | undefined} seq
    */
   function reveal(seq) {
     const row = seq === undefined ? null : rows.rowAt(seq);
     if (row === null) return false;
+    keepPlace();
     const { scrollTop } = scroll;
-    row.scrollIntoView({ block: 'center' });
+    const isInView = anchor.positions().some((each) => each.seq === seq && each.top >= 0);
+    if (seq === markedSeq || !isInView) row.scrollIntoView({ block: 'center' });
     row.focus({ preventScroll: true });
     if (scroll.scrollTop !== scrollTop) readMarks.skip(place);
     // This must come at once: a resize would scroll a window that still follows the end back to it.
@@ -307,7 +321,7 @@ export function timelineView(app, room, thread) {
    * @param {number} seq
    */
   function show(seq) {
-    if (!reveal(seq)) return false;
+    if (rows.rowAt(seq) === null) return false;
     const unmark = () => {
       clearTimeout(marking);
       rows.el.querySelector('.marked')?.classList.remove('marked');
@@ -317,7 +331,7 @@ export function timelineView(app, room, thread) {
     markedSeq = seq;
     rows.rowAt(seq)?.classList.add('marked');
     marking = setTimeout(unmark, MARKED_MS);
-    return true;
+    return reveal(seq);
   }
 
   /** @type {(state: State, log: Timeline | Thread) => void} Reads out new messages of others, but not pages of history. */
@@ -331,15 +345,13 @@ export function timelineView(app, room, thread) {
     const isAway = positioned && windowOf(store.state, place)?.following === false;
     store.dispatch({ type: 'place_left', place, position: (isAway && anchor.positions()[0]) || null });
     resized.disconnect();
+    stopLayout();
     rows.destroy();
   }
 
   const last = () => reveal(drawn?.events.findLast(({ kind }) => kind === 'message')?.seq);
   return { el, update, reveal, show, last, showNewest, destroy };
 }
-
-/** @type {(log: Timeline | Thread | undefined) => boolean} */
-const isRestored = (log) => log !== undefined && 'restored' in log && log.restored;
 
 /** @type {(el: HTMLElement, text: string) => void} A write costs a layout even if it changes nothing. */
 function setText(el, text) {

@@ -1,7 +1,7 @@
 // The card below a message about the web page to which it links.
 
-import { h, icon } from '../../dom.js';
 import { linkIn, previewOf } from '../../state/web-previews.js';
+import { useLayoutEffect, useRef, useState, v, vIcon } from '../../vdom.js';
 import { whenNear } from '../shared/in-view.js';
 
 /** The card, or an empty place that asks for the preview when it comes near the view. */
@@ -10,25 +10,31 @@ export function webCard(app, room, message, state) {
   if (preview === null || message.seq === undefined) return null;
   const link = linkIn(message);
   if (isHere(link.href)) return null;
-  if (preview === undefined) {
-    const place = h('div', { class: 'web-place' });
-    whenNear(place, () => app.webPreviews.request(room, message.seq, link.text));
-    return place;
-  }
-  const picture =
-    preview.picture && pictureOf(app.urlOf(preview.picture), () => app.webPreviews.renew(room, message.seq, link.text));
-  return card(hrefOf(link, preview), preview, picture);
+  const ask = (how) => () => app.webPreviews[how](room, message.seq, link.text);
+  if (preview === undefined) return v(Place, { key: link.text, onNear: ask('request') });
+  const src = preview.picture && app.urlOf(preview.picture);
+  return card(
+    hrefOf(link, preview),
+    preview,
+    src && v(Picture, { key: `${src} ${preview.renewed_ms}`, src, onMissing: ask('renew') }),
+  );
+}
+
+function Place({ onNear }) {
+  const ref = useRef(null);
+  useLayoutEffect(() => whenNear(ref.current, onNear), []);
+  return v('div', { class: 'web-place', ref });
 }
 
 /** The link in the text leads there too, so the keyboard does not stop here again. */
 const card = (href, { site, title, text }, picture) =>
-  h(
+  v(
     'a',
     { class: 'web-card', href, target: '_blank', rel: 'noopener noreferrer', tabindex: -1, dir: 'auto' },
     picture,
-    h('span', { class: 'web-site' }, site),
-    h('strong', { class: 'web-title' }, title),
-    text && h('span', { class: 'web-text' }, text),
+    v('span', { class: 'web-site' }, site),
+    v('strong', { class: 'web-title' }, title),
+    text && v('span', { class: 'web-text' }, text),
   );
 
 /**
@@ -42,13 +48,14 @@ function hrefOf(link, { url }) {
 }
 
 /** Its place has a fixed size, also if the picture cannot be shown. */
-function pictureOf(src, onMissing) {
+function Picture({ src, onMissing }) {
+  const [isMissing, setMissing] = useState(false);
   const missing = () => {
-    image.replaceWith(icon('picture'));
+    setMissing(true);
     onMissing();
   };
-  const image = h('img', { src, alt: '', decoding: 'sync', draggable: 'false', onerror: missing });
-  return h('span', { class: 'web-picture' }, image);
+  const image = v('img', { src, alt: '', decoding: 'sync', draggable: false, onerror: missing });
+  return v('span', { class: 'web-picture' }, isMissing ? vIcon('picture') : image);
 }
 
 /** Links to this server lead to rooms, messages and invitations. */
