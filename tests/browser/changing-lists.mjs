@@ -8,7 +8,7 @@ const ROWS = 9;
 const WIDE_CODE = ['', '```', 'wide '.repeat(60), '```'].join('\n');
 
 /** Fills the lists of `me`, whose id is `user`, with what `other` writes. */
-async function fillLists({ url, me, user, other }) {
+async function fillLists({ url, me, user, other, longRoom }) {
   const people = [];
   for (let n = 0; n < ROWS; n++) people.push(await signedUp(url, `guest${n}`, `Guest ${n}`));
   const members = [user, ...people.map((_, n) => `guest${n}`)];
@@ -22,7 +22,7 @@ async function fillLists({ url, me, user, other }) {
   for (let n = 0; n < ROWS; n++) {
     const sample = { name: `notes-${n}.txt`, mimeType: 'text/plain', buffer: Buffer.from(`notes ${n}`) };
     const { file } = await uploaded(other, url, room, sample);
-    files.push(await say({ content: { kind: 'file', file } }));
+    files.push(await say({ content: { type: 'file', file } }));
     const code = n === 6 ? WIDE_CODE : '';
     roots.push(await say({ text: `topic ${n}${code}` }));
     replies.push(await reply(roots[n], `answer ${n}${code}`));
@@ -30,6 +30,8 @@ async function fillLists({ url, me, user, other }) {
     await me.post(`me/saved/${room}/${roots[n]}`);
     await me.post(`me/contacts/guest${n}`);
   }
+  // These fill the first page of the saved messages.
+  for (let seq = 10; seq < 60; seq++) await me.post(`me/saved/${longRoom}/${seq}`);
   await until('all is indexed', async () => (await me.get('search?text=answer')).found.length === ROWS);
   return { people, path, say, reply, roots, replies, files };
 }
@@ -78,6 +80,7 @@ export async function changingLists(person, world) {
     },
     saved: {
       ...panel('saved', 'topic 3'),
+      open: () => click('saved').then(() => page.locator('.panel .paged ~ button').click()),
       change: () => other.patch(`${path}/messages/${roots[4]}`, { text: 'topic 4, edited' }),
       changed: entry('edited'),
     },

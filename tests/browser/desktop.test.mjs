@@ -293,7 +293,13 @@ test('every list keeps the click, the focus, the selection and its place while i
   await isIn('박준');
   // So low that each list scrolls.
   await page.setViewportSize({ width: 1280, height: 420 });
-  const lists = await changingLists(minji, { url: node.url, me, user: `minji-${run}`, other: haru });
+  const lists = await changingLists(minji, {
+    url: node.url,
+    me,
+    user: `minji-${run}`,
+    other: haru,
+    longRoom: rooms.incidents,
+  });
   for (const [name, list] of Object.entries(lists))
     await t.test(name, async () => {
       await minji.closeDialogs();

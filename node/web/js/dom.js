@@ -134,14 +134,3 @@ export function iconButton(name, label, onclick, props = {}) {
     icon(name),
   );
 }
-
-/** Makes `wanted` the children of `parent`, in order, and touches only what differs. */
-export function reconcile(parent, wanted) {
-  const keep = new Set(wanted);
-  for (const child of [...parent.children]) if (!keep.has(child)) child.remove();
-  let at = parent.firstElementChild;
-  for (const el of wanted) {
-    if (el === at) at = at.nextElementSibling;
-    else parent.insertBefore(el, at);
-  }
-}

@@ -2,6 +2,7 @@
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 import { groupName, numbers } from './text.js';
 
 const ROLES = ['leader', 'voter', 'learner', 'wanted'];
@@ -9,16 +10,22 @@ const ROLES = ['leader', 'voter', 'learner', 'wanted'];
 export function groupTile(group) {
   const { replicas, leader, settled, behind } = group;
   const condition = leader === null ? 'leaderless' : settled ? 'settled' : 'moving';
-  const marks = replicas.map(({ node, role }) => h('span', { class: 'mark', data: { role } }, String(node)));
-  return h(
+  const marks = replicas.map(({ node, role }) => v('span', { class: 'mark', 'data-role': role }, String(node)));
+  return v(
     'li',
-    { class: 'group-tile', data: { group: group.shard, condition }, title: description(group) },
-    h('span', { class: 'group-name' }, groupName(group)),
-    h('span', { class: 'marks', 'aria-hidden': 'true' }, marks),
-    h('span', { class: 'sr-only' }, description(group)),
+    {
+      key: group.shard,
+      class: 'group-tile',
+      'data-group': group.shard,
+      'data-condition': condition,
+      title: description(group),
+    },
+    v('span', { class: 'group-name' }, groupName(group)),
+    v('span', { class: 'marks', 'aria-hidden': 'true' }, marks),
+    v('span', { class: 'sr-only' }, description(group)),
     leader === null
-      ? h('small', { class: 'group-note' }, t('cluster.leaderless'))
-      : behind > 0 && h('small', { class: 'group-note' }, `−${behind.toLocaleString()}`),
+      ? v('small', { class: 'group-note' }, t('cluster.leaderless'))
+      : behind > 0 && v('small', { class: 'group-note' }, `−${behind.toLocaleString()}`),
   );
 }
 

@@ -1,7 +1,7 @@
 // Nodes and gateways as cards: number, condition, addresses, and what each one holds.
 
-import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 
 /** A gateway's id has 16 random digits, and the last ones tell it from the others. */
 const ID_DIGITS_SHOWN = 6;
@@ -39,27 +39,33 @@ export function gatewayCard(gateway) {
   return card(gateway, { gateway: id }, `…${String(id).slice(-ID_DIGITS_SHOWN)}`, figures, rows);
 }
 
-function card({ condition, here }, data, title, figures, rows) {
-  return h(
+function card({ condition, here }, { node, gateway }, title, figures, rows) {
+  return v(
     'li',
-    { class: 'node-card', data: { ...data, condition } },
-    h(
+    {
+      key: node ?? gateway,
+      class: 'node-card',
+      'data-node': node,
+      'data-gateway': gateway,
+      'data-condition': condition,
+    },
+    v(
       'div',
       { class: 'node-head' },
-      h('strong', {}, title),
-      here && h('small', {}, t(data.gateway ? 'cluster.hereGateway' : 'cluster.here')),
-      h('span', { class: 'pill' }, t(`state.${condition}`)),
+      v('strong', {}, title),
+      here && v('small', {}, t(gateway ? 'cluster.hereGateway' : 'cluster.here')),
+      v('span', { class: 'pill' }, t(`state.${condition}`)),
     ),
-    h('div', { class: 'node-figures' }, figures),
-    h(
+    v('div', { class: 'node-figures' }, figures),
+    v(
       'dl',
       {},
-      rows.filter(([, value]) => value).flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]),
+      rows.filter(([, value]) => value).flatMap(([name, value]) => [v('dt', {}, name), v('dd', {}, value)]),
     ),
   );
 }
 
 const link = (http) =>
-  h('a', { href: `${http.includes('://') ? http : `${location.protocol}//${http}`}/cluster`, rel: 'noopener' }, http);
+  v('a', { href: `${http.includes('://') ? http : `${location.protocol}//${http}`}/cluster`, rel: 'noopener' }, http);
 
-const figure = (value, name) => h('div', {}, h('strong', {}, String(value)), h('small', {}, name));
+const figure = (value, name) => v('div', {}, v('strong', {}, String(value)), v('small', {}, name));

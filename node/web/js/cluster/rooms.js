@@ -2,6 +2,7 @@
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { v } from '../vdom.js';
 
 /** The table around `body`, which holds the rows. */
 export function roomsTable(body) {
@@ -43,11 +44,11 @@ export function roomRow({ room, kind, members, leader, sends, fetches, joins, de
     count(deliveries),
     shed && t(`shed.${shed}`),
   ];
-  return h(
+  return v(
     'tr',
-    { data: { room, hot: String(hot !== null) } },
-    h('th', { scope: 'row' }, h('code', {}, room), hot && h('span', { class: 'pill' }, t(hot.key, { n: hot.n }))),
-    cells.map((value) => h('td', {}, String(value ?? '–'))),
+    { key: room, 'data-room': room, 'data-hot': String(hot !== null) },
+    v('th', { scope: 'row' }, v('code', {}, room), hot && v('span', { class: 'pill' }, t(hot.key, { n: hot.n }))),
+    cells.map((value) => v('td', {}, String(value ?? '–'))),
   );
 }
 

@@ -1,7 +1,8 @@
 // The view of the cluster page: health, nodes, gateways, busiest rooms, groups and moves.
 
-import { h, icon, logo, reconcile } from '../dom.js';
+import { h, icon, logo } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { render, v } from '../vdom.js';
 import { languageSwitch } from '../views/shared/language-switch.js';
 import { themeSwitch } from '../views/shared/theme-switch.js';
 import { groupTile, legend } from './groups.js';
@@ -13,12 +14,12 @@ export function clusterView({ setLanguage, useSecret }) {
   const status = h('section', { class: 'verdict', role: 'status', 'aria-live': 'polite' });
   const summary = h('p', { class: 'facts' });
   const facts = h('p', { class: 'facts' });
-  const nodes = keyedList('ul', 'nodes', (node) => node.node, nodeCard);
-  const gateways = keyedList('ul', 'nodes', ({ gateway }) => gateway, gatewayCard);
+  const nodes = listOf('ul', 'nodes', nodeCard);
+  const gateways = listOf('ul', 'nodes', gatewayCard);
   const gatewaySection = h('section', {}, h('h2', {}, t('cluster.gateways')), gateways.el);
-  const groups = keyedList('ul', 'groups', (group) => group.shard, groupTile);
-  const moves = keyedList('ul', 'moves', (move) => move.shard, moveRow);
-  const rooms = keyedList('tbody', '', ({ room }) => room, roomRow);
+  const groups = listOf('ul', 'groups', groupTile);
+  const moves = listOf('ul', 'moves', moveRow);
+  const rooms = listOf('tbody', '', roomRow);
   const table = roomsTable(rooms.el);
   const roomsNote = h('p', { class: 'hint' });
   const busy = h('section', {}, h('h2', {}, t('cluster.rooms')), table, roomsNote);
@@ -126,12 +127,12 @@ function moveRow(move) {
       ? t('cluster.comingUnknown', { node })
       : t('cluster.coming', { node, behind: behind.toLocaleString() }),
   );
-  return h(
+  return v(
     'li',
-    {},
-    h('strong', {}, groupName(move)),
-    h('span', {}, way),
-    coming.map((text) => h('small', {}, text)),
+    { key: move.shard },
+    v('strong', {}, groupName(move)),
+    v('span', {}, way),
+    coming.map((text) => v('small', {}, text)),
   );
 }
 
@@ -165,24 +166,7 @@ function secretForm(useSecret) {
   };
 }
 
-/** A list that redraws only the items that changed. */
-function keyedList(tag, className, keyOf, draw) {
+function listOf(tag, className, row) {
   const el = h(tag, { class: className });
-  let drawn = new Map();
-  return {
-    el,
-    update(items) {
-      const next = new Map();
-      for (const item of items) {
-        const signature = JSON.stringify(item);
-        const known = drawn.get(keyOf(item));
-        next.set(keyOf(item), known?.signature === signature ? known : { signature, el: draw(item) });
-      }
-      drawn = next;
-      reconcile(
-        el,
-        [...next.values()].map((each) => each.el),
-      );
-    },
-  };
+  return { el, update: (items) => render(items.map(row), el) };
 }

@@ -1,11 +1,13 @@
 // The files that the user has chosen for a message: small previews above the composer, until they are sent or removed.
 
-import { h, icon, iconButton, reconcile } from '../../dom.js';
+import { h, icon, iconButton } from '../../dom.js';
 import { sizeText, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { draftFiles } from '../../state/drafts.js';
 import { refusalOf, typeOf } from '../../state/files.js';
 import { mayUpload } from '../../state/permissions.js';
+import { Hosted, v, vIconButton } from '../../vdom.js';
+import { drawList } from '../shared/live-list.js';
 import { openMenu } from '../shared/menu.js';
 import { toast } from '../shared/toast.js';
 import { fileNote } from './file-card.js';
@@ -29,7 +31,7 @@ export function attachmentsView(app, id, key) {
   const note = h('p', { class: 'hint', role: 'status' });
   const el = h('div', { class: 'attachments-box', hidden: true }, list, note, picker);
   /** File id → its preview. */
-  let previews = new Map();
+
   let drawn = null;
 
   function choose() {
@@ -83,18 +85,17 @@ export function attachmentsView(app, id, key) {
     const focused = list.contains(document.activeElement);
     drawn = files;
     el.hidden = files.length === 0;
-    previews = new Map(files.map((file) => [file.id, previews.get(file.id) ?? preview(file)]));
-    reconcile(list, [...previews.values()]);
-    if (focused) (list.querySelector('button') ?? button).focus();
+    drawList(files.map(preview), list);
+    if (focused && files.length === 0) button.focus();
   }
 
   function preview(file) {
     const remove = () => app.store.dispatch({ type: 'file_removed', key, id: file.id });
-    return h(
+    return v(
       'li',
-      { class: 'attachment', title: file.name },
-      typeOf(file) === 'image' ? previewPicture(file) : previewName(file),
-      iconButton('close', t('files.remove', { name: file.name }), remove, { data: { do: 'remove-file' } }),
+      { key: file.id, class: 'attachment', title: file.name },
+      v(Hosted, { build: () => (typeOf(file) === 'image' ? previewPicture(file) : previewName(file)) }),
+      vIconButton('close', t('files.remove', { name: file.name }), remove, { 'data-do': 'remove-file' }),
     );
   }
 
