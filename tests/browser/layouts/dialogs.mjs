@@ -1,8 +1,9 @@
 // A walk through the dialogs and panels that checks each view, and the node that has something to show in them.
 
 import assert from 'node:assert/strict';
-import { signedUp } from '../api.mjs';
+import { createClient, PASSWORD, signedUp } from '../api.mjs';
 import { launch } from '../chromium.mjs';
+import { pressWhileLoading } from '../late-content.mjs';
 import { checkView } from '../layout-checks.mjs';
 import { startNode } from '../node.mjs';
 import { personAt } from '../person.mjs';
@@ -55,6 +56,14 @@ export async function start() {
   });
   await minji.post(`rooms/${room}/links`, { for_ms: 86_400_000, uses_max: 5 });
   await minji.post(`staff/${id('haru')}`, { role: 'moderator' });
+}
+
+export async function walkOnSlowLine(look) {
+  const minji = createClient(node.url, token);
+  for (const device of ['Tablet', 'Laptop'])
+    await minji.post('login', { user: id('minji'), password: PASSWORD, device });
+  const { room } = (await minji.get('rooms')).rooms.find(({ title }) => title === ROOM);
+  await pressWhileLoading(browser, node.url, { ...look, token, room, edited: 'Final words' });
 }
 
 export async function stop() {
