@@ -30,8 +30,6 @@ export function attachmentsView(app, id, key) {
   const list = h('ul', { class: 'attachments', 'aria-label': t('files.chosen') });
   const note = h('p', { class: 'hint', role: 'status' });
   const el = h('div', { class: 'attachments-box', hidden: true }, list, note, picker);
-  /** File id → its preview. */
-
   let drawn = null;
 
   function choose() {
