@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createClient, fill } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
-import { OWN_NODE, startNode } from './node.mjs';
+import { DEFAULT_SHARDS, OWN_NODE, startNode } from './node.mjs';
 import { personAt, until } from './person.mjs';
 import { needs } from './skip.mjs';
 
@@ -18,7 +18,7 @@ let minji;
 let haru;
 
 before(async () => {
-  node = await startNode();
+  node = await startNode({ settings: [DEFAULT_SHARDS] });
   browser = await launch();
 });
 
@@ -124,18 +124,15 @@ test('an unread count appears in the room list and vanishes when the room is rea
 });
 
 test('invitations to groups are accepted and declined', async () => {
-  // Who has invited is loaded afterwards. It draws the row and the buttons anew, which would lose a click.
-  const invited = (title) => haru.page.locator('.room-item', { hasText: title }).getByText('Invited by 민지').waitFor();
   await minji.createRoom('group', { title: `Group ${run}`, members: id('haru') });
-  await invited(`Group ${run}`);
   await haru.openRoom(`Group ${run}`);
   await haru.page.getByText('You are invited to this room.').waitFor();
+  await haru.page.locator('.room-item').getByText('Invited by 민지').waitFor();
   await haru.shot('invited-en');
   await haru.page.locator('[data-do=accept]').click();
   await haru.say('Glad to be here');
   await minji.hears('Glad to be here');
   await minji.createRoom('group', { title: `Second ${run}`, members: id('haru') });
-  await invited(`Second ${run}`);
   await haru.openRoom(`Second ${run}`);
   await haru.page.locator('[data-do=decline]').click();
   await haru.page
@@ -184,8 +181,6 @@ test('scrolling back loads a long history without gaps and keeps the position', 
   await fill(client, room, 620, (n) =>
     n % 7 === 0 ? `${n}번째 이야기는 조금 더 길어요. `.repeat(4) : `${n}번째 이야기`,
   );
-  // Each message draws the room's row anew, which would lose a click.
-  await minji.page.locator('.room-item').getByText('620번째 이야기').waitFor();
   await minji.openRoom(`Long ${run}`);
   await minji.hears('620번째 이야기');
   const rows = await until('the first message is in sight', async () => {

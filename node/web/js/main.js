@@ -47,7 +47,7 @@ import { guardDrops } from './views/files/drop-zone.js';
 import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
 import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
-import { closeDialogs } from './views/shared/dialog.js';
+import { closeDialogs, openDialog } from './views/shared/dialog.js';
 import { deliverMovedClicks } from './views/shared/moved-clicks.js';
 import { isPageCovered } from './views/shared/panel.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
@@ -86,7 +86,8 @@ const userCall = secret.around(
 /** The address of the connected node. */
 const nodeUrl = () => `${client.url}/`;
 const files = createUnsentFiles((kept) => store.dispatch({ type: 'files_kept', kept }));
-const unsent = createUnsentStorage(store, files, createUnsentBackup());
+const backup = createUnsentBackup(store, () => openDialog(t('unsent.title'), () => t('unsent.lost')));
+const unsent = createUnsentStorage(store, files, backup, () => toast(t('unsent.notKept')));
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
 keepNotice(store, call);
@@ -375,6 +376,7 @@ function mayReload() {
     !gate.isShown() &&
     uploads.size === 0 &&
     keepsFiles &&
+    !unsent.isAtRisk() &&
     !app.player.isPlaying() &&
     document.querySelector('dialog[open], .recorder:not([hidden])') === null
   );
@@ -383,10 +385,12 @@ function mayReload() {
 // The first admin comes back from the terminal.
 addEventListener('focus', () => store.state.connection.state === 'online' && finishFirstRun(userCall));
 addEventListener('pagehide', lastState.save);
+addEventListener('beforeunload', (leaving) => unsent.isAtRisk() && leaving.preventDefault());
 document.addEventListener('visibilitychange', () => {
   app.activity.reportVisibility(document.hidden);
   if (!document.hidden) return;
   store.dispatch({ type: 'page_hidden' });
+  void unsent.copy();
   lastState.save();
   worker.hidden();
 });

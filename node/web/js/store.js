@@ -26,6 +26,7 @@ import { sections } from './state/sections.js';
 import { thread } from './state/thread.js';
 import { timelines } from './state/timeline.js';
 import { uploads } from './state/uploads.js';
+import { waiting } from './state/waiting.js';
 import { webPreviews } from './state/web-previews.js';
 
 export const EMPTY = Object.freeze({
@@ -57,6 +58,8 @@ export const EMPTY = Object.freeze({
   timelines: new Map(),
   /** Room id → the user's own messages on their way (state/outbox.js). */
   outbox: new Map(),
+  /** Their other changes on the way, oldest first (state/waiting.js). */
+  waiting: [],
   /** Cid → the part of its file that is uploaded, from 0 to 1. */
   uploads: new Map(),
   /** Whether files that wait outlive a reload. */
@@ -128,6 +131,7 @@ const PARTS = [
   place,
   sections,
   outbox,
+  waiting,
   uploads,
   drafts,
   search,

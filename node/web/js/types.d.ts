@@ -148,6 +148,7 @@ export interface State {
   outbox: ReadonlyMap<string, readonly OutboxEntry[]>;
   uploads: ReadonlyMap<string, number>;
   keepsFiles: boolean;
+  waiting: readonly import('./state/waiting.js').Change[];
   saved: ReadonlySet<string> | null;
   search: unknown;
   removals: readonly unknown[];

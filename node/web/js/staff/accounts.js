@@ -1,12 +1,13 @@
 // All users with a search, and one account: its devices, its role, and what the staff can do about it.
 
 import { h } from '../dom.js';
-import { dateText, errorText, fullTime, shortTime, t } from '../i18n/index.js';
+import { dateText, fullTime, shortTime, t } from '../i18n/index.js';
 import { v } from '../vdom.js';
 import { resetLinkDialog } from '../views/accounts/reset-link.js';
 import { personAvatar, vPersonAvatar } from '../views/people/person-avatar.js';
 import { confirmDialog, openDialog } from '../views/shared/dialog.js';
 import { form, selectField } from '../views/shared/form.js';
+import { drawLate } from '../views/shared/late.js';
 import { secretContent } from '../views/shared/secret-dialog.js';
 import { toast } from '../views/shared/toast.js';
 import { suspendDialog, suspensionText } from '../views/staff/suspensions.js';
@@ -53,15 +54,8 @@ const userRow = (app, { user, display_name, created_ms, devices, role, suspended
 
 /** One account. It is loaded again after each change. */
 export function accountView(app, user) {
-  const el = h('div', { class: 'staff-one' }, h('p', { class: 'hint', role: 'status' }, t('room.loading')));
-  async function load() {
-    try {
-      el.replaceChildren(...drawAccount(app, await app.call('account', { user }), load));
-    } catch (error) {
-      el.replaceChildren(h('p', { class: 'problem', role: 'alert' }, errorText(error)));
-    }
-  }
-  void load();
+  const el = h('div', { class: 'staff-one' });
+  drawLate(el, async (reload) => drawAccount(app, await app.call('account', { user }), reload));
   return el;
 }
 

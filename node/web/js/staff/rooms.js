@@ -7,6 +7,7 @@ import { v } from '../vdom.js';
 import { defaultRoomSection, defaultRoomText } from '../views/rooms/default-room.js';
 import { confirmDialog } from '../views/shared/dialog.js';
 import { actionButton } from '../views/shared/form.js';
+import { drawLate } from '../views/shared/late.js';
 import { pagedList } from '../views/shared/paged-list.js';
 import { toast } from '../views/shared/toast.js';
 import { factList } from './facts.js';
@@ -26,7 +27,7 @@ export const roomList = (app) => [
 
 /** It appears if there are default rooms. */
 function defaultRoomList(app) {
-  const el = h('section', { class: 'default-rooms', hidden: true }, h('h2', {}, t('everybody.list')));
+  const el = h('section', { class: 'default-rooms', hidden: true });
   const row = (mark) =>
     h(
       'li',
@@ -42,13 +43,10 @@ function defaultRoomList(app) {
         ),
       ),
     );
-  app.call('default_rooms').then(
-    ({ rooms }) => {
-      el.append(h('ul', { class: 'paged' }, rooms.map(row)));
-      el.hidden = rooms.length === 0;
-    },
-    () => {},
-  );
+  drawLate(el, async () => {
+    const { rooms = [] } = await app.call('default_rooms').catch(() => ({}));
+    return rooms.length > 0 ? [h('h2', {}, t('everybody.list')), h('ul', { class: 'paged' }, rooms.map(row))] : null;
+  });
   return el;
 }
 
@@ -83,13 +81,13 @@ const roomRow = (app, { room, title, kind, owner, members, seq, archived, last_e
 
 export function roomView(app, id) {
   const facts = h('div', { class: 'staff-one' });
+  drawLate(facts, async (reload) => {
+    const { room } = await app.call('inspect_room', { room: id, limit: 1 });
+    return [...drawRoom(app, room), roomActions(app, room, reload)];
+  });
   const list = pagedList({
     load: async (next) => {
-      const { room, members, next: more } = await app.call('inspect_room', { room: id, ...(next && { next }) });
-      facts.replaceChildren(
-        ...drawRoom(app, room),
-        roomActions(app, room, () => list.reload()),
-      );
+      const { members, next: more } = await app.call('inspect_room', { room: id, ...(next && { next }) });
       return { rows: members, next: more };
     },
     row: (member) => memberRow(app, member),

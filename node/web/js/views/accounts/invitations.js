@@ -8,10 +8,12 @@ import { v } from '../../vdom.js';
 import { localLinkNote } from '../rooms/link-card.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, selectField } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { needsProof } from './fresh-proof.js';
+import { sectionButton } from './security-section.js';
 
 const DAY_MS = 86_400_000;
 const DURATIONS = { week: 7 * DAY_MS, day: DAY_MS, forever: null };
@@ -20,20 +22,13 @@ const addressOf = (code) => new URL(`#sign-up/${code}`, location.href.split('#')
 
 /** A button to the invitations. It appears if people need one here, and the server lets the user see them. */
 export function invitationsSection(app) {
-  const el = h(
-    'section',
-    { hidden: true },
-    h(
-      'button',
-      { type: 'button', data: { do: 'invitations' }, onclick: () => invitationsDialog(app) },
-      t('invitations.title'),
-    ),
-  );
-  const reveal = async () => {
+  const el = h('section', { hidden: true });
+  const load = async () => {
     await app.callWithoutProof('sign_up_invitations').catch((error) => needsProof(error) || Promise.reject(error));
-    el.hidden = (await signUpPolicy(null)).sign_up !== 'invited';
+    const button = sectionButton('invitations', t('invitations.title'), () => invitationsDialog(app));
+    return (await signUpPolicy(null)).sign_up === 'invited' ? [button] : null;
   };
-  reveal().catch(() => {});
+  drawLate(el, () => load().catch(() => null));
   return el;
 }
 
