@@ -502,7 +502,7 @@ macro_rules! for_each_operation {
                 /// Without `before`, `after` or `around` it returns the newest page. Members see the whole history that
                 /// the room's retention keeps, and messages appear in their current state.
                 ///
-                /// Who: Members of the room.
+                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
                 /// Errors: `not_found`; `forbidden`.
                 History "history" [GET "/v1/rooms/{room}/messages" 200] (History => Page)
                     Service::history { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room };

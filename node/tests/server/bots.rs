@@ -99,6 +99,11 @@ async fn each_scope_admits_to_its_own_and_nothing_makes_a_person_of_a_bot() {
     let reads = bot(&mut minji, "ci", &["read"]).await;
     let (sends, keeps) =
         (token(&mut minji, "ci", &["send"]).await, token(&mut minji, "ci", &["rooms"]).await);
+    let other = minji.create_room("open", &[]).await;
+    minji.ask("set_room", json!({ "room": other, "features": { "preview": true } })).await;
+    let preview =
+        http(&node, &reads, (Method::GET, &format!("/v1/rooms/{other}/messages")), json!(null)).await;
+    assert_eq!(preview.0, StatusCode::FORBIDDEN, "only people read before they join");
     let room = minji.create_room("open", &["ci"]).await;
     let messages = format!("/v1/rooms/{room}/messages");
     let rows = [

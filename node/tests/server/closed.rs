@@ -251,6 +251,19 @@ async fn contacts_need_find_people_and_get_no_presence_without_a_room() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn only_those_who_find_open_rooms_read_one_before_joining() {
+    let (node, mut shop) = closed(|config| config.product.users_may = vec![Permission::CreateRooms]).await;
+    let finder = |name: &str| json!({ "subject": name, "user": name, "may": ["find_people"] });
+    shop.ask("server_user", finder("host")).await;
+    let (mut host, mut eve) = (device(&node, "host").await, customer(&node, &mut shop, "eve").await);
+    let room = host.create_room("open", &[]).await;
+    host.ask("set_room", json!({ "room": room, "features": { "preview": true } })).await;
+    assert_eq!(eve.refused("history", json!({ "room": room })).await, "forbidden");
+    shop.ask("server_user", finder("eve")).await;
+    eve.ask("history", json!({ "room": room })).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn stomp_reaches_only_the_rooms_of_its_user() {
     let (node, mut shop) = closed(|config| config.product.users_may = vec![Permission::CreateRooms]).await;
     shop.ask("server_user", json!({ "subject": "host", "user": "host", "may": ["find_people"] })).await;

@@ -60,6 +60,39 @@ async fn a_banned_user_is_out_and_does_not_see_the_room() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_open_room_is_read_before_joining_only_while_its_admins_allow_it() {
+    let node = TestNode::start().await;
+    let (mut owner, mut jun) = (node.newcomer("owner").await, node.newcomer("jun").await);
+    let (room, group) = (yard(&mut owner, &mut []).await, owner.create_room("group", &["jun"]).await);
+    let preview = |room: &str, on: bool| json!({ "room": room, "features": { "preview": on } });
+    let (here, about_jun) = (json!({ "room": room }), json!({ "room": room, "user": "jun" }));
+    owner.send(&room, "c1", "welcome").await;
+    assert_eq!(jun.refused("history", here.clone()).await, "forbidden");
+    assert_eq!(owner.ask("set_room", preview(&room, true)).await["features"]["preview"], true);
+    assert_eq!(owner.refused("set_room", preview(&group, true)).await, "bad_request");
+    for (operation, fields) in [
+        ("set_room", preview(&room, false)),
+        ("members", here.clone()),
+        ("search", json!({ "room": room, "text": "welcome" })),
+        ("send", json!({ "room": room, "cid": "c2", "text": "hello" })),
+        ("history", json!({ "room": group })),
+    ] {
+        assert_eq!(jun.refused(operation, fields).await, "forbidden", "{operation}");
+    }
+    for ((close, closing), error, (open, opening)) in [
+        (("ban", about_jun.clone()), "not_found", ("unban", about_jun)),
+        (("archive", here.clone()), "forbidden", ("unarchive", here.clone())),
+        (("set_room", preview(&room, false)), "forbidden", ("set_room", preview(&room, true))),
+    ] {
+        owner.ask(close, closing).await;
+        assert_eq!(jun.refused("history", here.clone()).await, error, "{close}");
+        owner.ask(open, opening).await;
+        assert_eq!(jun.ask("history", here.clone()).await["events"][1]["text"], "welcome", "{open}");
+    }
+    assert_eq!(owner.ask("room", here).await["members"], 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn mute_and_slow_mode_say_when_one_may_speak_again() {
     let node = TestNode::start().await;
     let (mut owner, mut jun) = (node.newcomer("owner").await, node.newcomer("jun").await);

@@ -153,6 +153,8 @@ features! {
         ResumedTransfers,
         /// A search stops at its deadline, and says where.
         SearchBudgets,
+        /// An open room can let people read it before they join.
+        RoomPreviews,
         /// A shard stores how far retention is.
         JobProgress,
         /// The audit log finds the entries of one user without reading the others.

@@ -8,8 +8,8 @@ use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::table::{TableKey, id};
 use madang_model::row::{
-    EventBody, EventRow, ExpiredLog, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife, RoomRow, Row,
-    SecretMember, SentRow, SweepRow, UserRoomRow, table,
+    EventBody, EventRow, ExpiredLog, Feature, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife,
+    RoomRow, Row, SecretMember, SentRow, SweepRow, Switch, UserRoomRow, table,
 };
 
 use super::room_history::RoomHistory;
@@ -296,7 +296,8 @@ fn lost_row(
         row.sort_title = traces.sort_title.clone().unwrap_or_else(|| row.title.to_ascii_lowercase());
     }
     if history.unknown_seq > row.retention.expired.through {
-        // A lost event may have lifted the limit.
+        // A lost event may have lifted the limit, or closed the room to readers from outside.
+        row.features.set(Feature::Preview, Switch::Off);
         row.retention.own = Default::default();
     }
     row.is_secret |= all.has(table::SECRET_ROOM, room)?;

@@ -22,6 +22,10 @@ pub struct Features {
     pub threads: bool,
     /// Presence: members see whether others are online.
     pub presence: bool,
+    /// Present and true if people can read the `history` of this open room before they join.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub preview: bool,
 }
 
 /// Features to turn on or off; absent ones stay as they are.
@@ -43,6 +47,9 @@ pub struct FeaturesChange {
     /// Whether members see who is online.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub presence: Option<bool>,
+    /// Whether people can read the room's `history` before they join. Only for open rooms, and off in a new one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preview: Option<bool>,
 }
 
 /// The minimum role for each right that the room can configure.

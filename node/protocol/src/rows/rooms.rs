@@ -100,6 +100,7 @@ impl From<row::Features> for Features {
             reactions: features.has(Feature::Reactions),
             threads: features.has(Feature::Threads),
             presence: features.has(Feature::Presence),
+            preview: features.has(Feature::Preview),
         }
     }
 }
@@ -125,6 +126,7 @@ fn feature_field(change: &mut FeaturesChange, feature: Feature) -> &mut Option<b
         Feature::Reactions => &mut change.reactions,
         Feature::Threads => &mut change.threads,
         Feature::Presence => &mut change.presence,
+        Feature::Preview => &mut change.preview,
     }
 }
 

@@ -57,12 +57,15 @@ fn events_of_keeping_a_room_keep_their_bytes() {
 }
 
 #[test]
-fn what_is_switched_off_is_what_is_on_disk() {
-    let mut features = Features::default();
-    assert!(Feature::ALL.into_iter().all(|feature| features.has(feature)));
+fn what_differs_from_the_default_is_what_is_on_disk() {
     for (number, feature) in Feature::ALL.into_iter().enumerate() {
-        features.set(feature, Switch::Off);
-        assert_eq!(rmp_serde::to_vec(&features).unwrap(), [1 << number], "{feature:?}");
-        features.set(feature, Switch::On);
+        let (mut features, is_on) = (Features::default(), feature != Feature::Preview);
+        let (default, other) = if is_on { (Switch::On, Switch::Off) } else { (Switch::Off, Switch::On) };
+        assert_eq!(features.has(feature), is_on);
+        for (to, stored) in [(other, 1 << number), (other, 1 << number), (default, 0)] {
+            features.set(feature, to);
+            assert_eq!(rmp_serde::to_vec(&features).unwrap(), [stored], "{feature:?}");
+        }
     }
+    assert_eq!(rmp_serde::to_vec(&Feature::Preview).unwrap(), [0xa1, b'6']);
 }

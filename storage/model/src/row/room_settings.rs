@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{CustomData, Retention, Role, RoomKind, Switch};
 use crate::serialize_row;
 
-/// A feature that a room can switch off. The serde name and the bit are on disk.
+/// A feature that a room can switch on and off. The serde name and the bit are on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Feature {
     /// Typing notifications.
@@ -23,11 +23,19 @@ pub enum Feature {
     /// Presence of members.
     #[serde(rename = "5")]
     Presence,
+    /// People read an open room before they join. Off by default. From format 13 on.
+    #[serde(rename = "6")]
+    Preview,
 }
 
 impl Feature {
     /// All features.
-    pub const ALL: [Self; 5] = [Self::Typing, Self::Receipts, Self::Reactions, Self::Threads, Self::Presence];
+    pub const ALL: [Self; 6] =
+        [Self::Typing, Self::Receipts, Self::Reactions, Self::Threads, Self::Presence, Self::Preview];
+
+    fn is_on_by_default(self) -> bool {
+        self != Self::Preview
+    }
 
     const fn bit(self) -> u16 {
         match self {
@@ -36,28 +44,29 @@ impl Feature {
             Self::Reactions => 1 << 2,
             Self::Threads => 1 << 3,
             Self::Presence => 1 << 4,
+            Self::Preview => 1 << 5,
         }
     }
 }
 
-/// The enabled features. The disabled ones are stored, so that a new feature is on in existing rooms.
+/// The enabled features. Those that differ from their default are stored, so that existing rooms have the default of
+/// a new feature.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Features {
-    off: u16,
+    changed: u16,
 }
 
 impl Features {
     /// Whether `feature` is on.
     pub fn has(self, feature: Feature) -> bool {
-        self.off & feature.bit() == 0
+        (self.changed & feature.bit() == 0) == feature.is_on_by_default()
     }
 
     /// Switches `feature` on or off.
     pub fn set(&mut self, feature: Feature, to: Switch) {
-        match to {
-            Switch::On => self.off &= !feature.bit(),
-            Switch::Off => self.off |= feature.bit(),
+        if self.has(feature) != (to == Switch::On) {
+            self.changed ^= feature.bit();
         }
     }
 }

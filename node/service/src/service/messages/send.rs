@@ -201,7 +201,7 @@ impl Service {
     }
 
     /// A page of a room's log, oldest first. Errors: as for a room that the caller may not see, or a refusal
-    /// if the caller has not joined.
+    /// if the caller may not read it.
     pub async fn history(&self, caller: &Caller, request: History) -> Result<Page, ServiceError> {
         let limit = self.history_limit(&request)?;
         let wanted = match (request.before, request.after, request.around) {
@@ -211,7 +211,7 @@ impl Service {
             (None, None, None) => LogPage::Newest,
         };
         let (room, readers) = (request.room, self.readers());
-        readers.joined(&caller.user, &room).await?;
+        self.check_reads_history(&readers, caller, &room).await?;
         let from = Arc::new(readers.of_room(&room).await?.clone());
         let page = self.0.rooms.history(from, room, wanted, limit, self.0.options.history_bytes_max).await?;
         self.page_response(&readers, (caller, room), page, wanted).await

@@ -83,6 +83,7 @@ impl Service {
         if change.retention.is_some() {
             self.check_format(Since::Retention)?;
         }
+        self.check_preview_change(caller, &room, &change).await?;
         let sort_title =
             change.title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
         self.moderate(caller, room, ModerationOp::Change { change: Box::new(change), sort_title }).await?;
