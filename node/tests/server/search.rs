@@ -32,6 +32,22 @@ async fn pages_of(who: &mut Client, mut fields: Value) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn words_are_found_within_addresses_and_across_formatting() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("group", &[]).await;
+    let text = "un**believ**able **이**사 https://example.org/wiki/%EA%B9%80%EC%B9%98/annual%20report";
+    minji.send(&room, "c1", text).await;
+    ask_until("it is indexed", LIMIT, async || found(&mut minji, json!({ "text": "wiki" })).await == [text])
+        .await;
+    for words in ["김치", "report", "unbelievable", "이사", "believ", "%EA%B9%80", "annual%20report", text]
+    {
+        assert_eq!(found(&mut minji, json!({ "text": words })).await, [text], "{words}");
+    }
+    assert_eq!(minji.ask("search", json!({ "text": "김치" })).await["found"][0]["marks"], json!([[49, 67]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn messages_of_ones_own_rooms_are_found_as_they_are_now() {
     let node = TestNode::start().await;
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);

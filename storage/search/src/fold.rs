@@ -1,8 +1,8 @@
 //! Makes one text of all that people take for the same: `Café`, `CAFE` and `cafe`; `ﾄﾞ` and `ド`.
 //!
 //! A folded text holds letters, digits and emojis. Whatever stands between them is one space, or the hyphen
-//! inside `wi-fi` and `node.js`; `c++` and `c#` keep their signs. Messages and queries are folded alike; marks need
-//! to know where each character comes from.
+//! inside `wi-fi`, `node.js` and `**re**play`; `c++` and `c#` keep their signs. Messages and queries are folded alike;
+//! marks need to know where each character comes from.
 //!
 //! Each character is folded with its own marks only, never with its neighbours, so that a part of a text folds
 //! to a part of the folded text.
@@ -12,6 +12,8 @@ use std::ops::Range;
 use icu_properties::props::{BinaryProperty, DefaultIgnorableCodePoint, ExtendedPictographic};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
+
+use crate::escapes::unescaped;
 
 /// Joins the parts of one emoji, those of a flag too. It follows and precedes only emojis.
 pub(crate) const JOINER: char = '\u{200d}';
@@ -57,7 +59,7 @@ impl CharKind {
 
 /// The folded text.
 pub(crate) fn fold(text: &str) -> String {
-    if text.is_ascii() { fold_ascii(text) } else { fold_any(text) }
+    if text.is_ascii() && !text.contains('%') { fold_ascii(text) } else { fold_any(text) }
 }
 
 /// The same as [`fold_any`] in a fraction of its time: no character belongs to another, or becomes several.
@@ -94,6 +96,12 @@ fn fold_any(text: &str) -> String {
 
 /// Passes on each character of the folded text, and which bytes of `text` it comes from.
 pub(crate) fn fold_each(text: &str, mut each: impl FnMut(char, Range<usize>)) {
+    let Some((plain, places)) = unescaped(text) else { return fold_clusters(text, each) };
+    let place = |at: usize| places.get(at).copied().unwrap_or(text.len());
+    fold_clusters(&plain, |c, source| each(c, place(source.start)..place(source.end)));
+}
+
+fn fold_clusters(text: &str, mut each: impl FnMut(char, Range<usize>)) {
     let (mut at, mut gaps) = (0, GapFolder::default());
     while let Some(rest) = text.get(at..).filter(|rest| !rest.is_empty()) {
         // Most of a Korean text: a syllable or a space before another.
@@ -118,7 +126,7 @@ struct GapFolder {
     before: Option<char>,
     /// How many signs behind it were kept.
     end_signs: u8,
-    /// What came behind these: one sign that may stand inside a word, or else a space.
+    /// What came behind these: one sign that may stand inside a word, the last of some formatting marks, or else a space.
     gap: Option<char>,
 }
 
@@ -128,9 +136,7 @@ impl GapFolder {
     fn take(&mut self, c: char, mut emit: impl FnMut(char)) {
         if !c.is_ascii() || c.is_ascii_alphanumeric() {
             if let (Some(gap), Some(before)) = (self.gap.take(), self.before) {
-                let is_decimal = gap == '.' && before.is_ascii_digit() && c.is_ascii_digit();
-                let is_inside = gap != ' ' && !is_decimal && CharKind::of(c) == CharKind::Letter;
-                emit(if is_inside { '-' } else { ' ' });
+                between(before, gap, c).into_iter().for_each(&mut emit);
             }
             (self.before, self.end_signs) = (Some(c), 0);
             return emit(c);
@@ -142,9 +148,32 @@ impl GapFolder {
                 emit(c);
             }
             '-' | '_' | '.' if self.end_signs == 0 && word_end().is_some() => self.gap = Some(c),
+            _ if self.end_signs == 0 && is_formatting(c) && self.gap.is_none_or(is_formatting) => {
+                self.gap = Some(c)
+            }
             _ => self.gap = Some(' '),
         }
     }
+}
+
+/// The marks of bold, italic, code, struck and hidden text.
+fn is_formatting(c: char) -> bool {
+    matches!(c, '*' | '`' | '~' | '|')
+}
+
+/// What is left of the gap between two characters. With a hyphen, both the whole word and its parts are found.
+#[inline]
+fn between(before: char, gap: char, behind: char) -> Option<char> {
+    let both_are = |kind| [before, behind].iter().all(|c| CharKind::of(*c) == kind && !c.is_numeric());
+    let is_inside = match gap {
+        ' ' => false,
+        // Tildes end many a Korean sentence, and bars the cells of a table.
+        '*' | '`' if both_are(CharKind::Part) => return None,
+        _ if is_formatting(gap) => both_are(CharKind::Letter),
+        '.' if before.is_ascii_digit() && behind.is_ascii_digit() => false,
+        _ => CharKind::of(behind) == CharKind::Letter,
+    };
+    Some(if is_inside { '-' } else { ' ' })
 }
 
 /// The length of the first character with all that belongs to it: marks, the letters of a Hangul syllable, the
@@ -315,6 +344,11 @@ mod tests {
             ("foo_bar--baz/…", "foo-bar baz"),
             ("Wi‑Fi node.js v2.7-1 a- -b 가-a", "wi-fi node-js v2 7-1 a b 가 a"),
             ("C++, Ｃ＃을 F♯ c+++-x 1+1 #a +", "c++ c#을 f# c++ x 1 1 a"),
+            ("un**believ**able `id`s **a** *b* 2*50 3~40", "un-believ-able id-s a b 2 50 3 40"),
+            ("**이**사 네~~가요", "이사 네 가요"),
+            ("/%EA%b9%80_a%20Caf%C3%A9/C%2B%2B", "김 a cafe c++"),
+            ("%E1%84%92%E1%85%A1%E1%86%AB", "한"),
+            ("5%50 9%10 100%add %EA%B9 %", "5 50 9 10 100 add ea b9"),
             ("👍🏽 ❤️ 1️⃣ :)", "👍 ❤ 1"),
             ("👩‍💻🇰🇷🇯🇵", "👩\u{200d}💻🇰\u{200d}🇷🇯\u{200d}🇵"),
         ] {
@@ -325,7 +359,7 @@ mod tests {
     proptest! {
         #[test]
         fn ascii_is_folded_like_any_other_text(text in "([\\x00-\\x7f]|[aB1.+ -]){0,40}") {
-            prop_assert_eq!(fold_ascii(&text), fold_any(&text));
+            prop_assert_eq!(fold(&text), fold_any(&text));
         }
 
         #[test]

@@ -53,7 +53,7 @@ fn after_a_restart_the_caller_goes_on_from_the_last_commit() {
     assert_eq!(test.index().position(SHARD), Some(position(20)));
     // A copy of the folder is what a crash leaves.
     let crashed = tempfile::tempdir().unwrap();
-    let folder = crashed.path().join("messages-3");
+    let folder = crashed.path().join("messages-4");
     fs::create_dir(&folder).unwrap();
     for (path, content) in test.files() {
         fs::write(folder.join(path.file_name().unwrap()), content).unwrap();
@@ -140,7 +140,7 @@ fn a_damaged_index_or_one_of_another_version_starts_empty() {
             assert_eq!(test.find("apple"), [1]);
         }
     }
-    test.reopen_after(|folder| fs::rename(folder.join("messages-3"), folder.join("messages-2")).unwrap());
+    test.reopen_after(|folder| fs::rename(folder.join("messages-4"), folder.join("messages-2")).unwrap());
     assert_eq!(test.index().position(SHARD), None);
     assert!(!test.folder().join("messages-2").exists());
 }
@@ -230,7 +230,7 @@ fn a_commit_with_little_memory_writes_several_segments_and_keeps_its_edits() {
     test.commit();
     assert_eq!((test.find("apple"), test.find("pear")), (vec![1], (2..20).rev().collect()));
     let is_merged = |test: &TestIndex| {
-        let index = tantivy::Index::open_in_dir(test.folder().join("messages-3")).unwrap();
+        let index = tantivy::Index::open_in_dir(test.folder().join("messages-4")).unwrap();
         index.searchable_segment_ids().unwrap().len() < 16
     };
     let started = Instant::now();

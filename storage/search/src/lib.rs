@@ -10,6 +10,7 @@
 //! - other scripts by a word or its beginning, in any case, with or without accents;
 //! - English words in the singular too, and contractions with or without their apostrophe;
 //! - emojis by themselves; numbers and words with or without their separators; `C++` and `C#` whole;
+//! - words with formatting marks inside, and words that are percent-encoded in an address;
 //! - people who are mentioned, by the names that the caller gives;
 //! - several words in any order, all of which must occur; `"quoted words"` in this order, whole.
 //!
@@ -22,7 +23,7 @@
 //!
 //! Not here: rights, the text of hits, ranking. Only this crate names `tantivy`, and no type of it is public.
 //!
-//! Reading order: `message`, `query`, `fold`, `korean`, `english`, `terms`, `trigrams`, `spelling`, `pattern`,
+//! Reading order: `message`, `query`, `escapes`, `fold`, `korean`, `english`, `terms`, `trigrams`, `spelling`, `pattern`,
 //! `mentions`, `marks`, `rewording`,
 //! then `options`, `pending`, `schema`, `inversion`, `segment_writer`, `replaced`, `merge_policy`, `commit`, `purge`,
 //! `sealed`, `damage`, `check`, `room_filter`, `segment`, `postings`, `conditions`, `scan`, `index`.
@@ -33,6 +34,7 @@ mod options;
 mod query;
 
 mod english;
+mod escapes;
 mod fold;
 mod korean;
 mod marks;

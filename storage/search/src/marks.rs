@@ -137,6 +137,8 @@ mod tests {
         check("☎ (010) 1234-5678.", "01012345678", &["010) 1234-5678"]);
         check("1250000원", "1,250,000", &["1250000"]);
         check("Wi-Fi6", "wifi", &["Wi-Fi"]);
+        check("un**believ**able", "unbelievable", &["un**believ**able"]);
+        check("/%EA%B9%80%EC%B9%98 김", "김", &["%EA%B9%80", "김"]);
         check("v2.7.1", "2.7.1", &["2.7.1"]);
         check("C, C++ and C#", "c++", &["C++"]);
         check("C++", "c", &["C"]);

@@ -12,7 +12,7 @@ use crate::test_index::{TestIndex, added, edited, removed};
 /// Those of some words that stand in a file of the index. Dictionaries are compressed, so that a plain search
 /// through the files finds nothing.
 fn on_disk(test: &TestIndex) -> Vec<&'static str> {
-    let index = tantivy::Index::open_in_dir(test.folder().join("messages-3")).unwrap();
+    let index = tantivy::Index::open_in_dir(test.folder().join("messages-4")).unwrap();
     let text = index.schema().get_field("text").unwrap();
     // While it is held, merges delete no files.
     let _lock = index.directory().acquire_lock(&META_LOCK).unwrap();

@@ -13,7 +13,7 @@ use crate::query::SearchHit;
 
 /// The version of all that decides what stands in the index: the fields, [`crate::fold`], [`crate::terms`]. An
 /// index with another one is thrown away and fed again.
-pub(crate) const INDEX_VERSION: u32 = 3;
+pub(crate) const INDEX_VERSION: u32 = 4;
 
 /// Only a name in the schema: [`crate::segment_writer`] cuts the texts.
 const TOKENIZER: &str = "folded";

@@ -151,7 +151,7 @@ async fn a_node_serves_before_its_search_index_is_checked_and_a_rebuild_goes_on_
     send(&node, 0..MESSAGES).await;
     has_indexed(&node, MESSAGES).await;
     node.stop().await;
-    let files = fs::read_dir(dir.path().join("search/messages-3")).unwrap().map(|file| file.unwrap().path());
+    let files = fs::read_dir(dir.path().join("search/messages-4")).unwrap().map(|file| file.unwrap().path());
     let largest = files.max_by_key(|file| file.metadata().unwrap().len()).unwrap();
     let mut bytes = fs::read(&largest).unwrap();
     bytes[100_000] ^= 1;
