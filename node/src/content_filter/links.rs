@@ -4,6 +4,11 @@ use reqwest::Url;
 
 use crate::config::{LinkRule, Safety};
 
+/// On the chat page, these end an address within its host (`node/web/js/text/links.js`).
+const HOST_ENDS: &str = "'`“”‘’「」『』《》〈〉【】。、，！？…\u{feff}";
+/// At the end of a host, these belong to the sentence.
+const SENTENCE: &str = ".,;:!*_~|)]}";
+
 /// The rule for links, with the allowed hosts.
 pub(super) struct LinkFilter {
     rule: LinkRule,
@@ -61,15 +66,35 @@ fn hosts(text: &str) -> impl Iterator<Item = &str> {
     let with_www = text
         .split(|c: char| c.is_whitespace() || matches!(c, '(' | '<' | '"' | '\''))
         .filter(|word| word.get(..4).is_some_and(|start| start.eq_ignore_ascii_case("www.")));
-    with_scheme.chain(with_www).map(host)
+    with_scheme.chain(with_www).map(authority).flat_map(|all| [Some(host(all)), shorter_host(all)]).flatten()
+}
+
+/// The host to which the chat page links, if it ends the address earlier than other readers: at a quote, or where
+/// Hangul begins.
+fn shorter_host(authority: &str) -> Option<&str> {
+    let is_hangul = |c| matches!(c, '\u{1100}'..='\u{11ff}' | '\u{3130}'..='\u{318f}' | '가'..='힣');
+    let mut pairs = authority.chars().zip(authority.char_indices().skip(1));
+    let (_, (end, _)) = pairs.find(|&(before, (_, c))| {
+        HOST_ENDS.contains(c) || (is_hangul(c) && !is_hangul(before) && !"=_-+".contains(before))
+    })?;
+    // The `www` of `www.마당.example` is no other site.
+    let start = authority.get(..end)?;
+    let is_label =
+        start.trim_end_matches('.').bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+            && start.starts_with(|c: char| c.is_ascii_alphabetic());
+    (!is_label).then(|| host(start))
+}
+
+/// The user, host and port at the start of an address without its scheme.
+fn authority(rest: &str) -> &str {
+    let is_end = |c: char| c.is_whitespace() || matches!(c, '/' | '?' | '#' | '\\' | '"' | '<' | '>');
+    rest.split(is_end).next().unwrap_or(rest)
 }
 
 /// The host at the start of an address without its scheme; user and port are dropped. Empty if readers may disagree
 /// about it: on the chat page, `)` ends the address of a named link and `||` that in a spoiler.
 fn host(rest: &str) -> &str {
-    let end = rest.find(|c: char| c.is_whitespace() || matches!(c, '/' | '?' | '#' | '\\' | '"' | '<' | '>'));
-    let authority = rest.get(..end.unwrap_or(rest.len())).unwrap_or(rest);
-    let authority = authority.trim_end_matches(|c: char| ".,)!|".contains(c));
+    let authority = authority(rest).trim_end_matches(|c| SENTENCE.contains(c) || HOST_ENDS.contains(c));
     if authority.contains([')', '|']) {
         return "";
     }
@@ -109,6 +134,9 @@ mod tests {
             "https://ｅxample.org",
             "http://\u{1106}\u{1161}당.example",
             "WWW.example.org",
+            "https://www.마당.example",
+            "'https://example.org', [https://example.org] **https://example.org** “https://example.org”",
+            "[[T-1] a](https://example.org/Moore's_law?a[]=(b()))",
             "[a](https://example.org), ||https://example.org||",
         ] {
             assert!(listed.allow(good), "{good}");
@@ -124,6 +152,11 @@ mod tests {
             "[a](https://evil.org).example.org",
             "||https://evil.org||@example.org",
             "WWW.evil.org",
+            "https://evil.org'@example.org",
+            "https://example.org'@evil.org",
+            "https://evil.org`.example.org",
+            "https://evil.org。example.org",
+            "https://evil.org가.example.org",
             "https://example.org and ftp://evil.org",
             "http://evil.org\\@example.org",
         ] {
