@@ -70,6 +70,25 @@ test('the staff page has the team’s name in a browser that has never seen it, 
   await admin.leave();
 });
 
+test('the admin’s layout holds on a desktop, until the person chooses another', async () => {
+  await site.admin.patch('community', { layout: 'flat' });
+  const { room } = await site.admin.post('rooms', { kind: 'open', title: 'Desk' });
+  const admin = await site.open(`/#${room}`, site.admin);
+  const { page } = admin;
+  for (const [width, look] of [
+    [1280, '.flat'],
+    [375, ':not(.flat)'],
+    [1280, '.flat'],
+  ]) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.locator(`.timeline${look}`).waitFor();
+  }
+  await admin.openAccount('settings');
+  await page.getByRole('button', { name: 'Bubbles' }).click();
+  await page.locator('.timeline:not(.flat)').waitFor();
+  await admin.leave();
+});
+
 test('an admin sets and removes the logo, and learns what is no picture', async () => {
   const admin = await site.open('/staff#settings', site.admin);
   const row = rowOf(admin, 'team_logo');

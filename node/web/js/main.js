@@ -131,6 +131,7 @@ const app = {
   call: userCall,
   callWithoutProof: createUserCall(client),
   request: (path, options) => client.request(path, options),
+  press: (room, seq, button) => client.press(room, seq, button),
   reportTyping: (room, on) => store.state.rooms.get(room)?.features?.typing !== false && client.typing(room, on),
   go: (room) => router.go(room),
   showMessage: (room, seq) => showMessage(app, () => view, room, seq),

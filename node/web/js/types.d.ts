@@ -210,6 +210,7 @@ export interface App {
   /** For what loads unasked: it rejects where `call` would ask the user for a fresh proof. */
   callWithoutProof: Call;
   request: BaseClient['request'];
+  press: BaseClient['press'];
   actions: ReturnType<typeof createActions>;
   activity: ReturnType<typeof createActivity>;
   addresses: ReturnType<typeof createFileAddresses>;

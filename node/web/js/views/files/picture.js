@@ -25,15 +25,15 @@ export const pictureLabel = (state, message) =>
 export const fileKey = (content) => content.file ?? JSON.stringify(content);
 
 /** A picture as a button that calls `open`. Without `open` it is only shown, such as during its upload. */
-export const pictureView = (app, message, { open = null, box = boxOf(message.content) } = {}) =>
-  v(Picture, { key: `${fileKey(message.content)} ${open === null}`, app, message, open, box });
+export const pictureView = (app, message, { open = null, box = boxOf(message.content), tabindex = -1 } = {}) =>
+  v(Picture, { key: `${fileKey(message.content)} ${open === null}`, app, message, open, box, tabindex });
 
-function Picture({ app, message, open, box }) {
+function Picture({ app, message, open, box, tabindex }) {
   const ref = useRef(null);
   const [isMissing, setMissing] = useState(false);
   useLayoutEffect(() => loadPicture(app, ref.current, message, () => setMissing(true)), []);
   const style = box && { width: `${box.width}px`, aspectRatio: `${box.width} / ${box.height}` };
-  const button = open && { type: 'button', tabindex: -1, 'data-do': 'open-picture', onclick: open };
+  const button = open && { type: 'button', tabindex, 'data-do': 'open-picture', onclick: open };
   return v(
     open ? 'button' : 'span',
     { class: 'picture', style, ...button },

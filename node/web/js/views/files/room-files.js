@@ -49,7 +49,11 @@ function filesList(app, room, has, leave) {
       };
       if (has === 'image') {
         const open = () => openViewer(app, [...pictures], event.seq, { left: leave });
-        return v('li', { key: event.seq, 'data-seq': event.seq }, pictureView(app, event, { open, box: null }));
+        return v(
+          'li',
+          { key: event.seq, 'data-seq': event.seq },
+          pictureView(app, event, { open, box: null, tabindex: 0 }),
+        );
       }
       return v(
         'li',

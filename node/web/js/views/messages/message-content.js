@@ -1,4 +1,4 @@
-// The content of a message: its text, media, the quoted message, reactions and marks.
+// A message as plain text, and what stands around its bubble: the quoted message, reactions and marks.
 
 import { fullTime, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
@@ -12,16 +12,10 @@ import { isSaved } from '../../state/saved.js';
 import { plainText } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
 import { v, vIcon } from '../../vdom.js';
-import { messageFile } from '../files/message-file.js';
-import { Poll } from '../polls/poll.js';
 import { endedEmpty, endText } from './live.js';
-import { richText } from './rich-text.js';
 import { replyCount } from './rows.js';
 
-/** One to three emoji without text are shown large. */
-const EMOJI_ONLY =
-  /^(?:\p{Extended_Pictographic}(?:\uFE0F|\p{Emoji_Modifier})?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*){1,3}$/u;
-const MEDIA = new Set(['image', 'voice', 'file']);
+export const MEDIA = new Set(['image', 'voice', 'file']);
 
 /** Message → its text without marks. Lists ask for it at each redraw. */
 const plainTexts = new WeakMap();
@@ -33,8 +27,8 @@ function plainOf(message) {
 }
 
 /** In a secret room the device knows why it cannot read a message. */
-const opaqueText = ({ unreadable }) =>
-  t({ earlier: 'secret.earlier', failed: 'secret.failed' }[unreadable] ?? 'content.opaque');
+export const opaqueText = (message) =>
+  t({ earlier: 'secret.earlier', failed: 'secret.failed' }[message.unreadable] ?? 'content.opaque');
 
 /** A message as plain text, for lists and screen readers. `state` has the names of those whom it mentions. */
 export function previewText(message, state) {
@@ -52,56 +46,6 @@ export function previewText(message, state) {
   const name = type === 'file' || !isStoredHere(content) ? content.name : '';
   const label = isVideo(content) ? t('files.video') : t(`content.${type}`);
   return `[${label}] ${text || name || ''}`.trim();
-}
-
-export function bubble(app, message, state) {
-  if (message.deleted) return v('div', { class: 'bubble deleted' }, t('message.deleted'));
-  const type = message.content?.type ?? 'text';
-  if (type === 'opaque') return v('div', { class: 'bubble deleted' }, opaqueText(message));
-  if (endedEmpty(message)) return v('div', { class: 'bubble deleted' }, endText(message));
-  if (message.poll) return v('div', { class: 'bubble' }, v(Poll, { app, message }, richText(app, message, state)));
-  const large = type === 'text' && !message.live && EMOJI_ONLY.test(message.text);
-  const forwarded =
-    message.forward &&
-    v('span', { class: 'forwarded' }, t('message.forwarded', { name: nameOf(state, message.forward.user) }));
-  if (MEDIA.has(type)) return mediaBubble(app, message, state, forwarded);
-  const note = isWriting(message) && message.text.trim() === '' && v('span', { class: 'live-note' }, t('live.writing'));
-  return v(
-    'div',
-    { class: `bubble${large ? ' emoji' : ''}`, dir: 'auto', 'aria-busy': isWriting(message) || null },
-    forwarded,
-    note,
-    large ? message.text : richText(app, message, state),
-  );
-}
-
-/** Stands for a message of somebody whom the user has blocked. */
-export function blockedBubble(app, room, { seq }) {
-  const show = () => app.store.dispatch({ type: 'blocked_message_shown', room, seq });
-  const props = { type: 'button', class: 'show-more', 'data-do': 'show-blocked', onclick: show };
-  return v('div', { class: 'bubble blocked' }, t('message.blocked'), ' ', v('button', props, t('message.showBlocked')));
-}
-
-/** A file with its caption below. */
-function mediaBubble(app, message, state, forwarded) {
-  const { content, text } = message;
-  const here = isStoredHere(content);
-  return v(
-    'div',
-    { class: `bubble${here ? ` with-${content.type}` : ''}`, dir: 'auto' },
-    forwarded,
-    here ? messageFile(app, message) : mediaLink(content, content.type),
-    text && v('div', { class: 'caption' }, richText(app, message, state)),
-  );
-}
-
-const nameOf = (state, user) => authorName(state, { user });
-
-/** Media that are kept elsewhere are not loaded. There is a link, or the name if there is no web address. */
-function mediaLink(content, type) {
-  const label = `${t(`content.${type}`)}${content.name ? ` · ${content.name}` : ''}`;
-  if (!/^https?:\/\//.test(content.url ?? '')) return v('span', { class: 'media' }, label);
-  return v('a', { class: 'media', href: content.url, target: '_blank', rel: 'noopener noreferrer' }, label);
 }
 
 /** The quoted message above a reply. A click shows it. */

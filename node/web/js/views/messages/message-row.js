@@ -8,10 +8,11 @@ import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { vPersonAvatar } from '../people/person-avatar.js';
 import { personDialog } from '../people/person-card.js';
+import { blockedBubble, bubble } from './bubble.js';
 import { messageButtons, pressedNote } from './buttons.js';
 import { endNote, stopButton } from './live.js';
 import { messageMenu } from './message-actions.js';
-import { blockedBubble, bubble, marks, quote, reactions, threadLink } from './message-content.js';
+import { marks, quote, reactions, threadLink } from './message-content.js';
 import { richText } from './rich-text.js';
 import { webCard } from './web-card.js';
 

@@ -9,6 +9,7 @@ import { shortened } from '../../text/shortened.js';
 import { shownText } from '../../text/unfinished.js';
 import { useLayoutEffect, useMemo, useRef, useState, v } from '../../vdom.js';
 import { personDialog } from '../people/person-card.js';
+import { withRoomLinks } from '../rooms/room-links.js';
 import { CodeBlock } from './code-block.js';
 
 export const richText = (app, message, state) => v(RichText, { app, message, state });
@@ -111,11 +112,14 @@ function drawer(app, message, state) {
     });
   }
 
-  function inline(node) {
-    if (node.type === 'text') return words(node.text);
+  const linked = (part) => (typeof part === 'string' ? withRoomLinks(app, part) : part);
+  const inline = (node) => inlineOf(node, false);
+
+  function inlineOf(node, isInLink) {
+    if (node.type === 'text') return isInLink ? words(node.text) : words(node.text).flatMap(linked);
     if (node.type === 'code') return [v('code', {}, node.text)];
     if (node.type === 'link') return [link(node.href, {}, node.text)];
-    const children = () => node.children.flatMap(inline);
+    const children = () => node.children.flatMap((each) => inlineOf(each, isInLink || node.type === 'named'));
     if (node.type === 'named') return [namedLink(node, children())];
     if (node.type === 'spoiler') return [v(Spoiler, { key: `${node.at} ${message.edited?.at_ms}` }, children())];
     return [v(ELEMENTS[node.type], {}, children())];
