@@ -148,6 +148,50 @@ test('web addresses are links, also without https', () =>
     ['naver.me/xA1', '<a https://naver.me/xA1>naver.me/xA1</>'],
   ]));
 
+test('an address keeps its apostrophes and pairs of brackets, but not those around it', () => {
+  // The link is between ‹ and ›. The rows from `www` on follow the rules of GFM for autolinks.
+  for (const row of [
+    "‹https://a.kr/wiki/Moore's_law›.",
+    "‹https://a.kr/#/d?_a=(query:'error')›",
+    "‹https://a.kr/?q='오류'›를",
+    "'‹https://a.kr/Moore's_law›'",
+    "['‹https://a.kr/x›','‹https://b.kr›']",
+    "'see ‹https://a.kr/x›'에서",
+    "‹naver.com›'s map, ‹https://a.kr›'@b",
+    '[‹https://a.kr/?a[]›] {‹https://a.kr/{id}›}',
+    '‹www.a.kr/a.b›?!',
+    '(‹www.a.kr/?q=a+(b)›))',
+    '‹www.a.kr/?q=(b))+ok›',
+    '‹www.a.kr/he›<lp',
+    '<‹https://a.kr/?a=1&b=2›>',
+  ])
+    assert.equal(shown(parseMarkdown(row.replace(/[‹›]/g, ''))).replace(/<a \S+?>(.*?)<\/>/g, '‹$1›'), row);
+});
+
+test('a named link has the forms of CommonMark', () => {
+  for (const [text, name, href] of [
+    ['[hmm](https://a.kr/s?p=(me()))', 'hmm', 'https://a.kr/s?p=(me())'],
+    ['[[T-1] a [b [c]]](https://a.kr)', '[T-1] a [b [c]]', 'https://a.kr'],
+    ['[list](https://a.kr/?a[]=1)', 'list', 'https://a.kr/?a[]=1'],
+    ['[a](<https://a.kr/b) c>)', 'a', 'https://a.kr/b) c'],
+    ['[a]( https://a.kr "its title" )', 'a', 'https://a.kr'],
+    ["[a](https://a.kr/b's 'title')", 'a', "https://a.kr/b's"],
+    ['[a [b](https://a.kr)', 'b', 'https://a.kr'],
+    ['[a [b](https://a.kr)](https://b.kr)', 'b', 'https://a.kr'],
+    ['[a] b](https://a.kr)'],
+    ['[a] (https://a.kr)'],
+    ['[a](https://a.kr/b(c)'],
+    ['[a](https://a.kr/b c)'],
+    ['[a](<javascript:b>)'],
+    // The node's filter of links would read another host.
+    ['[a](https://a.kr"@b.kr)'],
+    ['[a](<https://a.kr @b.kr>)'],
+  ]) {
+    const named = parseMarkdown(text)[0].children.find(({ type }) => type === 'named');
+    assert.deepEqual([named && shown(named.children), named?.href], [name, href], text);
+  }
+});
+
 test('names of files and people are no links', () =>
   staysAsItIs([
     'main.rs node.js README.md',
@@ -370,6 +414,9 @@ test('whatever is repeated, sixteen times the text takes about sixteen times the
   const examples = [
     ['', '> \n', ''],
     ['` ', 'a', '`'],
+    ['', '[a](http:', ''],
+    ['', '[[a]', ''],
+    ['', '[a](https://a "', ''],
     ['- a', '\n', 'b'],
     ['- a\n', '  ```\n', ''],
     ['', '|a|b|\n|-|\n', ''],

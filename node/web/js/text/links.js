@@ -13,10 +13,11 @@ export const LINK_START =
   'https?:\\/\\/(?=[^\\s/])|(?<![a-z0-9@._/-])(?:www\\.(?=[a-z0-9])|[a-z0-9][a-z0-9-]*(?:\\.[a-z0-9-]+)*\\.[a-z]{2,})';
 
 /** These end an address wherever they are. */
-const OUTSIDE = /[\s<>"'`“”‘’「」『』《》〈〉【】。、，！？…]/u;
+const OUTSIDE = /[\s<>"`“”‘’「」『』《》〈〉【】。、，！？…]/u;
 const HANGUL = /[\u1100-\u11FF\u3130-\u318F\uAC00-\uD7A3]/;
 /** Punctuation and marks at the end belong to the sentence. */
-const SENTENCE = new Set('.,;:!?*_~]}');
+const SENTENCE = new Set('.,;:!?*_~([{');
+const OPENED_BY = { ')': '(', ']': '[', '}': '{' };
 
 /**
  * Returns the address that begins at `from`, as `{ end, href }`, or null. `start` is what `LINK_START` matched there.
@@ -30,8 +31,16 @@ export function linkAt(text, from, start) {
   return { end, href: `${bare ? 'https://' : ''}${text.slice(from, end)}` };
 }
 
-/** Neither part has a `[`, so no text is read for more than one link. The address may have pairs of brackets. */
-const NAMED = /\[([^[\]\n]{1,500})\]\(((?:https?:\/\/|mailto:)(?:[^\s()[\]]|\([^\s()[\]]*\)){1,2000})\)/iy;
+/** A pattern for `char` in pairs of brackets. No character is read for more links than `depth`. */
+const nested = (char, [open, close], depth) =>
+  `(?:${char}${depth > 0 ? `|\\${open}${nested(char, [open, close], depth - 1)}\\${close}` : ''})*`;
+const NAME = nested('[^[\\]\\n]', '[]', 4);
+const ADDRESS = `<([^<>\\n]+)>|(?=http|mailto)(${nested('[^\\s()]', '()', 16)})`;
+const NAMED = new RegExp(`\\[(${NAME})\\]\\( *(?:${ADDRESS})(?: +(?:"[^"\\n]*"|'[^'\\n]*'))? *\\)`, 'iy');
+/** The host has none of the signs at which the node's filter of links ends it (node/src/content_filter/links.rs). */
+const ALLOWED = /^(?=.{1,2008}$)(?:mailto:|https?:\/\/[^\s\x85"<>/?#]+(?:[/?#]|$))/i;
+/** Of a link within the name of another, only the inner one counts. */
+const ALLOWED_NAME = /^(?=.{1,500}$)(?!.*\]\(<?(?:http|mailto))\s*\S/i;
 const MAIL = /^[\w.+-]+@[a-z0-9.-]+$/i;
 
 /**
@@ -40,8 +49,8 @@ const MAIL = /^[\w.+-]+@[a-z0-9.-]+$/i;
  */
 export function namedLinkAt(text, from) {
   NAMED.lastIndex = from;
-  const [whole, name, href] = NAMED.exec(text) ?? [];
-  const leadsTo = whole && name.trim() !== '' && targetOf(href);
+  const [whole, name, angled, href = angled] = NAMED.exec(text) ?? [];
+  const leadsTo = whole && ALLOWED_NAME.test(name) && ALLOWED.test(href) && targetOf(href);
   return leadsTo ? { end: from + whole.length, name, href, leadsTo } : null;
 }
 
@@ -69,7 +78,11 @@ function isDomain(name, next) {
 function endOf(text, from, start) {
   let end = start;
   let inHangul = false;
+  let inHost = true;
   for (; end < text.length && !OUTSIDE.test(text[end]) && !text.startsWith('||', end); end++) {
+    inHost &&= !'/?#'.includes(text[end]);
+    // An apostrophe is no part of a host. In a quoted address it is the closing quote, unless a word goes on.
+    if (text[end] === "'" && (inHost || (text[from - 1] === "'" && !/\w/.test(text[end + 1] ?? '')))) break;
     const hangul = HANGUL.test(text[end]);
     if (hangul && !inHangul && !takesHangul(text, end)) break;
     inHangul = hangul;
@@ -79,20 +92,18 @@ function endOf(text, from, start) {
 
 function takesHangul(text, at) {
   const before = text[at - 1];
+  if (before === "'") return ':=(,'.includes(text[at - 2]);
   return '/=_#-+'.includes(before) || (before === '(' && (text[at - 2] === '_' || HANGUL.test(text[at - 2])));
 }
 
-/** A closing bracket at the end belongs to the address if its opening one is part of it. */
+/** A closing bracket or quote at the end belongs to the address if its opening one is part of it. */
 function withoutPunctuation(text, from, to) {
-  let open = 0;
-  for (let at = from; at < to; at++) open += text[at] === '(' ? 1 : text[at] === ')' ? -1 : 0;
+  const counts = {};
+  for (let at = from; at < to; at++) counts[text[at]] = (counts[text[at]] ?? 0) + 1;
+  const isLoose = (sign) =>
+    sign in OPENED_BY ? counts[sign] > (counts[OPENED_BY[sign]] ?? 0) : sign === "'" && counts[sign] % 2 === 1;
   let end = to;
-  for (; end > from; end--) {
-    const last = text[end - 1];
-    if (last === ')' && open < 0) open++;
-    else if (last === '(') open--;
-    else if (!SENTENCE.has(last)) break;
-  }
+  while (end > from && (SENTENCE.has(text[end - 1]) || isLoose(text[end - 1]))) counts[text[--end]]--;
   return end;
 }
 
