@@ -46,6 +46,22 @@ const field = ({ page }) => page.locator('.panel input[type=search]');
 const results = ({ page }) => page.locator('.panel .messages-found li');
 const count = (person, number) => until(`${number} results`, async () => (await results(person).count()) === number);
 
+test('in:, has:, before: and a minus among the words narrow the search', async () => {
+  await minji.page.locator('[data-do=search]').click();
+  for (const [words, wanted] of [
+    ['감나무 in:garden', '심었어요'],
+    ['has:link', 'recipe'],
+    ['감나무 -심었', '끓였어요'],
+  ]) {
+    await field(minji).fill(words);
+    await results(minji).getByText(wanted).waitFor();
+    assert.equal(await results(minji).count(), 1, words);
+  }
+  await field(minji).fill('감나무 before:2020-01-01');
+  await count(minji, 0);
+  await minji.closePanel();
+});
+
 test('one field searches all rooms, and marks what it found as text', async () => {
   await minji.page.locator('[data-do=search]').click();
   await field(minji).fill('감나무');

@@ -5,6 +5,7 @@ import { beforeEach, test } from 'node:test';
 import { markedParts, NO_FILTERS, searchFields } from '../../../node/web/js/state/search.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { senderIn } from '../../../node/web/js/sync/search-sender.js';
+import { lacksAll, readWords } from '../../../node/web/js/sync/search-words.js';
 import { createSearcher } from '../../../node/web/js/sync/searcher.js';
 import { advance } from './clock.mjs';
 
@@ -149,4 +150,41 @@ test('from: names a sender by id, name or a part of it, and says when that is no
     ['soup from:', { problem: 'Type a name after from:' }],
   ])
     assert.deepEqual(await senderIn(text, { names, me: { user: 'minji' } }, call), wanted, text);
+});
+
+test('in:, has: and days set the filters, and what cannot be meant is said', async () => {
+  const room = (id, title, more) => [id, { room: id, kind: 'group', title, my: { state: 'joined' }, ...more }];
+  const rooms = new Map([
+    room('a', 'ops'),
+    room('b', 'Ops Team'),
+    room('c', '', { kind: 'direct', peer: { user: 'haru', display_name: '하루' } }),
+    room('d', 'vault', { secret: true }),
+  ]);
+  const state = { rooms, names: new Map([['haru', '하루']]), me: { user: 'minji' } };
+  for (const [typed, wanted] of [
+    ['budget in:ops', { text: 'budget', room: 'a' }],
+    ['In:#ops-team from:me', { text: '', room: 'b', from: 'minji' }],
+    ['in:"ops team" has:links', { text: '', room: 'b', has: 'link' }],
+    ['a in:@haru', { text: 'a', room: 'c' }],
+    ['a in:ㅎㄹ', { text: 'a', room: 'c' }],
+    ['a before:2020-01-01 after:2019.2.28', { text: 'a', since: '2019-03-01', until: '2019-12-31' }],
+    ['a on:2020-02-29', { text: 'a', since: '2020-02-29', until: '2020-02-29' }],
+    ['deploy -failed -"dry run"', { text: 'deploy', without: ['failed', 'dry run'] }],
+    ['"a -b in:c" log in: wi-fi -5 --force', { text: '"a -b in:c" log in: wi-fi -5 --force' }],
+    ['a in:op', /in:#ops, in:#Ops-Team/],
+    ['a in:vault', /called vault/],
+    ['a has:pin', /has:image/],
+    ['a before:2021-02-29', /Type the day/],
+    ['in:ops -a', /Add a word/],
+  ]) {
+    const read = await readWords(typed, state);
+    if (wanted instanceof RegExp) assert.match(read.problem, wanted);
+    else assert.deepEqual({ ...read, text: read.text.trim() }, wanted);
+  }
+});
+
+test('a word after a minus excludes by the beginning of a word, and in Korean by any part', () => {
+  const message = { text: 'Café: **dry** run FAILED, 배포실패함', content: { name: 'log.txt' } };
+  for (const word of ['fail', 'cafe', 'dry run', '실패', 'log']) assert.ok(!lacksAll(['x', word], message), word);
+  assert.ok(lacksAll(['ailed', 'run dry', '시', ''], message));
 });
