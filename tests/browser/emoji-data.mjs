@@ -40,6 +40,14 @@ const MORE_WORDS = {
 };
 
 const require = createRequire(import.meta.url);
+/** The short codes of Slack, and those of GitHub that Slack lacks, each with the hexcode of its emoji. */
+const CODES = new Map(
+  ['github', 'iamcal']
+    .flatMap((source) => Object.entries(require(`emojibase-data/en/shortcodes/${source}.json`)))
+    .flatMap(([hexcode, codes]) => [codes].flat().map((code) => [code, hexcode])),
+);
+const codesOf = {};
+for (const [code, hexcode] of CODES) codesOf[hexcode] = `${codesOf[hexcode] ?? ''} ${code}`.trim();
 const SKIN = '\u{1F3FD}';
 
 /** A star marks what takes a skin tone right behind its first character. */
@@ -57,7 +65,7 @@ function entryOf(en, ko) {
   const known = new Set(`${en.label} ${ko.label}`.split(' '));
   const words = [...(en.tags ?? []), ...(ko.tags ?? []), MORE_WORDS[emoji] ?? ''].join(' ').split(' ');
   const more = [...new Set(words)].filter((word) => !known.has(word));
-  return [`${emoji}${takesTone(en) ? '*' : ''}`, en.label, ko.label, more.join(' ')].join('|');
+  return [`${emoji}${takesTone(en) ? '*' : ''}`, en.label, ko.label, more.join(' '), codesOf[en.hexcode]].join('|');
 }
 
 export async function emojiModule() {

@@ -169,3 +169,17 @@ test('a table wraps its long cells before it scrolls', async () => {
 });
 
 const seqOf = (bubble) => bubble.evaluate((el) => el.closest('.message').dataset.seq);
+
+test('keys make bold and italic, a short code its emoji, and Enter a new line within code', async () => {
+  const { minji } = people;
+  const { keyboard } = minji.page;
+  const input = minji.page.locator('.room-column .composer-input');
+  await input.fill('');
+  for (const key of ['Control+b', 'a', 'Control+b', 'Space', 'b', 'Control+i']) await keyboard.press(key);
+  assert.equal(await input.inputValue(), '**a** *b*');
+  await keyboard.type(' :tada: 1:100:');
+  await until('the code is an emoji', async () => (await input.inputValue()) === '**a** *b* 🎉 1:100:');
+  await keyboard.press('Shift+Enter');
+  await keyboard.type('```js\nkeys :tada:\n```\n');
+  assert.equal(await minji.rowOf('🎉 1:100:').locator('pre').textContent(), 'keys :tada:');
+});

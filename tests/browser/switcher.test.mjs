@@ -1,4 +1,4 @@
-// Ways to a room by its name: Ctrl+K, and the field above the list of rooms.
+// Ways to a room by its name: Ctrl+K, `#room`, and the field above the list of rooms.
 
 import assert from 'node:assert/strict';
 import { signedUp } from './api.mjs';
@@ -67,4 +67,33 @@ test('both fit and can be used', async () => {
   await checkView(minji, 'switcher-desktop');
   assert.deepEqual([...phone.problems, ...minji.problems, ...haru.problems], []);
   await phone.context.close();
+});
+
+test('an open room is found by Ctrl+K and by #room, and read before joining if it allows that', async () => {
+  await people.host.post('rooms', { kind: 'open', title: 'Attic' });
+  await minji.page.reload();
+  await minji.createRoom('open', { title: 'Book club' });
+  await title(minji, 'Book club');
+  await minji.say('We read **Pachinko** #novel');
+  await minji.rowOf('Pachinko').waitFor();
+  const { page } = haru;
+  await page.keyboard.press('Control+k');
+  await page.keyboard.type('att');
+  await page.getByRole('option').filter({ hasText: 'Not joined' }).getByText('Attic').click();
+  await page.locator('.join-view h2').getByText('Attic').waitFor();
+  assert.equal(await page.locator('.room-preview').count(), 0);
+
+  await haru.openRoom('Design');
+  await page.locator('.composer-input').pressSequentially('see #clu');
+  await page.getByRole('option').getByText('Book club').waitFor();
+  await page.keyboard.press('Enter');
+  await page.keyboard.press('Enter');
+  await haru.rowOf('see').getByRole('link', { name: '#Book-club' }).click();
+  await page.locator('.room-preview li', { hasText: '민지' }).locator('.bubble strong').getByText('Pachinko').waitFor();
+  assert.ok(!(await listed(haru)).includes('Book club'));
+  await checkView(haru, 'room-preview-desktop');
+  await page.locator('[data-do=accept]').click();
+  await haru.rowOf('Pachinko').getByRole('link', { name: '#novel' }).click();
+  assert.equal(await page.locator('.search-form input[type=search]').inputValue(), '#novel');
+  assert.deepEqual(haru.problems, []);
 });

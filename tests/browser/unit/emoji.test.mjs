@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emojiSearch, GROUPS, readEmoji, TONES, withTone } from '../../../node/web/js/emoji.js';
+import { emojiSearch, GROUPS, loadEmoji, readEmoji, TONES, withTone } from '../../../node/web/js/emoji.js';
 import text from '../../../node/web/js/emoji-data.js';
 import { emojiModule } from '../emoji-data.mjs';
 
@@ -31,4 +31,11 @@ test('a skin tone stands behind the first character', () => {
   assert.equal(withTone(all.get('☝️'), TONES[5]), '☝🏿');
   assert.equal(withTone(all.get('👩‍🚀'), TONES[1]), '👩🏻‍🚀');
   assert.equal(withTone(all.get('😀'), TONES[3]), '😀');
+});
+
+test('the short codes of Slack and GitHub name one emoji, which is also suggested first', async () => {
+  const { byCode } = await loadEmoji();
+  for (const [code, emoji] of Object.entries({ tada: '🎉', '+1': '👍', white_check_mark: '✅', thinking: '🤔' }))
+    assert.deepEqual([byCode(code).emoji, found(code)[0]], [emoji, emoji]);
+  assert.equal(byCode('30'), undefined);
 });

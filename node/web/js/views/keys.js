@@ -31,6 +31,8 @@ const KEYS = [
     'room.messages',
     [
       ['keyboard.newLine', 'Shift', 'Enter'],
+      ['keyboard.bold', COMMAND, 'B'],
+      ['keyboard.italic', COMMAND, 'I'],
       ['keyboard.editLast', '↑'],
       ['keyboard.messageMenu', 'Enter'],
       ['search.inRoom', COMMAND, 'F'],

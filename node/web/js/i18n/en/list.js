@@ -33,6 +33,8 @@ export default {
   'keyboard.stepUnread': 'Previous or next unread room',
   'keyboard.inList': 'Move within the list',
   'keyboard.rowMenu': 'Menu of a room or a section',
+  'keyboard.bold': 'Bold',
+  'keyboard.italic': 'Italic',
   'keyboard.newLine': 'New line',
   'keyboard.editLast': 'Edit your last message',
   'keyboard.messageMenu': 'Menu of the focused message',

@@ -27,6 +27,7 @@ export default {
   'kind.openText': 'Anyone can find and join it.',
 
   'browse.filter': 'Find a room',
+  'browse.read': 'Read first',
   'browse.none': 'No open rooms found.',
 
   'room.label': 'Conversation',
@@ -59,6 +60,8 @@ export default {
   'room.inviteMany': 'Invite',
   'room.invitedText': 'You are invited to this room.',
   'room.refused': 'You are not in this room, or it no longer exists. Ask a member to invite you.',
+  'room.notJoined': 'Not joined',
+  'room.noPreview': 'Only members can read this room for now. You can change that in its settings.',
   'room.outsideText': 'You’re not a member of this room.',
   'room.accept': 'Accept',
   'room.decline': 'Decline',
@@ -106,6 +109,7 @@ export default {
   'feature.receipts': 'Read receipts',
   'feature.reactions': 'Reactions',
   'feature.threads': 'Threads',
+  'feature.preview': 'People can read before they join',
   'feature.presence': 'Online status',
 
   'right.send': 'Send messages',

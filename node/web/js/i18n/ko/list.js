@@ -33,6 +33,8 @@ export default {
   'keyboard.stepUnread': '안 읽은 이전 방, 다음 방',
   'keyboard.inList': '목록 안에서 이동',
   'keyboard.rowMenu': '대화방이나 섹션의 메뉴',
+  'keyboard.bold': '굵게',
+  'keyboard.italic': '기울임',
   'keyboard.newLine': '줄 바꿈',
   'keyboard.editLast': '내 마지막 메시지 수정',
   'keyboard.messageMenu': '선택한 메시지의 메뉴',

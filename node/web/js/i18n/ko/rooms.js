@@ -27,6 +27,7 @@ export default {
   'kind.openText': '누구나 찾아서 들어올 수 있어요.',
 
   'browse.filter': '대화방 찾기',
+  'browse.read': '먼저 읽어 보기',
   'browse.none': '열린 대화방이 없어요.',
 
   'room.label': '대화',
@@ -59,6 +60,8 @@ export default {
   'room.inviteMany': '초대할 사람',
   'room.invitedText': '이 대화방에 초대받았어요.',
   'room.refused': '참여하고 있지 않거나 없어진 대화방이에요. 멤버에게 초대를 부탁해 보세요.',
+  'room.notJoined': '들어가지 않은 방',
+  'room.noPreview': '지금은 들어온 사람만 읽을 수 있어요. 대화방 설정에서 바꿀 수 있어요.',
   'room.outsideText': '이 대화방에 들어와 있지 않아요.',
   'room.accept': '수락',
   'room.decline': '거절',
@@ -106,6 +109,7 @@ export default {
   'feature.receipts': '읽음 표시',
   'feature.reactions': '반응',
   'feature.threads': '스레드',
+  'feature.preview': '들어오기 전에도 읽을 수 있게 하기',
   'feature.presence': '접속 표시',
 
   'right.send': '쓰기',

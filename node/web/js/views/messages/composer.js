@@ -11,9 +11,11 @@ import { findMentions, withIds } from '../../state/mentions.js';
 import { may, mayUpload, readOnlyReason } from '../../state/permissions.js';
 import { isSecretRoom } from '../../state/secret.js';
 import { lastEditable } from '../../state/thread.js';
+import { endsInCodeBlock, toggleStars } from '../../text/editing.js';
 import { bytesOf, charactersLeft } from '../../text/length.js';
 import { attachmentsView } from '../files/attachments.js';
 import { voiceRecorder } from '../files/voice-recorder.js';
+import { IS_APPLE } from '../keys.js';
 import { newPollDialog } from '../polls/new-poll.js';
 import { inviteMentioned } from '../rooms/invite.js';
 import { openEmojiPicker } from '../shared/emoji-picker.js';
@@ -22,11 +24,14 @@ import { commandList } from './command-list.js';
 import { draftTargetView } from './draft-target.js';
 import { emojiList } from './emoji-list.js';
 import { mentionList } from './mention-list.js';
+import { roomTagList } from './word-list.js';
 
 /** The counter appears when fewer bytes than this are left. */
 const COUNTER_FROM = 500;
 /** Timers cannot run longer than this. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
+/** The stars of Ctrl+I and Ctrl+B, by `keyCode`, which is the same with a Korean keyboard. */
+const STARS = { 73: 1, 66: 2 };
 const NO_FILES = [];
 /** On touch screens the keyboard would cover half of the page, so it does not open by itself. */
 const HAS_MOUSE = matchMedia('(hover: hover)');
@@ -48,15 +53,10 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     enterkeyhint: IS_TOUCH.matches ? 'enter' : 'send',
     oninput: onInput,
     onkeydown: onKeydown,
-    onblur: () => {
-      mentions.hide();
-      emojiNames.hide();
-      commands.hide();
-    },
+    onblur: hideLists,
   });
   const mentions = mentionList(app, id, key, input);
-  const emojiNames = emojiList(input);
-  const commands = commandList(app, id, input);
+  const lists = [mentions, emojiList(input), commandList(app, id, input), roomTagList(app, id, input)];
   const counter = h('span', { class: 'counter', role: 'status' });
   const button = iconButton('send', t('composer.send'), send, { class: 'icon-button send', data: { do: 'send' } });
   const targetLine = draftTargetView(app, id, key);
@@ -70,9 +70,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
   const box = h(
     'div',
     { class: 'composer-box' },
-    mentions.el,
-    emojiNames.el,
-    commands.el,
+    lists.flatMap((list) => list.el),
     attachments.button,
     input,
     counter,
@@ -111,14 +109,12 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
   function onInput() {
     app.actions.setDraft(id, key, input.value);
     updateControls();
-    mentions.update();
-    void emojiNames.update();
-    void commands.update();
+    for (const list of lists) void list.update();
     if (target?.mode !== 'edit') app.reportTyping(id, input.value.trim() !== '');
   }
 
   function onKeydown(event) {
-    if (mentions.keydown(event) || emojiNames.keydown(event) || commands.keydown(event)) return;
+    if (lists.some((list) => list.keydown(event))) return;
     // This Enter ends the composition of a Hangul syllable and does not send.
     if (event.isComposing || event.keyCode === 229) return;
     if (event.key === 'Escape' && target) {
@@ -131,10 +127,31 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
       if (last) app.actions.edit(id, last.seq, key);
       else el.dispatchEvent(new CustomEvent('focus-last-message', { bubbles: true }));
     }
-    if (event.key !== 'Enter' || event.shiftKey) return;
-    if (IS_TOUCH.matches && !event.ctrlKey && !event.metaKey) return;
+    if (event.shiftKey) return;
+    if (event.key === 'Enter') onEnter(event);
+    else if (event.keyCode in STARS) format(event);
+  }
+
+  /** Within a block of code Enter starts a new line. With Ctrl it always sends. */
+  function onEnter(event) {
+    const isNewLine = IS_TOUCH.matches || endsInCodeBlock(input.value.slice(0, input.selectionStart));
+    if (isNewLine && !event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
     void send();
+  }
+
+  function format(event) {
+    if (!(IS_APPLE ? event.metaKey : event.ctrlKey) || event.altKey) return;
+    event.preventDefault();
+    const change = toggleStars(input.value, [input.selectionStart, input.selectionEnd], STARS[event.keyCode]);
+    input.setSelectionRange(...change.range);
+    insert(change.text);
+    input.setSelectionRange(...change.selection);
+    hideLists();
+  }
+
+  function hideLists() {
+    for (const list of lists) list.hide();
   }
 
   function updateControls() {
@@ -182,7 +199,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     app.store.dispatch({ type: 'draft_sent', key });
     syncDraft(app.store.state);
     setText('');
-    commands.hide();
+    hideLists();
     input.focus();
   }
 

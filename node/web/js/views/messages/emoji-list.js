@@ -1,53 +1,43 @@
-// The list of emoji that opens after a colon and the beginning of a name in the composer: `:smi` or `:화이`.
+// The list of emoji that opens after a colon and the beginning of a name in the composer: `:smi` or `:화이`. A short code
+// that is typed in full, such as `:tada:`, becomes its emoji.
 
 import { emojiMemory } from '../../browser-storage.js';
 import { h } from '../../dom.js';
 import { loadEmoji, TONES, withTone } from '../../emoji.js';
 import { currentLanguage, t } from '../../i18n/index.js';
+import { endsInCode } from '../../text/editing.js';
 import { rememberEmoji } from '../shared/emoji-picker.js';
-import { suggestions } from '../shared/suggestions.js';
+import { wordList } from './word-list.js';
 
-const TYPED = /(?<![\p{L}\p{N}:]):([\p{L}\p{N}+]{2,24})$/u;
-/** People also write colons for other reasons. Then Enter has to send, so only these names have an active emoji. */
-const SURELY_A_NAME = /^[a-z0-9+]+$/;
-const SHOWN_MAX = 8;
+const SHORT_CODE = /(?<![a-z0-9:/]):([\w+-]+):$/i;
+const toned = (each) => withTone(each, TONES[emojiMemory.read().tone]);
+const loaded = () => loadEmoji().catch(() => null);
 
 export function emojiList(input) {
-  const list = suggestions(input, { label: t('emoji.title'), row, pick });
-  const typedAtCursor = () => TYPED.exec(input.value.slice(0, input.selectionEnd))?.[1] ?? null;
-  /** The name whose list the user has closed. */
-  let dismissed = null;
-
-  /** To be called after each change of the text. */
-  async function update() {
-    const name = typedAtCursor();
-    if (name === null || (dismissed !== null && name.startsWith(dismissed))) return list.hide();
-    dismissed = null;
-    const all = await loadEmoji().catch(() => null);
-    if (all === null || typedAtCursor() !== name || document.activeElement !== input) return;
-    const tone = TONES[emojiMemory.read().tone];
-    const found = all.search(name).slice(0, SHOWN_MAX);
-    list.show(
-      found.map((each) => ({ ...each, emoji: withTone(each, tone) })),
-      SURELY_A_NAME.test(name) ? 0 : -1,
-    );
-  }
-
-  function pick({ emoji }) {
-    const end = input.selectionEnd;
-    input.setSelectionRange(end - typedAtCursor().length - 1, end);
-    document.execCommand('insertText', false, emoji);
-    rememberEmoji(emoji);
-  }
-
-  function keydown(event) {
-    const name = typedAtCursor();
-    const taken = list.keydown(event);
-    if (taken && event.key === 'Escape') dismissed = name;
-    return taken;
-  }
-
-  return { el: list.el, update, keydown, hide: list.hide };
+  input.addEventListener('input', ({ data, isComposing }) => data?.endsWith(':') && !isComposing && replaceCode(input));
+  return wordList(input, {
+    label: t('emoji.title'),
+    typed: /(?<![\p{L}\p{N}:]):([\p{L}\p{N}+][\p{L}\p{N}_]{1,31})$/u,
+    sure: /^[a-z0-9+_]+$/,
+    row,
+    find: async (name, show) => show((await loaded())?.search(name) ?? []),
+    textOf(each) {
+      rememberEmoji(toned(each));
+      return toned(each);
+    },
+  });
 }
 
-const row = (each) => [h('span', { class: 'suggested-emoji' }, each.emoji), h('span', {}, each[currentLanguage()])];
+/** The user may type on while the emoji load. Undo brings the code back. */
+async function replaceCode(input) {
+  const before = input.value.slice(0, input.selectionEnd);
+  const code = SHORT_CODE.exec(before);
+  const found = code && !endsInCode(before) && (await loaded())?.byCode(code[1].toLowerCase());
+  if (!found || !input.value.startsWith(before) || document.activeElement !== input) return;
+  const behind = input.value.length - input.selectionEnd;
+  input.setSelectionRange(code.index, before.length);
+  document.execCommand('insertText', false, toned(found));
+  input.setSelectionRange(input.value.length - behind, input.value.length - behind);
+}
+
+const row = (each) => [h('span', { class: 'suggested-emoji' }, toned(each)), h('span', {}, each[currentLanguage()])];

@@ -1,6 +1,7 @@
 // Finds rooms by what is typed of their name, or of the other user's name or id.
 
-import { matching } from '../../name-match.js';
+import { matching, serverPrefixes } from '../../name-match.js';
+import { allows } from '../../state/permissions.js';
 import { listedRooms, roomName, sortedRooms } from '../../state/rooms.js';
 
 /** The rooms that match, best first, and otherwise in the order of the list. Hidden ones are found by their name. */
@@ -9,17 +10,32 @@ export const findRooms = (state, typed) =>
     ? listedRooms(state)
     : matching(sortedRooms(state), typed.trim(), (room) => [roomName(state, room), room.peer?.user]);
 
-let loading = false;
+let loading = null;
 
-/** The list loads page by page, but a search is about all rooms. */
+/** The list loads page by page, but a search is about all rooms. After a failure, the next letter tries again. */
 export async function loadAllRooms(app) {
-  if (loading) return;
-  loading = true;
-  try {
+  const load = async () => {
     while (app.store.state.nextRooms) await app.sync.loadRooms(false);
-  } catch {
-    // The next letter tries again.
-  } finally {
-    loading = false;
-  }
+  };
+  loading ??= load().catch(() => {});
+  await loading;
+  loading = null;
+}
+
+/**
+ * Returns `find(typed)`, which loads the user's rooms and resolves with open rooms beside them: the first page of the
+ * directory, which is read once, and from a longer one those that begin with the first word.
+ */
+export function openRoomFinder(app) {
+  const page = (fields) => app.call('open_rooms', { limit: 100, ...fields });
+  let first = null;
+  return async (typed = '') => {
+    await loadAllRooms(app);
+    if (!allows(app.store.state, 'find_people')) return [];
+    first ??= await page();
+    const prefixes = first.next ? serverPrefixes(typed.split(/[\s_-]/)[0]) : [];
+    const pages = [first, ...(await Promise.all(prefixes.map((search) => page({ search }))))];
+    const found = new Map(pages.flatMap(({ rooms }) => rooms).map((room) => [room.room, room]));
+    return [...found.values()].filter(({ room }) => !app.store.state.rooms.get(room)?.my);
+  };
 }

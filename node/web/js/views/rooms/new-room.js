@@ -7,6 +7,7 @@ import { supportsSecretRooms } from '../../sync/secret-device.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
+import { toast } from '../shared/toast.js';
 import { secretDifferences } from './secret-room.js';
 import { selfChatButton } from './self-chat.js';
 
@@ -40,11 +41,14 @@ function roomDialog(app, always) {
       required: false,
       offers: true,
     });
+    const preview = h('input', { type: 'checkbox', name: 'preview', checked: true });
+    const options = h('div', { class: 'option-list' }, h('label', {}, preview, t('feature.preview')));
     const show = (next) => {
       kind = next;
       peer.el.hidden = kind !== 'direct';
       title.el.hidden = topic.el.hidden = kind === 'direct';
       members.el.hidden = kind !== 'group';
+      options.hidden = kind !== 'open';
     };
     show(kind);
     return form({
@@ -55,7 +59,7 @@ function roomDialog(app, always) {
           kinds.map((value) => [value, t(`kind.${value}`), t(`kind.${value}Text`)]),
           show,
         ),
-        h('div', { class: 'fields' }, peer.el, title.el, topic.el, members.el),
+        h('div', { class: 'fields' }, peer.el, title.el, topic.el, members.el, options),
         secret ? secretDifferences() : offersSecretRooms(app.store.state) && secretButton(toSecret),
       ],
       submit: t('action.create'),
@@ -63,7 +67,9 @@ function roomDialog(app, always) {
       action: async () => {
         const people = kind === 'open' ? [] : await (kind === 'direct' ? peer : members).users();
         if (people === null) return;
-        await create(app, { ...fieldsOf(kind, people, { title, topic }), ...always });
+        const room = await create(app, { ...fieldsOf(kind, people, { title, topic }), ...always });
+        if (kind === 'open' && preview.checked)
+          await app.call('set_room', { room, features: { preview: true } }).catch(() => toast(t('room.noPreview')));
         close();
       },
     });
@@ -107,6 +113,7 @@ async function create(app, fields) {
   const room = await app.call('create_room', fields);
   app.store.dispatch({ type: 'room_loaded', room });
   app.go(room.room);
+  return room.room;
 }
 
 /** Opens the plain direct room with another user. There is only one, whoever created it. */

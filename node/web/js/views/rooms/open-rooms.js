@@ -87,6 +87,7 @@ function openRoomRow(app, room, close) {
       room.topic && h('span', {}, room.topic),
       h('small', {}, t('room.members', { n: room.members })),
     ),
+    !joined && room.features.preview && h('a', { href: `#${room.room}`, onclick: () => close() }, t('browse.read')),
     actionButton(joined ? t('room.open') : t('room.join'), enter, { class: joined ? '' : 'primary' }, toast),
   );
 }

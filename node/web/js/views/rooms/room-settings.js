@@ -54,6 +54,7 @@ function rulesSection(app, room) {
   const features = FEATURES.filter((name) => name !== 'threads' || !room.secret).map((name) =>
     tick(`feature.${name}`, name, room.features?.[name] !== false),
   );
+  if (room.kind === 'open') features.push(tick('feature.preview', 'preview', room.features?.preview === true));
   const rights = RIGHTS.map((name) => roleChoice(room, name));
   return h(
     'section',
@@ -82,7 +83,7 @@ function rulesSection(app, room) {
           ...number('slow_mode_s', slow, room),
           ...number('places_max', places, room),
           ...retention(kept, room.own_retention),
-          ...part('features', features, room.features),
+          ...part('features', features, { preview: false, ...room.features }),
           ...part('rights', rights, room.rights),
         };
         if (Object.keys(changed).length > 0)

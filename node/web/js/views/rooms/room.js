@@ -23,6 +23,7 @@ import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
 import { titleMenu } from './room-menu.js';
+import { roomPreview } from './room-preview.js';
 import { secretDifferences, secretView } from './secret-room.js';
 import { backButton } from './unread-rooms.js';
 import { whyEmptyView } from './why-empty.js';
@@ -85,6 +86,7 @@ export function roomView(app, id) {
   let pendingSeq = null;
   let drawn = {};
   let inviter;
+  let preview = null;
 
   el.addEventListener('keydown', (key) => {
     // On narrow screens the member panel covers the room, and Escape closes it.
@@ -175,7 +177,7 @@ export function roomView(app, id) {
     secret.update(state);
     const isSearchable = mode === 'joined' && !room.secret;
     if (searchButton.hidden === isSearchable) searchButton.hidden = !isSearchable;
-    if (mode !== 'joined') return;
+    if (mode !== 'joined') return updatePreview(state, room);
     notice.update(state);
     timeline.update(state);
     if (pendingSeq !== null) timeline.show(pendingSeq);
@@ -187,6 +189,14 @@ export function roomView(app, id) {
     updateThread(state);
     updatePeople(state);
     peopleButton.setAttribute('aria-expanded', String(showsPeople()));
+  }
+
+  function updatePreview(state, room) {
+    if (preview === null && room?.features?.preview && !room.archived && state.connection.state === 'online') {
+      preview = roomPreview(app, id);
+      body.prepend(preview.el);
+    }
+    preview?.update(state);
   }
 
   function drawHead(state, room) {
@@ -216,7 +226,7 @@ export function roomView(app, id) {
     );
 
   function show(next) {
-    mode = next;
+    [mode, preview] = [next, null];
     pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
     if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);

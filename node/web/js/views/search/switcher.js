@@ -1,14 +1,16 @@
-// Goes to a room or a person by a few letters of the name: Ctrl+K, or Cmd+K on Apple devices.
+// Goes to a room, also an open one that the user has not joined, or to a person by a few letters of the name: Ctrl+K, or
+// Cmd+K on Apple devices.
 
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { matching } from '../../name-match.js';
 import { knownPeople } from '../../state/people.js';
 import { allows } from '../../state/permissions.js';
 import { presenceOf } from '../../state/presence.js';
 import { isSelfChat, roomName, unreadForUser } from '../../state/rooms.js';
 import { findKnown, suggestedByServer, withoutRepeats } from '../people/find-users.js';
 import { personAvatar } from '../people/person-avatar.js';
-import { findRooms, loadAllRooms } from '../rooms/find-rooms.js';
+import { findRooms, openRoomFinder } from '../rooms/find-rooms.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { roomAvatar } from '../rooms/room-avatar.js';
 import { secretMark } from '../rooms/secret-room.js';
@@ -22,12 +24,13 @@ import { toast } from '../shared/toast.js';
 const PAUSE_MS = 250;
 const SHOWN_MAX = 30;
 
-export function switcherDialog(app) {
+export function switcherDialog(app, value = '') {
   openDialog(
     t('switcher.title'),
     (close) => {
       const input = h('input', {
         type: 'search',
+        value,
         autofocus: true,
         autocapitalize: 'none',
         spellcheck: 'false',
@@ -49,9 +52,11 @@ export function switcherDialog(app) {
       });
       const partial = partialNote();
       let found = { people: [], partial: false };
+      const findOpen = openRoomFinder(app);
+      let open = [];
       let timer = 0;
 
-      const typed = () => input.value.trim().replace(/^@/, '');
+      const typed = () => input.value.trim().replace(/^[@#]/, '');
 
       function update() {
         found = { people: [], partial: false };
@@ -73,7 +78,8 @@ export function switcherDialog(app) {
           typed() !== '' && offersSelfChat(state, typed()) && !rooms.some((room) => isSelfChat(state, room));
         const own = lacksOwn ? [{ user: state.me.user, name: t('self.title') }] : [];
         const others = people.filter(({ user }) => !peers.has(user) && user !== state.me?.user);
-        const items = [...rooms, ...others, ...own].slice(0, SHOWN_MAX);
+        const toJoin = typed() === '' ? [] : matching(open, typed(), ({ title }) => [title]);
+        const items = [...rooms, ...others, ...own, ...toJoin].slice(0, SHOWN_MAX);
         const isPartial = found.partial || state.roomsStatus === 'partial';
         partial.show(isPartial);
         none.textContent = items.length === 0 && !isPartial ? t('contacts.nobody') : '';
@@ -82,9 +88,9 @@ export function switcherDialog(app) {
 
       async function search() {
         const text = typed();
-        const [answer] = await Promise.all([suggestedByServer(app, text), loadAllRooms(app)]);
+        const [answer, rooms] = await Promise.all([suggestedByServer(app, text), findOpen(text).catch(() => [])]);
         if (typed() !== text || !input.isConnected) return;
-        found = answer;
+        [found, open] = [answer, rooms];
         draw();
       }
 
@@ -95,15 +101,16 @@ export function switcherDialog(app) {
   );
 }
 
-function roomRow(app, room) {
+export function roomRow(app, room) {
   const { state } = app.store;
   const name = roomName(state, room) ?? t('room.untitled');
-  const unread = unreadForUser(room);
+  const unread = room.my ? unreadForUser(room) : 0;
   return [
     roomAvatar(app, room, name, room.peer && presenceOf(state, room.peer.user)),
     h('strong', {}, name),
     room.secret && secretMark(),
     room.peer && h('small', {}, `@${room.peer.user}`),
+    !room.my && h('small', {}, t('room.notJoined')),
     unread > 0 && h('span', { class: 'badge', 'aria-label': t('rooms.unread', { n: unread }) }, String(unread)),
   ].filter(Boolean);
 }
