@@ -63,8 +63,10 @@
   // The page's script imports these, but only once it has arrived. js/i18n/index.js chooses the language.
   const tags = [stored('language'), ...navigator.languages];
   const dictionary = tags.map((tag) => dictionaries[tag?.slice(0, 2)]).find(Boolean) ?? dictionaries.en;
-  for (const href of [dictionary, stored('token') && chat].filter(Boolean))
-    document.head.append(Object.assign(document.createElement('link'), { rel: 'modulepreload', href }));
+  const preload = (link) => document.head.append(Object.assign(document.createElement('link'), link));
+  for (const href of [dictionary, stored('token') && chat].filter(Boolean)) preload({ rel: 'modulepreload', href });
+  // The login form waits for this answer.
+  if (chat && !stored('token')) preload({ rel: 'preload', as: 'fetch', crossOrigin: 'anonymous', href: 'v1/sign-up' });
 
   document.addEventListener('DOMContentLoaded', () => loadScript(0));
   // Scripts wait for the styles, so a link without any has failed.

@@ -403,8 +403,9 @@ if (storedToken === null) {
   void files.open(displacedUser.read());
   void lastState.forget();
   eraseSecretDevice();
-  void loadTeam();
+  // The login form comes first, so that it gets the answer that start.js has preloaded.
   mount();
+  void loadTeam();
   loadChat().catch(() => {});
 } else startSession(storedToken);
 if (storedToken !== null && handBackProof()) toast(t('proof.goBack'));
