@@ -134,3 +134,11 @@ export function iconButton(name, label, onclick, props = {}) {
     icon(name),
   );
 }
+
+/** @type {(name: string, content: Child | Child[], onclick: () => unknown, props?: Props) => HTMLButtonElement} */
+export const plainButton = (name, content, onclick, props) =>
+  h('button', { type: 'button', data: { do: name }, onclick, ...props }, content);
+
+/** @type {(label: string, props: Props) => HTMLInputElement} */
+export const searchInput = (label, props) =>
+  h('input', { type: 'search', placeholder: label, 'aria-label': label, ...props });

@@ -10,7 +10,7 @@ import { form, selectField } from '../views/shared/form.js';
 import { drawLate } from '../views/shared/late.js';
 import { secretContent } from '../views/shared/secret-dialog.js';
 import { toast } from '../views/shared/toast.js';
-import { suspendDialog, suspensionText } from '../views/staff/suspensions.js';
+import { restoreDialog, suspendDialog, suspensionText } from '../views/staff/suspensions.js';
 import { factList } from './facts.js';
 import { searchedList } from './searched-list.js';
 
@@ -100,22 +100,7 @@ function accountActions(app, { user, role, suspended, logs_in_elsewhere, second_
   const button = (name, label, onclick, danger = true) =>
     h('button', { type: 'button', class: danger && 'danger', data: { do: name }, onclick }, label);
   return [
-    suspended &&
-      button(
-        'suspension',
-        t('suspensions.restore'),
-        () =>
-          confirmDialog(
-            t('suspensions.restore'),
-            t('suspensions.restoreText', { user }),
-            t('suspensions.restore'),
-            async () => {
-              await app.call('restore', { user });
-              await reload();
-            },
-          ),
-        false,
-      ),
+    suspended && button('suspension', t('suspensions.restore'), () => restoreDialog(app, user, reload), false),
     !role && !suspended && button('suspension', t('suspensions.suspend'), () => suspendDialog(app, user, reload)),
     // A node of an older release makes no links, and says nothing of a second factor.
     mayLetIn &&

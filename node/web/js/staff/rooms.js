@@ -1,7 +1,7 @@
 // The rooms of the whole cluster: title, owner, size and members. What is said there is not for the staff to read, unless
 // somebody reports it.
 
-import { h } from '../dom.js';
+import { h, plainButton } from '../dom.js';
 import { dateText, fullTime, t } from '../i18n/index.js';
 import { v } from '../vdom.js';
 import { defaultRoomSection, defaultRoomText } from '../views/rooms/default-room.js';
@@ -137,12 +137,7 @@ function roomActions(app, { room, title, archived }, reload) {
     'div',
     { class: 'staff-actions' },
     actionButton(t(archived ? 'allrooms.unarchive' : 'allrooms.archive'), archive, { data: { do: 'archive' } }, toast),
-    app.store.state.role === 'admin' &&
-      h(
-        'button',
-        { type: 'button', class: 'danger', data: { do: 'delete-room' }, onclick: remove },
-        t('allrooms.delete'),
-      ),
+    app.store.state.role === 'admin' && plainButton('delete-room', t('allrooms.delete'), remove, { class: 'danger' }),
   );
 }
 

@@ -1,6 +1,6 @@
 // A list that loads page by page, with a search above it.
 
-import { h } from '../dom.js';
+import { h, searchInput } from '../dom.js';
 import { pagedList } from '../views/shared/paged-list.js';
 
 /** The search waits for a pause in typing, to stay below the server's rate limit. */
@@ -11,15 +11,12 @@ export function searchedList({ label, none, load, row }) {
   const results = h('div', {});
   let shown = null;
   let timer = 0;
-  const input = h('input', {
-    type: 'search',
+  const input = searchInput(label, {
     class: 'search',
     name: 'search',
     autocapitalize: 'none',
     spellcheck: 'false',
     maxlength: 64,
-    placeholder: label,
-    'aria-label': label,
     oninput: () => {
       clearTimeout(timer);
       timer = setTimeout(find, PAUSE_MS);

@@ -2,21 +2,19 @@
 
 import { copyText } from '../../clipboard.js';
 import { h } from '../../dom.js';
-import { fullTime, t } from '../../i18n/index.js';
+import { t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
 import { v } from '../../vdom.js';
 import { localLinkNote } from '../rooms/link-card.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { field, form, selectField } from '../shared/form.js';
+import { durationField, untilText } from '../shared/durations.js';
+import { field, form } from '../shared/form.js';
 import { drawLate } from '../shared/late.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { needsProof } from './fresh-proof.js';
 import { sectionButton } from './security-section.js';
-
-const DAY_MS = 86_400_000;
-const DURATIONS = { week: 7 * DAY_MS, day: DAY_MS, forever: null };
 
 const addressOf = (code) => new URL(`#sign-up/${code}`, location.href.split('#')[0]).href;
 
@@ -43,8 +41,7 @@ function invitationsDialog(app) {
 }
 
 function invitationRow(app, { link, code, by, until_ms, uses, uses_max }, reload) {
-  const ends =
-    until_ms < Number.MAX_SAFE_INTEGER ? t('duration.until', { time: fullTime(until_ms) }) : t('links.noEnd');
+  const ends = untilText(until_ms, t('links.noEnd'));
   const used = t('links.uses', { n: uses_max === null ? uses : `${uses}/${uses_max}` });
   const revoke = () =>
     confirmDialog(t('links.revoke'), t('invitations.revokeText'), t('links.revoke'), async () => {
@@ -65,11 +62,7 @@ function invitationRow(app, { link, code, by, until_ms, uses, uses_max }, reload
 }
 
 function inviteForm(app, list) {
-  const duration = selectField(
-    t('links.duration'),
-    'duration',
-    Object.keys(DURATIONS).map((key) => [key, t(`duration.${key}`)]),
-  );
+  const duration = durationField(t('links.duration'), 'duration', ['week', 'day', 'forever']);
   const people = field(
     t('invitations.people'),
     { type: 'number', name: 'uses_max', min: 1, inputmode: 'numeric', value: 1 },
@@ -79,9 +72,8 @@ function inviteForm(app, list) {
     fields: [duration.el, people.el],
     submit: t('invitations.create'),
     action: async () => {
-      const for_ms = DURATIONS[duration.input.value];
       const uses_max = Number(people.input.value);
-      const wanted = { ...(for_ms !== null && { for_ms }), ...(uses_max > 0 && { uses_max }) };
+      const wanted = { ...duration.read(), ...(uses_max > 0 && { uses_max }) };
       const { code } = await app.call('invite_to_sign_up', wanted);
       await copy(code);
       await list.reload();

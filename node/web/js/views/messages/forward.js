@@ -1,6 +1,6 @@
 // Forwards a message to another room.
 
-import { h } from '../../dom.js';
+import { h, searchInput } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { may } from '../../state/permissions.js';
@@ -15,12 +15,9 @@ import { previewText } from './message-content.js';
 
 export function forwardDialog(app, message) {
   openDialog(t('message.forward'), (close) => {
-    const input = h('input', {
-      type: 'search',
+    const input = searchInput(t('rooms.filter'), {
       class: 'search',
       maxlength: 64,
-      placeholder: t('rooms.filter'),
-      'aria-label': t('rooms.filter'),
       oninput: () => {
         draw();
         void loadAllRooms(app).then(draw);

@@ -1,7 +1,7 @@
 // The menu of a message. It offers what the user's role allows.
 
 import { copyText } from '../../clipboard.js';
-import { h, icon } from '../../dom.js';
+import { h, icon, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { draftKey } from '../../state/drafts.js';
 import { isPicture } from '../../state/files.js';
@@ -101,17 +101,11 @@ export function pickReaction(app, room, seq, anchor, then = () => {}) {
 
 function emojiRow(app, room, message, close) {
   const { seq } = message;
-  const more = h(
-    'button',
-    {
-      type: 'button',
-      role: 'menuitem',
-      'aria-label': t('emoji.more'),
-      title: t('emoji.more'),
-      data: { do: 'more-emoji' },
-      onclick: (press) => pickReaction(app, room, seq, press.currentTarget, close),
-    },
+  const more = plainButton(
+    'more-emoji',
     icon('plus'),
+    (press) => pickReaction(app, room, seq, press.currentTarget, close),
+    { role: 'menuitem', 'aria-label': t('emoji.more'), title: t('emoji.more') },
   );
   const one = (emoji) => {
     const mine = hasOwn(app, message, emoji);

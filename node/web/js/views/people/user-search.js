@@ -1,6 +1,6 @@
 // Finds users by the beginning of their id or name.
 
-import { h } from '../../dom.js';
+import { h, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
 import { v } from '../../vdom.js';
@@ -15,15 +15,12 @@ const SHOWN_MAX = 50;
 
 /** `buttons(user)` returns the buttons of each result. */
 export function userSearch(app, buttons) {
-  const input = h('input', {
-    type: 'search',
+  const input = searchInput(t('contacts.search'), {
     class: 'search',
     autofocus: true,
     autocapitalize: 'none',
     spellcheck: 'false',
     maxlength: 64,
-    placeholder: t('contacts.search'),
-    'aria-label': t('contacts.search'),
     oninput: typed,
   });
   const list = steady(h('ul', { class: 'paged search-results' }));

@@ -1,23 +1,14 @@
 // The ban list of a room, and the dialog that bans or mutes a member.
 
-import { h } from '../../dom.js';
-import { fullTime, t } from '../../i18n/index.js';
+import { h, plainButton } from '../../dom.js';
+import { t } from '../../i18n/index.js';
 import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
+import { SPANS, untilText } from '../shared/durations.js';
 import { choice, field, form } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
-
-/** The protocol writes "without end" as the largest time. */
-const FOREVER_MS = Number.MAX_SAFE_INTEGER;
-const HOUR_MS = 3_600_000;
-const SPANS = [
-  ['hour', HOUR_MS],
-  ['day', 24 * HOUR_MS],
-  ['week', 168 * HOUR_MS],
-  ['forever', null],
-];
 
 export function bansSection(app, room) {
   const list = pagedList({
@@ -30,13 +21,7 @@ export function bansSection(app, room) {
           'div',
           { class: 'grow' },
           v('strong', {}, display_name || user),
-          v(
-            'small',
-            {},
-            [until_ms < FOREVER_MS ? t('duration.until', { time: fullTime(until_ms) }) : t('duration.forever'), reason]
-              .filter(Boolean)
-              .join(' · '),
-          ),
+          v('small', {}, [untilText(until_ms), reason].filter(Boolean).join(' · ')),
         ),
         vButton('unban', t('moderation.unban'), async () => {
           await app.call('unban', { room, user });
@@ -44,14 +29,8 @@ export function bansSection(app, room) {
         }),
       ),
   });
-  const more = h(
-    'button',
-    {
-      type: 'button',
-      data: { do: 'ban-other' },
-      onclick: () => sanctionDialog(app, room, null, null, 'ban', list.reload),
-    },
-    t('moderation.banOther'),
+  const more = plainButton('ban-other', t('moderation.banOther'), () =>
+    sanctionDialog(app, room, null, null, 'ban', list.reload),
   );
   return h('section', {}, h('h3', {}, t('moderation.bans')), list.el, h('div', { class: 'actions' }, more));
 }
@@ -59,7 +38,7 @@ export function bansSection(app, room) {
 /** Asks for a duration, then bans or mutes a user (`op`). If `user` is null, the dialog asks for the user too. */
 export function sanctionDialog(app, room, user, name, op, then = () => {}) {
   openDialog(t(`moderation.${op}`), (close) => {
-    let span = SPANS[0][0];
+    let span = 'hour';
     const whom = user === null && peoplePicker(app, { name: 'user', label: t('people.who'), autofocus: true });
     const text = user === null ? t('moderation.banOtherText') : t(`moderation.${op}Text`, { name });
     const reason = field(t('moderation.reason'), { name: 'reason', maxlength: 200 });
@@ -70,7 +49,7 @@ export function sanctionDialog(app, room, user, name, op, then = () => {}) {
         choice(
           t('duration.howLong'),
           'span',
-          SPANS.map(([key]) => [key, t(`duration.${key}`)]),
+          Object.keys(SPANS).map((key) => [key, t(`duration.${key}`)]),
           (value) => {
             span = value;
           },
@@ -82,7 +61,7 @@ export function sanctionDialog(app, room, user, name, op, then = () => {}) {
       action: async () => {
         const users = user === null ? await whom.users() : [user];
         if (users === null) return;
-        const for_ms = SPANS.find(([key]) => key === span)[1];
+        const for_ms = SPANS[span];
         const words = reason.input.value.trim();
         await app.call(op, {
           room,

@@ -1,6 +1,6 @@
 // What leads somebody through the first minutes: to a room, to other people, and to the first admin.
 
-import { h } from '../../dom.js';
+import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows } from '../../state/permissions.js';
 import { hasNoRooms } from '../../state/rooms.js';
@@ -71,11 +71,7 @@ export function aloneView(app, id) {
     'div',
     { class: 'alone', hidden: true },
     h('span', {}, t('start.alone')),
-    h(
-      'button',
-      { type: 'button', class: 'primary', data: { do: 'invite-people' }, onclick: invite },
-      t('start.invitePeople'),
-    ),
+    plainButton('invite-people', t('start.invitePeople'), invite, { class: 'primary' }),
   );
   return {
     el,

@@ -1,20 +1,18 @@
 // Invite links: the list in the room settings, and the button that copies one.
 
 import { copyText } from '../../clipboard.js';
-import { h } from '../../dom.js';
-import { fullTime, t } from '../../i18n/index.js';
+import { h, plainButton } from '../../dom.js';
+import { t } from '../../i18n/index.js';
 import { signUpPolicy } from '../../sync/authentication.js';
 import { v } from '../../vdom.js';
 import { needsProof } from '../accounts/fresh-proof.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { actionButton, field, form, selectField } from '../shared/form.js';
+import { durationField, SPANS, untilText } from '../shared/durations.js';
+import { actionButton, field, form } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
 import { localLinkNote } from './link-card.js';
-
-const HOUR_MS = 3_600_000;
-const SPANS = { week: 168 * HOUR_MS, day: 24 * HOUR_MS, hour: HOUR_MS, forever: null };
 
 /** The address that opens this page with the join dialog. */
 const addressOf = (code) => new URL(`#join/${code}`, location.href.split('#')[0]).href;
@@ -37,11 +35,7 @@ export function linksSection(app, room) {
     },
     row: (link, reload) => linkRow(app, room, link, reload),
   });
-  const make = h(
-    'button',
-    { type: 'button', data: { do: 'create-link' }, onclick: () => createLinkDialog(app, room, list.reload) },
-    t('links.create'),
-  );
+  const make = plainButton('create-link', t('links.create'), () => createLinkDialog(app, room, list.reload));
   return h(
     'section',
     {},
@@ -54,10 +48,7 @@ export function linksSection(app, room) {
 }
 
 function linkRow(app, room, { link, code, until_ms, uses, uses_max, sign_up }, reload) {
-  const ends =
-    until_ms && until_ms < Number.MAX_SAFE_INTEGER
-      ? t('duration.until', { time: fullTime(until_ms) })
-      : t('links.noEnd');
+  const ends = untilText(until_ms, t('links.noEnd'));
   const used = t('links.uses', { n: uses_max ? `${uses}/${uses_max}` : uses });
   const remove = () =>
     confirmDialog(t('links.revoke'), t('links.revokeText'), t('links.revoke'), async () => {
@@ -133,11 +124,7 @@ async function copy(code) {
 
 function createLinkDialog(app, room, then) {
   openDialog(t('links.create'), (close) => {
-    const span = selectField(
-      t('links.duration'),
-      'span',
-      Object.keys(SPANS).map((key) => [key, t(`duration.${key}`)]),
-    );
+    const span = durationField(t('links.duration'), 'span', ['week', 'day', 'hour', 'forever']);
     const uses = field(
       t('links.usesMax'),
       { type: 'number', name: 'uses_max', min: 1, inputmode: 'numeric' },
@@ -147,9 +134,8 @@ function createLinkDialog(app, room, then) {
       fields: [span.el, uses.el],
       submit: t('action.create'),
       action: async () => {
-        const for_ms = SPANS[span.input.value];
         const uses_max = Number(uses.input.value);
-        const fields = { room, ...(for_ms !== null && { for_ms }), ...(uses_max > 0 && { uses_max }) };
+        const fields = { room, ...span.read(), ...(uses_max > 0 && { uses_max }) };
         const { sign_up: policy } = await signUpPolicy(null);
         if ((await signUpLink(app, policy, fields)) === null) await app.call('create_link', fields);
         close();

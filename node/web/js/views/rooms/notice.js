@@ -1,23 +1,15 @@
 // The notice above the messages of a room. It leads to its message, and each reader can fold it until the next one.
 
 import { foldedNotices } from '../../browser-storage.js';
-import { h, icon } from '../../dom.js';
+import { h, icon, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { isRemoved } from '../../state/removed.js';
 import { previewText } from '../messages/message-content.js';
 
 export function noticeView(app, room) {
   const text = h('span', { dir: 'auto' });
-  const link = h(
-    'button',
-    { type: 'button', class: 'notice-text', data: { do: 'to-notice' }, onclick: () => app.showMessage(room, seq) },
-    text,
-  );
-  const fold = h(
-    'button',
-    { type: 'button', class: 'notice-fold', data: { do: 'fold-notice' }, onclick: toggle },
-    icon('more'),
-  );
+  const link = plainButton('to-notice', text, () => app.showMessage(room, seq), { class: 'notice-text' });
+  const fold = plainButton('fold-notice', icon('more'), toggle, { class: 'notice-fold' });
   const el = h(
     'section',
     { class: 'room-notice', 'aria-label': t('notice.title'), hidden: true },

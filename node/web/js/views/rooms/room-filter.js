@@ -2,7 +2,7 @@
 // unread ones, and the options of the list.
 
 import { roomListChoices } from '../../browser-storage.js';
-import { h, iconButton } from '../../dom.js';
+import { h, iconButton, plainButton, searchInput } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { unreadForUser } from '../../state/rooms.js';
 import { openMenu } from '../shared/menu.js';
@@ -17,11 +17,8 @@ const ROOMS_MIN = 8;
 
 /** `changed` redraws the list. `list` has its links. */
 export function roomFilter(app, list, changed) {
-  const input = h('input', {
-    type: 'search',
+  const input = searchInput(t('rooms.filter'), {
     class: 'search room-filter',
-    'aria-label': t('rooms.filter'),
-    placeholder: t('rooms.filter'),
     autocapitalize: 'none',
     spellcheck: 'false',
     maxlength: 64,
@@ -34,12 +31,7 @@ export function roomFilter(app, list, changed) {
   const none = h('p', { class: 'hint room-filter-none', role: 'status' });
   /** The number of unread rooms, which may be out of sight. It has a colour if one has something for the user. */
   const count = h('span', { class: 'badge', hidden: true });
-  const unread = h(
-    'button',
-    { type: 'button', 'aria-pressed': 'false', data: { do: 'unread-only' }, onclick: toggleUnread },
-    t('list.unread'),
-    count,
-  );
+  const unread = plainButton('unread-only', [t('list.unread'), count], toggleUnread, { 'aria-pressed': 'false' });
   const options = iconButton('dots', t('list.options'), openOptions, {
     'aria-haspopup': 'menu',
     data: { do: 'list-options' },

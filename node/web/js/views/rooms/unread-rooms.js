@@ -1,6 +1,6 @@
 // What is unread in other rooms: the way to the next one, reading all at once, and the number on a phone's Back button.
 
-import { h, iconButton } from '../../dom.js';
+import { h, iconButton, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { unreadTotal } from '../../state/rooms.js';
 import { IS_APPLE } from '../keys.js';
@@ -76,12 +76,7 @@ export function unreadActions(app, close) {
         .replace('Escape', 'Esc')
         .replace('Alt', IS_APPLE ? '⌥' : 'Alt'),
     );
-    return h(
-      'button',
-      { type: 'button', class: 'quiet', 'aria-keyshortcuts': keys, data: { do: name }, onclick },
-      label,
-      shown,
-    );
+    return plainButton(name, [label, shown], onclick, { class: 'quiet', 'aria-keyshortcuts': keys });
   };
   return h(
     'div',

@@ -1,6 +1,6 @@
 // The search in messages: one field, its filters, and the results, newest first. A click on one shows it in its room.
 
-import { h } from '../../dom.js';
+import { h, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { actionButton } from '../shared/form.js';
 import { pressInView } from '../shared/in-view.js';
@@ -18,15 +18,12 @@ export function searchPanel(app, room = null) {
 }
 
 function searchView(app, leave) {
-  const input = h('input', {
-    type: 'search',
+  const input = searchInput(t('search.words'), {
     class: 'search',
     autofocus: true,
     maxlength: 200,
     enterkeyhint: 'search',
     value: app.store.state.search.text,
-    placeholder: t('search.words'),
-    'aria-label': t('search.words'),
     'aria-controls': 'search-results',
     oninput: typed,
     onkeydown: pressed,

@@ -2,7 +2,7 @@
 // at the bottom of a small screen.
 
 import { emojiMemory } from '../../browser-storage.js';
-import { h } from '../../dom.js';
+import { h, searchInput } from '../../dom.js';
 import { GROUPS, loadEmoji, TONES, withTone } from '../../emoji.js';
 import { currentLanguage, t } from '../../i18n/index.js';
 import { closesBeside, openModal } from './dialog.js';
@@ -26,10 +26,7 @@ export function rememberEmoji(emoji) {
 
 /** `pick(emoji)` runs after the picker has closed. */
 export function openEmojiPicker(anchor, pick) {
-  const search = h('input', {
-    type: 'search',
-    'aria-label': t('emoji.search'),
-    placeholder: t('emoji.search'),
+  const search = searchInput(t('emoji.search'), {
     // On touch screens the keyboard would cover the emoji.
     autofocus: matchMedia('(hover: hover)').matches,
     maxlength: 40,

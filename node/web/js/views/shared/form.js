@@ -9,7 +9,7 @@ let nextId = 1;
 
 /**
  * A labelled input with an optional hint below it.
- * @template {'input' | 'textarea'} [Tag='input']
+ * @template {'input' | 'select' | 'textarea'} [Tag='input']
  * @param {string} label
  * @param {Props & { tag?: Tag }} [props]
  * @param {string | null} [hint]
@@ -77,14 +77,9 @@ function refuseField(form, error) {
  * @param {string | null} [hint]
  */
 export function selectField(label, name, options, hint = null) {
-  const id = `field-${nextId++}`;
-  const input = h(
-    'select',
-    { id, name, 'aria-describedby': hint && `${id}-hint` },
-    options.map(([value, text]) => h('option', { value }, text)),
-  );
-  const below = hint && h('p', { class: 'hint', id: `${id}-hint` }, hint);
-  return { el: h('div', { class: 'field' }, h('label', { for: id }, label), input, below), input };
+  const select = field(label, { tag: 'select', name }, hint);
+  select.input.append(...options.map(([value, text]) => h('option', { value }, text)));
+  return select;
 }
 
 /** A switch that applies its change at once. If the server refuses, it goes back and shows the error. */

@@ -1,7 +1,7 @@
 // A menu of actions: at the button or the pointer, and a sheet at the bottom of a phone. Roles and keys are those of
 // WAI-ARIA's menu pattern. It stands in a <dialog>, which keeps it above the page and closes on Escape.
 
-import { h, icon } from '../../dom.js';
+import { h, icon, plainButton } from '../../dom.js';
 import { errorText } from '../../i18n/index.js';
 import { closesBeside, openModal } from './dialog.js';
 import { PHONE } from './screen.js';
@@ -61,12 +61,10 @@ function itemElement(item, close) {
       toast(errorText(error));
     }
   }
-  return h(
-    'button',
-    { type: 'button', role: 'menuitem', class: item.danger && 'danger', data: { do: item.name }, onclick: choose },
-    item.icon ? icon(item.icon) : h('span', { class: 'icon' }),
-    item.label,
-  );
+  return plainButton(item.name, [item.icon ? icon(item.icon) : h('span', { class: 'icon' }), item.label], choose, {
+    role: 'menuitem',
+    class: item.danger && 'danger',
+  });
 }
 
 function pressed(key, menu, close) {

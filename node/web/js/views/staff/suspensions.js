@@ -1,19 +1,15 @@
 // Suspended accounts, and the form that suspends one.
 
 import { h } from '../../dom.js';
-import { fullTime, t } from '../../i18n/index.js';
+import { t } from '../../i18n/index.js';
 import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
-import { field, form, selectField } from '../shared/form.js';
+import { durationField, untilText } from '../shared/durations.js';
+import { field, form } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 import { toast } from '../shared/toast.js';
-
-/** The protocol writes "without end" as the largest time. */
-const FOREVER_MS = Number.MAX_SAFE_INTEGER;
-const HOUR_MS = 3_600_000;
-const SPANS = { day: 24 * HOUR_MS, week: 168 * HOUR_MS, forever: null };
 
 export function suspensionsDialog(app) {
   openDialog(t('suspensions.title'), () => {
@@ -31,28 +27,24 @@ export const suspensionList = (app) =>
   });
 
 /** Until when, by whom, and why. */
-export function suspensionText({ by, until_ms, reason }) {
-  const ends = until_ms < FOREVER_MS ? t('duration.until', { time: fullTime(until_ms) }) : t('duration.forever');
-  return [ends, t('suspensions.by', { by }), reason].filter(Boolean).join(' · ');
+export const suspensionText = ({ by, until_ms, reason }) =>
+  [untilText(until_ms), t('suspensions.by', { by }), reason].filter(Boolean).join(' · ');
+
+export function restoreDialog(app, user, reload) {
+  const label = t('suspensions.restore');
+  confirmDialog(label, t('suspensions.restoreText', { user }), label, async () => {
+    await app.call('restore', { user });
+    await reload();
+  });
 }
 
 function suspensionRow(app, suspension, reload) {
   const { user } = suspension;
-  const ask = () =>
-    confirmDialog(
-      t('suspensions.restore'),
-      t('suspensions.restoreText', { user }),
-      t('suspensions.restore'),
-      async () => {
-        await app.call('restore', { user });
-        await reload();
-      },
-    );
   return v(
     'li',
     { key: user, 'data-user': user },
     v('div', { class: 'grow' }, v('strong', {}, `@${user}`), v('small', {}, suspensionText(suspension))),
-    vButton('restore', t('suspensions.restore'), ask),
+    vButton('restore', t('suspensions.restore'), () => restoreDialog(app, user, reload)),
   );
 }
 
@@ -76,18 +68,13 @@ export function suspendDialog(app, user, reload) {
 
 /** The fields for how long and why, and what the server gets of them. */
 function suspensionTerms() {
-  const span = selectField(
-    t('duration.howLong'),
-    'span',
-    Object.keys(SPANS).map((key) => [key, t(`duration.${key}`)]),
-  );
+  const span = durationField(t('duration.howLong'), 'span', ['day', 'week', 'forever']);
   const reason = field(t('moderation.reason'), { name: 'reason', maxlength: 200 });
   return {
     fields: [span.el, reason.el],
     read() {
-      const for_ms = SPANS[span.input.value];
       const words = reason.input.value.trim();
-      return { ...(for_ms !== null && { for_ms }), ...(words && { reason: words }) };
+      return { ...span.read(), ...(words && { reason: words }) };
     },
   };
 }
