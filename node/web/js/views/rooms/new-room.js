@@ -79,7 +79,7 @@ function roomDialog(app, always) {
 export const secretButton = (onclick) =>
   h(
     'button',
-    { type: 'button', class: 'new-secret', data: { do: 'new-secret', focus: 'new-secret' }, onclick },
+    { type: 'button', class: 'new-secret', data: { do: 'new-secret' }, onclick },
     icon('lock'),
     t('secret.new'),
   );

@@ -2,12 +2,14 @@
 
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
 import { actionButton } from '../shared/form.js';
+import { drawList, vButton } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { toast } from '../shared/toast.js';
 import { joinLinkDialog } from './join-link.js';
-import { roomAvatar } from './room-avatar.js';
+import { vRoomAvatar } from './room-avatar.js';
 
 export function browseDialog(app) {
   openDialog(t('rooms.browse'), (close) => {
@@ -19,7 +21,7 @@ export function browseDialog(app) {
       'aria-label': t('browse.filter'),
       oninput: draw,
     });
-    const list = h('ul', { class: 'open-rooms' });
+    const list = h('ul', { class: 'open-rooms', 'data-loading': true });
     const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
     const more = actionButton(t('rooms.more'), () => load(next), { class: 'quiet', hidden: true }, toast);
     const partial = partialNote({ retry: reload });
@@ -41,16 +43,18 @@ export function browseDialog(app) {
       const words = filter.value.trim().toLowerCase();
       const found = rooms.filter((room) => `${room.title ?? ''}\n${room.topic ?? ''}`.toLowerCase().includes(words));
       note.textContent = found.length === 0 && !isPartial ? t('browse.none') : '';
-      list.replaceChildren(...found.map((room) => openRoomRow(app, room, close)));
+      const rows = found.map((room) => openRoomRow(app, room, close));
+      drawList(rows, list);
     }
 
-    function reload() {
-      load(null).catch((error) => {
+    async function reload() {
+      await load(null).catch((error) => {
         note.textContent = errorText(error);
       });
+      list.removeAttribute('data-loading');
     }
 
-    reload();
+    void reload();
     const byLink = h(
       'button',
       {
@@ -76,18 +80,18 @@ function openRoomRow(app, room, close) {
     close();
     app.go(room.room);
   };
-  return h(
+  return v(
     'li',
-    { data: { room: room.room } },
-    roomAvatar(app, room, name),
-    h(
+    { key: room.room, 'data-room': room.room },
+    vRoomAvatar(app, room, name),
+    v(
       'div',
       { class: 'open-room-text' },
-      h('strong', {}, name),
-      room.topic && h('span', {}, room.topic),
-      h('small', {}, t('room.members', { n: room.members })),
+      v('strong', {}, name),
+      room.topic && v('span', {}, room.topic),
+      v('small', {}, t('room.members', { n: room.members })),
     ),
-    !joined && room.features.preview && h('a', { href: `#${room.room}`, onclick: () => close() }, t('browse.read')),
-    actionButton(joined ? t('room.open') : t('room.join'), enter, { class: joined ? '' : 'primary' }, toast),
+    !joined && room.features.preview && v('a', { href: `#${room.room}`, onclick: () => close() }, t('browse.read')),
+    vButton('enter', t(joined ? 'room.open' : 'room.join'), enter, joined ? null : 'primary'),
   );
 }

@@ -5,6 +5,7 @@ import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { isRoomStale, isSelfChat, roomName } from '../../state/rooms.js';
+import { render } from '../../vdom.js';
 import { dropZone, pastedFiles } from '../files/drop-zone.js';
 import { composerView } from '../messages/composer.js';
 import { pinsPanel } from '../messages/pinned-messages.js';
@@ -85,7 +86,6 @@ export function roomView(app, id) {
   /** The seq of the message to scroll to after the next update. */
   let pendingSeq = null;
   let drawn = {};
-  let inviter;
   let preview = null;
 
   el.addEventListener('keydown', (key) => {
@@ -171,8 +171,8 @@ export function roomView(app, id) {
     drawn = { room, names: state.names, presence: state.presence };
     const next = room === undefined ? 'loading' : (room.my?.state ?? 'outside');
     const by = inviterOf(state, id);
-    if (next !== mode || (next === 'invited' && by !== inviter)) show(next);
-    inviter = by;
+    if (next !== mode) show(next);
+    if (mode === 'invited') render(by ? t('invitation.by', { name: by }) : '\u00a0', body.querySelector('.inviter'));
     whyEmpty.update(state);
     secret.update(state);
     const isSearchable = mode === 'joined' && !room.secret;
@@ -261,7 +261,6 @@ function describe(state, room, here) {
 function joinView(app, room, mode) {
   const id = room.room;
   const name = roomName(app.store.state, room) ?? t('room.untitled');
-  const inviter = inviterOf(app.store.state, id);
   const enter = async () => {
     app.store.dispatch({ type: 'room_loaded', room: await app.call('join', { room: id }) });
     await app.sync.openRoom(id);
@@ -278,7 +277,7 @@ function joinView(app, room, mode) {
     room.topic && h('p', { class: 'topic' }, room.topic),
     h('p', {}, mode === 'invited' ? t('room.invitedText') : t('room.outsideText')),
     room.secret && secretDifferences(),
-    mode === 'invited' && inviter && h('p', {}, t('invitation.by', { name: inviter })),
+    mode === 'invited' && h('p', { class: 'inviter' }),
     h(
       'div',
       { class: 'actions' },
