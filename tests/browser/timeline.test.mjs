@@ -36,8 +36,6 @@ const isRead = (room) => until('all is read', async () => (await my(room)).unrea
 const inSight = (locator) =>
   until('it is in sight', () =>
     locator.evaluate((el) => {
-      // The page may have replaced the row since it was found.
-      if (!el.isConnected) return false;
       const [view, own] = [el.closest('.scroll'), el].map((each) => each.getBoundingClientRect());
       return own.top >= view.top && own.bottom <= view.bottom + 1;
     }),

@@ -20,7 +20,7 @@ export function stopButton(app, message) {
 }
 
 /** Why the text breaks off, or null if it does not. */
-export const endText = ({ live, deleted }) =>
+export const endText = ({ live = '', deleted = false }) =>
   !deleted && ['stopped', 'abandoned', 'failed'].includes(live) ? t(`live.${live}`) : null;
 
 /** Then the reason stands in place of the text. */
