@@ -162,10 +162,11 @@ test('settings are kept, and quiet hours can be switched off again', async () =>
   await phone.page.locator('.room-item').first().waitFor();
   await open();
   await phone.page.locator('input[name=show][value=sender]').check();
+  await phone.page.locator('input[name=notify][value=mentions]').check();
   await phone.page.locator('[data-do=quiet-hours]').check();
-  await until('both are kept', async () => {
-    const { show, quiet_hours } = await settings();
-    return show === 'sender' && quiet_hours?.time_zone === 'Asia/Seoul';
+  await until('they are kept', async () => {
+    const { show, notify, quiet_hours } = await settings();
+    return show === 'sender' && notify === 'mentions' && quiet_hours?.time_zone === 'Asia/Seoul';
   });
   await checkView(phone, 'notification-settings-en', { phone: true });
   await phone.closeDialogs();
@@ -176,12 +177,58 @@ test('settings are kept, and quiet hours can be switched off again', async () =>
   await phone.context.close();
 });
 
-test('a room can call for mentions only', async () => {
+test('the sound plays only with a note', async () => {
+  const { page } = minji;
   await minji.openRoom(ROOM);
-  await minji.roomAction('my-room');
-  await minji.page.locator('input[name=notify][value=mentions]').check();
-  await until('it is kept', async () => (await host.get(`rooms/${rooms[0]}`)).my.notify === 'mentions');
-  await minji.closeDialogs();
+  await keepNotes(minji);
+  await until('it wants notifications', async () => (await host.get('me/notifications')).device === 'page');
+  await page.evaluate(() => {
+    const { send } = WebSocket.prototype;
+    const { start } = OscillatorNode.prototype;
+    window.seen = { shown: '', tones: 0 };
+    WebSocket.prototype.send = function (frame) {
+      if (frame.includes('notification_shown')) window.seen.shown += frame;
+      return send.call(this, frame);
+    };
+    OscillatorNode.prototype.start = function (at_s) {
+      window.seen.tones += 1;
+      return start.call(this, at_s);
+    };
+  });
+  const { room } = await guest.post('rooms', { kind: 'open', title: `Porch ${run}` });
+  await host.post(`rooms/${room}/join`, {});
+  await host.patch(`rooms/${room}/my`, { notify: 'all' });
+  await guest.post(`rooms/${room}/messages`, { cid: 'plain', text: 'the list shows it' });
+  await until('the page has it', () => page.evaluate((room) => window.seen.shown.includes(room), room));
+  assert.equal(await page.evaluate(() => window.seen.tones), 0);
+  await guest.post(`rooms/${room}/messages`, { cid: 'named', text: 'ring', mentions: { users: [id('minji')] } });
+  await note(minji).getByText('ring').waitFor();
+  await until('it sounds', () => page.evaluate(() => window.seen.tones > 0));
+  await page.locator('[data-do=close-note]').click();
+});
+
+test("an open room begins with mentions, follows the account's choice, and its bell overrides that", async () => {
+  const { page } = minji;
+  const { room } = await host.post('rooms', { kind: 'open', title: `Square ${run}` });
+  await minji.openRoom(`Square ${run}`);
+  const bell = (words) => page.getByRole('button', { name: `Notify me about: ${words}` });
+  const choose = async (value, isKept) => {
+    await page.locator(`input[name=notify][value=${value}]`).check();
+    await until('it is kept', isKept);
+    await minji.shot(`notify-${value}-en`);
+    await minji.closeDialogs();
+  };
+  const my = async () => (await host.get(`rooms/${room}`)).my;
+  await bell('Mentions and replies').waitFor();
+  assert.equal((await guest.get('me/notifications')).notify, 'groups');
+  await host.patch('me/notifications', { notify: 'nothing' });
+  await bell('Nothing').click();
+  await choose('all', async () => (await my()).notify_all);
+  await bell('All messages').click();
+  await choose('mentions', async () => (await my()).notify === 'mentions');
+  await bell('Mentions and replies').click();
+  await choose('account', async () => !(await my()).notify);
+  await bell('Nothing').waitFor();
 });
 
 test('neither page logged an error', () => {

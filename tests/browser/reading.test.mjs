@@ -51,6 +51,7 @@ before(async () => {
   await haru.post(`rooms/${direct}/messages`, { cid: 'hello', text: 'hello' });
   ({ room: group } = await minji.post('rooms', { kind: 'open', title: 'Yard' }));
   await haru.post(`rooms/${group}/join`);
+  await haru.patch(`rooms/${group}/my`, { notify: 'all' });
   desktop = await personAt(browser, node.url, { token: haru.token });
 });
 

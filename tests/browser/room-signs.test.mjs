@@ -99,6 +99,7 @@ test('keys lead to the next unread room and read all, and Back counts the other 
   const { minji, host, guest, browser, url } = people;
   const { page } = minji;
   const [, kitchen, roof] = people.rooms;
+  for (const room of [kitchen, roof]) await host.patch(`rooms/${room}/my`, { notify: 'all' });
   const phone = await personAt(browser, url, { phone: true, locale: 'ko-KR', token: host.token });
   await phone.openRoom('Yard');
   // A phone has no pointer that rests on a message and shows its bar.

@@ -134,6 +134,7 @@ test('what is unread beyond the first page of rooms counts in the title', async 
   const jun = await signedUp(people.url, id('jun'), 'Jun');
   const { room } = await people.host.post('rooms', { kind: 'open', title: 'Quietest' });
   await jun.post(`rooms/${room}/join`);
+  await jun.patch(`rooms/${room}/my`, { notify: 'all' });
   await say(people.host, room, `@${id('jun')} hello`);
   for (let n = 0; n < 104; n++) await jun.post('rooms', { kind: 'group', title: `Room ${n}`, members: [] });
   assert.ok((await jun.get('rooms?limit=100')).rooms.every((listed) => listed.room !== room));

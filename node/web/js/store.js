@@ -107,6 +107,7 @@ export const EMPTY = Object.freeze({
   inboxChanges: 0,
   /** Until when all notifications are paused; 0: they are not. */
   pausedUntil_ms: 0,
+  notify: null,
   /** Link in a message → preview of its web page, or null if it has none. All is null while there are no previews. */
   webPreviews: null,
   /** Whether the server fetches web pages. */

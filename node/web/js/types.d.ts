@@ -174,6 +174,8 @@ export interface State {
   inboxUnread: number;
   inboxChanges: number;
   pausedUntil_ms: number;
+  /** Which messages notify the account; null while the server has no such choice. */
+  notify: ResponseOf<'notification_settings'>['notify'] | null;
   webPreviews: ReadonlyMap<string, unknown> | null;
   offersWebPreviews: boolean;
   pushOffered: boolean;

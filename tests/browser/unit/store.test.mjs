@@ -163,6 +163,24 @@ test('replies that stand only in a thread are unread, but the room shows nothing
   assert.deepEqual(counts(play([read], loud)), [3, 2, 2]);
 });
 
+test("the title follows the account's choice in the rooms that have none", () => {
+  const rooms = [
+    ['direct', 2],
+    ['group', 100],
+    ['open', 100],
+    ['group', 101],
+  ];
+  const counts = (notify, chosen) => {
+    const my = { state: 'joined', unread: 5, mentions: 2, ...chosen };
+    return rooms
+      .map(([kind, members]) => unreadTotal({ notify, rooms: new Map([['R', { kind, members, my }]]) }))
+      .join('');
+  };
+  const all = ['all', 'default', 'groups', 'mentions', 'nothing'].map((notify) => counts(notify));
+  assert.deepEqual(all, ['5555', '5552', '5522', '5222', '2222']);
+  assert.deepEqual([counts('nothing', { notify_all: true }), counts('all', { notify: 'nothing' })], ['5555', '2222']);
+});
+
 test('of a silenced room the title counts only mentions', () => {
   const total = (settings) => {
     const my = { state: 'joined', unread: 5, mentions: 2, ...settings };

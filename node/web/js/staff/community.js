@@ -76,6 +76,7 @@ const text = (setting, empty, maxlength) => ({
 /** Field of `set_community` → the setting of a node that overrides it, and how it is shown. @type {Record<Name, Row>} */
 const ROWS = {
   team_name: text('', 'app.name', 64),
+  layout: oneOf('', ['bubbles', 'flat']),
   sign_up: oneOf('auth.sign_up', ['open', 'invited', 'closed']),
   second_factor: oneOf('auth.second_factor', ['optional', 'staff', 'everybody']),
   strong_passwords: oneOf('auth.strong_passwords', [true, false]),
@@ -100,7 +101,7 @@ export function communityList(app, configured) {
   const [first, ...others] = Object.keys(ROWS)
     .filter(isName)
     .map((name) => {
-      const value = configured?.[name];
+      const value = configured?.[name] ?? (name === 'layout' ? 'bubbles' : undefined);
       const { setting, words } = ROWS[name];
       const data = { configured: name };
       if (value !== undefined && fixed?.includes(name) === false)

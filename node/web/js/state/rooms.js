@@ -2,6 +2,7 @@
 
 import { t } from '../i18n/index.js';
 import { applyToRoom, mergeRoom, statusOf, withCounts, withStaleOf } from '../sdk.js';
+import { notifyOf } from './notify.js';
 import { withProfiles } from './profiles.js';
 
 const changed = (state, id, room) => ({ ...state, rooms: new Map(state.rooms).set(id, room) });
@@ -93,9 +94,10 @@ export const rooms = {
     return my && my !== room.my ? changed(state, id, { ...room, my }) : state;
   },
 
-  my_room_heard(state, { room: id, quiet_until_ms, pinned, notify }) {
+  my_room_heard(state, { room: id, quiet_until_ms, pinned, notify, notify_all }) {
     const room = state.rooms.get(id);
-    return room?.my ? changed(state, id, { ...room, my: { ...room.my, quiet_until_ms, pinned, notify } }) : state;
+    const my = room?.my && { ...room.my, quiet_until_ms, pinned, notify, notify_all };
+    return my ? changed(state, id, { ...room, my }) : state;
   },
 
   /** The log is longer than what the server pushed. `isBehind` notices it, and the missing part is loaded. */
@@ -183,12 +185,12 @@ export function roomName(state, room) {
   return room.peer ? (state.names.get(room.peer.user) ?? room.peer.display_name) : null;
 }
 
-/** The number in the page's title. Of a room that the user has silenced, only mentions count. */
+/** The number in the page's title. Where not all messages notify, only mentions count. */
 export function unreadTotal(state, now_ms = Date.now()) {
   let total = 0;
   for (const room of state.rooms.values()) {
     if (!room.my) continue;
-    const isSilenced = (room.my.notify ?? 'all') !== 'all' || mutedUntil(room, now_ms) > 0;
+    const isSilenced = notifyOf(state, room) !== 'all' || mutedUntil(room, now_ms) > 0;
     total += room.my.state === 'invited' ? 1 : isSilenced ? (room.my.mentions ?? 0) : unreadForUser(room);
   }
   return total;

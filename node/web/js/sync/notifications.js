@@ -41,6 +41,8 @@ export function createNotifications(store, call, { registration, registered, not
     inboxChanged({ unread });
     if (entries.some((entry) => entry.unread && PERSONAL.has(entry.reason)))
       store.dispatch({ type: 'conversation_begun' });
+    // For newcomers, open rooms begin with mentions.
+    if (settings.new_account && settings.notify === 'default') void change({ notify: 'groups' }).catch(() => {});
     if (subscribed !== store.state.session) await subscribe(settings);
   }
 
@@ -50,9 +52,9 @@ export function createNotifications(store, call, { registration, registered, not
     return settings;
   }
 
+  const change = (fields) => loadSettings(call('set_notification_settings', fields));
   /** Nothing rings for so long; 0 ends a pause. Resolves with its end. */
-  const pause = async (paused_for_ms) =>
-    (await loadSettings(call('set_notification_settings', { paused_for_ms }))).paused_until_ms;
+  const pause = async (paused_for_ms) => (await change({ paused_for_ms })).paused_until_ms;
 
   async function subscribe({ web_push_key = null, device }) {
     if (!notifies('device')) return;
@@ -85,10 +87,11 @@ export function createNotifications(store, call, { registration, registered, not
     if (PERSONAL.has(reason)) store.dispatch({ type: 'conversation_begun' });
     if (!notifies('device') || !(await claim(id))) return;
     const isInSight = !document.hidden;
-    if (isInSight) notes().show(notification);
+    // A hidden page may have no other sign than its sound.
+    const sounds = !isInSight || notes().show(notification);
     // Otherwise the server uses the push service.
     if (isInSight || (await showOutside(notification))) confirm(id);
-    if (notifies('sound')) chime();
+    if (sounds && notifies('sound')) chime();
   }
 
   /** What is shown with its tag gets other words, or goes. What the user has put away does not come back. */
@@ -165,6 +168,7 @@ export function createNotifications(store, call, { registration, registered, not
     notification: inOrder(notificationHeard),
     notification_changed: inOrder(changeHeard),
     inbox: inboxChanged,
+    my_notifications: ({ notify }) => store.dispatch({ type: 'notify_heard', notify }),
     event: eventHeard,
   };
 
@@ -173,6 +177,7 @@ export function createNotifications(store, call, { registration, registered, not
     receivePush: (name, body) => void (Object.hasOwn(PUSHES, name) && PUSHES[name](body)),
     isOffered,
     loadSettings,
+    change,
     pause,
     setDevice,
     forget,

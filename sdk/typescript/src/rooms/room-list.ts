@@ -103,7 +103,7 @@ export class RoomList {
   prefer({ room: id, ...preferences }: Pushes['my_room']): void {
     const room = this.#rooms.get(id);
     if (!room?.my) return;
-    const { notify: _, ...my } = room.my;
+    const { notify: _, notify_all: _all, ...my } = room.my;
     this.#change(room, { my: { ...my, ...preferences } });
   }
 

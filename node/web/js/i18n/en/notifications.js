@@ -19,7 +19,6 @@ export default {
   'notifications.needsHttps':
     'This address isn’t secure (https). Notifications while the page is closed, the app badge and offline use all need an https address. Please ask whoever runs this server.',
   'notifications.notOffered': 'This server has no other notification settings.',
-  'notifications.notLoaded': 'Couldn’t load the settings. Please try again later.',
   'notifications.show': 'What a notification shows',
   'notifications.show.all': 'Sender and message',
   'notifications.show.sender': 'Sender only',
@@ -31,6 +30,14 @@ export default {
   'notifications.rooms': 'To change this for a single room, open “Notifications and pinning” there.',
 
   'notify.title': 'Notify me about',
+  'notify.account': 'As in my notification settings',
+  'notify.all.how': 'In every room, however large.',
+  'notify.default': 'All messages in small rooms',
+  'notify.default.how': 'Only mentions and replies in rooms of more than 100 people.',
+  'notify.groups': 'All messages in groups',
+  'notify.groups.how': 'Only mentions and replies in open rooms, and in rooms of more than 100 people.',
+  'notify.mentions.how': 'Also direct messages, and threads that you are in.',
+  'notify.nothing.how': 'No message notifies you or enters your inbox.',
   'notify.all': 'All messages',
   'notify.mentions': 'Mentions and replies',
   'notify.nothing': 'Nothing',

@@ -90,6 +90,10 @@ export default {
   'configured.ownFactorFirst': 'Set it up for your own account first, under Security on the chat page.',
   'configured.demandText':
     'Those who have not set it up can do nothing else until they have. Programs that log in with their passwords stop working.',
+  'configured.layout': 'Message layout on desktops',
+  'configured.layout.how': 'Each person can choose another.',
+  'configured.bubbles': 'Bubbles',
+  'configured.flat': 'Flat',
   'configured.strong_passwords': 'Strong passwords',
   'configured.strong_passwords.how':
     'This page always refuses weak new passwords. With this on, so does the API, and a password that was handed out works for 7 days only.',

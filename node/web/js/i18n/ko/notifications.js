@@ -19,7 +19,6 @@ export default {
   'notifications.needsHttps':
     '보안 주소(https)가 아니에요. 창을 닫았을 때의 알림, 앱 아이콘의 숫자, 연결 없이 열기는 https 주소에서만 쓸 수 있어요. 서버 관리자에게 문의해 주세요.',
   'notifications.notOffered': '이 서버에는 다른 알림 설정이 없어요.',
-  'notifications.notLoaded': '설정을 불러오지 못했어요. 잠시 뒤에 다시 시도해 주세요.',
   'notifications.show': '알림에 보이는 내용',
   'notifications.show.all': '보낸 사람과 내용',
   'notifications.show.sender': '보낸 사람만',
@@ -31,6 +30,14 @@ export default {
   'notifications.rooms': '방마다 다르게 하려면 그 방의 ‘알림과 고정’을 여세요.',
 
   'notify.title': '알림 받을 메시지',
+  'notify.account': '내 알림 설정대로',
+  'notify.all.how': '사람이 아무리 많은 방이어도 알려요.',
+  'notify.default': '작은 방의 모든 메시지',
+  'notify.default.how': '100명이 넘는 방에서는 나를 부르거나 답장한 것만 알려요.',
+  'notify.groups': '그룹의 모든 메시지',
+  'notify.groups.how': '열린 방과 100명이 넘는 방에서는 나를 부르거나 답장한 것만 알려요.',
+  'notify.mentions.how': '1:1 대화와 내가 참여한 스레드도 알려요.',
+  'notify.nothing.how': '어떤 메시지도 알리지 않고 알림함에도 남기지 않아요.',
   'notify.all': '모든 메시지',
   'notify.mentions': '나를 부르거나 답장한 것만',
   'notify.nothing': '받지 않음',

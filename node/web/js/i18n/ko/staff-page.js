@@ -90,6 +90,10 @@ export default {
   'configured.ownFactorFirst': '먼저 채팅 화면의 보안 설정에서 본인 계정에 설정해 주세요.',
   'configured.demandText':
     '아직 설정하지 않은 사람은 설정할 때까지 다른 일을 할 수 없어요. 그 사람의 비밀번호로 로그인하는 프로그램도 멈춰요.',
+  'configured.layout': '데스크톱 메시지 모양',
+  'configured.layout.how': '각자 다르게 고를 수 있어요.',
+  'configured.bubbles': '말풍선',
+  'configured.flat': '목록형',
   'configured.strong_passwords': '강한 비밀번호',
   'configured.strong_passwords.how':
     '이 페이지는 약한 새 비밀번호를 언제나 거절해요. 켜면 API도 거절하고, 발급한 비밀번호는 7일 동안만 쓸 수 있어요.',

@@ -29,9 +29,9 @@ export function createNotes(app, follow) {
     return reason === 'message' && list?.offsetWidth > 0 && document.querySelector('dialog[open]') === null;
   }
 
-  /** Shows it above everything, also above dialogs. */
+  /** Shows it above everything, also above dialogs. Returns false if it needs no note. */
   function show(notification) {
-    if (isInSight(notification)) return;
+    if (isInSight(notification)) return false;
     const { tag, room } = notification;
     remove();
     const el = h('div', { class: 'note', data: { tag } }, content(notification));
@@ -43,6 +43,7 @@ export function createNotes(app, follow) {
       else if (shown?.el === el) remove();
     };
     setTimeout(leave, SHOWN_MS);
+    return true;
   }
 
   function content(notification) {

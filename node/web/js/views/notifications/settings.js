@@ -7,17 +7,18 @@ import { errorText, t } from '../../i18n/index.js';
 import { permission } from '../../sync/push-subscription.js';
 import { openDialog } from '../shared/dialog.js';
 import { actionButton, choice, field, form, switchRow } from '../shared/form.js';
+import { drawLate } from '../shared/late.js';
 import { toast } from '../shared/toast.js';
 import { pauseButton } from './pause.js';
 
+const NOTIFY = ['all', 'default', 'groups', 'mentions', 'nothing'];
 const SHOWN = ['all', 'sender', 'nothing'];
 const NIGHT = { from: '22:00', to: '07:00' };
 
 export function notificationSettingsDialog(app) {
   openDialog(t('notifications.title'), () => {
-    const account = h('div', { class: 'fields' }, h('p', { class: 'hint', role: 'status' }, t('room.loading')));
-    if (app.notifications.isOffered()) void loadAccount(app, account);
-    else account.replaceChildren(h('p', { class: 'hint' }, t('notifications.notOffered')));
+    const account = h('div', { class: 'fields' });
+    drawLate(account, () => loadAccount(app));
     return [deviceSection(app), account];
   });
 }
@@ -64,35 +65,40 @@ function missing() {
 const needsInstall = () =>
   /iP(?:hone|ad)/.test(navigator.userAgent) && !matchMedia('(display-mode: standalone)').matches;
 
-async function loadAccount(app, el) {
-  try {
-    const settings = await app.notifications.loadSettings(app.call('notification_settings'));
-    const noPush = settings.web_push_key === undefined ? [h('p', { class: 'hint' }, t('notifications.noPush'))] : [];
-    el.replaceChildren(
-      ...noPush,
-      h('div', {}, pauseButton(app)),
-      shownSection(app, settings),
-      quietSection(app, settings),
-      roomsHint(),
-    );
-  } catch {
-    el.replaceChildren(h('p', { class: 'problem', role: 'alert' }, t('notifications.notLoaded')));
-  }
+async function loadAccount(app) {
+  if (!app.notifications.isOffered()) return [h('p', { class: 'hint' }, t('notifications.notOffered'))];
+  const { loadSettings, change } = app.notifications;
+  const settings = await loadSettings();
+  const levels = NOTIFY.filter((value) => value !== 'default' || value === settings.notify);
+  const notifyRows = levels.map((value) => [value, t(`notify.${value}`), t(`notify.${value}.how`)]);
+  const showRows = SHOWN.map((value) => [value, t(`notifications.show.${value}`)]);
+  return [
+    settings.web_push_key === undefined && h('p', { class: 'hint' }, t('notifications.noPush')),
+    h('div', {}, pauseButton(app)),
+    settings.notify &&
+      savedChoice(t('notify.title'), 'notify', notifyRows, settings.notify, (notify) => change({ notify })),
+    h('p', { class: 'hint' }, t('notifications.rooms')),
+    savedChoice(t('notifications.show'), 'show', showRows, settings.show, (show) => change({ show })),
+    quietSection(app, settings),
+  ];
 }
 
-function shownSection(app, { show }) {
-  const set = async (value) => {
+/** A choice that is saved at once. If that fails, it shows again what holds: `saved`, or else the first row. */
+export function savedChoice(legend, name, rows, saved, save) {
+  const el = choice(legend, name, rows, async (value) => {
     try {
-      await app.call('set_notification_settings', { show: value });
+      await save(value);
+      saved = value;
       toast(t('account.saved'));
     } catch (error) {
+      showSaved();
       toast(errorText(error));
     }
-  };
-  // The first row is the chosen one.
-  const rows = SHOWN.map((value) => [value, t(`notifications.show.${value}`)]);
-  const el = choice(t('notifications.show'), 'show', rows, set);
-  el.querySelector(`input[value="${SHOWN.includes(show) ? show : 'all'}"]`).checked = true;
+  });
+  function showSaved() {
+    (el.querySelector(`input[value="${saved}"]`) ?? el.querySelector('input')).checked = true;
+  }
+  showSaved();
   return h('section', {}, el);
 }
 
@@ -130,5 +136,3 @@ function quietSection(app, { quiet_hours = null }) {
     times,
   );
 }
-
-const roomsHint = () => h('p', { class: 'hint' }, t('notifications.rooms'));

@@ -88,7 +88,7 @@ function sharedItems(app, room, anchor, settings) {
   const id = room.room;
   return [
     state.sections && one('move-room', 'folder', 'sections.move', () => moveRoomMenu(app, id, anchor)),
-    one('my-room', 'person', 'preferences.title', () => roomPreferencesDialog(app, id)),
+    one('my-room', 'bell', 'preferences.title', () => roomPreferencesDialog(app, id)),
     SEPARATOR,
     offersInvite(state, room) && one('invite', 'plus', 'room.invite', () => inviteDialog(app, room)),
     ...settings,

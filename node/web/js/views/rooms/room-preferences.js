@@ -1,8 +1,10 @@
-// The user's own preferences for a room: pinned to the top of the list, and do not disturb.
+// The user's own preferences for a room: what notifies, pinned to the top of the list, and do not disturb.
 
-import { h } from '../../dom.js';
-import { errorText, fullTime, t } from '../../i18n/index.js';
+import { h, icon, iconButton } from '../../dom.js';
+import { fullTime, t } from '../../i18n/index.js';
+import { accountNotifyOf, chosenNotifyOf, notifyOf } from '../../state/notify.js';
 import { mutedUntil } from '../../state/rooms.js';
+import { savedChoice } from '../notifications/settings.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, form, switchRow } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
@@ -39,6 +41,7 @@ export function roomPreferencesDialog(app, id) {
           ? t('preferences.dndUntil', { time: fullTime(until_ms) })
           : t('preferences.dndForever');
     return [
+      app.notifications.isOffered() && notifySection(app.store.state, room, set),
       h(
         'section',
         {},
@@ -50,7 +53,6 @@ export function roomPreferencesDialog(app, id) {
           t('preferences.pinHint'),
         ),
       ),
-      app.notifications.isOffered() && notifySection(room, set),
       h(
         'section',
         {},
@@ -78,15 +80,29 @@ export function roomPreferencesDialog(app, id) {
   });
 }
 
-/** What rings in this room. Each choice is saved at once. */
-function notifySection(room, set) {
-  const save = (notify) =>
-    set({ notify }).then(
-      () => toast(t('account.saved')),
-      (error) => toast(errorText(error)),
-    );
-  const rows = NOTIFY.map((value) => [value, t(`notify.${value}`)]);
-  const el = choice(t('notify.title'), 'notify', rows, save);
-  el.querySelector(`input[value="${room.my.notify ?? 'all'}"]`).checked = true;
-  return h('section', {}, el);
+/** What rings in this room. A server in an upgrade has no choice for the account, and takes `all` for none. */
+function notifySection(state, room, set) {
+  const ofAccount = ['account', t('notify.account'), t(`notify.${accountNotifyOf(state, room)}`)];
+  const rows = NOTIFY.filter((value) => state.notify || value !== 'all').map((value) => [value, t(`notify.${value}`)]);
+  const reset = state.notify ? { reset_notify: true } : { notify: 'all' };
+  const save = (notify) => set(notify === 'account' ? reset : { notify });
+  return savedChoice(t('notify.title'), 'notify', [ofAccount, ...rows], chosenNotifyOf(room), save);
+}
+
+/** The bell in a room's header. It shows what notifies there, and opens the dialog. */
+export function roomBell(app, id) {
+  const el = iconButton('bell', '', () => roomPreferencesDialog(app, id), { hidden: true, data: { do: 'room-bell' } });
+  let drawn = null;
+  function update(state) {
+    const room = state.rooms.get(id);
+    const holds =
+      room?.my?.state === 'joined' && (mutedUntil(room, Date.now()) > 0 ? 'nothing' : notifyOf(state, room));
+    if (holds === drawn) return;
+    drawn = holds;
+    el.hidden = !holds;
+    if (!holds) return;
+    el.title = el.ariaLabel = `${t('notify.title')}: ${t(`notify.${holds}`)}`;
+    el.replaceChildren(icon(holds === 'nothing' ? 'quiet' : 'bell'));
+  }
+  return { el, update };
 }

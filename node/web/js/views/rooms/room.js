@@ -24,6 +24,7 @@ import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
 import { titleMenu } from './room-menu.js';
+import { roomBell } from './room-preferences.js';
 import { roomPreview } from './room-preview.js';
 import { secretDifferences, secretView } from './secret-room.js';
 import { backButton } from './unread-rooms.js';
@@ -49,6 +50,7 @@ export function roomView(app, id) {
   const searchButton = iconButton('search', t('search.inRoom'), () => searchPanel(app, id), {
     data: { do: 'search-room' },
   });
+  const bell = roomBell(app, id);
   const back = backButton(app, id);
   const secret = secretView(app, id);
   const head = h(
@@ -58,6 +60,7 @@ export function roomView(app, id) {
     face,
     h('div', { class: 'room-head-text' }, heading, subtitle),
     secret.button,
+    bell.el,
     searchButton,
     pinsButton,
     peopleButton,
@@ -165,6 +168,7 @@ export function roomView(app, id) {
 
   function update(state) {
     back.update(state);
+    bell.update(state);
     stale.show(isRoomStale(state, id) && state.connection.state === 'online');
     const room = state.rooms.get(id);
     if (drawn.room !== room || drawn.names !== state.names || drawn.presence !== state.presence) drawHead(state, room);

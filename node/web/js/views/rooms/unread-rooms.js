@@ -22,7 +22,9 @@ async function goToUnread(app, by) {
   const rooms = roomGroups(state).flatMap((group) => group.rooms);
   if (by < 0) rooms.reverse();
   const at = rooms.findIndex(({ room }) => room === state.open);
-  const next = [...rooms.slice(at + 1), ...rooms.slice(0, Math.max(at, 0))].find((room) => unreadIn(state, [room]) > 0);
+  // Only a room's own choice leaves it out.
+  const isUnread = (room) => unreadIn({ ...state, notify: 'all' }, [room]) > 0;
+  const next = [...rooms.slice(at + 1), ...rooms.slice(0, Math.max(at, 0))].find(isUnread);
   if (next === undefined) toast(t('unread.none'));
   else await app.go(next.room);
 }
