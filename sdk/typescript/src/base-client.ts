@@ -32,8 +32,8 @@ const BODY_MS = 300_000;
 /** @internal The user of all server keys. */
 export const SERVER = '_server';
 
-/** The server has refused the token, or another tab has logged out. */
-const SESSION_OVER = new Set(['logged_out', 'unauthenticated', 'suspended']);
+/** @internal The server has refused the token, or another tab has logged out. */
+export const SESSION_OVER = new Set(['logged_out', 'unauthenticated', 'suspended']);
 
 type Online = Extract<ConnectionState, { state: 'online' }>;
 

@@ -9,6 +9,7 @@ import type { MessageEvent } from './rooms/messages.js';
 import type { RoomList } from './rooms/room-list.js';
 import { RoomSync, type RoomSyncEvents } from './rooms/room-sync.js';
 import type { Timeline } from './rooms/timeline.js';
+import { EventStore } from './store/event-store.js';
 
 /** All pushes of docs/protocol.md, except those that the client itself turns into events and connections. */
 export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncEvents {}
@@ -17,12 +18,17 @@ export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncE
 const HISTORY_PAGE = 50;
 
 export class Client extends BaseClient<ClientEvents> {
+  /** The events on the device, if the option `store` is given. */
+  readonly store: EventStore | undefined;
   readonly #sync: RoomSync;
 
   /** `urls` are addresses of one or more nodes: `https://chat.example.org`. The client learns of the others. */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
     super(urls, options);
+    this.store = options.store && new EventStore(this, { call: this.calls.call, ...options.store });
     this.#sync = new RoomSync({
+      store: this.store,
+      isOnline: () => this.state.state === 'online',
       call: this.calls.call,
       stream: (...given) => this.stream(...given),
       emit: (name, value, running) => this.emit(name, value as ClientEvents[typeof name], running),

@@ -3,6 +3,7 @@
 import type { RenewToken } from './connection/connection.js';
 import type { WebSocketClass } from './connection/socket.js';
 import { memoryStorage, type OutboxStorage } from './outbox/storage.js';
+import type { EventStoreOptions } from './store/event-store.js';
 import { canShareTabs } from './tabs/tab-group.js';
 
 export interface ClientOptions {
@@ -22,6 +23,8 @@ export interface ClientOptions {
    * delivered. Default: in memory.
    */
   storage?: OutboxStorage;
+  /** Keeps what the timelines of a `Client` read on the device: `{ storage: indexedDbEvents() }`. Default: nothing is kept. */
+  store?: EventStoreOptions;
   /**
    * How long a call may take, with its repeats and the wait for a connection. The wait behind earlier calls on a slow line
    * does not count. Default: 20,000.
@@ -41,7 +44,7 @@ export interface ClientOptions {
   timelinesMax?: number;
 }
 
-export type Settings = Required<Omit<ClientOptions, 'renewToken'>> & { renewToken: RenewToken | undefined };
+export type Settings = Required<Omit<ClientOptions, 'renewToken' | 'store'>> & { renewToken: RenewToken | undefined };
 
 export function settings(options: ClientOptions): Settings {
   const WebSocket = options.WebSocket ?? (globalThis as { WebSocket?: WebSocketClass }).WebSocket;

@@ -83,7 +83,7 @@ export function useTimeline(client: Client, room: RoomId, { markRead = false } =
   // The client drops a timeline when the user leaves its room, and when the server has been reset.
   // biome-ignore lint/correctness/useExhaustiveDependencies: it is opened again when the membership changes
   useEffect(() => {
-    if (!room || connection.state !== 'online') return;
+    if (!room || (client.store ? connection.state === 'closed' : connection.state !== 'online')) return;
     const opened = client.timeline(room);
     opened.viewers += 1;
     setTimeline(opened);

@@ -1,5 +1,6 @@
 // Keeps unsent messages in the browser, for all its tabs.
 
+import { database } from '../indexed-db.js';
 import type { UnsentMessage } from './outbox.js';
 import type { OutboxStorage } from './storage.js';
 
@@ -16,36 +17,9 @@ const KEY = ['user', 'message.room', 'message.cid'];
 
 /** `name` is that of the database. Applications of one origin that speak to different clusters need different names. */
 export function indexedDbStorage(name = 'madang'): OutboxStorage {
-  let opened: Promise<IDBDatabase> | undefined;
-
-  function open(): Promise<IDBDatabase> {
-    const connection = openDatabase(name);
-    connection
-      .then((db) => {
-        db.onclose = db.onversionchange = () => drop(connection);
-      })
-      .catch(() => {});
-    return connection;
-  }
-
-  function drop(connection: Promise<IDBDatabase>): void {
-    if (opened === connection) opened = undefined;
-    connection.then((db) => db.close()).catch(() => {});
-  }
-
-  async function once<T>(mode: IDBTransactionMode, work: Work<T>): Promise<T> {
-    opened ??= open();
-    const connection = opened;
-    try {
-      return await run(await connection, mode, work);
-    } catch (error) {
-      drop(connection);
-      throw error;
-    }
-  }
-
-  /** Safari cuts the connection of a page in the background. All that uses it fails then, until it is opened again. */
-  const attempt = <T>(mode: IDBTransactionMode, work: Work<T>) => once(mode, work).catch(() => once(mode, work));
+  // Keys count up, which keeps the order.
+  const use = database(name, (db) => db.createObjectStore(STORE, { autoIncrement: true }).createIndex(BY_CID, KEY));
+  const attempt = <T>(mode: IDBTransactionMode, work: Work<T>) => use((db) => run(db, mode, work));
 
   return {
     sharedAs: `madang-outbox-${name}`,
@@ -75,16 +49,6 @@ export function indexedDbStorage(name = 'madang'): OutboxStorage {
   };
 }
 
-function openDatabase(name: string): Promise<IDBDatabase> {
-  const request = indexedDB.open(name, 1);
-  request.onupgradeneeded = () => {
-    // Keys count up, which keeps the order.
-    const store = request.result.createObjectStore(STORE, { autoIncrement: true });
-    store.createIndex(BY_CID, KEY);
-  };
-  return done(request);
-}
-
 async function run<T>(db: IDBDatabase, mode: IDBTransactionMode, work: Work<T>): Promise<T> {
   const transaction = db.transaction(STORE, mode);
   const request = work(transaction.objectStore(STORE));
@@ -94,9 +58,3 @@ async function run<T>(db: IDBDatabase, mode: IDBTransactionMode, work: Work<T>):
   });
   return request.result;
 }
-
-const done = <T>(request: IDBRequest<T>) =>
-  new Promise<T>((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });

@@ -8,6 +8,7 @@ type Change<Kind extends Event['kind']> = Extract<Event, { kind: Kind }>;
 /** The message after an event. The object stays the same if the event is not about this message. `me` is the user. */
 export function applyToMessage(message: MessageEvent, event: Event, me: string): MessageEvent {
   if (event.kind === 'message') return event.thread === message.seq ? withReply(message, event) : message;
+  if (event.kind === 'deleted' && event.thread === message.seq) return withoutReply(message, event);
   if (!('target' in event) || event.target !== message.seq) return message;
   switch (event.kind) {
     case 'edited':
@@ -37,6 +38,22 @@ export function applyToMessage(message: MessageEvent, event: Event, me: string):
   }
 }
 
+/** The messages that an event may change: its target, and the root of its thread. */
+export const targetsOf = (event: Event): number[] =>
+  ['target' in event && event.target, 'thread' in event && event.thread].filter((seq) => typeof seq === 'number');
+
+/** Rows of a room after an event. The array stays the same if the event is about none of them. */
+export function applyToRows(rows: Event[], event: Event, me: string): Event[] {
+  if (event.kind === 'expired')
+    return rows[0] && rows[0].seq < event.before ? rows.filter(({ seq }) => seq >= event.before) : rows;
+  return targetsOf(event).reduce((all, target) => {
+    const message = all.findLast(({ seq }) => seq === target);
+    if (message?.kind !== 'message') return all;
+    const next = applyToMessage(message, event, me);
+    return next === message ? all : all.map((row) => (row === message ? next : row));
+  }, rows);
+}
+
 /** A poll with the user's own choice. Of a secret poll no event tells that. */
 export function withOwnVote(message: MessageEvent, answers: readonly number[]): MessageEvent {
   if (message.poll === undefined) return message;
@@ -48,7 +65,12 @@ export function withOwnVote(message: MessageEvent, answers: readonly number[]): 
 function withReply(message: MessageEvent, { seq, thread_number }: MessageEvent): MessageEvent {
   const known = message.replies?.count ?? 0;
   const count = thread_number ?? known + 1;
-  return count <= known ? message : { ...message, replies: { count, last_seq: seq } };
+  return count <= known ? message : { ...message, replies: { ...message.replies, count, last_seq: seq } };
+}
+
+function withoutReply(message: MessageEvent, { thread_deleted: deleted = 0 }: Change<'deleted'>): MessageEvent {
+  const { replies } = message;
+  return replies && deleted > (replies.deleted ?? 0) ? { ...message, replies: { ...replies, deleted } } : message;
 }
 
 /** What is absent stays, and an empty list removes the buttons. */

@@ -6,8 +6,10 @@ import { Reread } from '../connection/reread.js';
 import { oncePerTurn } from '../emitter.js';
 import { asMadangError, MadangError, offline } from '../errors.js';
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
+import type { EventStore } from '../store/event-store.js';
 import type { Streamed, StreamOptions } from '../stream.js';
 import { DeliveredWriter } from './delivered.js';
+import { isNewest } from './log-window.js';
 import type { MessageEvent } from './messages.js';
 import { mergeRoom, RoomList, statusOf } from './room-list.js';
 import { RoomLogs, type Skipped } from './room-logs.js';
@@ -34,6 +36,8 @@ export interface RoomSyncOptions {
   /** Aborts when the client is closed. */
   session(): AbortSignal;
   storage: OutboxStorage;
+  store: EventStore | undefined;
+  isOnline(): boolean;
   /** The client cannot go on. */
   onFailure(error: MadangError): void;
   /** The most events that the server gives at once. */
@@ -136,8 +140,11 @@ export class RoomSync {
     this.#wasReady = true;
     this.#readBlocks().catch(() => {});
     this.#logs.connected();
-    // No resume repeats parts.
-    for (const timeline of this.#timelines.values()) timeline.checkLive();
+    for (const [room, timeline] of this.#timelines) {
+      const isLeft = timeline.isRestored && !this.#outdated && this.rooms.get(room)?.my?.state !== 'joined';
+      if (isLeft && this.#timelines.delete(room)) timeline.clear();
+      else timeline.connected();
+    }
     this.#writer?.begin();
   }
 
@@ -151,7 +158,7 @@ export class RoomSync {
   /** The newest part of a room's log. The ones opened last stay up to date. */
   async open(room: string): Promise<Timeline> {
     const timeline = this.timeline(room);
-    if (!timeline.isLoaded) await timeline.refresh();
+    if (!timeline.isLoaded) await timeline.open();
     return timeline;
   }
 
@@ -181,6 +188,7 @@ export class RoomSync {
     else if (operation === 'vote') {
       const { seq, answers } = request as Operations['vote']['request'];
       this.#timelines.get(room)?.voted(seq, answers);
+      void this.#options.store?.voted(room, seq, answers);
     }
   }
 
@@ -242,6 +250,7 @@ export class RoomSync {
   }
 
   #put(sent: Room): void {
+    this.#options.store?.note([sent]);
     const room = mergeRoom(this.rooms.get(sent.room), sent);
     // One that the user only looks at from outside.
     if (room.my === null) return;
@@ -256,6 +265,7 @@ export class RoomSync {
     this.rooms.remove(room);
     this.#counter.forget(room);
     this.#logs.forget(room);
+    void this.#options.store?.forget(room);
     this.#timelines.delete(room);
   }
 
@@ -266,6 +276,7 @@ export class RoomSync {
     this.#logs.clear();
     this.#counter.forget();
     this.#blocked.clear();
+    if (this.#me === '') for (const timeline of this.#timelines.values()) timeline.clear();
     this.#timelines.clear();
     this.rooms.start(this.#me);
   }
@@ -340,8 +351,16 @@ export class RoomSync {
   }
 
   #createTimeline(room: string): Timeline {
+    const { call, store, isOnline, historyPage } = this.#options;
+    const query = (where = {}) => ({ room, limit: historyPage(), ...where });
+    const readStored = (where = {}) => (store && !isOnline() ? store.stored(query(where)) : null);
     return new Timeline({
-      read: (where) => this.#options.call('history', { room, limit: this.#options.historyPage(), ...where }),
+      async read(where) {
+        if (store === undefined) return call('history', query(isNewest(where) ? { cached: true } : where));
+        return (where.before !== undefined && (await readStored(where))) || store.page(query(where));
+      },
+      readStored,
+      readEvent: (seq) => call('history', { room, after: seq - 1, limit: 1 }),
       readLive: (where) => this.#options.call('live_text', where),
       stream: (texts, options) => this.#options.stream(room, texts, options),
       me: this.#me,

@@ -7,7 +7,17 @@ import { MadangError } from '../errors.js';
 import { LiveTexts, type LiveTextsOptions } from '../live-text.js';
 import { sameOr } from '../snapshot.js';
 import type { Streamed, StreamOptions } from '../stream.js';
-import { applyToMessage, type MessageEvent, withOwnVote } from './messages.js';
+import {
+  EMPTY_WINDOW,
+  type LogPage,
+  type LogWindow,
+  openWindow,
+  pageAsOf,
+  type WindowRules,
+  withNext,
+  withOlder,
+} from './log-window.js';
+import { type MessageEvent, withOwnVote } from './messages.js';
 
 export interface TimelineEvents {
   /** `events`, `hasOlder` or `lastSeq` has changed. */
@@ -15,7 +25,11 @@ export interface TimelineEvents {
 }
 
 export interface TimelineOptions {
-  read(where: { before?: number; after?: number; limit?: number; cached?: boolean }): Promise<Page>;
+  read(where: { before?: number; after?: number }): Promise<LogPage>;
+  /** The newest page of the device, if there is no connection. */
+  readStored(): Promise<LogPage | null> | null;
+  /** Asks the server, whatever the device has. */
+  readEvent(seq: number): Promise<Page>;
   readLive: LiveTextsOptions['read'];
   stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
   me: string;
@@ -32,20 +46,21 @@ export class Timeline extends Emitter<TimelineEvents> {
   viewers = 0;
   readonly #options: TimelineOptions;
   readonly #live: LiveTexts;
-  #events: Event[] = [];
+  readonly #rules: WindowRules;
+  #window = EMPTY_WINDOW;
   #messages: MessageEvent[] = [];
-  /** The log from the first row's seq through here is in the window. */
-  #through = 0;
   /** The log is known to go through here. */
   #end = 0;
-  #from = 0;
-  #older = true;
+  /** The window is from the device, and the server has not confirmed it. */
+  #isRestored = false;
+  #isCleared = false;
   #reading: Promise<void> | null = null;
 
   /** @internal */
   constructor(options: TimelineOptions) {
     super();
     this.#options = options;
+    this.#rules = { me: options.me, isRow, rowsMax: options.eventsMax };
     this.#live = new LiveTexts({
       message: (_, seq) => this.#messages.findLast((message) => message.seq === seq),
       read: options.readLive,
@@ -56,7 +71,7 @@ export class Timeline extends Emitter<TimelineEvents> {
 
   /** What stands in the log, oldest first: messages as they are now, and who came, left or changed the room. */
   get events(): readonly Event[] {
-    return this.#events;
+    return this.#window.events;
   }
 
   /** The messages among `events`. Both are the same array until something in them changes. */
@@ -66,27 +81,28 @@ export class Timeline extends Emitter<TimelineEvents> {
 
   /** The newest event that is applied, be it only the end of a live message: what to give to `mark_read`. */
   get lastSeq(): number {
-    return this.#through;
+    return this.#window.through;
   }
 
   /** Whether the log has more before the first of `events`. */
   get hasOlder(): boolean {
-    return this.#older;
+    return this.#window.older;
   }
 
   /** Adds the page before the first event. Resolves with `hasOlder`. */
   async older(): Promise<boolean> {
-    const before = this.#from;
-    if (!this.#older || before === 0) return this.#older;
-    if (this.#events.length >= this.#options.eventsMax) throw full(this.#options.eventsMax);
-    const { events, more } = await this.#options.read({ before });
+    const before = this.#window.from;
+    if (!this.#window.older || before === 0) return this.#window.older;
+    if (this.#window.events.length >= this.#options.eventsMax) throw full(this.#options.eventsMax);
+    const end = this.#window.applied;
+    const page = await this.#options.read({ before });
     // Another call was faster, or the window starts anew.
-    if (before !== this.#from) return this.#older;
-    this.#from = events[0]?.seq ?? before;
-    this.#older = more;
-    this.#show([...events.filter(isRow), ...this.#events]);
-    this.checkLive(events);
-    return more;
+    if (before !== this.#window.from) return this.#window.older;
+    const asOf = pageAsOf({ before }, page, end);
+    this.#show(withOlder(this.#window, { ...page, asOf }, { ...this.#rules, rowsMax: Infinity }));
+    if (this.#window.applied < this.#end) this.refresh().catch(() => {});
+    this.checkLive(page.events);
+    return page.more;
   }
 
   /** Writes a message live in this room, as `client.stream` does. */
@@ -96,7 +112,35 @@ export class Timeline extends Emitter<TimelineEvents> {
 
   /** @internal */
   get isLoaded(): boolean {
-    return this.#through > 0;
+    return this.#window.through > 0;
+  }
+
+  /** @internal */
+  get isRestored(): boolean {
+    return this.#isRestored;
+  }
+
+  /** @internal Resolves with the first page. Without a connection that may be the device's. */
+  async open(): Promise<void> {
+    const reading = this.#options.readStored();
+    const page = reading && (await reading);
+    if (this.isLoaded) return;
+    if (page === null) return this.refresh();
+    this.#begin(page);
+    this.#isRestored = true;
+    this.connected();
+  }
+
+  /** @internal No resume repeats parts, or brings what the device has missed. */
+  connected(): void {
+    if (this.#isRestored) this.refresh().catch(() => {});
+    else this.checkLive();
+  }
+
+  /** @internal The user may not see the room any more. */
+  clear(): void {
+    this.#show(EMPTY_WINDOW);
+    this.#isCleared = true;
   }
 
   /** @internal Reads what the window lacks. Resolves when it reaches the end of the log. */
@@ -108,8 +152,8 @@ export class Timeline extends Emitter<TimelineEvents> {
   /** @internal The next event of the room. One that is further ahead means that some were skipped. */
   hear(event: Event): void {
     this.#end = Math.max(this.#end, event.seq);
-    if (this.#reading === null && event.seq === this.#through + 1) this.#append([event]);
-    else if (this.#through > 0 && event.seq > this.#through) this.refresh().catch(() => {});
+    if (this.#reading === null && !this.#isRestored && event.seq === this.#window.applied + 1) this.#append([event]);
+    else if (this.#window.through > 0 && event.seq > this.#window.through) this.refresh().catch(() => {});
     if (isBeingWritten(event)) this.#live.opened(event);
   }
 
@@ -119,7 +163,7 @@ export class Timeline extends Emitter<TimelineEvents> {
   }
 
   /** @internal Parts of these messages may have been missed. */
-  checkLive(events: readonly Event[] = this.#events): void {
+  checkLive(events: readonly Event[] = this.#window.events): void {
     for (const event of events) if (isBeingWritten(event)) this.#live.check(event);
   }
 
@@ -129,12 +173,13 @@ export class Timeline extends Emitter<TimelineEvents> {
   }
 
   #change(seq: number, changed: (message: MessageEvent) => MessageEvent): void {
-    this.#show(this.#events.map((row) => (row.seq === seq && row.kind === 'message' ? changed(row) : row)));
+    const events = this.#window.events.map((row) => (row.seq === seq && row.kind === 'message' ? changed(row) : row));
+    this.#show({ ...this.#window, events });
   }
 
   /** The message has ended, and no event has said so yet. Only the log has its `buttons` and `custom`. */
   async #readEnded(seq: number): Promise<void> {
-    const [now] = (await this.#options.read({ after: seq - 1, limit: 1 })).events;
+    const [now] = (await this.#options.readEvent(seq)).events;
     if (now?.kind === 'message' && now.seq === seq && !isBeingWritten(now))
       this.#change(seq, (known) => (isBeingWritten(known) ? now : known));
   }
@@ -142,59 +187,39 @@ export class Timeline extends Emitter<TimelineEvents> {
   async #read(): Promise<void> {
     try {
       do {
-        if (this.#through === 0 || this.#end - this.#through > GAP_MAX) await this.#restart();
+        const { applied } = this.#window;
+        if (applied === 0 || this.#isRestored || this.#end - applied > GAP_MAX)
+          this.#begin(await this.#options.read({}));
         else {
-          const { events } = await this.#options.read({ after: this.#through });
-          this.#append(events);
+          const { events } = await this.#options.read({ after: applied });
+          // An older page may have set the window back meanwhile.
+          if (this.#window.applied >= applied) this.#append(events);
           if (events.length === 0) break;
         }
-      } while (this.#through < this.#end);
+      } while (this.#window.applied < this.#end && !this.#isCleared);
       this.checkLive();
     } finally {
       this.#reading = null;
     }
   }
 
-  async #restart(): Promise<void> {
-    const { events, more } = await this.#options.read({ cached: true });
-    this.#from = events[0]?.seq ?? 0;
-    this.#through = events.at(-1)?.seq ?? 0;
-    this.#end = Math.max(this.#end, this.#through);
-    this.#older = more;
-    this.#show(events.filter(isRow));
+  #begin(page: LogPage): void {
+    const asOf = pageAsOf({}, page, 0);
+    this.#isRestored = false;
+    this.#end = Math.max(this.#end, asOf);
+    this.#show(openWindow({ ...page, asOf }, true, { ...this.#rules, rowsMax: Infinity }));
   }
 
   #append(events: readonly Event[]): void {
-    const rows = [...this.#events];
-    for (const event of events) {
-      if (event.seq <= this.#through) continue;
-      this.#through = event.seq;
-      if (event.kind === 'expired') this.#expire(rows, event.before);
-      applyToRows(rows, event, this.#options.me);
-      if (isRow(event)) rows.push(event);
-    }
-    const kept = rows.slice(-this.#options.eventsMax);
-    if (kept.length < rows.length) {
-      this.#from = kept[0]?.seq ?? this.#from;
-      this.#older = true;
-    }
-    this.#show(kept);
+    this.#show(events.reduce((window, event) => withNext(window, [event], this.#rules), this.#window));
     // Only a message that has ended can be edited. An older server drops the end together with the text.
     for (const event of events) if (event.kind === 'edited') this.#live.check({ room: event.room, seq: event.target });
   }
 
-  /** The log has nothing before this seq any more. */
-  #expire(rows: Event[], before: number): void {
-    if (this.#from > before) return;
-    const first = rows.findIndex(({ seq }) => seq >= before);
-    rows.splice(0, first < 0 ? rows.length : first);
-    this.#from = before;
-    this.#older = false;
-  }
-
-  #show(events: Event[]): void {
-    const messages = events.filter((event) => event.kind === 'message');
-    this.#events = sameOr(this.#events, events);
+  #show(window: LogWindow): void {
+    if (this.#isCleared) return;
+    const messages = window.events.filter((event) => event.kind === 'message');
+    this.#window = { ...window, events: sameOr(this.#window.events, window.events) };
     this.#messages = sameOr(this.#messages, messages);
     this.emit('change', undefined);
   }
@@ -203,13 +228,6 @@ export class Timeline extends Emitter<TimelineEvents> {
 const isBeingWritten = (event: Event) => event.kind === 'message' && event.live === 'writing';
 
 const isRow = (event: Event) => !APPLIED.has(event.kind);
-
-function applyToRows(rows: Event[], event: Event, me: string): void {
-  const target = event.kind === 'message' ? event.thread : 'target' in event ? event.target : undefined;
-  const at = typeof target === 'number' ? rows.findIndex(({ seq }) => seq === target) : -1;
-  const message = rows[at];
-  if (message?.kind === 'message') rows[at] = applyToMessage(message, event, me);
-}
 
 const full = (eventsMax: number) =>
   new MadangError({
