@@ -1,6 +1,8 @@
 // What the browser stores: the session token, the language, the theme, the emoji in use, and for each tab the unsent
 // messages and drafts. If the browser blocks storage or it is full, the values stay in memory.
 
+import { isSharedComputer, SHARED_COMPUTER } from './database.js';
+
 const PREFIX = 'madang.';
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
@@ -63,8 +65,21 @@ function openStorage(name) {
   };
 }
 
-const browser = openStorage('localStorage');
+const lasting = openStorage('localStorage');
 const tab = openStorage('sessionStorage');
+
+/** On a shared computer all that is about the user ends with the tab. */
+const routed = (method) => (key, value) =>
+  isSharedComputer() && ![LANGUAGE, THEME, TEAM].includes(key)
+    ? tab[method](`shared.${key}`, value)
+    : lasting[method](key, value);
+const browser = {
+  read: routed('read'),
+  write: routed('write'),
+  forget: routed('forget'),
+  keys: () => (isSharedComputer() ? [] : lasting.keys()),
+};
+export const setSharedComputer = (on) => (on ? tab.write(SHARED_COMPUTER, 'true') : tab.forget(SHARED_COMPUTER));
 
 export const token = {
   read: () => browser.read(TOKEN),
@@ -233,11 +248,11 @@ export const webPreviewsShown = {
 
 /**
  * Reads or sets whether this browser notifies: on this `device`, with a `sound`, and whether to `ask` for the
- * permission. All are on by default.
+ * permission. All are on by default, except on a shared computer.
  */
 export function notifies(what, on) {
   if (on !== undefined) browser.write(NOTIFIES + what, String(on));
-  return browser.read(NOTIFIES + what) !== 'false';
+  return (browser.read(NOTIFIES + what) ?? String(!isSharedComputer())) !== 'false';
 }
 
 /**

@@ -1,5 +1,16 @@
-// Access to the browser's database (IndexedDB), for the page and its worker. Where the browser has none, every call
-// returns its fallback.
+// Access to the browser's database (IndexedDB), for the page and its worker. Where the browser has none, and on a
+// shared computer, every call returns its fallback.
+
+/** The key in `sessionStorage` of the choice that nothing outlives the tab. */
+export const SHARED_COMPUTER = 'madang-shared';
+
+export function isSharedComputer() {
+  try {
+    return sessionStorage.getItem(SHARED_COMPUTER) === 'true';
+  } catch {
+    return false;
+  }
+}
 
 /**
  * Opens one table of a database, with keys in `keyPath` or beside the values. Returns `attempt(mode, use, otherwise)`:
@@ -38,6 +49,7 @@ export function openTable(name, table, keyPath = null) {
   }
 
   return async function attempt(mode, use, otherwise = false) {
+    if (isSharedComputer()) return otherwise;
     try {
       return await once(mode, use);
     } catch {

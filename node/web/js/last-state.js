@@ -1,13 +1,13 @@
-// Stores what the page shows, so that it opens at once and without a connection. Each session has its own: whoever logs
+// Stores the page's lists, so that it opens at once and without a connection. Each session has its own: whoever logs
 // in next finds nothing.
 
 import { displacedUser } from './browser-storage.js';
 import { clear, LAST_STATE, read, SESSION, write } from './shared-storage.js';
-import { toSave } from './state/restored.js';
+import { stillKept, toSave } from './state/restored.js';
 
-/** Saving costs time in large rooms, so the state of a page that is looked at is saved this often at most. */
+/** Saving costs time with many rooms, so the state of a page that is looked at is saved this often at most. */
 const SAVE_EVERY_MS = 5_000;
-const SAVED = ['me', 'rooms', 'names', 'timelines', 'open', 'contacts', 'blocks', 'sections'];
+const SAVED = ['me', 'rooms', 'names', 'saved', 'open', 'contacts', 'blocks', 'sections', 'notify'];
 
 /** `isCurrent()` tells whether the session of this tab is still the browser's. */
 export function createLastState(store, isCurrent) {
@@ -30,7 +30,8 @@ export function createLastState(store, isCurrent) {
     if (session === null || value === null || !isCurrent() || SAVED.every((part) => state[part] === saved[part]))
       return;
     saved = state;
-    void write(LAST_STATE, { ...value, at_ms: Date.now() });
+    // The page of release 0.3.0 needs `timelines`, and may be served during an upgrade.
+    void write(LAST_STATE, { ...value, timelines: [], at_ms: Date.now() });
   }
 
   /** Resolves with what this session last showed, or null. Deletes what another session left. */
@@ -46,7 +47,10 @@ export function createLastState(store, isCurrent) {
     if (!isCurrent()) return null;
     session = { ...(isSame && known), token };
     void describe({});
-    return isSame ? last : null;
+    if (!isSame || last === null) return null;
+    const kept = stillKept(last, Date.now());
+    void write(LAST_STATE, kept);
+    return kept;
   }
 
   /** Adds to what the worker knows of the session. */

@@ -16,6 +16,7 @@ import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
 import { createAttention } from './sync/attention.js';
 import { createCall, createClient, createUserCall } from './sync/client.js';
+import { createDevice } from './sync/device.js';
 import { createFileAddresses } from './sync/file-addresses.js';
 import { createFocus } from './sync/focus.js';
 import { keepLiveTexts } from './sync/live.js';
@@ -30,7 +31,6 @@ import { withSecretFiles } from './sync/secret-files.js';
 import { keepSections } from './sync/sections.js';
 import { createSender } from './sync/sender.js';
 import { createSync } from './sync/sync.js';
-import { createThreadLoader } from './sync/thread-loader.js';
 import { createUploader } from './sync/uploader.js';
 import { withWaiting } from './sync/waiting.js';
 import { createWebPreviews } from './sync/web-previews.js';
@@ -72,11 +72,12 @@ const receivePush = secret.pushesTo((name, body) => {
   app.sync.receivePush(name, body);
   app.notifications.receivePush(name, body);
 });
+const device = createDevice(store, client, secret.around);
 const call = secret.around(createCall(client));
 const userCall = secret.around(
   withWaiting(
     store,
-    withFreshProof(createUserCall(client), () => ownToken),
+    withFreshProof(device.around(createUserCall(client)), () => ownToken),
     {
       onWait: () => toast(t('action.waits')),
       onError: (error) => toast(errorText(error)),
@@ -104,10 +105,9 @@ let joinCode = null;
 /** The code of the link whose card the user has answered by logging in. */
 let acceptedCode = null;
 
-const threads = createThreadLoader(store, call);
 const router = createRouter(store, {
   loadRoom: (room) => app.sync.openRoom(room),
-  threads,
+  loadThread: (...asked) => app.sync.openThread(...asked),
   showMessage: (room, seq) => app.showMessage(room, seq),
   onAddress: followLink,
 });
@@ -120,7 +120,7 @@ const app = {
   ownProfile: createOwnProfile(store, call, client),
   pictureOf,
   urlOf,
-  threads: { ...threads, open: router.openThread, close: router.closeThread },
+  threads: { open: router.openThread, close: router.closeThread },
   actions: createActions(store, userCall, toast),
   notifications: createNotifications(store, call, {
     registration: () => worker.registration,
@@ -142,7 +142,7 @@ const app = {
   invitation: null,
   setLanguage: (tag) => chooseLanguage(tag).then(mount, () => toast(t('error.offline'))),
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
-  showNewest,
+  showNewest: (room) => void app.sync.load({ room }, 'newest'),
 };
 
 const target = createNotificationTarget(app, () => chat.accountDialog(app, 'security'));
@@ -166,7 +166,7 @@ function reportSight(isInput) {
 /** These services keep state for one user, so each session gets new ones. */
 function sessionServices() {
   const activity = createActivity(store, call);
-  const sync = createSync(store, call, activity, sees, userCall);
+  const sync = createSync(store, call, activity, sees, userCall, device);
   const addresses = withSecretFiles(store, createFileAddresses(call, nodeUrl, files), secret.download);
   return {
     activity,
@@ -224,6 +224,7 @@ async function showLastState(value) {
   const saved = await lastState.open(value);
   if (saved === null || ownToken !== value) return;
   store.dispatch({ type: 'state_restored', saved });
+  if (store.state.open !== null) void app.sync.restore({ room: store.state.open });
   unsent.restore(saved.me.user);
   if (location.hash === '' && !PHONE.matches && saved.rooms.has(saved.open))
     await router.go(saved.open, { unasked: true });
@@ -248,6 +249,7 @@ function endSession(message) {
   unsent.clear();
   if (token.read() === null) {
     void lastState.forget();
+    void device.erase();
     void app.notifications.forget();
     emojiMemory.forget();
     foldedNotices.forget();
@@ -329,12 +331,6 @@ function openJoinLink() {
   acceptedCode = null;
 }
 
-/** Scrolls a room to its newest message. Loads the newest page again if the window no longer contains it. */
-function showNewest(room) {
-  store.dispatch({ type: 'newest_requested', room });
-  if (store.state.timelines.get(room)?.through === 0) app.sync.openRoom(room);
-}
-
 function mount() {
   view?.destroy?.();
   view = gate.view() ?? (ownToken === null ? authView : chat.shellView)(app);
@@ -393,6 +389,7 @@ document.addEventListener('visibilitychange', () => {
   store.dispatch({ type: 'page_hidden' });
   void unsent.copy();
   lastState.save();
+  void device.flush();
   worker.hidden();
 });
 
@@ -402,6 +399,7 @@ if (storedToken === null) {
   unsent.clear();
   void files.open(displacedUser.read());
   void lastState.forget();
+  void device.erase();
   eraseSecretDevice();
   // The login form comes first, so that it gets the answer that start.js has preloaded.
   mount();

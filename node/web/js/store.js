@@ -6,12 +6,10 @@ import { blocked } from './state/blocked.js';
 import { contacts } from './state/contacts.js';
 import { drafts } from './state/drafts.js';
 import { inbox } from './state/inbox.js';
-import { live } from './state/live.js';
 import { notices } from './state/notice.js';
 import { outbox } from './state/outbox.js';
 import { people } from './state/people.js';
 import { place } from './state/place.js';
-import { polls } from './state/polls.js';
 import { presence } from './state/presence.js';
 import { withProfiles } from './state/profiles.js';
 import { quotes } from './state/quotes.js';
@@ -23,7 +21,6 @@ import { saved } from './state/saved.js';
 import { search } from './state/search.js';
 import { secrets } from './state/secret.js';
 import { sections } from './state/sections.js';
-import { thread } from './state/thread.js';
 import { timelines } from './state/timeline.js';
 import { uploads } from './state/uploads.js';
 import { waiting } from './state/waiting.js';
@@ -72,7 +69,7 @@ export const EMPTY = Object.freeze({
   removals: [],
   /** Room id → its notice (state/notice.js). */
   notices: new Map(),
-  /** The open thread, or null (state/thread.js). */
+  /** The open thread, or null (state/timeline.js). */
   thread: null,
   /** Quoted messages outside the windows (state/quotes.js). */
   quoted: [],
@@ -121,11 +118,8 @@ export const EMPTY = Object.freeze({
 const PARTS = [
   restored,
   timelines,
-  thread,
   reading,
   quotes,
-  polls,
-  live,
   notices,
   rooms,
   secrets,

@@ -9,11 +9,14 @@ import type {
   Contact,
   Event,
   Invitation,
+  LogPage,
+  LogWindow,
   MadangError,
   Member,
   MyPresence,
   OperationName,
   Operations,
+  PageQuery,
   Presence,
   Profile,
   Receipt,
@@ -29,7 +32,6 @@ import type { createSearcher } from './sync/searcher.js';
 import type { createSecret } from './sync/secret.js';
 import type { createSender } from './sync/sender.js';
 import type { createSync } from './sync/sync.js';
-import type { createThreadLoader } from './sync/thread-loader.js';
 import type { createUploader } from './sync/uploader.js';
 import type { createWebPreviews } from './sync/web-previews.js';
 import type { createUnsentFiles } from './unsent-files.js';
@@ -100,33 +102,23 @@ export interface OutboxEntry {
 }
 
 /** A window over the log of a room (state/timeline.js). */
-export interface Timeline extends Reading {
-  events: Event[];
-  from: number;
-  through: number;
-  applied: number;
-  older: boolean;
-  newest: boolean;
-  loading: 'first' | 'older' | 'newer' | null;
+export interface Timeline extends LogWindow, Reading {
+  loading: 'first' | 'newest' | 'around' | 'older' | 'newer' | 'again' | null;
   opensAt: 'unread' | 'end';
   restored: boolean;
 }
 
-/** The open thread (state/thread.js). */
-export interface Thread extends Reading {
+/** The open thread. */
+export interface Thread extends Timeline {
   room: string;
   seq: number;
   root: Event | null;
-  events: Event[];
-  from: number;
-  through: number;
   sought: { seq: number } | null;
-  older: boolean;
-  newest: boolean;
-  loading: 'first' | 'newest' | 'missed' | 'older' | 'newer' | 'sought' | null;
   error: MadangError | null;
-  behind: boolean;
 }
+
+/** A current `page`, or one that is `stored` (sync/device.js). */
+export type Device = Record<'page' | 'stored', (query: PageQuery) => Promise<LogPage>>;
 
 /** The state of the page. `EMPTY` of store.js says what each field means. */
 export interface State {
@@ -224,7 +216,7 @@ export interface App {
   secret: ReturnType<typeof createSecret>;
   sender: ReturnType<typeof createSender>;
   sync: ReturnType<typeof createSync>;
-  threads: ReturnType<typeof createThreadLoader>;
+  threads: { open: App['router']['openThread']; close(): void };
   uploader: ReturnType<typeof createUploader>;
   webPreviews: ReturnType<typeof createWebPreviews>;
   pictureOf(user: string): string | null;

@@ -18,11 +18,11 @@ import { createSteps } from './steps.js';
  * @param {Store} store
  * @param {object} page
  * @param {(room: string) => Promise<void>} page.loadRoom Loads what the open room lacks.
- * @param {{ open(room: string, seq: number, reply: number | null, how?: object): unknown, close(): void }} page.threads
+ * @param {(room: string, seq: number, reply: number | null, how?: object) => unknown} page.loadThread
  * @param {(room: string, seq: number) => unknown} page.showMessage
  * @param {(address: Address) => void} page.onAddress Hears of each address that comes from outside.
  */
-export function createRouter(store, { loadRoom, threads, showMessage, onAddress }) {
+export function createRouter(store, { loadRoom, loadThread, showMessage, onAddress }) {
   const steps = createSteps(arrive);
   let place = LIST;
   /** The message that the address names, until its room is there to show it. @type {number | null} */
@@ -51,11 +51,12 @@ export function createRouter(store, { loadRoom, threads, showMessage, onAddress 
     const isOther = room !== store.state.open;
     place = { room, thread, panel, people };
     sought = seq;
-    if (store.state.thread !== null && (isOther || store.state.thread.seq !== thread)) threads.close();
+    if (store.state.thread !== null && (isOther || store.state.thread.seq !== thread))
+      store.dispatch({ type: 'thread_closed' });
     if (isOther) store.dispatch({ type: 'room_opened', room, unasked });
     showBeside();
     showWhatWaited();
-    if (isOther && room !== null && store.state.connection.state === 'online') await loadRoom(room);
+    if (isOther && room !== null) await loadRoom(room);
   }
 
   function showBeside() {
@@ -69,7 +70,7 @@ export function createRouter(store, { loadRoom, threads, showMessage, onAddress 
     const { state } = store;
     if (room === null || state.rooms.get(room)?.my?.state !== 'joined') return;
     if (thread !== null && state.thread === null && state.connection.state !== 'connecting')
-      threads.open(room, thread, null, { unasked: true });
+      loadThread(room, thread, null, { unasked: true });
     if (sought === null || !hasFirstPage(state, room)) return;
     const seq = sought;
     sought = null;
@@ -151,7 +152,7 @@ export function createRouter(store, { loadRoom, threads, showMessage, onAddress 
     const isStep = !THREE_COLUMNS.matches && place.thread === null;
     place = { ...place, thread: root };
     // Before the store hears of the place, which would open the thread at its end.
-    threads.open(room, root, reply);
+    loadThread(room, root, reply);
     void enter({ ...place, people: false }, isStep);
   }
 

@@ -1,6 +1,7 @@
 // The staff page: accounts, reports, rooms, and settings of the running cluster. It uses the session of the chat page.
 
 import { displacedUser, token } from '../browser-storage.js';
+import { isSharedComputer } from '../database.js';
 import { chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { loadTeam } from '../team.js';
@@ -68,10 +69,11 @@ function logOut() {
   return done;
 }
 
-/** The chat page removes what it has stored of the session when it opens the next time. */
+/** Messages go at once. The chat page removes the rest of the session when it opens the next time. */
 function endSession(message) {
   client.close();
   if (token.read() === ownToken) token.forget();
+  if (token.read() === null && !isSharedComputer()) globalThis.indexedDB?.deleteDatabase('madang.events');
   ownToken = null;
   gate.demandFactor(null);
   closeDialogs();

@@ -1,7 +1,7 @@
 // The notice of a room: its newest pin. An entry is `{ message, outdated }`. `message` is null if there is none.
 // `outdated` is null, or a new object whenever the server has to be asked (sync/notice.js).
 
-import { applyToEvents } from './messages.js';
+import { applyToRows } from '../sdk.js';
 import { messageAt } from './thread.js';
 
 /** Only these change which message it is, or its words. */
@@ -25,7 +25,7 @@ function heard(state, { event }) {
   if (isHit && kind !== 'edited') return askAgain(state, room, null);
   // The answer that is on its way may be older than this event.
   if (outdated !== null) return askAgain(state, room);
-  return isHit ? put(state, room, { message: applyToEvents([message], event)[0], outdated }) : state;
+  return isHit ? put(state, room, { message: applyToRows([message], event)[0], outdated }) : state;
 }
 
 export const notices = {

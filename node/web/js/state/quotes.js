@@ -1,7 +1,7 @@
 // @ts-check
 // Quoted messages that lie outside the windows (sync/quotes.js).
 
-import { applyToEvents } from './messages.js';
+import { applyToRows } from '../sdk.js';
 import { messageAt } from './thread.js';
 
 /** @import { State } from '../types.js' */
@@ -29,7 +29,7 @@ function after(state, room, events) {
   const changes = events.filter(({ kind }) => kind === 'edited' || kind === 'deleted' || kind === 'expired');
   if (changes.length === 0 || !state.quoted.some((message) => message.room === room)) return state;
   const changed = (/** @type {Event} */ message) =>
-    changes.reduce((kept, event) => applyToEvents(kept, { ...event, room }, state.me?.user), [message]);
+    changes.reduce((kept, event) => applyToRows(kept, { ...event, room }, ''), [message]);
   return { ...state, quoted: state.quoted.flatMap((message) => (message.room === room ? changed(message) : message)) };
 }
 

@@ -34,6 +34,12 @@ export function windowOf(state, { room, thread }) {
   return state.thread?.room === room && state.thread.seq === thread ? state.thread : undefined;
 }
 
+/** @type {(state: State, room: string) => Place[]} The places of a room that have a window. */
+export const placesIn = ({ timelines, thread }, room) => [
+  ...(timelines.has(room) ? [{ room }] : []),
+  ...(thread?.room === room ? [{ room, thread: thread.seq }] : []),
+];
+
 /**
  * How far a place is read. A thread that the user does not follow has the marker of its room.
  * @param {ReadMark | null | undefined} my
@@ -66,10 +72,10 @@ export function atFirstUnread(state, place) {
 /**
  * @param {State} state
  * @param {Place} place
- * @param {Partial<Reading>} fields
+ * @param {Partial<Thread>} fields
  * @returns {State}
  */
-function changed(state, place, fields) {
+export function withWindow(state, place, fields) {
   const { thread, timelines } = state;
   const known = windowOf(state, place);
   if (known === undefined || Object.entries(fields).every(([name, value]) => Reflect.get(known, name) === value))
@@ -87,7 +93,7 @@ const stopAtEnd = (state) =>
   openPlaces(state).reduce((next, place) => {
     const log = windowOf(next, place);
     if (!log?.newest || !log.following || log.unseen || log.skipped || log.through === 0) return next;
-    return changed(next, place, { divider: log.through, unseen: true });
+    return withWindow(next, place, { divider: log.through, unseen: true });
   }, state);
 
 /** @template [Fields={}] @typedef {(state: State, input: { place: Place } & Fields) => State} Reducer */
@@ -100,18 +106,18 @@ export const reading = {
 
   /** @type {Reducer<{ atEnd: boolean }>} The user scrolled to the end of the window, or away from it. */
   scrolled: (state, { place, atEnd }) =>
-    windowOf(state, place)?.following === atEnd ? state : changed(state, place, { following: atEnd, unseen: false }),
+    windowOf(state, place)?.following === atEnd ? state : withWindow(state, place, { following: atEnd, unseen: false }),
 
   /** @type {Reducer<{ divider: number, unseen?: boolean }>} The view passes what follows `divider`, and nobody sees it. */
   unread_skipped: (state, { place, divider, unseen = false }) =>
-    changed(state, place, { divider, unseen, skipped: true }),
+    withWindow(state, place, { divider, unseen, skipped: true }),
 
   /** @type {Reducer<{ divider: number }>} */
-  unread_marked: (state, { place, divider }) => changed(state, place, { divider }),
+  unread_marked: (state, { place, divider }) => withWindow(state, place, { divider }),
 
   /** @type {Reducer} All new messages were shown, or the user does without them. */
-  end_seen: (state, { place }) => changed(state, place, { unseen: false, skipped: false }),
+  end_seen: (state, { place }) => withWindow(state, place, { unseen: false, skipped: false }),
 
   /** @type {Reducer<{ position: Position | null }>} The view has closed. `position` is null if it was at the end. */
-  place_left: (state, { place, position }) => changed(state, place, { position }),
+  place_left: (state, { place, position }) => withWindow(state, place, { position }),
 };

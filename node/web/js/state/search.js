@@ -50,13 +50,17 @@ export const search = {
   },
   search_requested: (state) => changed(state, { status: 'loading', error: null }),
 
-  search_loaded(state, { asked, first, found, next = null, partial = false, searched_for = null, problem = null }) {
+  search_loaded(
+    state,
+    { asked, first, found, next = null, partial = false, searched_for = null, problem = null, onDevice },
+  ) {
     if (state.search?.asked !== asked) return state;
     return changed(state, {
       status: 'done',
       found: first ? found : [...state.search.found, ...found],
       next,
       partial,
+      onDevice,
       searchedFor: searched_for,
       problem,
     });

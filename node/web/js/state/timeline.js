@@ -1,13 +1,20 @@
-// The timeline of a room: a window over its log, without gaps in `seq`. Its size is bounded, so what grows at one end
-// is cut at the other. It keeps only events that make a row, because thousands of reactions may lie between two
-// messages.
+// The windows of the rooms and of the open thread (`LogWindow` of the SDK), and where they open. sync/windows.js loads them.
 
-import { roomReadSeq } from '../sdk.js';
-import { applyToEvents, newsAt, withNotes } from './messages.js';
-import { AT_END } from './reading.js';
+import {
+  applyToRows,
+  EMPTY_WINDOW,
+  openWindow,
+  roomReadSeq,
+  withNewer,
+  withNext,
+  withOlder,
+  withOwnVote,
+} from '../sdk.js';
+import { isWriting, newsAt, withPresses } from './messages.js';
+import { AT_END, atFirstUnread, openPlaces, placesIn, windowOf, withWindow } from './reading.js';
 import { unreadInRoom } from './rooms.js';
 import { changesDevices } from './secret.js';
-import { isOnlyInThread } from './thread.js';
+import { isOnlyInThread, messageAt } from './thread.js';
 
 export const WINDOW = 400;
 export const PAGE = 100;
@@ -50,187 +57,160 @@ export const makesRow = (event) =>
 const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
 
 /**
- * A timeline before its first page.
- * - `events` are the rows of the log from `from` through `through`. Both are 0 before the first page.
- * - `applied` is the seq of the last event whose effects the messages show. A page of history includes all effects.
+ * A window before its first page.
  * - `opensAt`: the first page is the one around the read mark (`unread`), or the newest (`end`).
- * - `restored`: the browser kept the window from earlier (state/restored.js). The first page replaces it.
+ * - `restored`: it is from the device, and the server has not confirmed it.
  */
-export const START = {
-  events: [],
-  from: 0,
-  through: 0,
-  applied: 0,
-  older: true,
-  newest: true,
-  loading: null,
-  ...AT_END,
-  opensAt: 'unread',
-  restored: false,
-};
+const START = { ...EMPTY_WINDOW, ...AT_END, loading: null, opensAt: 'unread', restored: false };
 
-const get = (state, room) => state.timelines.get(room);
-const put = (state, room, timeline) => ({ ...state, timelines: new Map(state.timelines).set(room, timeline) });
-const change = (state, room, fields) =>
-  get(state, room) === undefined ? state : put(state, room, { ...get(state, room), ...fields });
+/** A full window stays at the end, unless that would cut what the user is looking at or has yet to look at. */
+const rulesOf = (state, { seq: thread, following, unseen }) => ({
+  me: state.me?.user,
+  thread,
+  isRow: thread === undefined ? standsHere : (event) => event.kind === 'message' && event.thread === thread,
+  rowsMax: WINDOW,
+  keepsStart: !following || unseen,
+});
 
-const lastOf = (events) => events.at(-1)?.seq ?? 0;
-export const dividerAt = (my) =>
-  unreadInRoom(my) > 0 ? { divider: roomReadSeq(my), unseen: true } : { divider: null, unseen: false };
+const inWindows = (state, places, fieldsOf) =>
+  places.reduce(
+    (next, place) => withWindow(next, place, windowOf(next, place) && fieldsOf(windowOf(next, place))),
+    state,
+  );
+/** Only a thread shows why it lacks a page. A room tries again by itself. */
+const errorAt = ({ thread }, error) => thread !== undefined && { error };
+const withoutThread = (state) => (state.thread === null ? state : { ...state, thread: null });
+
+/** Changes one message wherever it is shown. */
+const withMessage = (state, { room, seq }, changed) =>
+  inWindows(state, placesIn(state, room), ({ events, root }) => {
+    const at = events.findLastIndex((event) => event.seq === seq);
+    return at >= 0 ? { events: events.with(at, changed(events[at])) } : root?.seq === seq && { root: changed(root) };
+  });
+
+/** Events that follow the seq `after`. Behind a gap they only change messages, and `isBehind` says that more is due. */
+const withEvents = (state, room, events, after) =>
+  inWindows(state, placesIn(state, room), (log) => {
+    const rules = rulesOf(state, log);
+    const fresh = events.filter(({ seq }) => seq > log.applied);
+    const applied = (rows, some) =>
+      some.reduce((all, event) => applyToRows(all, event, rules.me), withPresses(rows, fresh, rules.me));
+    // The root may be older than the replies, since it is taken from the room's window.
+    const root = log.root && { root: applied([log.root], events)[0] ?? null };
+    if (log.through === 0 || after > log.applied) return { events: applied(log.events, fresh), ...root };
+    const next = withNext({ ...log, events: applied(log.events, []) }, withPresses(fresh, fresh, rules.me), rules);
+    return { ...next, ...root };
+  });
 
 export const timelines = {
   /** A room opens where the user left it, or else at the read mark. A window that begins after that is loaded again. */
-  room_opened(state, { room }) {
+  room_opened(before, { room }) {
+    const state = before.thread?.room === room ? before : withoutThread(before);
     if (room === null || state.open === room) return state;
-    const my = state.rooms.get(room)?.my;
-    const known = get(state, room);
-    // Without a connection an incomplete window is better than none.
-    const holds = known?.newest && (state.connection.state !== 'online' || reachesUnread(known, my));
+    const isOnline = state.connection.state === 'online';
     const timelines = new Map(state.timelines);
-    timelines.delete(room);
-    const isAway = known?.position && !known.following && !known.restored;
-    const opened = isAway ? { ...known, unseen: false } : { ...(holds ? known : START), ...AT_END, ...dividerAt(my) };
-    timelines.set(room, opened);
+    const known = isOnline && timelines.get(room)?.restored ? undefined : timelines.get(room);
+    // Without a connection an incomplete window is better than none.
+    const holds = known?.newest && (!isOnline || reachesUnread(known, state.rooms.get(room)?.my));
+    const isAway = known?.position && !known.following;
+    const opened = isAway
+      ? { ...known, unseen: false }
+      : { ...(holds ? known : START), ...atFirstUnread(state, { room }) };
     // The map is in the order of opening, so its first entry is the oldest.
+    timelines.delete(room);
+    timelines.set(room, opened);
     if (timelines.size > ROOMS_KEPT) timelines.delete(timelines.keys().next().value);
     return { ...state, timelines };
   },
 
-  page_requested: (state, { room, where }) => change(state, room, { loading: where }),
-  page_failed: (state, { room }) => change(state, room, { loading: null }),
+  thread_opened: (state, { room, seq }) => ({
+    ...state,
+    thread: { ...START, older: false, room, seq, root: messageAt(state, room, seq) ?? null, sought: null, error: null },
+  }),
+  /** The user looks for a reply. `sought` is a new object each time, even for the same reply. */
+  thread_reply_sought: (state, { room, seq, target }) =>
+    withWindow(state, { room, thread: seq }, { sought: { seq: target } }),
+  thread_closed: withoutThread,
+  room_removed: (state, { room }) => (state.thread?.room === room ? withoutThread(state) : state),
 
-  /** No page arrives after a lost connection. Nothing tells a window amid the log what it misses, so it is not shown again. */
+  page_requested: (state, { place, where }) => withWindow(state, place, { loading: where, ...errorAt(place, null) }),
+  page_failed: (state, { place, error }) => withWindow(state, place, { loading: null, ...errorAt(place, error) }),
+  /** No page arrives after a lost connection. */
   connection_lost(state) {
-    const timelines = new Map();
-    for (const [room, timeline] of state.timelines)
-      timelines.set(room, { ...timeline, loading: null, position: timeline.newest ? timeline.position : null });
-    return { ...state, timelines };
+    const places = [...openPlaces(state), ...[...state.timelines.keys()].map((room) => ({ room }))];
+    return inWindows(state, places, () => ({ loading: null }));
   },
+
+  /** A window from the device stays if nothing has happened since, or if the user has scrolled in it. */
+  window_checked: (state, { place }) =>
+    inWindows(state, [place], ({ restored, applied, following, divider }) => {
+      const stays = applied === state.rooms.get(place.room)?.last_seq || (!following && divider === null);
+      return { restored: restored && !(stays && state.savedAt_ms === null), ...errorAt(place, null) };
+    }),
 
   /**
-   * Adds a page of history. `where` says how it relates to the window:
-   * - `first`: the page at which the room opens (sync/first-page.js). `newest` is true if the log ends with it.
+   * Adds a page to the window of a room, or of its `thread`. `where` says how it relates to the window:
+   * - `first`: the page at which it opens (sync/first-page.js). `newest` is true if the log ends with it.
    * - `newest` and `around`: the page replaces the window.
-   * - `missed`: the events that a window at the end of the log lacks.
    * - `older` and `newer`: the next page at either end.
+   * - `again`: the window's rows as they are now.
+   * - `missed`: the events of the room `after` a seq, for all its windows.
    */
-  page_loaded(state, { room, where, events, more, newest = false }) {
-    const timeline = get(state, room);
-    if (timeline === undefined) return state;
-    const rows = withNotes(events, state.me?.user).filter(standsHere);
-    const page = { events: rows, from: events[0]?.seq ?? 0, through: lastOf(events) };
-    const known =
-      where === 'missed' || where === 'newer' ? withMissedEvents(timeline, events, state.me?.user) : timeline;
-    const { my, last_seq = 0 } = state.rooms.get(room) ?? {};
-    const next = {
-      ...timeline,
-      loading: null,
-      restored: false,
-      ...PAGES[where](known, { ...page, more }, { my, newest: newest || page.through >= last_seq }),
+  page_loaded(state, { room, thread, where, events, more, after = 0, restored = false, root, ...input }) {
+    if (where === 'missed') return withEvents(state, room, events, after);
+    const last = events.at(-1)?.seq ?? 0;
+    const page = { events: withPresses(events, events, state.me?.user), more, asOf: input.asOf ?? last };
+    const newest = where === 'newest' || input.newest || last >= (state.rooms.get(room)?.last_seq ?? 0);
+    const changed = (log, rules) => {
+      if (where === 'newer') return withNewer(log, page, rules);
+      if (where === 'older') {
+        const next = withOlder(log, page, rules);
+        return { ...next, following: log.following && next.newest };
+      }
+      if (where === 'again') {
+        const rows = page.events.filter((event) => event.seq <= log.through && rules.isRow(event));
+        return { events: rows, applied: page.asOf, newest: false, following: false };
+      }
+      const opened = { ...openWindow(page, newest, rules), restored, ...(after > 0 && { from: after + 1 }) };
+      if (where === 'newest') return opened;
+      const isAtUnread = where === 'first' && log.opensAt === 'unread';
+      const { divider, unseen } = isAtUnread ? atFirstUnread(state, { room, thread }) : AT_END;
+      return { ...opened, divider, unseen, following: where === 'first' && newest };
     };
-    return put(state, room, { ...next, applied: Math.max(where === 'around' ? 0 : next.applied, page.through) });
+    return inWindows(state, [{ room, thread }], (log) => ({
+      ...changed(log, rulesOf(state, log)),
+      ...(!restored && { loading: null }),
+      ...(root !== undefined && { root }),
+    }));
   },
 
-  /** Takes only the next event of the log. `isBehind` notices a gap, and the missing part is loaded. */
-  event_heard(state, { event }) {
-    const timeline = get(state, event.room);
-    if (timeline?.newest === false && ['edited', 'deleted', 'expired'].includes(event.kind))
-      return change(state, event.room, { events: applyToEvents(timeline.events, event, state.me?.user) });
-    if (!timeline?.newest || timeline.through === 0 || event.seq !== timeline.through + 1) return state;
-    const changed = applyToEvents(timeline.events, event, state.me?.user);
-    const next = withNext(
-      { ...timeline, events: changed },
-      { events: standsHere(event) ? [event] : [], through: event.seq },
-    );
-    return put(state, event.room, { ...timeline, events: changed, applied: event.seq, ...next });
-  },
+  event_heard: (state, { event }) => withEvents(state, event.room, [event], event.seq - 1),
+  /** The server has taken a vote of the user, or has told it. */
+  own_vote_known: (state, input) => withMessage(state, input, (poll) => withOwnVote(poll, input.answers)),
+  /** A message that is being written has this text now (sync/live.js). */
+  live_text_grew: (state, input) =>
+    withMessage(state, input, (row) => (isWriting(row) ? { ...row, text: input.text } : row)),
 
   /** The user wants to see the newest message. */
-  newest_requested(state, { room }) {
-    const timeline = get(state, room);
-    if (timeline === undefined) return state;
-    return put(
-      state,
-      room,
-      timeline.newest
-        ? { ...timeline, following: true, unseen: false }
-        : { ...START, opensAt: 'end', skipped: timeline.skipped },
-    );
-  },
-
+  newest_requested: (state, { place }) =>
+    inWindows(state, [place], ({ newest, skipped }) =>
+      newest ? { following: true, unseen: false } : { ...START, opensAt: 'end', skipped },
+    ),
   /** The user wants to see the first unread message, which the window lacks. */
-  first_unread_requested: (state, { room }) => change(state, room, START),
+  first_unread_requested: (state, { place }) => withWindow(state, place, START),
 };
 
-/** How a page changes the window, by `where`. */
-const PAGES = {
-  first: ({ opensAt }, { more, ...page }, { my, newest }) => ({
-    ...page,
-    older: more,
-    newest,
-    following: newest,
-    ...dividerAt(opensAt === 'unread' ? my : null),
-  }),
-  newest: (_, { more, ...page }) => ({ ...page, older: more, newest: true }),
-  /** The user jumped to a message. */
-  around: (_, { more, ...page }, { newest }) => ({
-    ...page,
-    older: more,
-    newest,
-    following: false,
-    divider: null,
-    unseen: false,
-  }),
-  older: withOlder,
-  newer: withNewer,
-  missed: withNext,
-};
+/** Whether a window has nothing from this connection's server yet. */
+export const lacksFirstPage = (log) => log?.through === 0 || log?.restored === true;
 
-/** Applies the events of a page to the messages that were in the window before it. */
-function withMissedEvents(timeline, page, me) {
-  const missed = page.filter((event) => event.seq > timeline.applied);
-  return { ...timeline, events: missed.reduce((events, event) => applyToEvents(events, event, me), timeline.events) };
+/** How many events a window has missed. One amid the log of another room catches up when that is opened. */
+export function missedBy(state, place) {
+  const log = windowOf(state, place);
+  if (lacksFirstPage(log) || !(log.newest || state.open === place.room)) return 0;
+  return (state.rooms.get(place.room)?.last_seq ?? 0) - log.applied;
 }
 
-function withOlder(timeline, { events, from, more }) {
-  const all = [...events.filter((event) => event.seq < timeline.from), ...timeline.events];
-  const start = { from: from === 0 ? timeline.from : Math.min(from, timeline.from), older: more };
-  if (all.length <= WINDOW) return { ...start, events: all };
-  const kept = all.slice(0, WINDOW);
-  return { ...start, events: kept, through: lastOf(kept), newest: false, following: false };
-}
-
-function withNewer(timeline, { events, through, more }) {
-  const all = [...timeline.events, ...events.filter((event) => event.seq > timeline.through)];
-  return { ...cutBefore(all), through: Math.max(through, timeline.through), newest: !more };
-}
-
-/**
- * Adds the next events to a window at the end of the log. The window stays at the end, unless that would cut the
- * messages that the user is looking at or has yet to look at.
- */
-function withNext(timeline, { events, through }) {
-  const all = [...timeline.events, ...events.filter((event) => event.seq > timeline.through)];
-  if (all.length <= WINDOW || (timeline.following && !timeline.unseen))
-    return { ...cutBefore(all), through: Math.max(through, timeline.through) };
-  const kept = all.slice(0, WINDOW);
-  return { events: kept, through: lastOf(kept), newest: false };
-}
-
-function cutBefore(all) {
-  const events = all.slice(-WINDOW);
-  return events.length === all.length ? { events } : { events, from: events[0].seq, older: true };
-}
-
-/** Whether a timeline has nothing from this connection's server yet. */
-export const lacksFirstPage = (timeline) => timeline?.through === 0 || timeline?.restored === true;
-
-/** Whether the log is longer than a window at its end, after a reconnect or a dropped push. */
-export function isBehind(state, room) {
-  const timeline = get(state, room);
-  if (!timeline?.newest || lacksFirstPage(timeline)) return false;
-  return timeline.through < (state.rooms.get(room)?.last_seq ?? 0);
-}
+export const isBehind = (state, room) => placesIn(state, room).some((place) => missedBy(state, place) > 0);
 
 /**
  * Whether a window or page at the end of the log includes the first unread message. It may begin long after the read

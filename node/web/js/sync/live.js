@@ -5,24 +5,14 @@ import { isWriting } from '../state/messages.js';
 import { messageAt } from '../state/thread.js';
 
 /** After these the page may show a message whose parts it has not heard. */
-const SHOWING = new Set([
-  'connection_changed',
-  'room_opened',
-  'page_loaded',
-  'thread_page_loaded',
-  'thread_root_loaded',
-]);
+const SHOWING = new Set(['connection_changed', 'room_opened', 'page_loaded']);
 
 /** Returns the function that takes the push `part`. */
 export function keepLiveTexts(store, call) {
   const texts = new LiveTexts({
     message: (room, seq) => messageAt(store.state, room, seq),
     onText: (room, seq, text) => store.dispatch({ type: 'live_text_grew', room, seq, text }),
-    async read(where) {
-      const answer = await call('live_text', where);
-      if (answer.live !== 'writing') store.dispatch({ type: 'live_end_learned', ...where });
-      return answer;
-    },
+    read: (where) => call('live_text', where),
   });
 
   store.subscribe(({ connection, open, timelines, thread }, { type, event }) => {

@@ -1,4 +1,4 @@
-// What polls need beside their events: the user's secret votes from other devices, and a way past thousands of votes.
+// What polls need beside their events: the user's secret votes from other devices.
 
 /** The page asks for the user's vote in so many of the newest secret polls of a room. */
 const SECRET_POLLS_MAX = 5;
@@ -31,19 +31,4 @@ export function keepSecretVotes(store, call) {
       ask();
   });
   return ask;
-}
-
-/**
- * Reads a page of history. If the end of the log is all votes or presses, the page of the last message comes with it: it has their
- * result, and reading back to it would take one request for each hundred. Who came or left in between is not shown.
- */
-export async function historyPastVotes(call, fields) {
-  const page = await call('history', fields);
-  const isEnd = [fields.before, fields.after, fields.around].every((seq) => seq === undefined);
-  const has = (kind) => page.events.some((event) => event.kind === kind);
-  if (!isEnd || !page.more || has('message') || !(has('voted') || has('pressed'))) return page;
-  const { last } = await call('room', { room: fields.room });
-  if (!last || last.seq > page.events[0].seq) return page;
-  const { events, more } = await call('history', { ...fields, before: last.seq + 1 });
-  return { events: [...events, ...page.events], more };
 }

@@ -14,8 +14,9 @@ import { quotedAt } from '../state/quotes.js';
 export function createQuoteLoader(store, call, room) {
   /** @type {Set<number>} */
   const loading = new Set();
-  /** @type {Set<number>} Expired, or refused. Their quotes stay "Earlier message". */
+  /** @type {Set<string>} Expired, refused, or not on the device. Their quotes stay "Earlier message". */
   const missing = new Set();
+  const keyOf = (/** @type {number} */ seq) => `${seq} ${store.state.connection.state === 'online'}`;
 
   /** One is loaded at a time. */
   let queue = Promise.resolve();
@@ -26,12 +27,12 @@ export function createQuoteLoader(store, call, room) {
     const message = page?.events.find((event) => event.seq === seq && event.kind === 'message');
     loading.delete(seq);
     if (message !== undefined) return store.dispatch({ type: 'quote_loaded', message });
-    if (store.state.connection.state === 'online') missing.add(seq);
+    missing.add(keyOf(seq));
   }
 
   return (/** @type {number} */ seq) => {
-    const isKnown = loading.has(seq) || missing.has(seq) || quotedAt(store.state, room, seq) !== undefined;
-    if (isKnown || store.state.connection.state !== 'online') return;
+    const isKnown = loading.has(seq) || missing.has(keyOf(seq)) || quotedAt(store.state, room, seq) !== undefined;
+    if (isKnown || store.state.connection.state === 'connecting') return;
     loading.add(seq);
     queue = queue.then(() => load(seq));
   };

@@ -2,6 +2,7 @@
 // This browser as a device for secret rooms. The cryptography is loaded on demand, so the page starts without it.
 
 import { secretRoomIds } from '../browser-storage.js';
+import { isSharedComputer } from '../database.js';
 import { onDemand } from '../on-demand.js';
 import { MadangError } from '../sdk.js';
 
@@ -37,7 +38,9 @@ export function createSecretDevice(store, client) {
     const sdk = await loadSdk().catch(() => null);
     if (ended.aborted || client.state.state === 'closed') throw failure('closed', 'the session has ended');
     if (sdk === null) throw failure('secret_not_loaded', 'the code for secret rooms could not be loaded');
-    const rooms = new sdk.SecretRooms(client, { storage: sdk.indexedDbSecrets(DATABASE) });
+    const rooms = new sdk.SecretRooms(client, {
+      storage: isSharedComputer() ? sdk.memorySecrets() : sdk.indexedDbSecrets(DATABASE),
+    });
     rooms.on('status', (news) => ended.aborted || store.dispatch({ type: 'secret_status_heard', ...news }));
     ended.addEventListener('abort', () => rooms.close());
     return rooms;
@@ -81,7 +84,7 @@ export function createSecretDevice(store, client) {
 export function eraseSecretDevice() {
   secretRoomIds.forget();
   try {
-    indexedDB.deleteDatabase(DATABASE);
+    if (!isSharedComputer()) indexedDB.deleteDatabase(DATABASE);
   } catch {
     // The browser blocks its database, so nothing is stored.
   }

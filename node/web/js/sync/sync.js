@@ -1,17 +1,15 @@
 // Keeps the state in step with the server: loads rooms, history, members and names, and handles what the server pushes.
 
-import { lastInRoom, Reread, reconnectDelayMs } from '../sdk.js';
-import { isOnlyInThread } from '../state/thread.js';
-import { isBehind, lacksFirstPage, PAGE, WINDOW } from '../state/timeline.js';
-import { firstPage } from './first-page.js';
+import { fetchPage, lastInRoom, Reread, reconnectDelayMs } from '../sdk.js';
+import { isBehind } from '../state/timeline.js';
 import { createNameLoader } from './name-loader.js';
 import { createOvertaking } from './overtaking.js';
-import { historyPastVotes } from './polls.js';
 import { createReadMarks } from './read-marks.js';
 import { createReceipts, RECEIPTS_MEMBERS_MAX } from './receipts.js';
 import { createSavedMarks } from './saved.js';
 import { loadUnreadPages } from './unread-pages.js';
 import { waitsForConnection } from './waiting.js';
+import { createWindows } from './windows.js';
 
 const ROOMS_PAGE = 100;
 const MEMBERS_PAGE = 200;
@@ -24,16 +22,20 @@ const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'bann
  * `sees(part)` tells whether somebody sees the open 'room' or 'thread' now. `userCall` reads what the next connection
  * would not read again (sync/client.js).
  */
-export function createSync(store, call, activity = NO_ACTIVITY, sees = () => false, userCall = call) {
-  const filling = new Set();
+export function createSync(
+  store,
+  call,
+  activity = NO_ACTIVITY,
+  sees = () => false,
+  userCall = call,
+  device = noDevice(call),
+) {
   const refreshing = new Set();
   /** Whether the state is older than the cursor of the connection. */
   let outdated = true;
   /** Room id → the time over which clients spread their reads, for rooms whose pushes the server sheds. */
   const spreads = new Map();
   const scheduled = new Set();
-  /** Rooms for which the server named a time to retry. */
-  const postponed = new Set();
   /** Rooms outside the loaded list in which something happened before the page could ask for them. */
   const missedRooms = new Set();
 
@@ -53,12 +55,13 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   const listChanges = createOvertaking();
   const savedMarks = createSavedMarks(store, call);
   const receipts = createReceipts(store, call, requestName);
+  const windows = createWindows(store, { device, call, userCall, foundStale, retryLater });
+  const { fillGap } = windows;
 
   /** The connection is lost. The next one reports again which rooms are shed. */
   function disconnected() {
     for (const reread of Object.values(rereads)) reread.stop();
     spreads.clear();
-    postponed.clear();
     receipts.disconnected();
   }
 
@@ -188,10 +191,13 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   /** Loads what the open room lacks: the room, its first page, its members and receipts. */
   async function openRoom(room, reload = false) {
+    if (store.state.connection.state !== 'online') return windows.restore({ room });
+    if (store.state.savedAt_ms !== null) void windows.restore({ room });
     try {
       if (reload || !store.state.rooms.has(room)) await loadRoom(room);
       if (store.state.rooms.get(room)?.my?.state !== 'joined') return;
-      if (lacksFirstPage(store.state.timelines.get(room))) await loadFirstPage(room);
+      if (store.state.thread?.room === room) void windows.openThread(room, store.state.thread.seq);
+      await windows.open({ room });
       if (document.hidden) store.dispatch({ type: 'page_hidden' });
       void fillGap(room);
       await loadMembers(room);
@@ -204,62 +210,13 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     }
   }
 
-  async function history(room, where, read = call) {
-    try {
-      const page = await historyPastVotes(read, { room, limit: PAGE, cached: true, ...where });
-      if (page.stale) foundStale(room);
-      return page;
-    } catch (error) {
-      if (error.name === 'unavailable') foundStale(room);
-      throw error;
-    }
-  }
-
-  const failed = (room) => store.dispatch({ type: 'page_failed', room });
-
-  /** Loads the first page of a room: around the read mark, or the newest one if the user asked for it. */
-  async function loadFirstPage(room) {
-    const { loading, opensAt } = store.state.timelines.get(room);
-    if (loading === 'first') return;
-    store.dispatch({ type: 'page_requested', room, where: 'first' });
-    try {
-      const my = opensAt === 'unread' ? store.state.rooms.get(room).my : null;
-      store.dispatch({
-        type: 'page_loaded',
-        room,
-        where: 'first',
-        ...(await firstPage((where) => history(room, where), my)),
-      });
-    } catch (error) {
-      failed(room);
-      throw error;
-    }
-  }
-
-  /** Loads the next page at one end of the window. One of an earlier visit waits for the first page, which replaces it. */
-  async function loadPage(room, where) {
-    const timeline = store.state.timelines.get(room);
-    if (!timeline || timeline.loading !== null || lacksFirstPage(timeline)) return;
-    store.dispatch({ type: 'page_requested', room, where });
-    try {
-      const { events, more } = await history(
-        room,
-        where === 'older' ? { before: timeline.from } : { after: timeline.through },
-      );
-      store.dispatch({ type: 'page_loaded', room, where, events, more });
-    } catch (error) {
-      // The page counts as loading until the retry, so that scrolling does not ask again.
-      retryLater(error, () => failed(room));
-    }
-  }
-
-  /** Replaces the window by a page around one message. If it stands only in its thread, this returns it instead. */
-  async function loadAround(room, seq) {
-    const { events, more } = await history(room, { around: seq }, userCall);
-    const message = events.find((event) => event.seq === seq);
-    if (message !== undefined && isOnlyInThread(message)) return message;
-    store.dispatch({ type: 'page_loaded', room, where: 'around', events, more });
-    return null;
+  /** Loads a page at one end of a window, the `newest`, the `first` with an unread message, or what has failed `again`. */
+  async function load(place, where) {
+    if (where === 'older' || where === 'newer') return windows.extend(place, where);
+    if (where !== 'again')
+      store.dispatch({ type: where === 'first' ? 'first_unread_requested' : 'newest_requested', place });
+    if (place.thread !== undefined) await windows.openThread(place.room, place.thread);
+    else if (store.state.timelines.get(place.room)?.through === 0) await openRoom(place.room);
   }
 
   /** Retries later what a busy server refused, if the connection is still there. */
@@ -269,43 +226,6 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       if (store.state.connection.state === 'online') action();
     };
     setTimeout(later, error.retryAfterMs + RETRY_MS * (0.5 + Math.random()));
-  }
-
-  /**
-   * Loads the events that a window at the end of the log lacks. After a long absence it starts again with the newest
-   * page, unless the user has yet to look at the new messages.
-   */
-  async function fillGap(room, force = false) {
-    if (filling.has(room)) return;
-    filling.add(room);
-    try {
-      while (force || isBehind(store.state, room)) {
-        force = false;
-        const timeline = store.state.timelines.get(room);
-        if (timeline === undefined || timeline.through === 0) break;
-        const gap = (store.state.rooms.get(room)?.last_seq ?? 0) - timeline.through;
-        // The gap is larger than the window. A user at the end of the room gets the newest page, others keep their
-        // place.
-        const far = gap > WINDOW && timeline.following && !timeline.unseen;
-        // The server named a time to retry. Asking earlier would extend it for everyone.
-        if (!far && postponed.has(room)) break;
-        const { events, more } = await history(room, far ? {} : { after: timeline.through });
-        store.dispatch({ type: 'page_loaded', room, where: far ? 'newest' : 'missed', events, more });
-        if (events.length === 0) break;
-      }
-    } catch (error) {
-      // The connection is lost, or the user is no longer a member. The next connect comes back here if need be.
-      if (error.temporary && error.name !== 'offline') {
-        postponed.add(room);
-        retryLater(
-          error,
-          () => fillGap(room),
-          () => postponed.delete(room),
-        );
-      }
-    } finally {
-      filling.delete(room);
-    }
   }
 
   /** Spreads the reads of a shed room, so that not all of its members ask at once. */
@@ -428,8 +348,10 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     loadRooms,
     loadRoom,
     openRoom,
-    loadPage,
-    loadAround,
+    load,
+    restore: windows.restore,
+    openThread: windows.openThread,
+    loadAround: windows.loadAround,
     fillGap,
     loadMembers,
     receivePush,
@@ -442,3 +364,4 @@ function ignore() {}
 
 /** For tests that only read. */
 const NO_ACTIVITY = { receiveTyping: ignore, acknowledge: ignore, receiveOwnPresence: ignore };
+const noDevice = (call) => ({ page: (query) => fetchPage(call, query), stored: () => Promise.reject() });

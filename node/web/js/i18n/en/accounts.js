@@ -11,6 +11,8 @@ export default {
   'auth.passwordHint': 'At least 8 characters.',
   'auth.invited': 'You’ve been invited to a room. Log in or sign up to join.',
   'auth.ended': 'You’ve been logged out. Please log in again.',
+  'auth.shared': 'This is a shared computer',
+  'auth.sharedHint': 'Nothing is kept after you close this tab.',
   'auth.closed': 'You cannot sign up here. Ask whoever runs this server for an account.',
   'auth.invitation': 'Invitation link',
   'auth.invitationHint': 'You can sign up here only with an invitation. Ask whoever runs this server for one.',

@@ -20,6 +20,7 @@ export default {
   'search.found': { one: '{n} message', other: '{n} messages' },
   'search.foundMore': 'Showing the latest {n} messages. Scroll down for more.',
   'search.instead': 'Showing results for “{words}”.',
+  'search.onDevice': 'No connection: only the messages on this device were searched.',
   'search.partial': 'Some messages haven’t been searched yet.',
   'search.filters': 'Filters',
   'search.reset': 'Clear filters',

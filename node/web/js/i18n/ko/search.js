@@ -20,6 +20,7 @@ export default {
   'search.found': '메시지 {n}개',
   'search.foundMore': '최근 메시지 {n}개예요. 아래로 내리면 더 나와요.',
   'search.instead': '‘{words}’ 검색 결과예요.',
+  'search.onDevice': '연결되지 않아 이 기기에 있는 메시지만 검색했어요.',
   'search.partial': '아직 검색하지 못한 메시지가 있어요.',
   'search.filters': '검색 조건',
   'search.reset': '조건 지우기',

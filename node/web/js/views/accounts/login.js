@@ -1,12 +1,13 @@
 // The login and sign-up forms.
 
 import { parseAddress } from '../../address.js';
-import { acceptedLink, deviceName, displacedUser } from '../../browser-storage.js';
+import { acceptedLink, deviceName, displacedUser, setSharedComputer } from '../../browser-storage.js';
+import { isSharedComputer } from '../../database.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { linkCard, logIn, signUp, signUpPolicy } from '../../sync/authentication.js';
 import { linkCardView } from '../rooms/link-card.js';
-import { field, form } from '../shared/form.js';
+import { field, form, switchRow } from '../shared/form.js';
 import { languageSwitch } from '../shared/language-switch.js';
 import { isUserId, newPasswordIn, userId, userIdIn } from './account-rules.js';
 import { authBrand } from './auth-frame.js';
@@ -36,6 +37,13 @@ export function authView(app) {
     acceptedLink.write(null);
     app.startSession(token, link !== null || address.openid !== null ? code : null);
   };
+  const shared = switchRow(
+    t('auth.shared'),
+    isSharedComputer(),
+    setSharedComputer,
+    { name: 'shared' },
+    t('auth.sharedHint'),
+  );
   const provider = providerLogin({ leaves: () => acceptedLink.write(link && code), start });
   const isInvited = code !== null || app.invitation !== null;
   void Promise.all([loadPolicy(), code !== null && loadLink(), app.invitation !== null && checkInvitation()]).then(
@@ -104,6 +112,7 @@ export function authView(app) {
     if (policy === 'closed') {
       card.replaceChildren(
         loginForm(start, link),
+        shared,
         provider.el,
         h('p', { class: 'hint', data: { do: 'closed' } }, t('auth.closed')),
       );
@@ -120,6 +129,7 @@ export function authView(app) {
           { id: 'auth-form', role: 'tabpanel', 'aria-labelledby': `tab-${mode}` },
           mode === 'login' ? loginForm(start, link) : signUpPanel(),
         ),
+        shared,
         provider.el,
       );
     }

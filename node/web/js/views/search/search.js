@@ -91,7 +91,7 @@ function searchView(app, leave) {
 }
 
 /** What a screen reader says about the results. */
-function describe({ status, found, next, partial, searchedFor, error, problem }) {
+function describe({ status, found, next, partial, onDevice, searchedFor, error, problem }) {
   if (problem !== null) return problem;
   if (error !== null) return errorText(error);
   if (status === null) return t('search.hint');
@@ -100,5 +100,5 @@ function describe({ status, found, next, partial, searchedFor, error, problem })
   const words =
     found.length === 0 ? t('search.none') : t(next ? 'search.foundMore' : 'search.found', { n: found.length });
   const instead = searchedFor && found.length > 0 && t('search.instead', { words: searchedFor });
-  return [instead, words, partial && t('search.partial')].filter(Boolean).join(' ');
+  return [instead, words, partial && t('search.partial'), onDevice && t('search.onDevice')].filter(Boolean).join(' ');
 }
