@@ -122,7 +122,7 @@ test('a file that may have a location waits until its own message is retried', (
 test('each way in which a message goes takes it out of lists, the search and the thread', () => {
   const events = [picture(4), picture(9), picture(4, { room: 'S' })];
   const search = { found: events.map((event) => ({ event })) };
-  const start = { ...EMPTY, search, thread: { room: 'R', seq: 4, root: events[0], events: [] } };
+  const start = { ...EMPTY, search, thread: { room: 'R', seq: 4, root: events[0], events: [], through: 0 } };
   const [deleted, expired] = [
     { kind: 'deleted', target: 4 },
     { kind: 'expired', before: 9 },
@@ -130,8 +130,8 @@ test('each way in which a message goes takes it out of lists, the search and the
   for (const [input, left] of [
     [{ type: 'event_heard', event: deleted }, events.slice(1)],
     [{ type: 'event_heard', event: expired }, events.slice(1)],
-    [{ type: 'page_loaded', room: 'R', events: [deleted] }, events.slice(1)],
-    [{ type: 'page_loaded', room: 'R', events: [expired] }, events.slice(1)],
+    [{ type: 'page_loaded', room: 'R', where: 'missed', events: [deleted] }, events.slice(1)],
+    [{ type: 'page_loaded', room: 'R', where: 'missed', events: [expired] }, events.slice(1)],
     [{ type: 'room_removed', room: 'R' }, events.slice(2)],
   ]) {
     const state = reduce(start, input);

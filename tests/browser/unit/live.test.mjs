@@ -19,7 +19,7 @@ const event = (seq, kind, more) => ({ room, seq, at_ms: seq, user: 'bot', kind, 
 const message = (seq, more) => event(seq, 'message', { cid: `c${seq}`, text: '', ...more });
 const writing = (seq, more) => message(seq, { live: 'writing', ...more });
 const page = (where, events) => ({ type: 'page_loaded', room, where, events, more: false, newest: true });
-const replies = (events) => ({ type: 'thread_page_loaded', room, seq: 1, where: 'newest', events, more: false });
+const replies = (events) => ({ type: 'page_loaded', room, thread: 1, asOf: 1, where: 'newest', events, more: false });
 
 /** A page with the room open. Each of `reads` answers one call of `live_text`. */
 function opened(events) {
@@ -75,21 +75,13 @@ test('a new connection reads what was written meanwhile', async () => {
 test('a reply grows in its thread, and ends there also by a page of the timeline', () => {
   const { store, part, heard } = opened([message(1)]);
   store.dispatch({ type: 'thread_opened', room, seq: 1 });
+  store.dispatch(replies([]));
   heard(writing(2, { thread: 1, thread_number: 1 }));
   part(2, 0, 'half');
   assert.equal(store.state.thread.events[0].text, 'half');
   store.dispatch(page('missed', [event(3, 'edited', { target: 2, text: 'half of it', live: 'stopped' })]));
   const [{ text, live }] = store.state.thread.events;
   assert.deepEqual([text, live], ['half of it', 'stopped']);
-});
-
-test('a page of a thread that is older than the end of a reply is loaded again', async () => {
-  const { store, reads } = opened([message(1)]);
-  store.dispatch({ type: 'thread_opened', room, seq: 1 });
-  store.dispatch(replies([writing(2, { thread: 1 })]));
-  reads[0]({ text: 'all', live: 'finished' });
-  await settled();
-  assert.equal(store.state.thread.behind, true);
 });
 
 test('no beginning of a text shows what its spoilers hide', () => {

@@ -63,10 +63,10 @@ async function call(operation, fields) {
   return response;
 }
 
-function newPage(saved) {
+function newPage(saved, device) {
   sync?.disconnected();
   store = createStore();
-  sync = createSync(store, call);
+  sync = createSync(store, call, undefined, undefined, call, device);
   if (saved) store.dispatch({ type: 'state_restored', saved });
   store.dispatch({ type: 'connection_changed', connection: { state: 'online', user: 'minji' } });
 }
@@ -178,7 +178,11 @@ test('what is pushed while the list is read again is not undone', async () => {
 test('a page that is opened again shows what the browser kept of a missing room', async () => {
   await connect();
   await open('far');
-  newPage({ ...structuredClone(toSave(store.state)), at_ms: 1 });
+  const kept = await call('history', { room: 'far', limit: 100 });
+  newPage(
+    { ...structuredClone(toSave(store.state)), at_ms: 1 },
+    { page: (query) => call('history', query), stored: async () => kept },
+  );
   isLost = true;
   await connect();
   await open('far');

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasEnded } from '../../../node/web/js/state/polls.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
-import { historyPastVotes } from '../../../node/web/js/sync/polls.js';
+import { pastVotes } from '../../../node/web/js/sync/first-page.js';
 
 const room = 'R';
 const event = (seq, kind, more) => ({ room, seq, at_ms: seq, user: 'minji', kind, ...more });
@@ -36,6 +36,18 @@ test('votes that come by pages reach the open thread, and older ones do not', ()
   assert.equal(after(state, page('older')).thread.root.poll.voters, 0);
 });
 
+test('a window amid the log shows votes and reactions', () => {
+  const state = after(
+    opened([]),
+    { type: 'room_loaded', room: { room, last_seq: 500, last: null } },
+    { type: 'page_loaded', room, where: 'around', events: [poll], more: false, asOf: 500 },
+    heard(voted(501)),
+    heard(event(502, 'reacted', { target: 1, emoji: '👍', on: true, count: 1 })),
+  );
+  const { events, newest } = state.timelines.get(room);
+  assert.deepEqual([newest, events[0].poll.voters, events[0].reactions?.length], [false, 500, 1]);
+});
+
 test('a poll has ended by somebody, or from the moment of its end', () => {
   const ends = [{}, { ends_ms: 11 }, { ends_ms: 10 }, { ends_ms: 11, ended_ms: 5 }];
   assert.deepEqual(
@@ -53,7 +65,11 @@ test('a poll behind 5,000 votes is read with three requests', async () => {
     const events = log.slice(0, before - 1).slice(-limit);
     return { events, more: events[0].seq > 1 };
   };
-  const { events, more } = await historyPastVotes(call, { room, limit: 100 });
+  const { events, more } = await pastVotes(
+    (query) => call('history', query),
+    async () => (await call('room', {})).last,
+    { room, limit: 100 },
+  );
   assert.deepEqual([events[0], events.at(-1).seq, more, asked.length], [poll, 5_001, false, 3]);
 });
 

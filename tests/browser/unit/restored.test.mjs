@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAddress } from '../../../node/web/js/address.js';
-import { toSave } from '../../../node/web/js/state/restored.js';
+import { stillKept, toSave } from '../../../node/web/js/state/restored.js';
 import { lacksFirstPage } from '../../../node/web/js/state/timeline.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
 
@@ -22,17 +22,27 @@ const saved = { ...structuredClone(toSave(shown)), at_ms: 1_000 };
 const again = [
   { type: 'room_opened', room: 'R' },
   { type: 'state_restored', saved },
+  { type: 'page_loaded', room: 'R', where: 'first', events: page(80), more: false, restored: true },
 ].reduce(reduce, EMPTY);
+const listed = (last_seq) =>
+  [
+    { type: 'rooms_loaded', first: true, rooms: [room('R', last_seq)], next: null },
+    { type: 'window_checked', place: { room: 'R' } },
+  ].reduce(reduce, again);
 
-test('a page shows its rooms and newest messages again, and when that was', () => {
-  const { events, older, from } = again.timelines.get('R');
-  assert.deepEqual([events.length, events.at(-1).text, older, from], [60, 'm80', true, 21]);
+test('the saved lists lose what has expired, and the messages that release 0.3.0 kept with them', () => {
+  const rooms = new Map([1, 3].map((days) => [days, { last: message(days), retention: { days } }]));
+  const kept = stillKept({ rooms, timelines: new Map([['R', { events: page(3) }]]) }, 2 * 86_400_000);
+  assert.deepEqual([kept.timelines, kept.rooms.get(1).last, kept.rooms.get(3).last], [[], null, message(3)]);
+});
+
+test('a page shows its rooms again, and when that was', () => {
   assert.deepEqual([again.rooms.size, again.me.display_name, again.savedAt_ms], [2, '민지', 1_000]);
   assert.equal(toSave(again), null, 'what is old is not stored as new');
 });
 
 test('the open room keeps its messages until the server has sent the first page', () => {
-  const online = reduce(again, { type: 'rooms_loaded', first: true, rooms: [room('R', 81)], next: null });
+  const online = listed(81);
   assert.deepEqual([online.savedAt_ms, lacksFirstPage(online.timelines.get('R'))], [null, true]);
   const loaded = reduce(online, { type: 'page_loaded', room: 'R', where: 'first', events: [message(81)], more: true });
   const timeline = loaded.timelines.get('R');
@@ -40,7 +50,7 @@ test('the open room keeps its messages until the server has sent the first page'
 });
 
 test('a room in which nothing has happened since is not loaded again', () => {
-  const online = reduce(again, { type: 'rooms_loaded', first: true, rooms: [room('R', 80)], next: null });
+  const online = listed(80);
   assert.equal(lacksFirstPage(online.timelines.get('R')), false);
 });
 

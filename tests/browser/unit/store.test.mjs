@@ -32,7 +32,14 @@ const room = (fields = {}) => ({
 });
 const play = (inputs, state = EMPTY) => inputs.reduce(reduce, state);
 const heard = (event) => ({ type: 'event_heard', event });
-const page = (where, events, more = false) => ({ type: 'page_loaded', room: 'R', where, events, more });
+const page = (where, events, more = false) => ({
+  type: 'page_loaded',
+  room: 'R',
+  where,
+  events,
+  more,
+  ...(where === 'older' && { asOf: 900 }),
+});
 const START = [
   { type: 'me_loaded', profile: me },
   { type: 'rooms_loaded', first: true, rooms: [room()], next: null },

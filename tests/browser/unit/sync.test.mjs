@@ -43,7 +43,8 @@ const answers = {
   }),
   members: () => ({ members: [], next: null }),
   profile: ({ user }) => ({ user, display_name: user.toUpperCase(), created_ms: 1 }),
-  history: ({ before, after, limit }) => {
+  thread: ({ seq }) => ({ events: log.filter(({ thread }) => thread === seq), more: false }),
+  history: ({ before, around, after = around, limit }) => {
     const end = before === undefined ? log.length : before - 1;
     const start = after ?? Math.max(0, end - limit);
     return {
@@ -181,8 +182,8 @@ test('a refused page is not requested again at once', async () => {
   await open();
   refusals.history = ['overloaded'];
   asked = [];
-  await sync.loadPage('R', 'older');
-  await sync.loadPage('R', 'older');
+  await sync.load({ room: 'R' }, 'older');
+  await sync.load({ room: 'R' }, 'older');
   assert.equal(asked.length, 1);
   await until('it may be asked for again', () => store.state.timelines.get('R').loading === null);
 });
@@ -262,8 +263,16 @@ test('scrolling in the messages of an earlier visit does not keep the room from 
   sync = createSync(store, call);
   store.dispatch({ type: 'state_restored', saved });
   store.dispatch({ type: 'room_opened', room: 'R' });
+  store.dispatch({
+    type: 'page_loaded',
+    room: 'R',
+    where: 'first',
+    events: log.slice(20, 80),
+    more: true,
+    restored: true,
+  });
   store.dispatch({ type: 'connection_changed', connection: { state: 'online', user: 'minji' } });
-  await sync.loadPage('R', 'older');
+  await sync.load({ room: 'R' }, 'older');
   await sync.connected();
   await until('the first page is there', whole);
   assert.equal(store.state.timelines.get('R').restored, false);
@@ -297,3 +306,51 @@ test('a room that is removed during the first read of the list does not come bac
   await reading;
   assert.equal(store.state.rooms.size, 0);
 });
+
+const add = (fields) => log.push({ ...event(log.length + 1), ...fields });
+const replies = () => store.state.thread.events.map(({ seq }) => seq).join();
+
+test('a thread gets what has overtaken its page, what was not pushed, and what came during a break', async () => {
+  add({ thread: 1, live: 'writing' });
+  await open();
+  const opening = sync.openThread('R', 1);
+  push(add({ kind: 'edited', target: 11, text: 'all', live: 'finished' }));
+  push(add({ thread: 1 }));
+  await opening;
+  await until('it has both', () => replies() === '11,13');
+  assert.equal(store.state.thread.events[0].live, 'finished');
+  add({ thread: 1 });
+  push(add({ thread: 1 }));
+  await until('the hole is filled', () => replies() === '11,13,14,15');
+  grow(2_000);
+  add({ thread: 1 });
+  await sync.connected();
+  await until('the hidden page keeps its place', () => !store.state.thread.newest);
+  await sync.load({ room: 'R', thread: 1 }, 'newer');
+  assert.equal(replies(), '11,13,14,15,2001');
+});
+
+test('a thread that is refused says so, and is loaded again when the user asks', async () => {
+  await open();
+  refusals.thread = ['overloaded'];
+  await sync.openThread('R', 1);
+  push(add({ thread: 1 }));
+  await advance(10_000);
+  assert.deepEqual([store.state.thread.error.name, replies()], ['overloaded', '']);
+  await sync.load({ room: 'R', thread: 1 }, 'again');
+  assert.deepEqual([store.state.thread.error, replies()], [null, '11']);
+});
+
+for (const missed of [5, 5_000])
+  test(`a window amid the log stays, and shows the present after ${missed} missed events, with one request`, async () => {
+    grow(500);
+    await open();
+    await sync.loadAround('R', 200);
+    log[200].text = 'better';
+    add({ kind: 'edited', target: 201, text: 'better' });
+    grow(500 + missed);
+    asked = [];
+    sync.receivePush('head', { room: 'R', last_seq: log.length });
+    await until('it is shown', () => store.state.timelines.get('R').events[0].text === 'better');
+    assert.deepEqual([seqs().length, asked], [100, ['history']]);
+  });

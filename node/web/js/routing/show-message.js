@@ -31,7 +31,7 @@ export async function showMessage({ store, router, sync }, view, room, seq) {
     const isLoaded = store.state.timelines.get(room)?.events.some((event) => event.seq === seq);
     const reply = isLoaded ? null : await sync.loadAround(room, seq);
     if (store.state.open !== room) return;
-    if (reply !== null) return router.openThread(room, reply.thread, seq);
+    if (reply?.thread !== undefined) return router.openThread(room, reply.thread, seq);
     // The answers may come before the frame that shows this room's view.
     store.paint();
     view()?.seek?.(seq);

@@ -149,7 +149,8 @@ export function createWindows(store, { device, call, userCall, foundStale, retry
    * @param {number} seq
    */
   async function loadAround(room, seq) {
-    const offline = (/** @type {PageQuery} */ query) => device.stored(query).catch(() => fetchPage(userCall, query));
+    const offline = (/** @type {PageQuery} */ query) =>
+      device.stored(query).catch(() => fetchPage(/** @type {never} */ (userCall), query));
     const page = await reader({ room }, (query) =>
       current(query).catch((error) => (error.name === 'offline' ? offline(query) : Promise.reject(error))),
     )({ around: seq });

@@ -75,8 +75,10 @@ export function withOlder(window: LogWindow, { events, more, asOf }: WindowPage,
 
 /** Adds the page after the window. */
 export function withNewer(window: LogWindow, { events, more, asOf }: WindowPage, rules: WindowRules): LogWindow {
-  const applied = Math.min(window.applied, asOf);
-  return fitted({ ...extended(window, events, rules), applied, newest: !more }, { ...rules, keepsStart: false });
+  const hasMissed = rules.thread === undefined && window.applied >= window.through;
+  const known = hasMissed ? withNext(window, events, rules) : window;
+  const applied = Math.min(known.applied, asOf);
+  return fitted({ ...extended(known, events, rules), applied, newest: !more }, { ...rules, keepsStart: false });
 }
 
 /** Takes events of the room that follow `applied` without a gap: one push, or a page. */

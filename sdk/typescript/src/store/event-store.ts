@@ -4,6 +4,7 @@
 import type { Event, FoundEvent, FoundMessages, Page, Room } from '../api.js';
 import { type BaseClient, SESSION_OVER } from '../base-client.js';
 import type { BaseClientEvents } from '../base-types.js';
+import type { Client } from '../client.js';
 import type { Call } from '../connection/calls.js';
 import type { ConnectionState } from '../connection/connection.js';
 import { asMadangError, MadangError } from '../errors.js';
@@ -52,6 +53,8 @@ export class EventStore {
   readonly #call: Call;
   readonly #missedMax: number;
   #bytesMax: number;
+  /** What the last transaction has found. */
+  #bytes = 0;
   readonly #standings = new Map<string, Standing>();
   /** Room → how long its log is known to be. */
   readonly #ends = new Map<string, number>();
@@ -68,14 +71,17 @@ export class EventStore {
   #isFollowing = false;
   #retryAtMs = 0;
 
-  constructor(client: BaseClient, { storage, bytesMax = 32 << 20, missedMax = 10_000, call }: EventStoreOptions) {
-    this.#client = client;
+  constructor(
+    client: BaseClient | Client,
+    { storage, bytesMax = 32 << 20, missedMax = 10_000, call }: EventStoreOptions,
+  ) {
+    this.#client = client as BaseClient;
     this.#storage = storage;
     this.#bytesMax = bytesMax;
     this.#missedMax = missedMax;
     this.#call = call ?? ((...asked) => client.call(...asked));
-    client.on('push', (push) => this.#hear(push));
-    client.on('state', (state) => this.#enter(state));
+    this.#client.on('push', (push) => this.#hear(push));
+    this.#client.on('state', (state) => this.#enter(state));
     client.atLogOut(() => this.erase());
   }
 
@@ -329,6 +335,7 @@ export class EventStore {
         }
         for (const event of heard) await (await rooms.log(event.room))?.hear(event);
         await rooms.expire(Date.now());
+        this.#bytes = rooms.bytes;
         const result = await work(rooms);
         await rooms.commit(this.#bytesMax);
         return [result, rooms.summaries] as const;
@@ -346,10 +353,11 @@ export class EventStore {
     try {
       return await attempt().catch((error: unknown) => {
         if (!isFull(error)) throw error;
-        this.#bytesMax = [...this.#summaries.values()].reduce((sum, { bytes }) => sum + bytes, 0) / 2;
+        this.#bytesMax = this.#bytes / 2;
         return attempt();
       });
     } catch (error) {
+      if (this.#summaries.size > 0) this.#followIn(RETRY_MS);
       this.#summaries = new Map();
       if (isFull(error) || error instanceof Damaged) await this.#clear().catch(() => {});
       return undefined;

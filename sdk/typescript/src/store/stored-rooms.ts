@@ -65,6 +65,13 @@ export class StoredRooms implements Records {
     return new Map(Object.entries(this.#index.rooms));
   }
 
+  get bytes(): number {
+    return Object.values(this.#index.rooms).reduce(
+      (sum, { bytes }) => sum + bytes,
+      bytesOf(JSON.stringify(this.#index)),
+    );
+  }
+
   async log(room: string): Promise<StoredLog | undefined> {
     const summary = Object.hasOwn(this.#index.rooms, room) ? this.#index.rooms[room] : undefined;
     return summary && (this.#logs.get(room) ?? this.#add(room, summary, await this.read(room)));
@@ -112,7 +119,7 @@ export class StoredRooms implements Records {
    */
   async #evict(bytesMax: number): Promise<boolean> {
     const rooms = [...this.summaries].sort(([, one], [, other]) => one.used_ms - other.used_ms);
-    const excess = rooms.reduce((sum, [, { bytes }]) => sum + bytes, bytesOf(JSON.stringify(this.#index))) - bytesMax;
+    const excess = this.bytes - bytesMax;
     const large = rooms.find(([, { bytes }]) => bytes > bytesMax / 4);
     const [room] = large ?? rooms[0] ?? [];
     if (excess <= 0 || room === undefined) return false;
