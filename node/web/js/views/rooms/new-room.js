@@ -1,6 +1,6 @@
 // The dialogs that create a direct room, a group or an open room, and a secret room.
 
-import { h, icon } from '../../dom.js';
+import { h, icon, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, directRoomWith } from '../../state/permissions.js';
 import { supportsSecretRooms } from '../../sync/secret-device.js';
@@ -77,12 +77,7 @@ function roomDialog(app, always) {
 }
 
 export const secretButton = (onclick) =>
-  h(
-    'button',
-    { type: 'button', class: 'new-secret', data: { do: 'new-secret' }, onclick },
-    icon('lock'),
-    t('secret.new'),
-  );
+  plainButton('new-secret', [icon('lock'), t('secret.new')], onclick, { class: 'new-secret' });
 
 /** Says what is different, and opens the secret room with a user. `leave` closes the dialogs below. */
 export function secretChatDialog(app, user, leave) {

@@ -1,6 +1,6 @@
 // The dialog that lists open rooms to join.
 
-import { h } from '../../dom.js';
+import { h, plainButton, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
@@ -13,14 +13,7 @@ import { vRoomAvatar } from './room-avatar.js';
 
 export function browseDialog(app) {
   openDialog(t('rooms.browse'), (close) => {
-    const filter = h('input', {
-      type: 'search',
-      autofocus: true,
-      class: 'search',
-      placeholder: t('browse.filter'),
-      'aria-label': t('browse.filter'),
-      oninput: draw,
-    });
+    const filter = searchInput(t('browse.filter'), { autofocus: true, class: 'search', oninput: draw });
     const list = h('ul', { class: 'open-rooms', 'data-loading': true });
     const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
     const more = actionButton(t('rooms.more'), () => load(next), { class: 'quiet', hidden: true }, toast);
@@ -55,18 +48,10 @@ export function browseDialog(app) {
     }
 
     void reload();
-    const byLink = h(
-      'button',
-      {
-        type: 'button',
-        data: { do: 'join-link' },
-        onclick: () => {
-          close();
-          joinLinkDialog(app);
-        },
-      },
-      t('links.join'),
-    );
+    const byLink = plainButton('join-link', t('links.join'), () => {
+      close();
+      joinLinkDialog(app);
+    });
     return [filter, partial.el, note, list, more, byLink];
   });
 }

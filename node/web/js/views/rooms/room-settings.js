@@ -1,7 +1,7 @@
 // The settings of a room for its moderators: limits, features, permissions, invite links, bans, webhooks, archive
 // and deletion.
 
-import { h } from '../../dom.js';
+import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { may, RIGHTS, ROLES, rankOf } from '../../state/permissions.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
@@ -159,12 +159,7 @@ function archiveSection(app, room, close) {
         { data: { do: 'archive' } },
         toast,
       ),
-    may(room, 'delete_room') &&
-      h(
-        'button',
-        { type: 'button', class: 'danger', data: { do: 'delete-room' }, onclick: remove },
-        t('settings.delete'),
-      ),
+    may(room, 'delete_room') && plainButton('delete-room', t('settings.delete'), remove, { class: 'danger' }),
   ].filter(Boolean);
   return (
     buttons.length > 0 &&

@@ -1,6 +1,6 @@
 // A room: header, timeline and composer, with the member panel or a thread beside them.
 
-import { h, icon, iconButton } from '../../dom.js';
+import { h, icon, iconButton, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
@@ -217,17 +217,10 @@ export function roomView(app, id) {
 
   /** In a direct room the picture leads to the other user. */
   const peerButton = (room, name, here) =>
-    h(
-      'button',
-      {
-        type: 'button',
-        class: 'face',
-        data: { do: 'person' },
-        'aria-label': t('person.about', { name }),
-        onclick: () => personDialog(app, room.peer.user),
-      },
-      roomAvatar(app, room, name, here),
-    );
+    plainButton('person', roomAvatar(app, room, name, here), () => personDialog(app, room.peer.user), {
+      class: 'face',
+      'aria-label': t('person.about', { name }),
+    });
 
   function show(next) {
     [mode, preview] = [next, null];

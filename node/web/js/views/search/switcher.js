@@ -1,7 +1,7 @@
 // Goes to a room, also an open one that the user has not joined, or to a person by a few letters of the name: Ctrl+K, or
 // Cmd+K on Apple devices.
 
-import { h } from '../../dom.js';
+import { h, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { matching } from '../../name-match.js';
 import { knownPeople } from '../../state/people.js';
@@ -28,15 +28,12 @@ export function switcherDialog(app, value = '') {
   openDialog(
     t('switcher.title'),
     (close) => {
-      const input = h('input', {
-        type: 'search',
+      const input = searchInput(t('switcher.hint'), {
         value,
         autofocus: true,
         autocapitalize: 'none',
         spellcheck: 'false',
         maxlength: 64,
-        placeholder: t('switcher.hint'),
-        'aria-label': t('switcher.hint'),
         oninput: update,
         onkeydown: (key) => list.keydown(key),
       });
