@@ -241,18 +241,18 @@ async function bundle(found) {
   }
   const parts = await chatScripts();
   for (const { file, text } of Object.values(parts)) files.set(file, text);
-  const modules = { page: parts.main.file };
-  for (const name of ['chat', ...LANGUAGES]) modules[name] = parts[name].file;
+  const dictionaries = Object.fromEntries(LANGUAGES.map((tag) => [tag, parts[tag].file]));
+  const modules = { page: parts.main.file, chat: parts.chat.file, ...dictionaries };
   const kept = {
     first: [await addPage('main', 'index.html', modules), icon, 'start.js', modules.page, modules.chat],
-    dictionaries: LANGUAGES.map((tag) => modules[tag]),
+    dictionaries,
     later: Object.values(parts).flatMap(({ file }) => (Object.values(modules).includes(file) ? [] : file)),
   };
   // The worker names the other files by their content.
   const unnamed = [Buffer.from(files.get('index.html')), files.get('start.js'), await worker(kept, '')];
   files.set('sw.js', await worker(kept, hashOf(Buffer.concat(unnamed))));
   for (const [name, bytes] of files) files.set(name, Buffer.from(bytes));
-  for (const name of [...Object.values(kept).flat(), 'sw.js'])
+  for (const name of [...Object.values(kept).flatMap(Object.values), 'sw.js'])
     files.set(`${name}.br`, compressed(files.get(name), found.get(`${name}.br`)));
   return files;
 }

@@ -17,7 +17,7 @@ const OTHER = `Kitchen ${run}`;
 /** A name for this machine that browsers do not take for a secure one. */
 const PLAIN = 'madang.test';
 const FLAGS = [`--host-resolver-rules=MAP ${PLAIN} 127.0.0.1`];
-const LOGIN_FORM_BYTES = 125_000;
+const LOGIN_FORM_BYTES = 120_000;
 /** Until the first messages, with the worker and the keys for secret rooms. */
 const FIRST_VISIT_BYTES = 240_000;
 let browser;

@@ -8,9 +8,9 @@ import { read, SESSION } from '../shared-storage.js';
 const FIRST_FILES = globalThis.MADANG_FILES ?? [];
 /** What only some visits use. */
 const LATER_FILES = globalThis.MADANG_LATER_FILES ?? [];
-/** The page needs one of these. */
-const DICTIONARIES = globalThis.MADANG_DICTIONARIES ?? [];
-const FILES = [...FIRST_FILES, ...DICTIONARIES, ...LATER_FILES];
+/** By language. The page needs one of them. */
+const DICTIONARIES = globalThis.MADANG_DICTIONARIES ?? {};
+const FILES = [...FIRST_FILES, ...Object.values(DICTIONARIES), ...LATER_FILES];
 const PREFIX = 'madang-page-';
 /** Each version has a cache of its own, because the worker before still serves from the other. */
 const CACHE = `${PREFIX}${globalThis.MADANG_VERSION}`;
@@ -34,21 +34,12 @@ export async function storePage() {
   try {
     const isOurs = (html) => FIRST_FILES.every((file) => html.includes(file));
     await cache.put(PAGE, await find('./', isOurs));
-    await storeFiles(self.registration.active === null ? [...FIRST_FILES, ...(await usedDictionaries())] : FILES);
+    const dictionary = navigator.languages.map((tag) => DICTIONARIES[tag.slice(0, 2)]).find(Boolean);
+    await storeFiles(self.registration.active === null ? [...FIRST_FILES, dictionary ?? DICTIONARIES.en] : FILES);
   } catch (error) {
     await caches.delete(CACHE);
     throw error;
   }
-}
-
-/** Those that the page has loaded, or all if the browser's cache does not tell. */
-async function usedDictionaries() {
-  const used = [];
-  for (const file of DICTIONARIES) {
-    const response = await fetch(PAGE + file, { cache: 'only-if-cached', mode: 'same-origin' }).catch(() => null);
-    if (response?.ok && (await response.blob())) used.push(file);
-  }
-  return used.length > 0 ? used : DICTIONARIES;
 }
 
 async function storeFiles(files) {
