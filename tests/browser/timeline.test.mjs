@@ -233,7 +233,8 @@ test('a message stays in its place when its thread opens and closes, and when th
   }
 });
 
-test('the day stays in sight while scrolling, and leads to a date', async () => {
+test('the day stays in sight while scrolling, and leads to a date', async (t) => {
+  t.after(haru.closeDialogs);
   const room = await roomWith(async (room) => {
     await say(room, 'the first word');
     await fill(host, room, 200, (n) => `talk ${n}`);

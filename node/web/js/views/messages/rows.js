@@ -100,7 +100,8 @@ export function rowsOf(state, content) {
       rows.push(outgoing(entry, room, me));
   addLooks(rows, state, content);
   const own = rows.slice(start, end);
-  if (root === null) addReceipts(own, state, room, events.slice(from), withCounts);
+  // Without a bubble the number would read as a part of the text.
+  if (root === null) addReceipts(own, state, room, events.slice(from), withCounts && !content.isFlat);
   return withAlbums(own);
 }
 
