@@ -22,7 +22,7 @@ async function fillLists({ url, me, user, other, longRoom }) {
   for (let n = 0; n < ROWS; n++) {
     const sample = { name: `notes-${n}.txt`, mimeType: 'text/plain', buffer: Buffer.from(`notes ${n}`) };
     const { file } = await uploaded(other, url, room, sample);
-    files.push(await say({ content: { type: 'file', file } }));
+    files.push(await say({ text: sample.name, content: { type: 'file', file } }));
     const code = n === 6 ? WIDE_CODE : '';
     roots.push(await say({ text: `topic ${n}${code}` }));
     replies.push(await reply(roots[n], `answer ${n}${code}`));
@@ -141,7 +141,7 @@ export async function changingLists(person, world) {
 
 /** In the page: selects `words` in the row of a pressed button. Returns the function that says what has stayed. */
 function watch(button, words) {
-  const row = button.closest('li, .message');
+  const row = button.closest('.message') ?? button.closest('li');
   const texts = document.createTreeWalker(row, NodeFilter.SHOW_TEXT);
   while (texts.nextNode() && !texts.currentNode.data.includes(words));
   const text = texts.currentNode;

@@ -288,9 +288,13 @@ for (const [locale, width] of LOOKS)
     await person.context.close();
   });
 
-test('every list keeps the click, the focus, the selection and its place while it changes', async (t) => {
+test('the strip leads to a room that is out of sight', async () => {
+  await item('announcements').scrollIntoViewIfNeeded();
   await page.locator('.out-of-sight').getByText('박준').click();
   await isIn('박준');
+});
+
+test('every list keeps the click, the focus, the selection and its place while it changes', async (t) => {
   // So low that each list scrolls.
   await page.setViewportSize({ width: 1280, height: 420 });
   const lists = await changingLists(minji, {
@@ -304,8 +308,8 @@ test('every list keeps the click, the focus, the selection and its place while i
     await t.test(name, async () => {
       await minji.closeDialogs();
       if (await page.locator('.panel').isVisible()) await minji.closePanel();
-      await minji.openRoom('general');
       await minji.openRoom('busy');
+      if (await page.locator('.thread').isVisible()) await page.locator('.thread .composer-input').press('Escape');
       await useWhileChanging(minji, list);
     });
   assert.deepEqual(minji.problems, []);

@@ -16,10 +16,12 @@ import { toast } from './toast.js';
  */
 export const steady = (list) => list && Object.assign(list, { moveBefore });
 
-/** @type {(this: HTMLElement, row: Element, next: Element | null) => void} */
+/** @type {(this: HTMLElement, row: HTMLElement, next: Element | null) => void} */
 function moveBefore(row, next) {
   const move = (Reflect.get(Element.prototype, 'moveBefore') ?? this.insertBefore).bind(this);
   if (!row.matches(':active, :focus-within') && !getSelection()?.containsNode(row, true)) return void move(row, next);
+  // The browser would scroll after the one row that has stayed.
+  row.style.overflowAnchor = 'none';
   const rows = [...this.children];
   const [from, to] = [rows.indexOf(row), next ? rows.indexOf(next) : rows.length];
   for (const other of rows.slice(from + 1, to)) move(other, row);
