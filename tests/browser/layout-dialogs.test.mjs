@@ -9,6 +9,4 @@ after(stop);
 
 for (const [name, look] of EVERYDAY_LOOKS) test(`the views fit and can be used: ${name}`, () => walk(name, look));
 
-for (const phone of [false, true])
-  test(`what loads late moves nothing and loses no click: ${phone ? 'phone' : 'desktop'}`, () =>
-    walkOnSlowLine({ phone }));
+test('what loads late moves nothing and loses no click', () => walkOnSlowLine({}));

@@ -169,7 +169,7 @@ test('no unsent message is lost in silence', async (t) => {
     await reloaded.goto('about:blank');
     await line.mend();
     await reloaded.goto(`${line.url}/#${room}`);
-    for (const text of ['third', 'fourth']) await heard(reloaded, text);
+    for (const text of ['fourth', 'third']) await heard(reloaded, text);
     const { events } = await haru.get(`rooms/${room}/messages`);
     assert.deepEqual(events.flatMap(({ text }) => text ?? []).sort(), ['first', 'fourth', 'second', 'third']);
   });
