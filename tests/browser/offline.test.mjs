@@ -10,6 +10,9 @@ import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 import { needs } from './skip.mjs';
 
+// Only the bundle has a worker that opens the page without a connection.
+process.env.MADANG_BUNDLE = '1';
+
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
 const ROOM = `Yard ${run}`;
@@ -132,6 +135,7 @@ test('40 rooms, their threads and a search work after a reload without a connect
   await readAll();
   await page.locator('[data-do=saved]').click();
   await page.locator('.panel').getByText('question 5').waitFor();
+  await person.closePanel();
   await page.locator('[data-do=search]').first().click();
   await page.locator('.search-form input[type=search]').fill('answer 17');
   await page.getByText('only the messages on this device').waitFor();

@@ -284,6 +284,7 @@ function connectionChanged(link) {
   void lastState.describe({ user: link.user, nodes: link.nodes });
   worker.connected(link.nodes);
   focus.connected();
+  if (store.state.search?.onDevice) app.searcher.again();
   app.addresses.flush();
   app.webPreviews.flush();
   void app.activity.connected();

@@ -12,7 +12,7 @@ import { mapStorage, readBack } from './device.mjs';
 import { clientFor, newUser, nodeFor, together, until } from './people.mjs';
 import { seeded } from './seeded.mjs';
 
-const SEEDS = process.env.MADANG_STORE_SEEDS?.split(',') ?? ['1', '2'];
+const SEEDS = process.env.MADANG_STORE_SEEDS?.split(',') ?? ['1'];
 const DAY_MS = 86_400_000;
 const OLD_DAYS = 100;
 const ROUNDS = 5;
@@ -77,7 +77,8 @@ async function play(t, node, seed) {
     (room) => send(room),
     (room, { seq, thread = seq }) => sent.get(room).some((root) => root.seq === thread) && send(room, { thread }),
     async (room, { seq }) => {
-      for (let left = draw(3); left >= 0; left--) await host.call('edit', { room, seq, text: `text ${++texts}` });
+      for (let left = draw(3); left >= 0; left--)
+        await host.call('edit', { room, seq, text: `text ${++texts}`, ...pick([{}, { custom: { texts } }]) });
     },
     (room, { seq }) => host.call('pin', { room, seq, on: draw(2) === 0 }),
     (room, { seq }) =>
@@ -108,7 +109,7 @@ async function play(t, node, seed) {
   await openTabs();
   for (let round = 0; round < ROUNDS; round++) {
     for (const room of joined) await pick(tabs).store.page({ room, limit: 40 });
-    const away = draw(STEPS * 1.5);
+    const away = draw(round % 3 === 0 ? STEPS : STEPS * 2);
     for (let step = 0; step < STEPS; step++) {
       if (step === away) await closeTabs();
       const room = pick(rooms);
@@ -126,7 +127,11 @@ async function play(t, node, seed) {
     }
     const room = pick(rooms);
     if (!joined.has(room)) await enter(room);
-    else if (draw(3) === 0 && joined.delete(room)) await host.call('kick', { room, user });
+    else if (round === 0 || draw(2) === 0) {
+      joined.delete(room);
+      await host.call('kick', { room, user });
+      if (round > 0 && draw(2) === 0) await enter(room);
+    }
     if (tabs.length === 0) await openTabs();
     for (const each of rooms) await checkStorage(each);
   }

@@ -92,7 +92,7 @@ function edited(known: MessageEvent, event: Change<'edited'>): MessageEvent {
   const count = (before?.count ?? 0) + (before?.at_ms === at_ms ? 0 : 1);
   // It changes only the extras. Or it was overwritten by a later edit or a deletion, whose event follows.
   if (text === undefined && data === undefined)
-    return message !== known || known.live === 'writing' ? message : { ...message, edited: { at_ms, count } };
+    return known.live === 'writing' ? message : { ...message, edited: { at_ms, count } };
   const { mentions: _, ...rest } = message;
   return {
     ...rest,

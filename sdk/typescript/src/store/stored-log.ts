@@ -190,10 +190,8 @@ export class StoredLog {
     if (kept.kind === 'message') return applyToMessage(kept, event, this.#me);
     if (kept.kind !== 'edited' || (event.kind !== 'edited' && event.kind !== 'deleted')) return kept;
     if (kept.target !== event.target || kept.seq >= event.seq) return kept;
-    if (event.kind === 'edited' && (event.text ?? event.data) === undefined) return kept;
-    const { text: _text, data: _data, mentions: _mentions, ...overwritten } = kept;
-    const { buttons: _buttons, custom: _custom, ...bare } = overwritten;
-    return event.kind === 'deleted' ? bare : overwritten;
+    const { text: _text, data: _data, mentions: _mentions, buttons: _buttons, custom: _custom, ...overwritten } = kept;
+    return overwritten;
   }
 
   /** The log has nothing before this seq. */

@@ -100,5 +100,5 @@ function describe({ status, found, next, partial, onDevice, searchedFor, error, 
   const words =
     found.length === 0 ? t('search.none') : t(next ? 'search.foundMore' : 'search.found', { n: found.length });
   const instead = searchedFor && found.length > 0 && t('search.instead', { words: searchedFor });
-  return [instead, words, partial && t('search.partial'), onDevice && t('search.onDevice')].filter(Boolean).join(' ');
+  return [onDevice && t('search.onDevice'), instead, words, partial && t('search.partial')].filter(Boolean).join(' ');
 }
