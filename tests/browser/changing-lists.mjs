@@ -7,8 +7,8 @@ import { until } from './person.mjs';
 const ROWS = 9;
 const WIDE_CODE = ['', '```', 'wide '.repeat(60), '```'].join('\n');
 
-/** Fills the lists of `me`, whose id is `user`, with what `other` writes. */
-async function fillLists({ url, me, user, other, longRoom }) {
+/** Fills the lists of `me`, whose id is `user`, with what `other` writes. `rooms` are those of desktop.test.mjs. */
+async function fillLists({ url, me, user, other, rooms }) {
   const people = [];
   for (let n = 0; n < ROWS; n++) people.push(await signedUp(url, `guest${n}`, `Guest ${n}`));
   const members = [user, ...people.map((_, n) => `guest${n}`)];
@@ -31,7 +31,7 @@ async function fillLists({ url, me, user, other, longRoom }) {
     await me.post(`me/contacts/guest${n}`);
   }
   // These fill the first page of the saved messages.
-  for (let seq = 10; seq < 60; seq++) await me.post(`me/saved/${longRoom}/${seq}`);
+  for (let seq = 10; seq < 60; seq++) await me.post(`me/saved/${rooms.incidents}/${seq}`);
   await until('all is indexed', async () => (await me.get('search?text=answer')).found.length === ROWS);
   return { people, path, say, reply, roots, replies, files };
 }
@@ -54,8 +54,11 @@ export async function changingLists(person, world) {
       open: () => {},
       row: '.rooms li',
       words: 'book-club',
-      change: () => other.patch(path, { title: 'a busy room' }).then(() => say({ text: 'renamed' })),
-      changed: '.room-item:has-text("a busy room")',
+      async change() {
+        await other.patch(path, { title: 'bold and busy' });
+        await other.post(`rooms/${world.rooms['book-club']}/messages`, { cid: 'book', text: 'Chapter two' });
+      },
+      changed: '.rooms li:has-text("bold and busy") + li .has-unread',
       result: '.room-head h1:has-text("book-club")',
     },
     inbox: {
@@ -101,7 +104,7 @@ export async function changingLists(person, world) {
       row: '.members li',
       words: 'Guest 3',
       change: () => people[3].post(`${path}/join`),
-      changed: '[data-user=guest3] ~ [data-user=guest0]',
+      changed: `.people-lists .count:text-is("${ROWS - 1}")`,
       result: '[data-user=guest3] .member-actions',
     },
     contacts: {

@@ -302,7 +302,7 @@ test('every list keeps the click, the focus, the selection and its place while i
     me,
     user: `minji-${run}`,
     other: haru,
-    longRoom: rooms.incidents,
+    rooms,
   });
   for (const [name, list] of Object.entries(lists))
     await t.test(name, async () => {
