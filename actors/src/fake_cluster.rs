@@ -298,6 +298,7 @@ impl ShardLog for FakeCluster {
             quiet: Until::OVER,
             pinned_ms: 0,
             notify: RoomNotifications::All,
+            subscription: None,
         };
         let list =
             lists.get(user).into_iter().flatten().map(|(room, state)| (*room, row(room, *state))).collect();

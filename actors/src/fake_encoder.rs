@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
-    UnreadCounts, Until,
+    AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,
+    SectionsRow, Switch, UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -35,6 +35,10 @@ impl FrameEncoder for Words {
 
     fn read(&self, _: &RoomId, mark: UnreadCounts) -> Bytes {
         format!("read {} {}\n", mark.read_seq, mark.unread).into()
+    }
+
+    fn my_notifications(&self, notify: AccountNotifications) -> Bytes {
+        format!("my_notifications {notify:?}").into()
     }
 
     fn my_room(&self, _: &RoomId, quiet: Until, pinned_ms: u64, _: RoomNotifications) -> Bytes {

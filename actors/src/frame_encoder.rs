@@ -4,8 +4,8 @@
 use bytes::Bytes;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
-    UnreadCounts, Until,
+    AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,
+    SectionsRow, Switch, UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -29,6 +29,9 @@ pub trait FrameEncoder: Send + Sync + 'static {
 
     /// `my_room`: the user changed their own settings for a room.
     fn my_room(&self, room: &RoomId, quiet: Until, pinned_ms: u64, notify: RoomNotifications) -> Bytes;
+
+    /// `my_notifications`: the user changed which messages notify the account.
+    fn my_notifications(&self, notify: AccountNotifications) -> Bytes;
 
     /// `inbox`: how many entries of the user's inbox are unread, and what was read.
     fn inbox(&self, unread: u32, read: &[NotificationSubject]) -> Bytes;

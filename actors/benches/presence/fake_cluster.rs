@@ -145,6 +145,7 @@ impl ShardLog for BenchCluster {
             quiet,
             pinned_ms: 0,
             notify: Default::default(),
+            subscription: None,
         };
         let rooms = self.rooms_of[user].iter().map(|room| (*room, row.clone())).collect();
         ready(Ok(rooms)).boxed()

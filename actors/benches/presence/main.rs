@@ -29,8 +29,8 @@ use madang_actors::views::{PageNotification, RoomView};
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
-    UnreadCounts, Until,
+    AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,
+    SectionsRow, Switch, UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -77,6 +77,10 @@ impl FrameEncoder for Lines {
     }
 
     fn read(&self, _: &RoomId, _: UnreadCounts) -> Bytes {
+        Bytes::new()
+    }
+
+    fn my_notifications(&self, _: AccountNotifications) -> Bytes {
         Bytes::new()
     }
 

@@ -262,6 +262,7 @@ impl AudienceState {
                 }
                 ShardEvent::Contact { .. }
                 | ShardEvent::RoomPreferences { .. }
+                | ShardEvent::NotificationChoice { .. }
                 | ShardEvent::Inbox { .. }
                 | ShardEvent::Saved { .. }
                 | ShardEvent::Block { .. } => self.user_events.tell_devices(event),

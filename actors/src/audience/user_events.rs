@@ -151,6 +151,9 @@ impl UserEventTask {
             ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify } => {
                 self.tell_of(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
             }
+            ShardEvent::NotificationChoice { user, notify } => {
+                self.tell_of(user, |to| to.my_notifications(*notify))
+            }
             ShardEvent::Inbox { user, unread, read } => self.tell_of(user, |to| to.inbox(*unread, read)),
             ShardEvent::Saved { user, room, seq, to } => {
                 self.tell_of(user, |encoder| encoder.saved(room, *seq, *to))

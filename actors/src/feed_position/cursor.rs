@@ -4,6 +4,8 @@
 //! Shape, in base64url without padding: version (1 byte), the cluster (4 bytes), one LEB128 number for each
 //! shard, and the first 4 bytes of the SHA-256 of all that. For 16 shards that have logged a million events
 //! each: 57 bytes, 76 characters.
+//!
+//! Clients rely on the first six characters: they are the same in all cursors of a cluster, and differ between clusters.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -125,6 +127,13 @@ mod tests {
 
     fn at(numbers: &[u64]) -> Positions {
         Positions { first: SlotMap::new(4), by_shard: numbers.into() }
+    }
+
+    #[test]
+    fn the_first_six_characters_tell_the_cluster() {
+        let head = |cursors: Cursors, pos| cursors.text(&at(&[pos; 4]))[..6].to_owned();
+        assert_eq!(head(cursors(), 0), head(cursors(), u64::MAX));
+        assert_ne!(head(cursors(), 0), head(Cursors::new("restored", SlotMap::new(4)), 0));
     }
 
     proptest! {

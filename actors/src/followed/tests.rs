@@ -38,7 +38,7 @@ fn happened(seq: u64, body: EventBody, changes: Vec<LogChange>) -> ShardEvent {
 /// The deletion of the first message. Any other body stands for its tombstone.
 fn deletion(seq: u64) -> ShardEvent {
     let change = LogChange { seq: 1, body: Some(EventBody::Joined), overlay: None };
-    happened(seq, EventBody::Deleted { target: 1 }, vec![change])
+    happened(seq, EventBody::Deleted { target: 1, thread: None }, vec![change])
 }
 
 fn logout() -> ShardEvent {
@@ -76,7 +76,7 @@ fn a_page_follows_the_feed_also_while_it_is_loaded() {
     assert!(matches!(followed.newest_page(&user("jun"), ROOM, 50, usize::MAX), NewestPage::Unusable));
     loading.finish(two_messages(ROOM));
     followed.fed(&[ShardEvent::Room(said(ROOM, 4))]);
-    assert_eq!(texts(&followed, ROOM).unwrap(), "Joined, m2, Deleted { target: 1 }, m4");
+    assert_eq!(texts(&followed, ROOM).unwrap(), "Joined, m2, Deleted { target: 1, thread: None }, m4");
 }
 
 #[test]

@@ -284,7 +284,7 @@ proptest! {
 /// Event 4, which deletes the text of event 2.
 fn deletion() -> Arc<RoomEvent> {
     let mut event = RoomEvent::clone(&event(ROOM, 4, &user("minji"), ""));
-    event.row.body = EventBody::Deleted { target: 2 };
+    event.row.body = EventBody::Deleted { target: 2, thread: None };
     event.changes = vec![LogChange { seq: 2, body: Some(tombstone()), overlay: None }];
     Arc::new(event)
 }

@@ -77,7 +77,7 @@ pub(super) fn event_by_key(
         | EventBody::Reacted { target, .. }
         | EventBody::Pinned { target, .. }
         | EventBody::PollEnded { target } => (ServerAct::MessageChanged, user, *target),
-        EventBody::Deleted { target } => (ServerAct::MessageDeleted, user, *target),
+        EventBody::Deleted { target, .. } => (ServerAct::MessageDeleted, user, *target),
         EventBody::RoomDeleted => (ServerAct::RoomDeleted, user, seq),
         _ => (ServerAct::RoomChanged, user, seq),
     };

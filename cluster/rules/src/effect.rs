@@ -29,6 +29,7 @@ pub(super) fn apply_effect(scope: &mut CommandScope<'_, '_>, effect: &Effect) ->
         Effect::OwnerSuspended { bot, now } => Ok(bots::owner_suspended(scope, bot, now)?),
         Effect::Accepted { room, bot, room_seq } => room::accepted(scope, room, bot, *room_seq),
         Effect::Declined { room, user, room_seq } => room::declined(scope, room, user, *room_seq),
+        Effect::Subscriber { room, user, now } => Ok(room::subscribers::apply(scope, (room, user), *now)?),
         Effect::SecretJoined { user, room, joined_seq } => {
             Ok(key_packages::add_room(scope, user, (room, *joined_seq))?)
         }

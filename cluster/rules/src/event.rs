@@ -5,8 +5,8 @@ use std::sync::{Arc, OnceLock};
 
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
-    AnnotationsRow, Blocked, EventBody, EventRow, Extra, MemberState, NotificationSubject, PresenceRow,
-    Relation, RoomNotifications, SectionsRow, Switch, UnreadCounts, Until,
+    AccountNotifications, AnnotationsRow, Blocked, EventBody, EventRow, Extra, MemberState,
+    NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch, UnreadCounts, Until,
 };
 use serde::{Deserialize, Serialize};
 
@@ -110,6 +110,14 @@ pub enum ShardEvent {
         /// Which messages call the user.
         #[serde(default, skip_serializing_if = "RoomNotifications::is_all")]
         notify: RoomNotifications,
+    },
+    #[serde(rename = "84")]
+    /// A user changed which messages notify the account; for that user's devices. From format 13 on.
+    NotificationChoice {
+        /// The user.
+        user: UserId,
+        /// The new choice.
+        notify: AccountNotifications,
     },
     #[serde(rename = "80")]
     /// A user's inbox changed; for the user's devices.

@@ -106,6 +106,7 @@ pub fn reconcile<S: OfflineShard>(
     rooms::reconcile(&mut all)?;
     secret::reconcile(&mut all)?;
     all.deliver(|_| true)?;
+    rooms::copy_subscribers(&mut all)?;
     Ok(all.repairs)
 }
 

@@ -63,6 +63,7 @@ mod server;
 #[cfg(test)]
 mod server_tests;
 mod settings;
+pub(crate) mod subscribers;
 mod sweep;
 #[cfg(test)]
 mod test_room;
@@ -78,6 +79,7 @@ mod webhooks_tests;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{FileState, MemberState, ReadPrivacy, RoomKind, RoomLife};
 
+use self::threads::ReplyCount;
 use super::command_scope::{CommandScope, CommandStop};
 use crate::command::{BotEntry, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
 
@@ -254,7 +256,12 @@ fn by_staff(
     op: StaffRoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
     let life = match op {
-        StaffRoomOp::DeleteMessage(seq) => return edits::delete_by_staff(scope, context, seq).map(Some),
+        StaffRoomOp::DeleteMessage(seq) => {
+            return edits::delete_by_staff(scope, context, seq, ReplyCount::Kept).map(Some);
+        }
+        StaffRoomOp::DeleteCounted(seq) => {
+            return edits::delete_by_staff(scope, context, seq, ReplyCount::Updated).map(Some);
+        }
         StaffRoomOp::Archive => RoomLife::Archived,
         StaffRoomOp::Unarchive => RoomLife::Live,
         StaffRoomOp::Delete => RoomLife::Deleted,
@@ -275,7 +282,8 @@ fn apply_message_op(
     }
     match op {
         MessageOp::Edit { target, cid, to } => edits::edit(scope, context, *target, cid.as_ref(), to),
-        MessageOp::Delete { target } => edits::delete(scope, context, *target),
+        MessageOp::Delete { target } => edits::delete(scope, context, *target, ReplyCount::Kept),
+        MessageOp::DeleteCounted { target } => edits::delete(scope, context, *target, ReplyCount::Updated),
         MessageOp::React { target, emoji, to } => reactions::react(scope, context, *target, emoji, *to),
         MessageOp::Pin { target, to } => pins::pin(scope, context, *target, *to),
         MessageOp::Vote { target, answers } => polls::vote(scope, context, *target, answers),

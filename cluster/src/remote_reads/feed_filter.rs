@@ -168,6 +168,7 @@ pub(super) fn topic_of(event: &ShardEvent) -> Option<FeedTopic> {
         ShardEvent::UserRoom { user, .. }
         | ShardEvent::SessionEnded { user, .. }
         | ShardEvent::RoomPreferences { user, .. }
+        | ShardEvent::NotificationChoice { user, .. }
         | ShardEvent::Inbox { user, .. }
         | ShardEvent::Contact { user, .. }
         | ShardEvent::Saved { user, .. }

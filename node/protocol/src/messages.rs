@@ -116,12 +116,15 @@ pub struct History {
     /// The room.
     #[schema(value_type = String)]
     pub room: RoomId,
-    /// Return events before this seq, excluding it. Use only one of `before`, `after` and `around`.
+    /// Return events before this seq, excluding it. Use only one of `before`, `after`, `around` and `from_ms`.
     pub before: Option<u64>,
     /// Return events after this seq, excluding it.
     pub after: Option<u64>,
     /// Return events centred on this seq.
     pub around: Option<u64>,
+    /// Return events from this time on, as with `after`. The page is empty if all events are older. Messages that were imported
+    /// behind newer ones are out of order, and can make it begin at another place.
+    pub from_ms: Option<u64>,
     /// Events on the page, 1 to 200; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
@@ -133,6 +136,9 @@ pub struct History {
 impl Check for History {
     fn check(&self) -> Result<(), String> {
         match [self.before, self.after, self.around].iter().flatten().count() {
+            1 if self.from_ms.is_some() => {
+                Err("field `from_ms`: not with `before`, `after` or `around`".into())
+            }
             0 | 1 => Ok(()),
             _ => Err("fields `before`, `after`, `around`: only one of them at a time".into()),
         }
@@ -247,6 +253,12 @@ pub enum EventKind {
     Deleted {
         /// The seq of the message.
         target: u64,
+        /// For a reply in a thread: the seq of the root.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        thread: Option<u64>,
+        /// With `thread`: the root's `replies.deleted` afterwards.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        thread_deleted: Option<u64>,
     },
     /// The user added or removed a reaction.
     Reacted {

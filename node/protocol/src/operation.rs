@@ -499,7 +499,7 @@ macro_rules! for_each_operation {
                     { closed: Nothing, way_in: No, access: Ordered, bots: Send, place: RoomOwner, in_room, filtered, repeatable };
                 /// Returns a page of a room's events, oldest first.
                 ///
-                /// Without `before`, `after` or `around` it returns the newest page. Members see the whole history that
+                /// Without a position or a time it returns the newest page. Members see the whole history that
                 /// the room's retention keeps, and messages appear in their current state.
                 ///
                 /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
@@ -639,7 +639,8 @@ macro_rules! for_each_operation {
                     Service::mark_unread { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable };
                 /// Lists the threads that the caller follows, in all rooms.
                 ///
-                /// Threads with unread replies come first. Both groups are ordered by their newest reply.
+                /// Threads with unread replies come first. Both groups are ordered by their newest reply. Deleted replies do
+                /// not count, and a thread without others is left out.
                 Threads "threads" [GET "/v1/me/threads" 200] (FollowedThreadsPage => FollowedThreads)
                     Service::threads { closed: Nothing, way_in: No, bots: Read, size: Pages(50) };
                 /// Adds a message to the caller's saved messages.

@@ -9,6 +9,7 @@ use super::messages::Event;
 use super::messages::reading::ThreadReadMark;
 use super::people::ContactState;
 use super::people::notifications::About;
+use super::people::notifications::AccountNotify;
 use super::people::presence::{MyPresence, Presence};
 use super::rooms::sections::Sections;
 use super::rooms::{Room, RoomNotify};
@@ -65,9 +66,18 @@ pub enum Push {
         quiet_until_ms: u64,
         /// Whether the room is at the top of the user's list.
         pinned: bool,
-        /// Which messages notify the user; absent: all.
+        /// The user's choice for this room. Absent if that is `all`, or if there is none.
         #[serde(skip_serializing_if = "RoomNotify::is_all")]
         notify: RoomNotify,
+        /// Present and true if the user has chosen `all` for this room.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        notify_all: bool,
+    },
+    /// The user changed which messages notify the account, on any device.
+    MyNotifications {
+        /// The new choice.
+        notify: AccountNotify,
     },
     /// The user's sections changed, on any device. Of two values the one with the greater version is newer.
     Sections(Sections),

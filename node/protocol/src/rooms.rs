@@ -311,17 +311,21 @@ pub struct My {
     pub quiet_until_ms: u64,
     /// Whether the room is at the top of the caller's list.
     pub pinned: bool,
-    /// Which messages notify the caller; absent: all.
+    /// The caller's choice of which messages notify. Absent if that is `all`, or if the account's choice holds.
     #[serde(skip_serializing_if = "RoomNotify::is_all")]
     pub notify: RoomNotify,
+    /// Present and true if the caller has chosen `all` for this room.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub notify_all: bool,
 }
 
 /// Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or
-/// `nothing`. In rooms of more than 100 people, `all` means the same as `mentions`.
+/// `nothing`. It holds in a room of any size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RoomNotify {
-    /// All. In rooms of more than 100 people that means the same as `mentions`.
+    /// All.
     All,
     /// Mentions, replies, and threads that the user is in.
     Mentions,

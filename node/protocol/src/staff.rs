@@ -173,6 +173,9 @@ pub struct Report {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub room: Option<RoomId>,
+    /// Only in `reports`: that room's title. Absent if it has none, is direct or deleted, or its shard is unavailable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub room_title: Option<String>,
     /// The seq of the message, if a message was reported.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,

@@ -57,7 +57,7 @@ use madang_actors::views::PageNotification;
 use madang_cluster::{Cluster, ClusterError, Freshness, GrowingTable, ServiceId};
 use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
+use madang_model::row::{InboxRow, NotificationReason, NotificationSubject, RoomClass};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, mpsc};
@@ -212,7 +212,8 @@ impl Notifications {
         }
         let (to, by, at_ms) = (to.clone(), by.clone(), cluster.now_ms());
         let home = cluster.slots().of_user(&to);
-        let notice = UserNotice { to, subject, reason, by, seq: 0, at_ms, is_hot: false };
+        let notice =
+            UserNotice { to, subject, reason, by, seq: 0, at_ms, is_hot: false, class: RoomClass::default() };
         if let Err(error) = self.0.ask_home(home, NotificationRequest::Take(Vec::new(), vec![notice])).await {
             tracing::debug!(%error, "a user is not told what concerns them");
         }

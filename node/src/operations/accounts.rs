@@ -1,8 +1,11 @@
 //! The handlers of accounts that need parts of the node: the directory of nodes, the issuers, the command line.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
-use madang_protocol::accounts::invitations::{FirstAdmin, GetSignUpPolicy, LoginProvider, SignUpPolicyInfo};
+use madang_protocol::accounts::invitations::{
+    FirstAdmin, GetSignUpPolicy, LoginProvider, SignUpBy, SignUpPolicyInfo,
+};
 use madang_protocol::accounts::reset_links::ResetPassword;
 use madang_protocol::accounts::{
     Connect, Connected, Empty, LoggedIn, Login, Nodes, RenewToken, SignUp, TokenRenewed,
@@ -45,7 +48,23 @@ pub(super) async fn sign_up_policy(
     let community = operations.service.community();
     let team_name = Some(community.team_name).filter(|name| !name.is_empty());
     let mail = operations.mailer.is_on() && operations.service.check_sends_links().is_ok();
-    Ok(SignUpPolicyInfo { sign_up, team_name, team_logo: community.team_logo, provider, mail })
+    let empty = sign_up == SignUpBy::Open && is_empty(operations).await;
+    Ok(SignUpPolicyInfo {
+        sign_up,
+        team_name,
+        team_logo: community.team_logo,
+        layout: community.layout,
+        provider,
+        mail,
+        empty,
+    })
+}
+
+/// Anybody may ask and all shards are read, so a server that is in use or unavailable is not looked at again.
+async fn is_empty(operations: &Operations) -> bool {
+    let is_empty = operations.may_be_empty.load(Ordering::Relaxed)
+        && matches!(operations.service.has_accounts().await, Ok(false));
+    operations.may_be_empty.fetch_and(is_empty, Ordering::Relaxed) && is_empty
 }
 
 pub(super) async fn login(operations: &Operations, request: Login) -> Result<LoggedIn, ServiceError> {

@@ -11,8 +11,8 @@ use madang_actors::typing::Typing;
 use madang_actors::views::{PageNotification, RoomView};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
-    UnreadCounts, Until,
+    AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,
+    SectionsRow, Switch, UnreadCounts, Until,
 };
 use madang_protocol::Push;
 use madang_protocol::messages::reading::ReadMark;
@@ -60,9 +60,14 @@ impl FrameEncoder for JsonFrames {
         })
     }
 
+    fn my_notifications(&self, notify: AccountNotifications) -> Bytes {
+        encode(&Push::MyNotifications { notify: notify.into() })
+    }
+
     fn my_room(&self, room: &RoomId, quiet: Until, pinned_ms: u64, notify: RoomNotifications) -> Bytes {
         let (quiet_until_ms, pinned) = (until_ms(quiet), pinned_ms > 0);
-        encode(&Push::MyRoom { room: *room, quiet_until_ms, pinned, notify: notify.into() })
+        let notify_all = notify == RoomNotifications::ChosenAll;
+        encode(&Push::MyRoom { room: *room, quiet_until_ms, pinned, notify: notify.into(), notify_all })
     }
 
     fn inbox(&self, unread: u32, read: &[NotificationSubject]) -> Bytes {

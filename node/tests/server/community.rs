@@ -41,7 +41,7 @@ async fn every_node_follows_an_admins_change_without_a_restart() {
     assert_eq!(minji.ask("notification_settings", json!({})).await["web_push_key"], Value::Null);
     let change = json!({
         "team_name": "마당 팀", "sign_up": "closed", "web_previews": true, "push_contact": "admin@example.org",
-        "file_bytes_max": 10, "user_bytes_max": 15,
+        "file_bytes_max": 10, "user_bytes_max": 15, "layout": "flat",
     });
     let configured = root.ask("set_community", change.clone()).await["configured"].take();
     for (field, value) in change.as_object().unwrap() {
@@ -49,6 +49,7 @@ async fn every_node_follows_an_admins_change_without_a_restart() {
     }
     for node in &nodes {
         ask_until("the change to arrive", LIMIT, async || policy(node).await["team_name"] == "마당 팀").await;
+        assert_eq!(policy(node).await["layout"], "flat");
         let mut device = Client::open(node).await;
         let late = json!({ "user": "late", "password": PASSWORD });
         assert_eq!(device.refused("sign_up", late).await, "sign_up_closed");

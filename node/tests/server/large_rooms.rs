@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{BotCommand, RoomKind, StaffRole};
+use madang_model::row::{BotCommand, Effect, RoomKind, StaffRole, SubscriberRow};
 use madang_rules::command::{AccountOp, Authority, BotOp, ImportOp, Op, RoomOp, StaffOp};
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::checked_http::Http;
 use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
+use crate::notifications::say;
 use crate::server_keys::connected;
 
 /// Members whose names sort before those of everybody who matters in a test.
@@ -246,4 +247,65 @@ async fn the_threads_and_the_mentions_of_everybody_come_from_all_rooms_of_a_user
         sorted.sort_by_key(Value::to_string);
         assert_eq!(sorted, rooms, "{list}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_choice_of_the_account_holds_unless_the_room_has_one_and_all_means_all_at_any_size() {
+    let node = TestNode::start_with(|config| config.notifications.page_answer_ms = 3_000).await;
+    let mut minji = node.newcomer("minji").await;
+    // A user, the choices for the account and for each room, and whether the large room, the open one and the group notify.
+    let table = [
+        ("za", "default", None, [false, true, true]),
+        ("zb", "default", Some("all"), [true, true, true]),
+        ("zc", "all", None, [true, true, true]),
+        ("zd", "all", Some("mentions"), [false, false, false]),
+        ("ze", "groups", None, [false, false, true]),
+        ("zf", "mentions", None, [false, false, false]),
+        ("zg", "nothing", Some("all"), [true, true, true]),
+    ];
+    let names = table.map(|(name, ..)| name);
+    let mut clients = Vec::new();
+    for name in names {
+        clients.push(node.newcomer(name).await);
+    }
+    let large = large_room(&node, &mut minji, &[]).await;
+    let rooms = [large, minji.create_room("open", &[]).await, minji.create_room("group", &names).await];
+    // So many subscribers come first that these users are notified with a crowd.
+    let (id, now) =
+        (RoomId::parse(&rooms[0]).unwrap(), SubscriberRow { room_seq: 1, version: 1, is_on: true });
+    let subscribe =
+        |user| (node.cluster().slots().of_room(&id), Op::Effect(Effect::Subscriber { room: id, user, now }));
+    commit(&node, numbered("a").take(450).map(subscribe).collect()).await;
+    for (client, (_, of_account, of_room, _)) in clients.iter_mut().zip(table) {
+        for room in &rooms {
+            client.ask("join", json!({ "room": room })).await;
+            let chosen =
+                client.ask("set_my_room", json!({ "room": room, "notify": of_room.unwrap_or("all") })).await;
+            assert_eq!(chosen["my"]["notify_all"] == true, of_room != Some("mentions"));
+            client.ask("set_my_room", json!({ "room": room, "reset_notify": of_room.is_none() })).await;
+        }
+        let settings = client.ask("set_notification_settings", json!({ "notify": of_account })).await;
+        assert_eq!(settings["notify"], of_account);
+        client.ask("subscribe", json!({ "type": "page" })).await;
+    }
+    assert_eq!(clients[2].push("my_notifications").await, json!({ "notify": "all" }));
+
+    for (at, room) in rooms.iter().enumerate() {
+        let seq = say(&mut minji, room, "plain", json!({})).await;
+        for (client, (name, ..)) in clients.iter_mut().zip(table).filter(|(_, row)| row.3[at]) {
+            let called = client.push("notification").await;
+            assert_eq!(json!([called["room"], called["seq"]]), json!([room, seq]), "{name}");
+            client.ask("notification_shown", json!({ "id": called["id"] })).await;
+        }
+    }
+    // It is everybody's next notification, so nothing else has rung.
+    say(&mut minji, &rooms[2], "last", json!({ "mentions": { "users": names } })).await;
+    for (client, name) in clients.iter_mut().zip(names) {
+        assert_eq!(client.push("notification").await["reason"], "mention", "{name}");
+    }
+
+    let seq = minji.ask("room", json!({ "room": rooms[0] })).await["last_seq"].take();
+    minji.ask("delete", json!({ "room": rooms[0], "seq": seq })).await;
+    let change = clients[1].push("notification_changed").await;
+    assert_eq!(json!([change["room"], change["closed"]]), json!([rooms[0], true]));
 }

@@ -146,6 +146,40 @@ async fn reactions_are_counted_and_say_who() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_count_and_the_list_of_threads_follow_the_replies_that_are_left() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun, _, room) = talk(&node).await;
+    for cid in ["t1", "t2"] {
+        jun.ask("send", json!({ "room": room, "cid": cid, "text": cid, "thread": 6 })).await;
+    }
+    for (seq, deleted, newest) in [(8, 1, json!("t1")), (7, 2, Value::Null)] {
+        let deletion = jun.ask("delete", json!({ "room": room, "seq": seq })).await["seq"].as_u64().unwrap();
+        assert_eq!(jun.ask("threads", json!({})).await["threads"][0]["last"]["text"], newest);
+        let replies = at(&mut minji, &room, 6).await["replies"].take();
+        assert_eq!(replies, json!({ "count": 2, "last_seq": 8, "deleted": deleted }));
+        let event = at(&mut minji, &room, deletion).await;
+        assert_eq!(json!([event["thread"], event["thread_deleted"]]), json!([6, deleted]));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_page_of_history_begins_at_a_time() {
+    let node = TestNode::start().await;
+    let (mut minji, _, _, room) = talk(&node).await;
+    let all = minji.ask("history", json!({ "room": room })).await["events"].as_array().unwrap().clone();
+    let time = |event: &Value| event["at_ms"].as_u64().unwrap();
+    for from_ms in all.iter().map(time).flat_map(|at_ms| [at_ms, at_ms + 1]).chain([0]) {
+        let expected: Value = all.iter().filter(|event| time(event) >= from_ms).take(2).cloned().collect();
+        let page = minji.ask("history", json!({ "room": room, "from_ms": from_ms, "limit": 2 })).await;
+        assert_eq!(page["events"], expected, "from {from_ms}");
+    }
+    assert_eq!(
+        minji.refused("history", json!({ "room": room, "from_ms": 1, "after": 1 })).await,
+        "bad_request"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_thread_hangs_on_its_root_and_is_read_by_pages() {
     let node = TestNode::start().await;
     let (mut minji, mut jun, _, room) = talk(&node).await;

@@ -150,6 +150,30 @@ async fn settings_of_the_user_and_of_a_room_keep_it_quiet() {
     assert_eq!(jun.refused("set_notification_settings", nowhere).await, "bad_request");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_names_the_earlier_message_that_has_its_reason() {
+    let node = node().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let room = room_of(&mut minji, &mut jun).await;
+    for (reason, field) in [("mention", "mentions"), ("everybody", "mentions"), ("reply", "reply")] {
+        let root = say(&mut jun, &room, &format!("root-{reason}"), json!({})).await;
+        let value = match reason {
+            "mention" => json!({ "users": ["jun"] }),
+            "everybody" => json!({ "room": true }),
+            _ => json!(root),
+        };
+        let strong = say(&mut minji, &room, reason, json!({ "thread": root, field: value })).await;
+        let lunch = say(&mut minji, &room, &format!("lunch-{reason}"), json!({ "thread": root })).await;
+        let mut newest = async || {
+            let entry = jun.ask("inbox", json!({})).await["entries"][0].take();
+            json!([entry["seq"], entry["reason"], entry["reason_message"]["seq"]])
+        };
+        ask_until(reason, LIMIT, async || newest().await == json!([lunch, reason, strong])).await;
+        minji.ask("delete", json!({ "room": room, "seq": strong })).await;
+        assert_eq!(newest().await, json!([lunch, "thread", null]));
+    }
+}
+
 /// What a browser says of its subscription at a push service.
 pub(crate) fn subscription(service: &PushService, browser: &Browser) -> Value {
     let (endpoint, p256dh, auth) = (service.url("/device"), browser.p256dh(), browser.auth());

@@ -33,6 +33,7 @@ async fn a_report_copies_what_was_said_and_goes_through_the_queue() {
     let queue = root.ask("reports", json!({})).await;
     let reports = queue["reports"].as_array().unwrap();
     assert_eq!(reports.len(), 1);
+    assert_eq!(reports[0]["room_title"], "a room");
     assert_eq!((&reports[0]["user"], &reports[0]["by"]), (&json!("jun"), &json!("minji")));
     let texts: Vec<&Value> = reports[0]["context"].as_array().unwrap().iter().map(|q| &q["text"]).collect();
     assert_eq!(texts, ["before", "buy this"]);

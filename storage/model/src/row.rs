@@ -68,13 +68,13 @@ pub use account::{AccountState, LeftRoomRow, LeftRoomsRow, SessionRow, UserRoomR
 pub use account_guard::{AccountChange, AccountGuardRow, WrongPasswords};
 pub use account_link::{DisplacedSessionsRow, MailRow, OneTimeLink, ResetLinkMaker, ResetLinkRow};
 pub use annotations::{
-    AnnotationsRow, EditMark, MentionNumberRow, MentionRow, MyReactionsRow, Pin, PinsRow, ReactionCount,
-    ReactionRow, ThreadMark, VersionRow,
+    AnnotationsRow, DeletedReply, EditMark, MentionNumberRow, MentionRow, MyReactionsRow, Pin, PinsRow,
+    ReactionCount, ReactionRow, ThreadMark, VersionRow,
 };
 pub use bot::{BotCommand, BotCommandsRow, BotScope, BotScopes, BotsRow};
 pub use button::{Button, ButtonStyle};
 pub use cached::CachedRow;
-pub use community::{CommunityRow, CommunityValues, SecondFactorDemand, SignUpMode, TeamLogo};
+pub use community::{CommunityRow, CommunityValues, MessageLayout, SecondFactorDemand, SignUpMode, TeamLogo};
 pub use contacts::{
     BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, DirectBlocksRow, Findable, ReadPrivacy,
     Relation,
@@ -90,9 +90,9 @@ pub use file::{
 pub use identity::{AccountIdentityRow, FormerAccounts, IdentityRow, LateTokens};
 pub use live::{LiveEnd, LiveState, OpenLive, OpenLiveRow};
 pub use notification::{
-    DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow,
-    NotificationSubject, PushAddress, PushDevice, PushDueRow, PushLanguage, QueuedPushRow, QuietHours,
-    RoomNotifications, ShownInNotification,
+    AccountNotifications, DeliveredNotification, InboxEntry, InboxRow, NotificationReason,
+    NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushDueRow, PushLanguage,
+    QueuedPushRow, QuietHours, RoomClass, RoomNotifications, ShownInNotification, SubscriberRow,
 };
 pub use outbox::{Effect, EffectTarget, OutboxRow};
 pub use own_webhook::{

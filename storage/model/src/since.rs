@@ -159,6 +159,12 @@ features! {
         JobProgress,
         /// The audit log finds the entries of one user without reading the others.
         AuditByUser,
+        /// An account has a choice of which messages notify, and rooms know who has chosen all of them.
+        NotificationChoices,
+        /// A thread counts its deleted replies.
+        DeletedReplies,
+        /// Admins choose the layout of the chat page.
+        PageLayouts,
         /// A user's memberships in many rooms are one query.
         BatchedMemberships;
 }

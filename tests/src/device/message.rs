@@ -29,7 +29,8 @@ pub(super) fn grow_thread(root: &mut Value, reply: &Value) {
     let count = number(reply, "thread_number");
     // A page that was read a moment ago may have counted it.
     if count > root.get("replies").map_or(0, |replies| number(replies, "count")) {
-        root["replies"] = json!({ "count": count, "last_seq": reply["seq"] });
+        root["replies"]["count"] = json!(count);
+        root["replies"]["last_seq"] = reply["seq"].clone();
     }
 }
 

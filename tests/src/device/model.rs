@@ -231,7 +231,7 @@ impl Model {
                 };
             }
             // Tested with the server, which decides alone what is in them.
-            "inbox" | "sections" | "notification" | "notification_changed" => {}
+            "inbox" | "sections" | "my_notifications" | "notification" | "notification_changed" => {}
             other => panic!("an unknown push {other}: {push}"),
         }
         Vec::new()

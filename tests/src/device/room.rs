@@ -151,11 +151,12 @@ impl ShownRoom {
         for name in ["quiet_until_ms", "pinned"] {
             self.head["my"][name] = mine[name].clone();
         }
-        // Absent: all messages call.
-        match (mine.get("notify"), self.head["my"].as_object_mut()) {
-            (Some(notify), Some(my)) => drop(my.insert("notify".to_owned(), notify.clone())),
-            (None, Some(my)) => drop(my.remove("notify")),
-            (_, None) => {}
+        for name in ["notify", "notify_all"] {
+            match (mine.get(name), self.head["my"].as_object_mut()) {
+                (Some(notify), Some(my)) => drop(my.insert(name.to_owned(), notify.clone())),
+                (None, Some(my)) => drop(my.remove(name)),
+                (_, None) => {}
+            }
         }
     }
 
@@ -225,6 +226,10 @@ impl ShownRoom {
     }
 
     fn hear_change(&mut self, event: &Value, me: &str) {
+        if let Some(root) = event["thread"].as_u64().and_then(|root| self.messages.get_mut(&root)) {
+            let deleted = &mut root["replies"]["deleted"];
+            *deleted = json!(deleted.as_u64().max(event["thread_deleted"].as_u64()));
+        }
         let target = number(event, "target");
         let Some(known) = self.messages.get_mut(&target) else { return };
         message::change(known, event, me);

@@ -6,9 +6,9 @@ pub mod corrections;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    AccountChange, DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow,
-    NotificationSubject, PushAddress, PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch,
-    Until, UserRow, table,
+    AccountChange, AccountNotifications, DeliveredNotification, Effect, InboxEntry, InboxRow, MemberState,
+    NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushDueRow,
+    QueuedPushRow, RoomClass, RoomNotifications, SubscriberRow, Switch, Until, UserRoomRow, UserRow, table,
 };
 
 use crate::command::{
@@ -43,6 +43,14 @@ pub(super) fn decide(
             scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
         }
         NotificationOp::SetRoom(room, notify) => set_room(scope, user, room, *notify)?,
+        NotificationOp::SetAccount(notify) => set_account(scope, user, *notify)?,
+        NotificationOp::UpdateSubscriptions(rooms) => {
+            for room in rooms {
+                if let Some(row) = scope.rows.load(table::USER_ROOM, (user, room))? {
+                    update_subscription(scope, (user, room), row)?;
+                }
+            }
+        }
         NotificationOp::Call(call) => apply_call(scope, user, call)?,
         NotificationOp::Read(read) => apply_read(scope, user, read)?,
         NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
@@ -163,7 +171,42 @@ fn set_room(
     scope.rows.save(table::USER_ROOM, key, &row)?;
     let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
     scope.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify });
+    Ok(update_subscription(scope, key, row)?)
+}
+
+fn set_account(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    notify: AccountNotifications,
+) -> Result<(), StorageError> {
+    let settings = load(scope, user)?;
+    if settings.notify != notify {
+        scope.rows.save(
+            table::NOTIFICATION_SETTINGS,
+            user,
+            &NotificationSettingsRow { notify, ..settings },
+        )?;
+        scope.tell(ShardEvent::NotificationChoice { user: user.clone(), notify });
+    }
     Ok(())
+}
+
+/// Tells a room when the user becomes its subscriber, or ceases to be. Only the choices of format 13 make one, so older
+/// commands write nothing here.
+pub(super) fn update_subscription(
+    scope: &mut CommandScope<'_, '_>,
+    (user, room): (&UserId, &RoomId),
+    row: UserRoomRow,
+) -> Result<(), StorageError> {
+    let is_on = row.state == Some(MemberState::Joined)
+        && row.notify.in_force(load(scope, user)?.notify, RoomClass::Large).is_all();
+    if is_on == row.subscription.is_some_and(|told| told.is_on) {
+        return Ok(());
+    }
+    let version = row.subscription.map_or(1, |told| told.version + 1);
+    let now = SubscriberRow { room_seq: row.room_seq, version, is_on };
+    scope.rows.save(table::USER_ROOM, (user, room), &UserRoomRow { subscription: Some(now), ..row })?;
+    scope.effect(Effect::Subscriber { room: *room, user: user.clone(), now })
 }
 
 fn apply_call(

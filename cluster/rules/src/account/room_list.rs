@@ -62,11 +62,9 @@ pub(crate) fn apply_state(
     // The user's settings are kept as long as the room is in the list.
     let set = known.filter(|_| state.is_some()).map(|known| (known.quiet, known.pinned_ms, known.notify));
     let (quiet, pinned_ms, notify) = set.unwrap_or_default();
-    scope.rows.save(
-        table::USER_ROOM,
-        key,
-        &UserRoomRow { state, room_seq, pos, by, at_ms, quiet, pinned_ms, notify },
-    )?;
+    let row = UserRoomRow { state, room_seq, pos, by, at_ms, quiet, pinned_ms, notify, subscription: None };
+    scope.rows.save(table::USER_ROOM, key, &row)?;
+    notifications::update_subscription(scope, key, row)?;
     if state.is_none() {
         left_rooms::remember(scope, user, room, pos)?;
         notifications::forget(scope, user, &NotificationSubject::Room(*room))?;

@@ -79,6 +79,7 @@ fn commands_that_end_with_a_right_keep_their_bytes() {
         (StaffRoomOp::Archive, "a132"),
         (StaffRoomOp::Unarchive, "a133"),
         (StaffRoomOp::Delete, "a134"),
+        (StaffRoomOp::DeleteCounted(7), "81a13507"),
     ] {
         in_room(RoomOp::ByStaff(op), &format!("81a3313332{golden}"));
     }

@@ -45,6 +45,7 @@ fn commands_about_messages_keep_their_bytes() {
         "81a2323081a1319304a16393a179a1649290a132",
     );
     check(RoomOp::Message(MessageOp::Delete { target: 4 }), "81a2323081a1329104");
+    check(RoomOp::Message(MessageOp::DeleteCounted { target: 4 }), "81a2323081a231389104");
     let emoji = Emoji::parse("+1").unwrap();
     check(
         RoomOp::Message(MessageOp::React { target: 4, emoji, to: Switch::On }),

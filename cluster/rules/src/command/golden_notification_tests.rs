@@ -2,8 +2,8 @@
 
 use madang_model::id::SessionId;
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice,
-    PushLanguage, QuietHours, RoomNotifications, ShownInNotification, Switch,
+    AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
+    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownInNotification, Switch,
 };
 
 use super::golden_tests::{USER_HEAD, account, check, command, user};
@@ -27,6 +27,8 @@ fn commands_on_notifications_keep_their_bytes() {
         NotificationOp::SetRoom(room, RoomNotifications::Nothing),
         "81a13492c41001010101010101010101010101010101a133",
     );
+    check(NotificationOp::SetAccount(AccountNotifications::All), "81a23230a132");
+    check(NotificationOp::UpdateSubscriptions(vec![room]), "81a2323191c41001010101010101010101010101010101");
     let subject = NotificationSubject::Room(room);
     let (reason, inbox) = (NotificationReason::Direct, Switch::On);
     let call = |ring| {

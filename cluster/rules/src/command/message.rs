@@ -66,6 +66,12 @@ pub enum MessageOp {
         /// The button's id.
         button: String,
     },
+    /// Like [`Self::Delete`], and the message's thread counts the deletion. From format 13 on.
+    #[serde(rename = "18")]
+    DeleteCounted {
+        /// Seq of the message.
+        target: u64,
+    },
 }
 
 impl MessageOp {
@@ -75,7 +81,11 @@ impl MessageOp {
             Self::Edit { to, .. } => to.approx_bytes() + to.mentions.users.len() * 32,
             Self::Vote { answers, .. } => answers.len(),
             Self::Press { button, .. } => button.len(),
-            Self::Delete { .. } | Self::React { .. } | Self::Pin { .. } | Self::EndPoll { .. } => 0,
+            Self::Delete { .. }
+            | Self::DeleteCounted { .. }
+            | Self::React { .. }
+            | Self::Pin { .. }
+            | Self::EndPoll { .. } => 0,
         }
     }
 }

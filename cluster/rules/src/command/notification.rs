@@ -3,8 +3,8 @@
 
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject, PushDevice, QueuedPushRow,
-    QuietHours, RoomNotifications, ShownInNotification, Switch,
+    AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
+    PushDevice, QueuedPushRow, QuietHours, RoomNotifications, ShownInNotification, Switch,
 };
 use serde::{Deserialize, Serialize};
 
@@ -59,6 +59,13 @@ pub enum NotificationOp {
     /// 13 on.
     #[serde(rename = "16")]
     Sent(Box<NotificationCall>, Vec<SessionId>),
+    /// Change which messages call the user in rooms without a choice of their own. From format 13 on.
+    #[serde(rename = "20")]
+    SetAccount(AccountNotifications),
+    /// Tell these rooms whether the user is their subscriber, where that has changed. A state machine cannot list a user's
+    /// rooms, so this follows [`Self::SetAccount`]. From format 13 on.
+    #[serde(rename = "21")]
+    UpdateSubscriptions(Vec<RoomId>),
 }
 
 /// What follows from a cause that has ended or changed.

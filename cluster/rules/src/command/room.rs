@@ -247,6 +247,9 @@ pub enum StaffRoomOp {
     /// Delete the room.
     #[serde(rename = "4")]
     Delete,
+    /// Like [`Self::DeleteMessage`], and the message's thread counts the deletion. From format 13 on.
+    #[serde(rename = "5")]
+    DeleteCounted(u64),
 }
 
 /// Where a sent message stands, which decides how it is counted.
@@ -318,7 +321,7 @@ impl RoomOp {
                 | Self::MarkReceived(_)
                 | Self::Mark(..)
                 | Self::CloseDirect
-                | Self::Message(MessageOp::Delete { .. })
+                | Self::Message(MessageOp::Delete { .. } | MessageOp::DeleteCounted { .. })
                 | Self::File(FileOp::Report { .. } | FileOp::Hold { .. })
         )
     }

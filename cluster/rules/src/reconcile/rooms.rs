@@ -3,8 +3,8 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Effect, FileTotalRow, MemberRow, MemberState, RoomLife, RoomRow, Row, SweepRow, Switch, UserRoomRow,
-    table,
+    Effect, FileTotalRow, MemberRow, MemberState, RoomLife, RoomRow, Row, SubscriberRow, SweepRow, Switch,
+    UserRoomRow, table,
 };
 
 use super::{Reconciler, Repair, split_room, split_user};
@@ -39,6 +39,25 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
     all.each(table::id::FILE_TOTAL, |all, key, _| {
         let (room, user) = split_room(key)?;
         copy_file_total(all, &room, &split_user(user)?.0)
+    })
+}
+
+/// Here the user's shard decides. A copy that is ahead of it would make the room drop the user's next choices.
+pub(super) fn copy_subscribers(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
+    all.each(table::id::SUBSCRIBER, |all, key, row| {
+        let (room, user) = split_room(key)?;
+        let (user, copy) = (split_user(user)?.0, SubscriberRow::decode(row)?);
+        let is_ahead =
+            |entry: UserRoomRow| copy.room_seq >= entry.room_seq && entry.subscription != Some(copy);
+        if all.load(table::USER_ROOM, (&user, &room))?.is_some_and(is_ahead) {
+            all.remove(table::SUBSCRIBER, (&room, &user))?;
+        }
+        Ok(())
+    })?;
+    all.each(table::id::USER_ROOM, |all, key, row| {
+        let Some(now) = UserRoomRow::decode(row)?.subscription else { return Ok(()) };
+        let (user, room) = split_user(key)?;
+        all.apply(Effect::Subscriber { room: split_room(room)?.0, user, now })
     })
 }
 

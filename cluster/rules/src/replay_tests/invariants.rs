@@ -209,7 +209,7 @@ fn check_that_deleted_texts_are_gone(base: &MemoryBase, events: &[ShardEvent]) {
                 known.insert(now.text.clone());
                 known.extend(now.data.clone());
             }
-            EventBody::Deleted { target } => dead.extend(texts.remove(&(event.room, *target))),
+            EventBody::Deleted { target, .. } => dead.extend(texts.remove(&(event.room, *target))),
             EventBody::Expired { after, before } => {
                 dead.extend((after + 1..*before).filter_map(|seq| texts.remove(&(event.room, seq))));
             }

@@ -123,7 +123,7 @@ impl<'a> Before<'a> {
                 let calls = now.as_ref().is_some_and(|now| now.mentions.everybody == Everybody::Yes);
                 speaks && self.sender(*target) == *user && (!calls || has(Right::MentionRoom))
             }
-            EventBody::Deleted { target } => {
+            EventBody::Deleted { target, .. } => {
                 role.is_some() && (self.sender(*target) == *user || has(Right::DeleteOthers))
             }
             EventBody::Pressed { .. } => inside.is_some_and(|row| !row.muted.holds(event.row.at_ms)),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use madang_model::StorageError;
 use madang_model::id::RoomId;
-use madang_model::row::{Effect, PushDueRow, RoomKind, Row, table};
+use madang_model::row::{Effect, PushDueRow, RoomKind, RoomNotifications, Row, table};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree;
@@ -16,7 +16,7 @@ use proptest::test_runner::TestRunner;
 
 use self::history::{Step, everyday_history, wild_history};
 use super::{Replica, accounts, files, invariants, people};
-use crate::command::{Command, Op, RoomOp, SecretOp};
+use crate::command::{AccountOp, Command, NotificationOp, Op, RoomOp, SecretOp};
 use crate::command_scope::COUNTERS_KEY;
 use crate::direct_room::direct_room;
 use crate::ownership::slot_of_op;
@@ -183,6 +183,35 @@ fn a_secret_room_and_its_member_agree_whichever_shard_is_older() {
                 invariants::check(shard, &[]);
             }
         }
+    }
+}
+
+#[test]
+fn a_room_has_its_subscribers_choice_whichever_shard_is_older() {
+    let (slots, me) = (SlotMap::new(SHARDS), user("aa"));
+    let mut rooms = (1..100).map(|byte| RoomId([byte; 16]));
+    let room = rooms.find(|room| slots.of_room(room) != slots.of_user(&me)).unwrap();
+    let [of_room, of_user] = [slots.of_room(&room), slots.of_user(&me)].map(|shard| usize::from(shard.0));
+    let run = |op| Step::Run(Box::new(Command::by_node(1, op)));
+    let of_me = |op| run(Op::User { user: me.clone(), op });
+    let (title, topic, sort_title) = (String::new(), String::new(), String::new());
+    let op = RoomOp::Create { kind: RoomKind::Group, title, topic, members: Vec::new(), sort_title };
+    let mut steps = vec![of_me(sign_up("aa")), run(Op::Room { room, user: me.clone(), op }), Step::Deliver];
+    for notify in [RoomNotifications::ChosenAll, RoomNotifications::Nothing] {
+        steps.extend([of_me(AccountOp::Notification(NotificationOp::SetRoom(room, notify))), Step::Deliver]);
+    }
+    for (room_age, user_age, expected) in
+        [(3, 5, Some(true)), (7, 5, Some(true)), (5, 7, Some(false)), (5, 3, None)]
+    {
+        let mut ages = [user_age; SHARDS as usize];
+        ages[of_room] = room_age;
+        let mut shards = folders(&steps, &ages);
+        recover(&mut shards);
+        let copy = invariants::rows(&shards[of_room], table::SUBSCRIBER).into_values().next();
+        assert_eq!(copy.map(|row| row.is_on), expected, "{room_age} and {user_age}");
+        assert!(
+            invariants::rows(&shards[of_user], table::USER_ROOM).values().all(|row| row.subscription == copy)
+        );
     }
 }
 

@@ -12,6 +12,7 @@ use sha2::{Digest, Sha256};
 use super::message::{FoundMessage, LoggedMessage};
 use super::rights::RoomAction;
 use super::send::hash_of;
+use super::threads::{self, ReplyCount};
 use super::{MemberContext, files, live, markers, mentions, pins, polls};
 use crate::audit;
 use crate::command::{Refusal, Repeat, Reply};
@@ -219,6 +220,7 @@ pub(super) fn delete(
     scope: &mut CommandScope<'_, '_>,
     context: MemberContext<'_>,
     target: u64,
+    count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
     context.joined()?;
     let message = match message::find(scope, context.room, target)? {
@@ -232,7 +234,7 @@ pub(super) fn delete(
             audit_deletion(scope, &context, &message)?;
         }
     }
-    erase(scope, context, *message)
+    erase(scope, context, *message, count)
 }
 
 /// The same for the staff, who need no role in the room.
@@ -240,12 +242,13 @@ pub(super) fn delete_by_staff(
     scope: &mut CommandScope<'_, '_>,
     context: MemberContext<'_>,
     target: u64,
+    count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
     let FoundMessage::Message(message) = message::find(scope, context.room, target)? else {
         return Ok(message::unchanged(&context));
     };
     audit_deletion(scope, &context, &message)?;
-    erase(scope, context, *message)
+    erase(scope, context, *message, count)
 }
 
 fn audit_deletion(
@@ -261,6 +264,7 @@ fn erase(
     scope: &mut CommandScope<'_, '_>,
     mut context: MemberContext<'_>,
     message: LoggedMessage,
+    count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
     let target = message.seq;
     let overlay = message::annotations(scope, context.room, target)?;
@@ -289,11 +293,17 @@ fn erase(
     let AnnotationsRow { thread, imported_reactors, .. } = overlay;
     let overlay = AnnotationsRow { thread, imported_reactors, ..AnnotationsRow::default() };
     changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
+    let counted = match before.thread.filter(|_| count == ReplyCount::Updated) {
+        Some(thread) => threads::count_deleted(scope, context.room, thread.root)?,
+        None => None,
+    };
+    let (thread, of_root) = counted.unzip();
+    changes.extend(of_root);
     scope.log_changing(
         context.room,
         &mut context.room_row,
         context.user,
-        EventBody::Deleted { target },
+        EventBody::Deleted { target, thread },
         changes,
     )?;
     scope.note_named_before(before);

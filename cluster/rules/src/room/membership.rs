@@ -209,6 +209,9 @@ pub(super) fn remove(
     *count = count.saturating_sub(1);
     let seq = scope.log(context.room, &mut context.room_row, context.user, body)?;
     scope.rows.remove(table::MEMBER, (context.room, target));
+    if context.room_row.has_subscribers {
+        scope.rows.remove(table::SUBSCRIBER, (context.room, target));
+    }
     moderation::save_former_member(scope, context, target, row)?;
     notify_user_shard(scope, context.room, target, None, seq)?;
     secret_members::remove(scope, (context.room, &context.room_row), target)?;

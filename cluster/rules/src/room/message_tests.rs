@@ -156,7 +156,7 @@ fn what_was_deleted_is_nowhere_any_more() {
     assert!(matches!(yard.entry(5).body, EventBody::Tombstone { by, .. } if by == user("jun")));
     let overlay = yard.overlay(5);
     assert_eq!((overlay.edited, overlay.reactions.len()), (None, 0));
-    assert_eq!(overlay.thread, Some(ThreadMark { replies: 1, last_seq: 9, live_end_seq: 0 }));
+    assert_eq!(overlay.thread, Some(ThreadMark { replies: 1, last_seq: 9, live_end_seq: 0, deleted: 0 }));
     // It still counts as a message, and a retry of the send or of an edit does not restore it.
     assert_eq!(yard.room_row().messages, 3);
     assert!(is_repeat(&yard.run("jun", send("b", "first words"))));
@@ -172,7 +172,7 @@ fn listeners_are_told_what_an_event_did_to_older_ones() {
     yard.ok("owner", edit(ONE, "two"));
     yard.ok("owner", delete(ONE));
     let Some(ShardEvent::Room(event)) = yard.events.last() else { panic!("{:?}", yard.events) };
-    assert_eq!(event.row.body, EventBody::Deleted { target: ONE });
+    assert_eq!(event.row.body, EventBody::Deleted { target: ONE, thread: None });
     let changed: Vec<u64> = event.changes.iter().map(|change| change.seq).collect();
     assert_eq!(changed, [5, ONE]);
     for change in &event.changes {
@@ -235,11 +235,31 @@ fn a_message_has_only_so_many_kinds_of_reactions() {
 }
 
 #[test]
+fn a_thread_counts_a_deleted_reply_once_and_not_for_the_older_command() {
+    let mut yard = talk();
+    for cid in ["b", "c", "d"] {
+        yard.ok("jun", in_thread(cid, ONE));
+    }
+    let counted = RoomOp::Message(MessageOp::DeleteCounted { target: 6 });
+    let by_staff = RoomOp::ByStaff(crate::command::StaffRoomOp::DeleteCounted(7));
+    for (op, deleted) in
+        [(delete(5), 0), (counted.clone(), 1), (counted, 1), (by_staff, 2), (in_thread("e", ONE), 2)]
+    {
+        yard.ok("jun", op);
+        assert_eq!(yard.overlay(ONE).thread.unwrap().deleted, deleted);
+    }
+    assert_eq!(yard.entry(8).body, EventBody::Deleted { target: 5, thread: None });
+}
+
+#[test]
 fn a_thread_hangs_on_a_message_that_is_in_none() {
     let mut yard = talk();
     yard.ok("jun", in_thread("b", ONE));
     yard.ok("sora", in_thread("c", ONE));
-    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 2, last_seq: 6, live_end_seq: 0 }));
+    assert_eq!(
+        yard.overlay(ONE).thread,
+        Some(ThreadMark { replies: 2, last_seq: 6, live_end_seq: 0, deleted: 0 })
+    );
     let EventBody::Message { extra: Some(extra), .. } = yard.entry(6).body else { panic!() };
     assert_eq!(extra.thread, Some(InThread { root: ONE, number: 2 }));
     assert_eq!(yard.run("jun", in_thread("d", 5)), Err(Refusal::NoThread));
@@ -247,7 +267,10 @@ fn a_thread_hangs_on_a_message_that_is_in_none() {
     // A thread outlives its root, but a deleted message cannot become a root.
     yard.ok("owner", delete(ONE));
     yard.ok("jun", in_thread("e", ONE));
-    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0 }));
+    assert_eq!(
+        yard.overlay(ONE).thread,
+        Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0, deleted: 0 })
+    );
     yard.ok("owner", send("f", "gone soon"));
     yard.ok("owner", delete(9));
     assert_eq!(yard.run("jun", in_thread("g", 9)), Err(Refusal::MessageGone));

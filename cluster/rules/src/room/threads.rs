@@ -2,7 +2,7 @@
 
 use madang_model::StorageError;
 use madang_model::id::RoomId;
-use madang_model::row::{AnnotationsRow, Feature, InThread, ThreadMark, table};
+use madang_model::row::{AnnotationsRow, DeletedReply, Feature, InThread, ThreadMark, table};
 
 use super::MemberContext;
 use super::message::FoundMessage;
@@ -15,6 +15,14 @@ use crate::room::message;
 pub(super) struct Root {
     seq: u64,
     overlay: AnnotationsRow,
+}
+
+/// What the deletion of a reply does to the counts at its root.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ReplyCount {
+    /// Nothing, as in the commands before format 13.
+    Kept,
+    Updated,
 }
 
 /// The root at `seq`. A message within a thread cannot be a root. A deleted message keeps an existing thread,
@@ -48,6 +56,19 @@ pub(super) fn note_live_end(
     message::save_annotations(scope, room, root, overlay, None)
 }
 
+/// Counts a deleted reply, unless retention has removed the root.
+pub(super) fn count_deleted(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    root: u64,
+) -> Result<Option<(DeletedReply, LogChange)>, StorageError> {
+    let mut overlay = message::annotations(scope, room, root)?;
+    let Some(thread) = &mut overlay.thread else { return Ok(None) };
+    thread.deleted += 1;
+    let reply = DeletedReply { root, deleted: thread.deleted };
+    Ok(Some((reply, message::save_annotations(scope, room, root, overlay, None)?)))
+}
+
 impl Root {
     /// Adds the reply at `seq`.
     pub(super) fn grow(
@@ -57,8 +78,9 @@ impl Root {
         seq: u64,
     ) -> Result<(InThread, LogChange), StorageError> {
         let number = self.overlay.thread.map_or(1, |thread| thread.replies + 1);
-        let live_end_seq = self.overlay.thread.map_or(0, |thread| thread.live_end_seq);
-        self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq, live_end_seq });
+        let (live_end_seq, deleted) =
+            self.overlay.thread.map_or((0, 0), |thread| (thread.live_end_seq, thread.deleted));
+        self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq, live_end_seq, deleted });
         scope.rows.mark(table::THREAD, (room, self.seq, seq));
         let change = message::save_annotations(scope, room, self.seq, self.overlay, None)?;
         Ok((InThread { root: self.seq, number }, change))

@@ -90,7 +90,8 @@ fn talk() -> impl Strategy<Value = MessageOp> {
     });
     prop_oneof![
         3 => (SEQS, prop::option::of(cid()), to).prop_map(|(target, cid, to)| MessageOp::Edit { target, cid, to }),
-        2 => SEQS.prop_map(|target| MessageOp::Delete { target }),
+        1 => SEQS.prop_map(|target| MessageOp::Delete { target }),
+        1 => SEQS.prop_map(|target| MessageOp::DeleteCounted { target }),
         3 => (SEQS, emoji, switch()).prop_map(|(target, emoji, to)| MessageOp::React { target, emoji, to }),
         2 => (SEQS, switch()).prop_map(|(target, to)| MessageOp::Pin { target, to }),
         3 => (poll_seq(), prop::collection::btree_set(0..3_u8, 0..3))

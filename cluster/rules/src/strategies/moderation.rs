@@ -90,7 +90,8 @@ pub(super) fn op() -> impl Strategy<Value = RoomOp> {
         user().prop_map(BotEntry::Invite)
     ];
     let by_staff = prop_oneof![
-        8 => SEQS.prop_map(StaffRoomOp::DeleteMessage),
+        4 => SEQS.prop_map(StaffRoomOp::DeleteMessage),
+        4 => SEQS.prop_map(StaffRoomOp::DeleteCounted),
         1 => Just(StaffRoomOp::Archive),
         2 => Just(StaffRoomOp::Unarchive),
         1 => Just(StaffRoomOp::Delete),

@@ -1,8 +1,8 @@
 //! Arbitrary commands on notifications.
 
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice,
-    PushLanguage, QuietHours, RoomNotifications, ShownInNotification,
+    AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
+    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownInNotification,
 };
 use proptest::prelude::*;
 
@@ -84,7 +84,12 @@ pub(super) fn op() -> impl Strategy<Value = NotificationOp> {
     let hours = QuietHours { from_minute: 1, to_minute: 2, time_zone: "z".into() };
     let quiet =
         prop::option::of(prop_oneof![Just(QuietHoursChange::Set(hours)), Just(QuietHoursChange::Clear)]);
-    let notify = prop_oneof![Just(RoomNotifications::All), Just(RoomNotifications::Nothing)];
+    let notify = prop_oneof![
+        Just(RoomNotifications::All),
+        Just(RoomNotifications::Nothing),
+        Just(RoomNotifications::ChosenAll)
+    ];
+    let of_account = prop_oneof![Just(AccountNotifications::All), Just(AccountNotifications::Groups)];
     let read = prop_oneof![
         Just(ReadNotifications::All),
         prop::collection::vec(subject(), 0..3).prop_map(ReadNotifications::Subjects),
@@ -96,6 +101,8 @@ pub(super) fn op() -> impl Strategy<Value = NotificationOp> {
         1 => prop::collection::vec(session(), 0..3).prop_map(NotificationOp::RemoveDevices),
         1 => (show, quiet).prop_map(|(show, quiet_hours)| NotificationOp::Set { show, quiet_hours }),
         1 => (room(), notify).prop_map(|(room, notify)| NotificationOp::SetRoom(room, notify)),
+        1 => of_account.prop_map(NotificationOp::SetAccount),
+        1 => prop::collection::vec(room(), 0..4).prop_map(NotificationOp::UpdateSubscriptions),
         6 => call(),
         1 => (0..500_u64).prop_map(NotificationOp::Pause),
         2 => prop::collection::vec(correction(), 0..4).prop_map(NotificationOp::Correct),

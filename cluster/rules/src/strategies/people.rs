@@ -3,7 +3,7 @@
 use madang_model::id::{LinkSecret, ReportId};
 use madang_model::row::{
     Blocked, CommunityValues, ContactSide, Effect, Findable, MemberState, ReadPrivacy, Reason, ReportState,
-    ReportTarget, StaffRole, SuspendedRow,
+    ReportTarget, StaffRole, SubscriberRow, SuspendedRow,
 };
 use proptest::prelude::*;
 
@@ -46,6 +46,9 @@ fn effect() -> impl Strategy<Value = Effect> {
         ),
         1 => (room(), user(), 0..40_u64)
             .prop_map(|(room, user, room_seq)| Effect::Declined { room, user, room_seq }),
+        1 => (room(), user(), 0..9_u64, 1..4_u64).prop_map(|(room, user, room_seq, version)| {
+            Effect::Subscriber { room, user, now: SubscriberRow { room_seq, version, is_on: version % 2 == 1 } }
+        }),
         1 => (user(), until(), 0..6_u64).prop_map(|(user, until, version)| {
             let now = SuspendedRow { until, reason: String::new(), version, at_ms: 0 };
             Effect::Suspended { user, now }

@@ -226,6 +226,8 @@ fn the_brackets_of_a_query_decide_its_bytes() {
         subject: madang_model::row::NotificationSubject::Reports,
     };
     check(&Query::Notifications(queued), "81a2383081a13692a56d696e6a69a136");
+    let subscribers = NotificationsQuery::Subscribers { room: RoomId([7; 16]), after: None, limit: 5 };
+    check(&Query::Notifications(subscribers), &format!("81a2383081a2313093c410{}c005", "07".repeat(16)));
     let behind = NotificationsQuery::QueueAfter { after: vec![1], limit: 5 };
     check(&Query::Notifications(behind), "81a2383081a13592910105");
     check(&Query::Notifications(NotificationsQuery::Inbox(user)), "81a2383081a132a56d696e6a69");

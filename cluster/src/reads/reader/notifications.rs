@@ -3,12 +3,12 @@
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     Blocked, InboxRow, NotificationSettingsRow, NotificationSubject, PushDueRow, QueuedPushRow, Row,
-    UserRoomRow, table,
+    SubscriberRow, UserRoomRow, table,
 };
 use madang_rules::notice::{NOTICED_KEY, NoticedRow};
 use serde::{Deserialize, Serialize};
 
-use super::local::{LocalReader, odd_key};
+use super::local::{LocalReader, odd_key, text_id};
 use super::read_table::reads;
 use super::{ReadSource, ShardReader, is_damaged};
 use crate::error::ClusterError;
@@ -64,6 +64,24 @@ reads! {
         wire: "6" Queued { user: UserId, subject: NotificationSubject } => Queue,
         scope: of_user(user), many_rows: false,
         read: |local| queued_push(local, user, subject);
+
+    /// The members who are or were subscribers of a room, in order, after `after`. From format 13 on.
+    pub fn subscribers(room: &RoomId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, SubscriberRow)>,
+        wire: "10" Subscribers { room: RoomId, after: Option<UserId>, limit: usize } => "10" Subscribers,
+        scope: of_room(room), many_rows: true,
+        read: |local| subscribers(local, room, after.as_ref(), *limit);
+}
+
+fn subscribers(
+    local: &LocalReader,
+    room: &RoomId,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<(UserId, SubscriberRow)>, ClusterError> {
+    let after = after.map(|after| after.as_str().as_bytes());
+    local.list(table::SUBSCRIBER, room.0.as_slice(), after, limit, |key, bytes| {
+        Ok((text_id(key, UserId::parse)?, SubscriberRow::decode(bytes)?))
+    })
 }
 
 fn callee(

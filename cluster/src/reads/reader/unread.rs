@@ -1,5 +1,6 @@
 //! Reads of what may be unread for a member: messages without their words. Other nodes serve them only from format 9 on.
 
+use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::TableKey;
 use madang_model::row::{EventBody, EventRow, Everybody, MemberRow, RoomRow, Row, ThreadMark, table};
@@ -13,6 +14,8 @@ use crate::error::ClusterError;
 
 /// A live reply is found at its end, unless a marker has passed so many later replies while it was being written.
 const PASSED_REPLIES_MAX: usize = 20;
+/// So many deleted replies are passed over in search of a thread's newest one.
+const DELETED_REPLIES_MAX: usize = 200;
 
 /// A message that can be unread for a user: neither deleted, nor imported, nor the user's own, nor live without words yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -182,7 +185,7 @@ impl LocalReader {
                 |seq: u64| self.state().key(table::THREAD, &(room, *root, seq.saturating_add(1)).key_bytes());
             let replies = |from: u64, to: u64, direction: Direction, limit: usize| {
                 self.walk(&KeyRange { from: behind(from), to: behind(to) }, direction, limit, |key, _| {
-                    key.last_chunk().map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))
+                    seq_of(key)
                 })
             };
             let mut seqs = replies(*after, through, Direction::Ascending, replies_max)?;
@@ -209,14 +212,33 @@ impl LocalReader {
     fn newest_replies(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<NewestReply>, ClusterError> {
         let mut found = Vec::new();
         for (root, mark) in roots.iter().zip(self.thread_marks(room, roots)?) {
-            let Some(ThreadMark { last_seq: seq, .. }) = mark else { continue };
-            found.extend(self.event_row(room, seq)?.map(|row| NewestReply {
-                root: *root,
-                seq,
-                at_ms: row.at_ms,
-            }));
+            let Some(mark) = mark.filter(|mark| mark.deleted < mark.replies) else { continue };
+            found.extend(self.newest_reply(room, *root, mark.last_seq)?);
         }
         Ok(found)
+    }
+
+    /// The newest reply that is not deleted. If too many are, one of them stands for it.
+    fn newest_reply(
+        &self,
+        room: &RoomId,
+        root: u64,
+        mut seq: u64,
+    ) -> Result<Option<NewestReply>, ClusterError> {
+        let key = |seq: u64| self.state().key(table::THREAD, &(room, root, seq).key_bytes());
+        for passed in 0.. {
+            let Some(row) = self.event_row(room, seq)? else { break };
+            if matches!(row.body, EventBody::Message { .. }) || passed == DELETED_REPLIES_MAX {
+                return Ok(Some(NewestReply { root, seq, at_ms: row.at_ms }));
+            }
+            let older = KeyRange { from: key(0), to: key(seq) };
+            let Some(before) = self.walk(&older, Direction::Descending, 1, |key, _| seq_of(key))?.pop()
+            else {
+                break;
+            };
+            seq = before;
+        }
+        Ok(None)
     }
 
     fn thread_marks(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<Option<ThreadMark>>, ClusterError> {
@@ -224,6 +246,10 @@ impl LocalReader {
         let rows = self.load_all(table::ANNOTATIONS, keys)?;
         Ok(rows.into_iter().map(|row| row?.thread).collect())
     }
+}
+
+fn seq_of(key: &[u8]) -> Result<u64, StorageError> {
+    key.last_chunk().map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))
 }
 
 fn countable(seq: u64, row: EventRow, user: &UserId) -> Option<CountableMessage> {

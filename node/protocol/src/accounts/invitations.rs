@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use utoipa::ToSchema;
 
 use crate::fields::{Check, DurationMs, LinkUses};
+use crate::staff::community::PageLayout;
 
 /// The code of an invitation to sign up: 26 characters of Crockford base32. Not shown by `Debug`.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -74,6 +75,9 @@ pub struct SignUpPolicyInfo {
     /// The path of the team's logo, which changes with the picture. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub team_logo: Option<String>,
+    /// The layout of the chat page. Absent if no admin has chosen one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub layout: Option<PageLayout>,
     /// The OpenID Connect provider at which people can log in. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<LoginProvider>,
@@ -81,6 +85,10 @@ pub struct SignUpPolicyInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub mail: bool,
+    /// Present and true on a new server: everybody may sign up, and nobody has an account yet.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub empty: bool,
 }
 
 /// An OpenID Connect provider. A person's first login there creates an account here, whatever the sign-up policy is.

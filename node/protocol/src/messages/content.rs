@@ -342,6 +342,9 @@ pub struct ThreadMark {
     pub count: u64,
     /// The seq of the newest reply.
     pub last_seq: u64,
+    /// How many replies are deleted; absent: none. Show `count` minus this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deleted: Option<u64>,
 }
 
 #[cfg(test)]

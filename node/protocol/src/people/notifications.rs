@@ -117,6 +117,23 @@ pub enum Shows {
     Nothing,
 }
 
+/// Which messages notify in the rooms that have no choice of their own: `all`, `mentions` or `nothing`, as for a room.
+/// `default` means all in rooms of up to 100 people, and mentions in larger ones. `groups` means mentions in open rooms too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum AccountNotify {
+    /// All in rooms of up to 100 people, and mentions in larger ones.
+    Default,
+    /// All, in rooms of any size.
+    All,
+    /// All in groups of up to 100 people, and mentions in open rooms and larger groups.
+    Groups,
+    /// Direct messages, mentions, replies, and threads that the user is in.
+    Mentions,
+    /// None.
+    Nothing,
+}
+
 /// Hours of each day in which no notifications are sent. They may span midnight. A time that occurs twice when summer
 /// time ends refers to its first occurrence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
@@ -186,6 +203,8 @@ pub struct SetNotifications {
     /// Pauses notifications on all devices for this long, up to 30 days; 0 ends a pause. The inbox is still updated.
     /// Available once the cluster's upgrade is finished.
     pub paused_for_ms: Option<u64>,
+    /// Which messages notify in the rooms that have no choice of their own.
+    pub notify: Option<AccountNotify>,
 }
 
 impl Check for SetNotifications {
@@ -195,8 +214,8 @@ impl Check for SetNotifications {
         }
         match &self.quiet_hours {
             Some(hours) => hours.parse().map(|_| ()),
-            None if self.show.is_none() && self.paused_for_ms.is_none() => {
-                Err("field `show`, `quiet_hours` or `paused_for_ms` is wanted".into())
+            None if self.show.is_none() && self.paused_for_ms.is_none() && self.notify.is_none() => {
+                Err("field `notify`, `show`, `quiet_hours` or `paused_for_ms` is wanted".into())
             }
             None => Ok(()),
         }
@@ -208,6 +227,13 @@ impl Check for SetNotifications {
 pub struct NotificationSettings {
     /// What a notification shows.
     pub show: Shows,
+    /// Which messages notify in the rooms that have no choice of their own. Absent until the cluster's upgrade is finished.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub notify: Option<AccountNotify>,
+    /// Present and true if the account is less than a week old. A client may then replace `default` with a choice of its own.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub new_account: bool,
     /// The daily hours without notifications, if there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietTimes>,
@@ -360,6 +386,9 @@ pub struct Entry {
     /// texts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<Event>,
+    /// The earlier, unread message to which the entry owes its `reason`. Absent if `message` has that reason itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason_message: Option<Event>,
 }
 
 /// Asks for a page of the inbox.

@@ -275,14 +275,19 @@ pub struct SetMyRoom {
     pub quiet_for_ms: Option<DurationMs>,
     /// Whether the room is at the top of the caller's list.
     pub pinned: Option<bool>,
-    /// Which messages notify the caller.
+    /// Which messages notify the caller. It overrides the account's choice.
     pub notify: Option<RoomNotify>,
+    /// Instead of `notify`: true removes the choice for this room, so that the account's holds again.
+    pub reset_notify: Option<bool>,
 }
 
 impl Check for SetMyRoom {
     fn check(&self) -> Result<(), String> {
+        if self.notify.is_some() && self.reset_notify == Some(true) {
+            return Err("field `notify` or `reset_notify`: not both".into());
+        }
         match (self.quiet_until_ms, self.quiet_for_ms, self.pinned) {
-            (None, None, None) if self.notify.is_none() => {
+            (None, None, None) if self.notify.is_none() && self.reset_notify.is_none() => {
                 Err("field `quiet_until_ms`, `quiet_for_ms`, `pinned` or `notify`: at least one is needed"
                     .into())
             }

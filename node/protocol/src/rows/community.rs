@@ -1,13 +1,16 @@
 //! The settings of the community, and the sections of a user.
 
-use madang_model::row::{CommunityValues, SecondFactorDemand, SectionEntry, SectionsRow, SignUpMode};
+use madang_model::row::{
+    CommunityValues, MessageLayout, SecondFactorDemand, SectionEntry, SectionsRow, SignUpMode,
+};
 
 use super::same_variants;
 use crate::accounts::invitations::SignUpBy;
 use crate::fields::{SectionName, TeamName};
 use crate::rooms::sections::{RoomSection, Sections};
-use crate::staff::community::{SecondFactorPolicy, SetCommunity};
+use crate::staff::community::{PageLayout, SecondFactorPolicy, SetCommunity};
 
+same_variants!(MessageLayout, PageLayout: Bubbles, Flat);
 same_variants!(SignUpMode, SignUpBy: Open, Invited, Closed);
 same_variants!(SecondFactorDemand, SecondFactorPolicy: Optional, Staff, Everybody);
 
@@ -22,6 +25,7 @@ impl From<SetCommunity> for CommunityValues {
             file_bytes_max: request.file_bytes_max,
             user_bytes_max: request.user_bytes_max,
             strong_passwords: request.strong_passwords,
+            layout: request.layout.map(Into::into),
             second_factor: request.second_factor.map(Into::into),
         }
     }

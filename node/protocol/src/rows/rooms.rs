@@ -5,6 +5,7 @@ use madang_model::row::{self, Feature, Retention, Right, RoomChange, Switch};
 
 use super::{room_picture_path, same_variants, switch};
 use crate::custom::Custom;
+use crate::people::notifications::AccountNotify;
 use crate::rooms::moderation::SetRoom;
 use crate::rooms::settings::{
     Changed, Features, FeaturesChange, KeptMessages, RetentionChange, Rights, RightsChange,
@@ -14,7 +15,17 @@ use crate::rooms::{MemberState, Role, RoomKind, RoomNotify};
 same_variants!(row::RoomKind, RoomKind: Direct, Group, Open);
 same_variants!(row::Role, Role: Owner, Admin, Moderator, Member);
 same_variants!(row::MemberState, MemberState: Joined, Invited);
-same_variants!(row::RoomNotifications, RoomNotify: All, Mentions, Nothing);
+same_variants!(row::AccountNotifications, AccountNotify: Default, All, Groups, Mentions, Nothing);
+
+impl From<row::RoomNotifications> for RoomNotify {
+    fn from(notify: row::RoomNotifications) -> Self {
+        match notify {
+            row::RoomNotifications::All | row::RoomNotifications::ChosenAll => Self::All,
+            row::RoomNotifications::Mentions => Self::Mentions,
+            row::RoomNotifications::Nothing => Self::Nothing,
+        }
+    }
+}
 
 impl From<SetRoom> for RoomChange {
     fn from(request: SetRoom) -> Self {

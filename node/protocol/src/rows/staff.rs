@@ -71,6 +71,7 @@ impl From<(ReportId, ReportRow)> for Report {
             at_ms,
             user,
             room,
+            room_title: None,
             seq,
             reason: reason.into(),
             note,

@@ -25,6 +25,16 @@ pub enum SecondFactorPolicy {
     Everybody,
 }
 
+/// How the chat page shows messages on a desktop, unless a person has chosen otherwise: in `bubbles`, or `flat` in one column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PageLayout {
+    /// In bubbles.
+    Bubbles,
+    /// In one column, without bubbles.
+    Flat,
+}
+
 /// Changes settings of the community. Absent fields stay as they are.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -46,6 +56,8 @@ pub struct SetCommunity {
     pub second_factor: Option<SecondFactorPolicy>,
     /// Whether weak new passwords are refused.
     pub strong_passwords: Option<bool>,
+    /// The layout of the chat page.
+    pub layout: Option<PageLayout>,
 }
 
 impl Check for SetCommunity {
@@ -93,6 +105,9 @@ pub struct ConfiguredSettings {
     /// `auth.strong_passwords`: whether weak new passwords are refused.
     #[schema(required = false)]
     pub strong_passwords: bool,
+    /// The layout of the chat page. Absent if no admin has chosen one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub layout: Option<PageLayout>,
     /// The fields that the operator's settings decide, whatever `set_community` has stored.
     #[schema(required = false)]
     pub fixed: Vec<String>,

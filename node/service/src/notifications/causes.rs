@@ -7,7 +7,7 @@ use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{
     Blocked, ContactRow, EventBody, Extra, InboxEntry, MemberRow, MemberState, NotificationReason as Reason,
-    NotificationSubject as Subject, Relation, RoomLife, RoomRow, Switch, UserRow,
+    NotificationSubject as Subject, Relation, RoomClass, RoomLife, RoomRow, Switch, UserRow,
 };
 use madang_rules::command::MarkerMove;
 use madang_rules::event::RoomEvent;
@@ -27,9 +27,16 @@ pub struct InboxCause {
     pub entry: InboxEntry,
     /// Its message as it is now, if it has one.
     pub message: Option<Arc<RoomEvent>>,
+    /// The earlier message that has the entry's reason, if its own has a weaker one.
+    pub reason_message: Option<Arc<RoomEvent>>,
 }
 
 impl InboxCause {
+    /// An entry without a message.
+    pub(super) fn bare(entry: InboxEntry) -> Self {
+        Self { entry, message: None, reason_message: None }
+    }
+
     /// How often the message was edited.
     pub(super) fn edits(&self) -> u64 {
         let edited = self.message.as_ref().and_then(|message| message.overlay.as_ref()?.edited);
@@ -111,7 +118,7 @@ impl<'a> Causes<'a> {
                 return self.in_room(entry, room, least).await;
             }
             Subject::Reports | Subject::Login(..) | Subject::Account(_) => {
-                return Ok(Some(InboxCause { entry: entry.clone(), message: None }));
+                return Ok(Some(InboxCause::bare(entry.clone())));
             }
             Subject::Invitation(room) => self
                 .membership(room)
@@ -125,7 +132,7 @@ impl<'a> Causes<'a> {
         };
         let Some(is_open) = is_open else { return Ok(None) };
         let entry = InboxEntry { unread: if is_open { entry.unread } else { Switch::Off }, ..entry.clone() };
-        Ok((!self.is_shut_out(&entry.by).await?).then_some(InboxCause { entry, message: None }))
+        Ok((!self.is_shut_out(&entry.by).await?).then_some(InboxCause::bare(entry)))
     }
 
     /// The room and the user's place in it, if there is one.
@@ -138,6 +145,12 @@ impl<'a> Causes<'a> {
         let found = room.zip(reader.member(id, self.user).await?);
         self.first_room.get_or_init(|| (*id, found.clone()));
         Ok(found)
+    }
+
+    /// The class of the subject's room, if the user is in one.
+    pub(super) async fn class_of(&self, subject: &Subject) -> Result<RoomClass, ClusterError> {
+        let Some(id) = subject.room() else { return Ok(RoomClass::default()) };
+        Ok(self.membership(id).await?.map(|(room, _)| RoomClass::of(&room)).unwrap_or_default())
     }
 
     /// Whether a message of `by` that was the first thing to be judged `before` is sure to be judged the same now. Each edit
@@ -240,10 +253,16 @@ impl<'a> Causes<'a> {
         }
         let earlier = Box::pin(self.unread_before(&judged)).await?;
         let Some(strongest) = earlier.iter().map(|cause| cause.entry.reason).max() else { return Ok(own) };
+        let reason = strongest.min(entry.reason);
+        let with_reason = earlier.iter().filter(|cause| cause.entry.reason >= reason);
+        let with_reason = with_reason.max_by_key(|cause| (cause.entry.reason == reason, cause.entry.seq));
+        let reason_message = with_reason.and_then(|cause| cause.message.clone());
         let newest =
             own.filter(InboxCause::is_unread).or(earlier.into_iter().max_by_key(|cause| cause.entry.seq));
         Ok(newest.map(|mut newest| {
-            newest.entry.reason = newest.entry.reason.max(strongest.min(entry.reason));
+            if newest.entry.reason < reason {
+                (newest.entry.reason, newest.reason_message) = (reason, reason_message);
+            }
             newest
         }))
     }
@@ -325,6 +344,7 @@ impl<'a> Causes<'a> {
         Ok(Some(InboxCause {
             entry: InboxEntry { subject, reason, by, seq, at_ms, unread },
             message: Some(message),
+            reason_message: None,
         }))
     }
 

@@ -7,15 +7,13 @@ use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AutomaticAuthor, EventBody, Everybody, Extra, MemberRow, MemberState, Mentions,
-    NotificationReason as Reason, NotificationSubject as Subject, RoomRow, Switch,
+    NotificationReason as Reason, NotificationSubject as Subject, RoomClass, RoomRow, Switch,
 };
 use madang_rules::command::MarkerMove;
 use madang_rules::event::RoomEvent;
 
 use super::wire::UserNotice;
 
-/// In rooms with more people, only mentions, replies and threads call.
-pub(super) const MEMBERS_CALLED_MAX: u64 = 100;
 /// The newest replies of a thread whose authors are in it.
 const THREAD_REPLIES: usize = 100;
 /// Bytes of events that are read at once.
@@ -46,12 +44,23 @@ pub(super) struct ToEverybody {
     pub(super) named: BTreeSet<UserId>,
     /// The users of a direct room, whose rows are read without a scan.
     pub(super) pair: Option<(UserId, UserId)>,
+    /// The room's class, for a plain message. In a large room it concerns only the subscribers.
+    pub(super) class: RoomClass,
+}
+
+/// Which members of a room are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum MemberScope {
+    All,
+    /// Those who have chosen to be notified of all messages.
+    Subscribers,
 }
 
 /// For whom an event may have ended a cause.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum EndedFor {
     Users(Vec<UserId>),
+    UsersAndSubscribers(Vec<UserId>),
     Members,
 }
 
@@ -85,14 +94,23 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
         // Whatever is said in a room of two is said to the other one.
         EventBody::Message { .. } if room.pair.is_some() => {
             let (message, subject, named) = (Arc::clone(event), Subject::Room(event.room), BTreeSet::new());
-            found.everybody =
-                Some(ToEverybody { message, subject, reason: Reason::Direct, named, pair: room.pair });
+            found.everybody = Some(ToEverybody {
+                message,
+                subject,
+                reason: Reason::Direct,
+                named,
+                pair: room.pair,
+                class: RoomClass::Private,
+            });
         }
         EventBody::Message { extra, .. } => {
             let plain = Extra::default();
             let extra = extra.as_deref().unwrap_or(&plain);
             let reasons = by_content(reader, &event.room, extra).await?;
             found = of_message(reader, Arc::clone(event), reasons, everybody(&room, extra)).await?;
+            if let Some(plain) = found.everybody.as_mut().filter(|to_all| to_all.reason == Reason::Message) {
+                plain.class = RoomClass::of(&room);
+            }
         }
         EventBody::Edited { target, now: Some(now), .. } if room.pair.is_none() => {
             return new_in_edit(reader, event, *target, &now.mentions).await;
@@ -150,17 +168,23 @@ pub(super) async fn ended_for(reader: &ShardReader, event: &RoomEvent) -> Result
         EventBody::Reacted { target, to: Switch::Off, .. } => author(reader, &event.room, *target).await?,
         // A live message has called nobody before its end.
         EventBody::Edited { now: Some(now), .. } if now.live.is_some() => None,
-        EventBody::Edited { target, .. } | EventBody::Deleted { target } => {
-            let is_large =
-                reader.room(&event.room).await?.is_some_and(|room| room.joined > MEMBERS_CALLED_MAX);
-            let before = event.named_before.as_deref();
-            let Some(before) = before.filter(|before| is_large && before.mentions.everybody == Everybody::No)
-            else {
+        EventBody::Edited { target, .. } | EventBody::Deleted { target, .. } => {
+            let large =
+                reader.room(&event.room).await?.filter(|room| RoomClass::of(room) == RoomClass::Large);
+            let before =
+                event.named_before.as_deref().filter(|before| before.mentions.everybody == Everybody::No);
+            let Some((room, before)) = large.zip(before) else {
                 return Ok(EndedFor::Members);
             };
             // Its author may have been told of reactions.
             let named = by_content(reader, &event.room, before).await?.into_keys();
-            return Ok(EndedFor::Users(named.chain(author(reader, &event.room, *target).await?).collect()));
+            let users = named.chain(author(reader, &event.room, *target).await?).collect();
+            let has_called_subscribers = everybody(&room, before).is_some();
+            return Ok(if has_called_subscribers {
+                EndedFor::UsersAndSubscribers(users)
+            } else {
+                EndedFor::Users(users)
+            });
         }
         _ => event.row.removed_user().cloned(),
     };
@@ -176,7 +200,14 @@ async fn of_message(
     reasons.retain(|_, reason| Some(*reason) > to_all);
     let (subject, named) = (subject_of(&message), reasons.keys().cloned().collect());
     let notices = to_members(reader, &message, &subject, reasons).await?;
-    let everybody = to_all.map(|reason| ToEverybody { message, subject, reason, named, pair: None });
+    let everybody = to_all.map(|reason| ToEverybody {
+        message,
+        subject,
+        reason,
+        named,
+        pair: None,
+        class: RoomClass::default(),
+    });
     Ok(Concerned { notices, everybody, ended: None })
 }
 
@@ -227,8 +258,15 @@ async fn to_members(
 pub(super) async fn members(
     reader: &ShardReader,
     room: &RoomId,
+    scope: MemberScope,
     after: Option<&UserId>,
 ) -> Result<(Vec<(UserId, MemberRow)>, Option<UserId>), ClusterError> {
+    if scope == MemberScope::Subscribers {
+        let page = reader.subscribers(room, after, MEMBERS_AT_ONCE).await?;
+        let last = page.get(MEMBERS_AT_ONCE - 1).map(|(user, _)| user.clone());
+        let users = page.into_iter().filter_map(|(user, row)| row.is_on.then_some(user)).collect();
+        return Ok((reader.members_among(room, users).await?, last));
+    }
     let limit = if after.is_none() { FIRST_MEMBERS } else { MEMBERS_AT_ONCE };
     let members = reader.members(room, "", after, limit).await?;
     let last = members.get(limit - 1).map(|(user, _)| user.clone());
@@ -255,8 +293,9 @@ impl ToEverybody {
             }
             return Ok((notices, None));
         }
+        let scope = if self.class == RoomClass::Large { MemberScope::Subscribers } else { MemberScope::All };
         for _ in 0..pages {
-            let (page, last) = members(reader, &self.message.room, after.as_ref()).await?;
+            let (page, last) = members(reader, &self.message.room, scope, after.as_ref()).await?;
             notices.extend(self.notices(page));
             after = last;
             if after.is_none() {
@@ -273,7 +312,12 @@ impl ToEverybody {
             *user != message.row.user && !named.contains(user) && is_unread(row, message)
         };
         let concerned = members.into_iter().filter(is_concerned);
-        concerned.map(|(user, _)| notice(message, user, subject.clone(), *reason)).collect()
+        concerned
+            .map(|(user, _)| UserNotice {
+                class: self.class,
+                ..notice(message, user, subject.clone(), *reason)
+            })
+            .collect()
     }
 }
 
@@ -315,7 +359,7 @@ pub(super) fn subject_of(message: &RoomEvent) -> Subject {
     thread.map_or(Subject::Room(message.room), |thread| Subject::Thread(message.room, thread.root))
 }
 
-/// Why a message in a room of many concerns all members, if it does.
+/// Why a message in a room of many concerns all members, or all subscribers of a large room, if it does.
 pub(super) fn everybody(room: &RoomRow, extra: &Extra) -> Option<Reason> {
     if extra.mentions.everybody == Everybody::Yes {
         return Some(Reason::Everybody);
@@ -324,7 +368,9 @@ pub(super) fn everybody(room: &RoomRow, extra: &Extra) -> Option<Reason> {
     let is_by_member =
         extra.server.is_none() && !matches!(extra.automatic, Some(AutomaticAuthor::Webhook { .. }));
     let others = room.joined.saturating_sub(u64::from(is_by_member));
-    let is_called = extra.thread.is_none() && others > 0 && room.joined <= MEMBERS_CALLED_MAX;
+    let is_called = extra.thread.is_none()
+        && others > 0
+        && (room.has_subscribers || RoomClass::of(room) != RoomClass::Large);
     is_called.then_some(Reason::Message)
 }
 
@@ -380,7 +426,16 @@ fn notice(event: &RoomEvent, to: UserId, subject: Subject, reason: Reason) -> Us
     let by = event.row.user.clone();
     // A home drops a plain message whose seq is not above the last one that has rung.
     let seq = if reason == Reason::Message { news_seq(event) } else { event.seq };
-    UserNotice { to, subject, reason, by, seq, at_ms: event.row.at_ms, is_hot: false }
+    UserNotice {
+        to,
+        subject,
+        reason,
+        by,
+        seq,
+        at_ms: event.row.at_ms,
+        is_hot: false,
+        class: RoomClass::default(),
+    }
 }
 
 #[cfg(test)]
@@ -394,7 +449,7 @@ mod tests {
     fn a_message_calls_whoever_else_is_in_a_room_that_is_not_too_large() {
         let by_webhook = Some(AutomaticAuthor::Webhook { id: LinkId([1; 16]), name: "alerts".to_owned() });
         let called = |automatic: &Option<AutomaticAuthor>| {
-            [0, 1, 2, MEMBERS_CALLED_MAX, MEMBERS_CALLED_MAX + 1].map(|joined| {
+            [0, 1, 2, RoomClass::SMALL_MEMBERS_MAX, RoomClass::SMALL_MEMBERS_MAX + 1].map(|joined| {
                 let room =
                     RoomRow { joined, ..RoomRow::new(RoomKind::Group, String::new(), String::new(), 0) };
                 everybody(&room, &Extra { automatic: automatic.clone(), ..Extra::default() }).is_some()

@@ -1,14 +1,15 @@
-//! The mentions of everybody in large rooms whose members are not all notified yet. They take turns, with each other and
-//! with new events.
+//! The messages in large rooms whose people are not all notified yet: mentions of everybody, and plain messages to many
+//! subscribers. They take turns, with each other and with new events.
 //!
 //! Invariant: the stored position stays before the event of each of them. So a new leader begins them again.
 
 use std::collections::VecDeque;
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::NotificationReason;
 use madang_rules::event::RoomEvent;
 
-use super::concerned::ToEverybody;
+use super::concerned::{ToEverybody, news_seq};
 
 /// With more crowds, the follower reads no further events until one is done.
 const CROWDS_MAX: usize = 64;
@@ -26,11 +27,34 @@ pub(super) struct RoomCrowd {
     pub(super) stands_for_older: bool,
 }
 
+impl RoomCrowd {
+    fn is_plain(&self) -> bool {
+        self.everybody.reason == NotificationReason::Message
+    }
+}
+
 /// The crowds of a shard, in the order of their turns.
 #[derive(Default)]
 pub(super) struct RoomCrowds(VecDeque<RoomCrowd>);
 
 impl RoomCrowds {
+    /// Adds the crowd of a new message. A room has at most two of plain messages, however fast these come: the older one goes
+    /// on to its end, and the other begins again with each newer message.
+    pub(super) fn begin(&mut self, new: RoomCrowd) {
+        let room = new.everybody.message.room;
+        let is_alike = |crowd: &&mut RoomCrowd| {
+            new.is_plain() && crowd.is_plain() && crowd.everybody.message.room == room
+        };
+        let mut alike: Vec<_> = self.0.iter_mut().filter(is_alike).collect();
+        alike.sort_by_key(|crowd| crowd.pos);
+        let Some(second) = alike.into_iter().nth(1) else { return self.push(new) };
+        // A catch-up brings older messages too.
+        if news_seq(&new.everybody.message) > news_seq(&second.everybody.message) {
+            (second.everybody, second.after) = (new.everybody, new.after);
+        }
+        second.stands_for_older = true;
+    }
+
     /// The crowd has its turn after all others.
     pub(super) fn push(&mut self, crowd: RoomCrowd) {
         self.0.push_back(crowd);
@@ -57,8 +81,9 @@ impl RoomCrowds {
         self.0.len() > CROWDS_MAX
     }
 
+    /// Whether entries of inboxes are still to be made for a room. Plain messages make none.
     pub(super) fn has_room(&self, room: &RoomId) -> bool {
-        self.0.iter().any(|crowd| crowd.everybody.message.room == *room)
+        self.0.iter().any(|crowd| !crowd.is_plain() && crowd.everybody.message.room == *room)
     }
 
     /// The position that may be stored when all events up to `read` were looked at.
@@ -76,22 +101,38 @@ impl RoomCrowds {
 mod tests {
     use std::collections::BTreeSet;
 
-    use madang_model::row::{NotificationReason, NotificationSubject};
+    use madang_model::row::{NotificationSubject, RoomClass};
 
     use super::*;
     use crate::test_values::{event, user};
 
     fn crowd(room: u8, pos: u64) -> RoomCrowd {
         let room = RoomId([room; 16]);
-        let (message, subject) = (event(room, 1, &user("jun"), "hi"), NotificationSubject::Room(room));
+        let (message, subject) = (event(room, pos, &user("jun"), "hi"), NotificationSubject::Room(room));
         let everybody = ToEverybody {
             message,
             subject,
             reason: NotificationReason::Everybody,
             named: BTreeSet::new(),
             pair: None,
+            class: RoomClass::default(),
         };
         RoomCrowd { everybody, after: user("mia"), pos, at_ms: pos * 10, stands_for_older: false }
+    }
+
+    #[test]
+    fn a_room_has_two_crowds_of_plain_messages_at_most_and_the_newest_message_is_among_them() {
+        let mut crowds = RoomCrowds::default();
+        for (room, pos) in [(1, 5), (1, 6), (2, 7), (1, 8), (1, 9), (1, 3)] {
+            let mut plain = crowd(room, pos);
+            plain.everybody.reason = NotificationReason::Message;
+            crowds.begin(plain);
+        }
+        assert!(!crowds.has_room(&RoomId([1; 16])), "reviews do not wait for them");
+        crowds.begin(crowd(1, 10));
+        let left =
+            crowds.0.iter().map(|crowd| (crowd.pos, crowd.everybody.message.seq, crowd.stands_for_older));
+        assert_eq!(left.collect::<Vec<_>>(), [(5, 5, false), (6, 9, true), (7, 7, false), (10, 10, false)]);
     }
 
     #[test]

@@ -6,8 +6,8 @@ use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AutomaticAuthor, DeliveredNotification, EventBody, InboxEntry, InboxRow, MemberRow,
-    NotificationSubject as Subject, PushAddress, PushDevice, QueuedPushRow, RoomRow, ShownInNotification,
-    Switch,
+    NotificationSubject as Subject, PushAddress, PushDevice, QueuedPushRow, RoomClass, RoomRow,
+    ShownInNotification, Switch,
 };
 use madang_rules::command::Ring;
 use madang_rules::event::RoomEvent;
@@ -62,7 +62,7 @@ impl NotificationsShared {
         let Some(change) = Box::pin(change_of(causes, (&row.user, inbox), shown)).await? else {
             return Ok(None);
         };
-        let is_quiet = self.facts(callee, row.reason).is_quiet;
+        let is_quiet = self.facts(callee, row.reason, RoomClass::default()).is_quiet;
         devices.retain(|device| {
             let has_it = shown.devices.contains(&device.session);
             let is_told = row.is_update && row.reached.contains(&device.session);
@@ -99,12 +99,14 @@ impl NotificationsShared {
         }
         let QueuedPushRow { subject, reason, by, seq, at_ms, .. } = row.clone();
         let queued = InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On };
-        let least = least_reason(callee.room.as_ref().map(|room| room.notify).unwrap_or_default());
+        let class = causes.class_of(&queued.subject).await?;
+        let least = least_reason(callee, class);
         Ok(causes.judge(&queued, least).await?.filter(|cause| {
             let is_queued =
                 cause.entry.seq == seq || cause.message.as_deref().map(concerned::news_seq) == Some(seq);
             let has_rung = !is_queued && shown.is_some_and(|shown| shown.entry.seq >= cause.entry.seq);
-            let rings = decide(self.facts(callee, cause.entry.reason), self.options.later).ring != Ring::No;
+            let rings =
+                decide(self.facts(callee, cause.entry.reason, class), self.options.later).ring != Ring::No;
             cause.is_unread() && !has_rung && rings
         }))
     }
@@ -114,14 +116,20 @@ impl NotificationsShared {
         &self,
         causes: &Causes<'_>,
         user: &UserId,
-        InboxCause { entry, message }: &InboxCause,
+        InboxCause { entry, message, reason_message }: &InboxCause,
         show: ShownInNotification,
     ) -> Result<NotificationAbout, ClusterError> {
-        let sender =
-            match message.as_deref().and_then(name_of_webhook).or_else(|| causes.known_name(&entry.by)) {
-                Some(name) => name,
-                None => self.name_of(&entry.by).await?.unwrap_or_else(|| entry.by.to_string()),
-            };
+        // Without the words, the text joins the sender with the reason.
+        let with_reason = reason_message.as_deref().filter(|_| show != ShownInNotification::All);
+        let by = with_reason.map_or(&entry.by, |message| &message.row.user);
+        let sender = match with_reason
+            .or(message.as_deref())
+            .and_then(name_of_webhook)
+            .or_else(|| causes.known_name(by))
+        {
+            Some(name) => name,
+            None => self.name_of(by).await?.unwrap_or_else(|| by.to_string()),
+        };
         let change = entry.subject.account_change();
         let mut about = NotificationAbout { show, sender, change, ..NotificationAbout::default() };
         if let Some((_, device)) = entry.subject.login() {

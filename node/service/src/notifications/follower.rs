@@ -13,10 +13,11 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, NotificationReason};
 use madang_rules::command::{MarkerMove, Op};
 use madang_rules::event::RoomEvent;
+use madang_rules::fault_switch::FaultSwitch;
 use tokio::time::{Instant, timeout};
 
 use super::NotificationsShared;
-use super::concerned::{self, EndedFor, ToEverybody};
+use super::concerned::{self, EndedFor, MemberScope, ToEverybody};
 use super::crowds::{RoomCrowd, RoomCrowds};
 use super::gathered::{GatheredEvents, RoomReads};
 use super::held::HeldNotices;
@@ -51,6 +52,7 @@ const BETWEEN_PAGES: Duration = Duration::from_millis(5);
 /// A large room whose members are still to be reviewed.
 struct ReviewWalk {
     room: RoomId,
+    scope: MemberScope,
     /// The member behind whom it goes on.
     after: Option<UserId>,
     /// Only what this user has caused is reviewed.
@@ -60,7 +62,7 @@ struct ReviewWalk {
 /// What is left to do in large rooms. It takes turns with new events.
 #[derive(Default)]
 struct LargeRooms {
-    /// A room is here at most twice. A new leader does not go on with them.
+    /// A room is here at most twice for each scope. A new leader does not go on with them.
     walks: VecDeque<ReviewWalk>,
     crowds: RoomCrowds,
     /// Since when the crowds wait for the queue.
@@ -120,6 +122,11 @@ impl NotificationsShared {
             let has_work = is_walking || read > saved.0 || !homes.are_all();
             let Some(gathered) = follower.next_events::<GatheredEvents>(wait, has_work).await else { break };
             read = read.max(gathered.pos);
+            match self.parts.cluster.fault_switch() {
+                FaultSwitch::NoticedTooEarly => self.save(homes, read).await?,
+                FaultSwitch::HeldNoticesLost => held.lose_all(),
+                _ => {}
+            }
             self.tell(homes, gathered, &mut large, &mut held).await?;
             self.go_on(homes, &mut large).await?;
             if !homes.are_all() && homes_checked.elapsed() >= AGAIN_AFTER {
@@ -287,7 +294,7 @@ impl NotificationsShared {
                     unread(&everybody.message, first).into_iter().filter_map(|notice| held.pass(notice)),
                 );
                 if let Some(after) = last {
-                    large.crowds.push(RoomCrowd {
+                    large.crowds.begin(RoomCrowd {
                         everybody,
                         after,
                         pos: event.row.pos,
@@ -319,15 +326,20 @@ impl NotificationsShared {
         large: &mut LargeRooms,
     ) -> Result<(), ClusterError> {
         // Each room with the user whose causes have ended, if they are those of only one.
-        let (mut rooms, mut named) = (BTreeMap::<RoomId, Option<UserId>>::new(), Vec::new());
+        let (mut rooms, mut named) = (BTreeMap::<(RoomId, MemberScope), Option<UserId>>::new(), Vec::new());
         for event in gathered.events() {
+            let whole = (event.room, MemberScope::All);
             match concerned::ended_for(reader, event).await? {
-                EndedFor::Members => _ = rooms.insert(event.room, None),
+                EndedFor::Members => _ = rooms.insert(whole, None),
+                EndedFor::UsersAndSubscribers(users) => {
+                    rooms.insert((event.room, MemberScope::Subscribers), None);
+                    named.extend(users.into_iter().map(|user| (user, event.room)));
+                }
                 EndedFor::Users(users) => named.extend(users.into_iter().map(|user| (user, event.room))),
             }
             if event.row.body == EventBody::Left && self.is_deleted(&event.row.user).await {
-                let is_alone = self.has_pages() && !rooms.contains_key(&event.room);
-                rooms.insert(event.room, is_alone.then(|| event.row.user.clone()));
+                let is_alone = self.has_pages() && !rooms.contains_key(&whole);
+                rooms.insert(whole, is_alone.then(|| event.row.user.clone()));
             }
         }
         let (mut reads, users) = (gathered.reads, gathered.users);
@@ -342,14 +354,16 @@ impl NotificationsShared {
             users.into_iter().map(|user| UserReview { user, room: None, read: Vec::new(), by: None });
         let reviews: Vec<_> = in_rooms.chain(anywhere).collect();
         self.send(homes, reviews, |review| &review.user, Review).await?;
-        for (room, by) in rooms {
-            if let Some(waiting) =
-                large.walks.iter_mut().find(|walk| walk.room == room && walk.after.is_none())
+        for ((room, scope), by) in rooms {
+            if let Some(waiting) = large
+                .walks
+                .iter_mut()
+                .find(|walk| (walk.room, walk.scope) == (room, scope) && walk.after.is_none())
             {
                 waiting.by = by.filter(|by| waiting.by.as_ref() == Some(by));
                 continue;
             }
-            let walk = ReviewWalk { room, after: None, by };
+            let walk = ReviewWalk { room, scope, after: None, by };
             if self.review_members(homes, &walk).await?.is_some() {
                 large.walks.push_back(walk);
             }
@@ -365,7 +379,7 @@ impl NotificationsShared {
     ) -> Result<Option<UserId>, ClusterError> {
         let (room, after) = (walk.room, walk.after.as_ref());
         let (members, last) =
-            concerned::members(&self.parts.cluster.reader_now(homes.from)?, &room, after).await?;
+            concerned::members(&self.parts.cluster.reader_now(homes.from)?, &room, walk.scope, after).await?;
         let review = |(user, _)| UserReview { user, room: Some(room), read: Vec::new(), by: walk.by.clone() };
         self.send(homes, members.into_iter().map(review).collect(), |review| &review.user, Review).await?;
         Ok(last)

@@ -10,7 +10,7 @@ use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
 use madang_model::id::UserId;
 use madang_model::row::{
-    Blocked, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice,
+    Blocked, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomClass,
     RoomNotifications, Switch,
 };
 use madang_rules::command::{InboxCorrection, NotificationCall, NotificationOp, ReadNotifications, Ring};
@@ -25,7 +25,8 @@ use super::quiet_hours::is_quiet;
 use super::wire::{RoomRead, UserAttention, UserNotice};
 use crate::validity::current;
 
-/// If a request has more notices of a mention of everybody, they are a crowd. Each shard has its [`shard_share`].
+/// If a request has more notices of a mention of everybody, or to subscribers, they are a crowd.
+/// Each shard has its [`shard_share`].
 const CROWD_FROM: usize = 100;
 
 /// A call, and whom it calls.
@@ -56,6 +57,7 @@ impl NotificationsShared {
         let read = stream::iter(reads).map(|read| self.take_read(read));
         read.buffer_unordered(at_once).try_collect::<()>().await?;
         let callees = self.callees(notices).await?;
+        let to_subscribers = callees.iter().filter(|one| one.notice.class == RoomClass::Large).count();
         // Only whoever can be called is asked about.
         let looked_at = |one: &NoticeToCallee| {
             let room = one.notice.subject.room().filter(|_| !one.callee.settings.devices.is_empty())?;
@@ -67,11 +69,12 @@ impl NotificationsShared {
         let owners: Vec<_> = blocking.map(|one| self.is_of_blocked_owner(&one.notice)).collect();
         let mut owners = join_all(owners).await.into_iter();
         let (mut calls, mut displaced, mut delayed) = (Vec::new(), Vec::new(), Vec::new());
+        let mut crowd = Vec::new();
         for one in callees {
             let in_room = looked_at(&one);
             let attention = in_room.as_ref().and_then(|_| attention.next());
             let is_of_blocked_owner = one.has_blocks && matches!(owners.next(), Some(Ok(true)));
-            let UserNotice { to, subject, reason, by, seq, at_ms, is_hot } = one.notice;
+            let UserNotice { to, subject, reason, by, seq, at_ms, is_hot, class } = one.notice;
             let (is_blocked, is_looking) =
                 (one.callee.blocked == Blocked::Yes, attention == Some(UserAttention::Looking));
             let facts = CallFacts {
@@ -79,7 +82,7 @@ impl NotificationsShared {
                 is_looking,
                 is_hot,
                 is_shown: one.is_shown,
-                ..self.facts(&one.callee, reason)
+                ..self.facts(&one.callee, reason, class)
             };
             let decision @ CallDecision { inbox, ring } = decide(facts, self.options.later);
             if decision == CallDecision::NOTHING || is_of_blocked_owner {
@@ -91,14 +94,27 @@ impl NotificationsShared {
             }
             // A message of somebody who is blocked must not stand for the ones before it.
             delayed.extend(in_room.filter(|_| one.stays_delayed && !one.has_blocks));
-            calls.push(((to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }), attention));
+            let call = (to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring });
+            if class == RoomClass::Large && self.is_crowd(to_subscribers) {
+                crowd.push(call);
+            } else {
+                calls.push((call, attention));
+            }
         }
         self.change_all(displaced).await?;
         // First those that wait for no push service. The badges of the others count them.
         let [queued, immediate] = self.divide(calls);
-        self.store_calls(queued).await?;
+        let to_everybody = queued.iter().filter(|(_, call)| call.reason == Reason::Everybody).count();
+        self.store_calls(queued, self.is_crowd(to_everybody).then_some(Reason::Everybody)).await?;
         self.send_and_store(immediate).await?;
+        if !crowd.is_empty() {
+            self.store_calls(crowd, Some(Reason::Message)).await?;
+        }
         Ok(delayed)
+    }
+
+    fn is_crowd(&self, calls: usize) -> bool {
+        calls > shard_share(CROWD_FROM, self.parts.cluster.slots().shards())
     }
 
     /// The calls that are stored first, and those that are sent first. Several about one subject become one in the queue.
@@ -119,16 +135,14 @@ impl NotificationsShared {
         [queued, immediate]
     }
 
-    /// Stores calls, and tells the queue of those that ring.
-    async fn store_calls(&self, calls: Vec<UserCall>) -> Result<(), ClusterError> {
+    /// Stores calls, and tells the queue of those that ring. Those with the reason `of_crowd` wait for their turn there.
+    async fn store_calls(&self, calls: Vec<UserCall>, of_crowd: Option<Reason>) -> Result<(), ClusterError> {
         let changes: Vec<_> =
             calls.iter().map(|(to, call)| (to.clone(), NotificationOp::Call(call.clone()))).collect();
         self.change_all(changes).await?;
-        let to_everybody = calls.iter().filter(|(_, call)| call.reason == Reason::Everybody).count();
-        let is_crowd = to_everybody > shard_share(CROWD_FROM, self.parts.cluster.slots().shards());
         for (to, call) in calls.into_iter().filter(|(_, call)| call.ring != Ring::No) {
             count(&self.counters.called);
-            if is_crowd && call.reason == Reason::Everybody {
+            if of_crowd == Some(call.reason) {
                 self.wake_queue(&to);
             } else {
                 self.send_first((to, call.subject), call.reason);
@@ -197,13 +211,15 @@ impl NotificationsShared {
     }
 
     /// What the user's settings say now.
-    pub(super) fn facts(&self, callee: &CalleeSettings, reason: Reason) -> CallFacts {
+    pub(super) fn facts(&self, callee: &CalleeSettings, reason: Reason, class: RoomClass) -> CallFacts {
         let (now_ms, room) = (self.parts.cluster.now_ms(), callee.room.as_ref());
         let is_room_quiet = room.is_some_and(|room| room.quiet.holds(now_ms));
         let is_night = callee.settings.quiet_hours.as_ref().is_some_and(|hours| is_quiet(hours, now_ms));
         CallFacts {
             reason,
-            room: room.map_or(RoomNotifications::All, |room| room.notify),
+            room: room
+                .map_or(RoomNotifications::All, |room| room.notify)
+                .in_force(callee.settings.notify, class),
             is_blocked: false,
             is_quiet: is_room_quiet || is_night || callee.settings.paused.holds(now_ms),
             has_device: !callee.settings.devices.is_empty(),
@@ -280,6 +296,7 @@ mod tests {
                 seq: 2,
                 at_ms,
                 is_hot: false,
+                class: RoomClass::Private,
             };
             shows_recent(&inbox, &[device], &notice, Duration::from_secs(60))
         };

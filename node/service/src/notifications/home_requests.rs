@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::ClusterError;
+use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
+use madang_model::row::RoomClass;
 
 use super::NotificationsShared;
 use super::held::DelayedUsers;
@@ -26,7 +28,11 @@ impl NotificationsShared {
         homes: &NotifiedHomes,
         mut notices: Vec<UserNotice>,
     ) -> Result<DelayedUsers, ClusterError> {
+        let has_choices = self.parts.cluster.supports(Since::NotificationChoices);
         for notice in &mut notices {
+            if !has_choices {
+                notice.class = RoomClass::default();
+            }
             notice.is_hot = notice.subject.room().is_some_and(|room| self.parts.heats.is_hot(room));
         }
         self.send(homes, notices, |notice| &notice.to, |notices| Take(Vec::new(), notices)).await

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use futures_util::{StreamExt, stream};
 use madang_actors::options::shard_share;
-use madang_cluster::{Cluster, ClusterError};
+use madang_cluster::{CalleeSettings, Cluster, ClusterError};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason,
-    NotificationSubject as Subject, RoomNotifications, Switch,
+    NotificationSubject as Subject, RoomClass, Switch,
 };
 use madang_rules::command::{InboxCorrection, NotificationOp};
 
@@ -69,9 +69,10 @@ impl ReviewScope<'_> {
     }
 }
 
-/// The weakest reason that rings in a room with this setting.
-pub(super) fn least_reason(notify: RoomNotifications) -> Reason {
-    if notify.is_all() { Reason::Message } else { Reason::Reaction }
+/// The weakest reason that rings in a room of this class.
+pub(super) fn least_reason(callee: &CalleeSettings, class: RoomClass) -> Reason {
+    let chosen = callee.room.as_ref().map(|room| room.notify).unwrap_or_default();
+    if chosen.in_force(callee.settings.notify, class).is_all() { Reason::Message } else { Reason::Reaction }
 }
 
 impl NotificationsShared {
@@ -138,7 +139,7 @@ impl NotificationsShared {
         for (was, now) in inbox.entries.iter().zip(judged) {
             let now = match now {
                 Err(error) if is_strict => return Err(error),
-                Err(_) => Some(InboxCause { entry: was.clone(), message: None }),
+                Err(_) => Some(InboxCause::bare(was.clone())),
                 Ok(now) => now,
             };
             let entry = now.as_ref().map(|now| now.entry.clone());
@@ -179,7 +180,7 @@ impl NotificationsShared {
             return Ok(None);
         }
         if matches!(scope, ReviewScope::Shown(_)) || !scope.has(was) {
-            return Ok(Some(InboxCause { entry: was.clone(), message: None }));
+            return Ok(Some(InboxCause::bare(was.clone())));
         }
         causes.judge(was, Reason::Reaction).await
     }
@@ -240,10 +241,10 @@ pub(super) async fn change_of(
     shown: &DeliveredNotification,
 ) -> Result<Option<ShownChange>, ClusterError> {
     let was = &shown.entry;
-    let least = match was.subject.room().filter(|_| was.reason != Reason::Message) {
+    let least = match was.subject.room().filter(|_| !matches!(was.reason, Reason::Message | Reason::Direct)) {
         Some(room) => {
-            let listed = causes.of_user(user).await?.user_room(user, room).await?;
-            least_reason(listed.map(|row| row.notify).unwrap_or_default())
+            let callee = causes.of_user(user).await?.callee(user, Some(room), user).await?;
+            least_reason(&callee, causes.class_of(&was.subject).await?)
         }
         None => Reason::Message,
     };

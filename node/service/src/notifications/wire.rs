@@ -3,7 +3,7 @@
 
 use madang_actors::views::PageNotification;
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{NotificationReason, NotificationSubject};
+use madang_model::row::{NotificationReason, NotificationSubject, RoomClass};
 use madang_rules::command::MarkerMove;
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +24,9 @@ pub(super) struct UserNotice {
     pub(super) at_ms: u64,
     /// Whether the room is hot.
     pub(super) is_hot: bool,
+    /// The room's class, for a plain message. From format 13 on.
+    #[serde(default, skip_serializing_if = "RoomClass::is_private")]
+    pub(super) class: RoomClass,
 }
 
 /// A user has read all of a room, up to this seq.
@@ -136,7 +139,10 @@ mod tests {
             seq: 1,
             at_ms: 2,
             is_hot: true,
+            class: RoomClass::Private,
         };
+        let in_large = UserNotice { class: RoomClass::Large, ..notice.clone() };
+        check(&in_large, &format!("98a36a756e81a131{id}a136a36a756e0102c3a133"));
         let read = RoomRead { user: user.clone(), room, seq: 3 };
         check(
             &NotificationRequest::Take(vec![read], vec![notice]),

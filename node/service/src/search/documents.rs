@@ -25,7 +25,7 @@ pub(super) fn step(event: &RoomEvent) -> IndexStep {
         EventBody::Message { extra: Some(extra), .. } if extra.is_being_written() => IndexStep::Nothing,
         EventBody::Message { .. } | EventBody::Tombstone { .. } => IndexStep::Take(current(event)),
         EventBody::Edited { target, .. } => IndexStep::Reread(*target),
-        EventBody::Deleted { target } => {
+        EventBody::Deleted { target, .. } => {
             IndexStep::Take(IndexChange::Removed { room: event.room.0, seq: *target })
         }
         EventBody::RoomDeleted => IndexStep::RemoveRange(1..event.seq),
@@ -124,7 +124,7 @@ mod tests {
     fn what_was_edited_is_read_again_and_what_was_deleted_goes() {
         assert_eq!(step(&with(EventBody::Edited { target: 1, cid: None, now: None })), IndexStep::Reread(1));
         let gone = IndexChange::Removed { room: ROOM.0, seq: 1 };
-        assert_eq!(step(&with(EventBody::Deleted { target: 1 })), IndexStep::Take(gone));
+        assert_eq!(step(&with(EventBody::Deleted { target: 1, thread: None })), IndexStep::Take(gone));
         assert_eq!(step(&with(EventBody::RoomDeleted)), IndexStep::RemoveRange(1..3));
         assert_eq!(step(&with(EventBody::Expired { after: 4, before: 9 })), IndexStep::RemoveRange(5..9));
         assert_eq!(step(&with(EventBody::Joined)), IndexStep::Nothing);

@@ -10,7 +10,7 @@ use madang_actors::presence::{Availability, VisiblePresence};
 use madang_actors::views::{NotificationChange, OwnMembership, PageNotification, ProfileView, RoomView};
 use madang_cluster::Freshness;
 use madang_model::id::UserId;
-use madang_model::row::{BotScope, ReceiverState, RoomLife, SigningSecret};
+use madang_model::row::{BotScope, ReceiverState, RoomLife, RoomNotifications, SigningSecret};
 use madang_protocol::accounts::Profile;
 use madang_protocol::custom::Custom;
 use madang_protocol::messages::reading::ReadMark;
@@ -108,6 +108,7 @@ fn own_membership(mine: OwnMembership) -> My {
         quiet_until_ms: until_ms(mine.quiet),
         pinned: mine.pinned_ms > 0,
         notify: mine.notify.into(),
+        notify_all: mine.notify == RoomNotifications::ChosenAll,
     }
 }
 

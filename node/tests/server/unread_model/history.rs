@@ -296,7 +296,11 @@ impl History {
         for room in self.model.rooms.iter().filter(|room| room.members.contains_key(&user)) {
             let unread = self.model.unread(user, room);
             for root in &room.members[&user].followed {
-                let last = room.messages.iter().rfind(|message| message.thread == Some(*root)).unwrap();
+                let last = room
+                    .messages
+                    .iter()
+                    .rfind(|message| message.thread == Some(*root) && !message.is_deleted);
+                let Some(last) = last else { continue };
                 let [unread, mentions, _] =
                     counts(user, unread.iter().filter(|one| one.only_in() == Some(*root)));
                 expected.push(((unread > 0, last.sent), json!([room.id, root, last.seq, unread, mentions])));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row, Until};
+use super::{BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row, SubscriberRow, Until};
 use crate::id::{FileId, LinkId, RoomId, SessionId, UserId};
 use crate::serialize_row;
 
@@ -112,7 +112,7 @@ struct TokenHashBytes(#[serde(with = "hash_bytes")] [u8; 32]);
 impl Row for SessionRow {}
 
 /// A room in a user's room list, kept in the user's shard.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct UserRoomRow {
     /// Joined or invited; `None` is the tombstone of a room that the user left.
     pub state: Option<MemberState>,
@@ -133,9 +133,18 @@ pub struct UserRoomRow {
     #[serde(default)]
     pub pinned_ms: u64,
     /// Which messages call the user. From format 4 on.
-    #[serde(default, skip_serializing_if = "RoomNotifications::is_all")]
+    #[serde(default)]
     pub notify: RoomNotifications,
+    /// What the room was told last in this membership. From format 13 on.
+    #[serde(default)]
+    pub subscription: Option<SubscriberRow>,
 }
+
+serialize_row! { UserRoomRow {
+    state, room_seq, pos, by, at_ms, quiet, pinned_ms;
+    notify if !notify.is_all(),
+    subscription if subscription.is_some(),
+} }
 
 impl Row for UserRoomRow {}
 

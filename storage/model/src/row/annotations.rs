@@ -62,22 +62,40 @@ pub struct ReactionCount {
 }
 
 /// The summary of a thread, shown at its root message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub struct ThreadMark {
     /// The number of replies, including those deleted since.
     pub replies: u64,
     /// Seq of the newest reply.
     pub last_seq: u64,
     /// Seq of the newest end of a reply that [counts at its end](super::Extra::counts_at_end); 0: none. From format 12 on.
-    #[serde(default, skip_serializing_if = "super::is_zero")]
+    #[serde(default)]
     pub live_end_seq: u64,
+    /// How many of `replies` were deleted from format 13 on.
+    #[serde(default)]
+    pub deleted: u64,
 }
+
+serialize_row! { ThreadMark {
+    replies, last_seq;
+    live_end_seq if *live_end_seq != 0,
+    deleted if *deleted != 0,
+} }
 
 impl ThreadMark {
     /// A marker at this seq has read all replies.
     pub fn news_seq(self) -> u64 {
         self.last_seq.max(self.live_end_seq)
     }
+}
+
+/// What the deletion of a reply has done to its thread.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeletedReply {
+    /// Seq of the thread's root.
+    pub root: u64,
+    /// [`ThreadMark::deleted`] afterwards.
+    pub deleted: u64,
 }
 
 /// A message as it was before an edit. The key holds room, seq and the edit's number, from 1.

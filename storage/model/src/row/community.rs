@@ -4,9 +4,10 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::Row;
+use crate::serialize_row;
 
 /// The values that META stores, or a change of them. `None`: not set, or not changed.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct CommunityValues {
     /// Empty: none.
     pub team_name: Option<String>,
@@ -20,9 +21,18 @@ pub struct CommunityValues {
     pub user_bytes_max: Option<u64>,
     pub second_factor: Option<SecondFactorDemand>,
     /// From format 13 on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub strong_passwords: Option<bool>,
+    /// From format 13 on.
+    #[serde(default)]
+    pub layout: Option<MessageLayout>,
 }
+
+serialize_row! { CommunityValues {
+    team_name, team_logo, sign_up, web_previews, push_contact, file_bytes_max, user_bytes_max, second_factor;
+    strong_passwords if strong_passwords.is_some(),
+    layout if layout.is_some(),
+} }
 
 impl CommunityValues {
     /// These values, and those of `older` where these have none.
@@ -38,6 +48,7 @@ impl CommunityValues {
             user_bytes_max: self.user_bytes_max.or(older.user_bytes_max),
             second_factor: self.second_factor.or(older.second_factor),
             strong_passwords: self.strong_passwords.or(older.strong_passwords),
+            layout: self.layout.or(older.layout),
         }
     }
 
@@ -53,6 +64,10 @@ impl CommunityValues {
             SecondFactorDemand::Staff => "staff",
             SecondFactorDemand::Everybody => "everybody",
         });
+        let layout = self.layout.map(|layout| match layout {
+            MessageLayout::Bubbles => "bubbles",
+            MessageLayout::Flat => "flat",
+        });
         let fields = [
             ("team_name", self.team_name.clone()),
             ("team_logo", self.team_logo.clone()),
@@ -63,6 +78,7 @@ impl CommunityValues {
             ("user_bytes_max", self.user_bytes_max.map(|bytes| bytes.to_string())),
             ("second_factor", second_factor.map(str::to_owned)),
             ("strong_passwords", self.strong_passwords.map(|on| on.to_string())),
+            ("layout", layout.map(str::to_owned)),
         ];
         fields.into_iter().filter_map(|(field, text)| Some((field, text?))).collect()
     }
@@ -77,6 +93,15 @@ pub enum SignUpMode {
     Invited,
     #[serde(rename = "3")]
     Closed,
+}
+
+/// How the chat page shows messages on a desktop.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MessageLayout {
+    #[serde(rename = "1")]
+    Bubbles,
+    #[serde(rename = "2")]
+    Flat,
 }
 
 /// Who must use a second factor.
@@ -124,10 +149,13 @@ mod tests {
             user_bytes_max: Some(6),
             second_factor: Some(SecondFactorDemand::Staff),
             strong_passwords: None,
+            layout: None,
         };
         assert_eq!(rmp_serde::to_vec(&values).unwrap(), b"\x98\xa1a\xc0\xa13\xc3\xa0\x05\x06\xa12");
         let newer = CommunityValues { strong_passwords: Some(true), ..values };
         assert_eq!(rmp_serde::to_vec(&newer).unwrap(), b"\x99\xa1a\xc0\xa13\xc3\xa0\x05\x06\xa12\xc3");
+        let flat = CommunityValues { strong_passwords: None, layout: Some(MessageLayout::Flat), ..newer };
+        assert_eq!(rmp_serde::to_vec(&flat).unwrap(), b"\x9a\xa1a\xc0\xa13\xc3\xa0\x05\x06\xa12\xc0\xa12");
         let logo = TeamLogo { id: "i".to_owned(), mime: "m".to_owned(), bytes: Bytes::from_static(b"x") };
         let row = CommunityRow { last_change: Some(7), logo: Some(logo) };
         let bytes = b"\x92\x07\x93\xa1i\xa1m\xc4\x01x";

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AutomaticAuthor, Button, ChosenAnswers, CustomData, Extra, LiveEnd, Mentions, Role, RoomChange, RoomKind,
-    Row, Switch, Until, is_zero,
+    AutomaticAuthor, Button, ChosenAnswers, CustomData, DeletedReply, Extra, LiveEnd, Mentions, Role,
+    RoomChange, RoomKind, Row, Switch, Until, is_zero,
 };
 use crate::id::{Cid, Emoji, UserId};
 use crate::serialize_row;
@@ -151,6 +151,9 @@ pub enum EventBody {
     Deleted {
         /// Seq of the message.
         target: u64,
+        /// Its thread, if that has counted the deletion. From format 13 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        thread: Option<DeletedReply>,
     },
     /// The user added or removed a reaction.
     #[serde(rename = "23")]

@@ -86,14 +86,18 @@ fn what_became_of_messages_keeps_its_bytes() {
         "81a232319304a16393a179c09290a131",
     );
     event(EventBody::Edited { target: 4, cid: None, now: None }, "81a232319304c0c0");
-    event(EventBody::Deleted { target: 4 }, "81a232329104");
+    event(EventBody::Deleted { target: 4, thread: None }, "81a232329104");
+    event(
+        EventBody::Deleted { target: 4, thread: Some(DeletedReply { root: 2, deleted: 1 }) },
+        "81a232329204920201",
+    );
     let reacted = EventBody::Reacted { target: 4, emoji: emoji.clone(), to: Switch::On, count: 2 };
     event(reacted, "81a232339404a22b31a13102");
     event(EventBody::Pinned { target: 4, to: Switch::Off }, "81a232349204a132");
     let overlay = AnnotationsRow {
         edited: Some(EditMark { seq: 5, at_ms: 6, count: 1 }),
         reactions: vec![ReactionCount { emoji: emoji.clone(), count: 2 }],
-        thread: Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0 }),
+        thread: Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0, deleted: 0 }),
         pinned_ms: Some(9),
         imported_reactors: Vec::new(),
         poll: None,

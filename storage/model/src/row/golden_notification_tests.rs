@@ -25,11 +25,16 @@ fn settings_of_notifications_keep_their_bytes() {
             quiet_hours,
             devices,
             paused: Until::OVER,
+            notify: AccountNotifications::Default,
         },
         "93a132930102a17a9593c41001010101010101010101010101010101a131a13293c4100101010101010101010101010101010181a13293a165a170a161a13293c4100101010101010101010101010101010181a133a174a13293c4100101010101010101010101010101010181a134a174a13293c4100101010101010101010101010101010181a135a174a132",
     );
     let hidden = NotificationSettingsRow { show: ShownInNotification::Nothing, ..Default::default() };
     check(hidden, "93a133c090");
+    check(
+        NotificationSettingsRow { notify: AccountNotifications::Groups, ..Default::default() },
+        "95a131c09000a133",
+    );
     let devices = vec![PushDevice { closes: true, ..device(PushAddress::Page) }];
     check(
         NotificationSettingsRow { devices, paused: Until(7), ..Default::default() },
@@ -92,6 +97,12 @@ fn what_concerns_a_user_keeps_its_bytes() {
         quiet: Until::OVER,
         pinned_ms: 4,
         notify,
+        subscription: None,
     };
+    let now = SubscriberRow { room_seq: 1, version: 2, is_on: true };
+    let chosen = UserRoomRow { notify: RoomNotifications::ChosenAll, subscription: Some(now), ..row.clone() };
+    check(chosen, "99a1310102c0030004a134930102c3");
+    let effect = Effect::Subscriber { room: RoomId([1; 16]), user: user(), now };
+    check(OutboxRow { effect }, "9181a2383493c41001010101010101010101010101010101a56d696e6a69930102c3");
     check(row, "98a1310102c0030004a132");
 }

@@ -2,11 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountChange, Row, Switch, Until};
+use super::{AccountChange, RoomKind, RoomRow, Row, Switch, Until};
 use crate::id::{RoomId, SessionId, UserId};
+use crate::serialize_row;
 
 /// How a user is called. Without a row the defaults apply, and nothing rings.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct NotificationSettingsRow {
     /// What a notification shows.
     pub show: ShownInNotification,
@@ -15,13 +16,18 @@ pub struct NotificationSettingsRow {
     /// The devices that want to be called; each ends with its session.
     pub devices: Vec<PushDevice>,
     /// Until when nothing rings. From format 9 on.
-    #[serde(default, skip_serializing_if = "is_never_paused")]
+    #[serde(default)]
     pub paused: Until,
+    /// Which messages notify in the rooms that have no choice of their own. From format 13 on.
+    #[serde(default)]
+    pub notify: AccountNotifications,
 }
 
-fn is_never_paused(paused: &Until) -> bool {
-    *paused == Until::OVER
-}
+serialize_row! { NotificationSettingsRow {
+    show, quiet_hours, devices;
+    paused if *paused != Until::OVER,
+    notify if *notify != AccountNotifications::Default,
+} }
 
 impl Row for NotificationSettingsRow {}
 
@@ -107,7 +113,7 @@ pub struct QuietHours {
 /// Which messages of a room call the user.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RoomNotifications {
-    /// All.
+    /// All that the account's choice lets through: the user has chosen nothing for the room.
     #[default]
     #[serde(rename = "1")]
     All,
@@ -117,15 +123,101 @@ pub enum RoomNotifications {
     /// None.
     #[serde(rename = "3")]
     Nothing,
+    /// All, in a room of any size. From format 13 on.
+    #[serde(rename = "4")]
+    ChosenAll,
 }
 
 impl RoomNotifications {
+    /// What holds in a room of this class, given the account's choice. It is never [`Self::ChosenAll`].
+    #[must_use]
+    pub fn in_force(self, account: AccountNotifications, class: RoomClass) -> Self {
+        match (self, account, class) {
+            (Self::Mentions | Self::Nothing, ..) => self,
+            (Self::ChosenAll, ..)
+            | (_, AccountNotifications::All, _)
+            | (_, AccountNotifications::Default, RoomClass::Private | RoomClass::Open)
+            | (_, AccountNotifications::Groups, RoomClass::Private) => Self::All,
+            (_, AccountNotifications::Nothing, _) => Self::Nothing,
+            _ => Self::Mentions,
+        }
+    }
+
     /// Whether this is the default, which older releases know.
     #[must_use]
     pub fn is_all(&self) -> bool {
         *self == Self::All
     }
 }
+
+/// Which messages call the user in rooms that have no choice of their own.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AccountNotifications {
+    /// All, but only mentions in large rooms.
+    #[default]
+    #[serde(rename = "1")]
+    Default,
+    /// All, in rooms of any size.
+    #[serde(rename = "2")]
+    All,
+    /// All, but only mentions in open rooms and large ones.
+    #[serde(rename = "3")]
+    Groups,
+    /// As [`RoomNotifications::Mentions`].
+    #[serde(rename = "4")]
+    Mentions,
+    /// None.
+    #[serde(rename = "5")]
+    Nothing,
+}
+
+/// What an account's choice distinguishes among rooms.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RoomClass {
+    /// A direct room, or a group that is not large.
+    #[default]
+    #[serde(rename = "1")]
+    Private,
+    /// An open room that is not large.
+    #[serde(rename = "2")]
+    Open,
+    /// A room of more than [`Self::SMALL_MEMBERS_MAX`] people.
+    #[serde(rename = "3")]
+    Large,
+}
+
+impl RoomClass {
+    /// In rooms with more people, a plain message calls only subscribers.
+    pub const SMALL_MEMBERS_MAX: u64 = 100;
+
+    /// The class that a room has now.
+    pub fn of(room: &RoomRow) -> Self {
+        match room.kind {
+            _ if room.joined > Self::SMALL_MEMBERS_MAX => Self::Large,
+            RoomKind::Open => Self::Open,
+            RoomKind::Direct | RoomKind::Group => Self::Private,
+        }
+    }
+
+    /// Whether this is the default, which is left out of messages between nodes.
+    pub fn is_private(&self) -> bool {
+        *self == Self::Private
+    }
+}
+
+/// Whether a member is a subscriber: one whom all messages notify even if the room is large. Of two such rows the greater is
+/// newer. From format 13 on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct SubscriberRow {
+    /// [`super::UserRoomRow::room_seq`] of the membership.
+    pub room_seq: u64,
+    /// Counts the changes within that membership.
+    pub version: u64,
+    /// Whether the member is a subscriber now.
+    pub is_on: bool,
+}
+
+impl Row for SubscriberRow {}
 
 /// What a notification or an entry of the inbox is about. A newer one about the same subject replaces the
 /// older.

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::contacts::{Blocked, ContactSide};
-use super::{FileTotalRow, MemberState, Row, SecretDevice, SuspendedRow, Switch};
+use super::{FileTotalRow, MemberState, Row, SecretDevice, SubscriberRow, SuspendedRow, Switch};
 use crate::id::{RoomId, UserId};
 
 /// An effect that is not yet acknowledged by its target shard.
@@ -161,6 +161,16 @@ pub enum Effect {
         /// All of them.
         devices: Vec<SecretDevice>,
     },
+    /// User's shard → room's shard: whether all messages notify the user. From format 13 on.
+    #[serde(rename = "84")]
+    Subscriber {
+        /// The room.
+        room: RoomId,
+        /// The member.
+        user: UserId,
+        /// It is applied only if it is newer.
+        now: SubscriberRow,
+    },
 }
 
 /// The shard that an effect is sent to.
@@ -187,6 +197,7 @@ impl Effect {
             Self::PairBlock { room, .. }
             | Self::Declined { room, .. }
             | Self::Accepted { room, .. }
+            | Self::Subscriber { room, .. }
             | Self::SecretDevices { room, .. } => EffectTarget::Room(room),
         }
     }

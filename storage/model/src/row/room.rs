@@ -76,6 +76,9 @@ pub struct RoomRow {
     /// From format 12 on.
     #[serde(default)]
     pub is_secret: bool,
+    /// Whether it has ever had a [`super::SubscriberRow`], so that messages look for none in vain. From format 13 on.
+    #[serde(default)]
+    pub has_subscribers: bool,
 }
 
 impl RoomRow {
@@ -112,6 +115,7 @@ impl RoomRow {
             has_server_row: false,
             last_live_seq: 0,
             is_secret: false,
+            has_subscribers: false,
         }
     }
 }
@@ -124,6 +128,7 @@ serialize_row! { RoomRow {
     has_server_row if *has_server_row,
     last_live_seq if *last_live_seq != 0,
     is_secret if *is_secret,
+    has_subscribers if *has_subscribers,
 } }
 
 impl Row for RoomRow {}

@@ -64,6 +64,8 @@ tables! {
     OWN_DELIVERY = 202: (&RoomId, &UserId) => OwnDeliveryRow, slot: Room, deleted_with: Room;
     SECRET_ROOM = 250: &RoomId => SecretRoomRow, slot: Room, deleted_with: Room;
     SECRET_COMMIT = 251: (&RoomId, u64) => SecretCommitRow, slot: Room, deleted_with: Room;
+    /// The members who have chosen to be notified of all messages. A copy of [`UserRoomRow::subscription`].
+    SUBSCRIBER = 84: (&RoomId, &UserId) => SubscriberRow, slot: Room, deleted_with: Room;
     /// Which of the two users of a direct room blocks the other. It holds for their secret room too.
     DIRECT_BLOCKS = 42: &RoomId => DirectBlocksRow, slot: Room;
     FILE = 70: (&RoomId, &FileId) => FileRow, slot: Room;

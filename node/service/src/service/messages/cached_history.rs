@@ -21,7 +21,7 @@ impl Service {
     /// token may read, and that its connection listens to the room.
     pub fn cached_history(&self, caller: &Caller, request: &History) -> Option<Page> {
         let cache = self.0.cache.as_ref()?;
-        let is_newest = request.before.or(request.after).or(request.around).is_none();
+        let is_newest = request.before.or(request.after).or(request.around).or(request.from_ms).is_none();
         if request.cached != Some(true) || !is_newest {
             return None;
         }

@@ -67,7 +67,9 @@ impl Service {
         if caller.key.is_none() && self.protects_sent() {
             self.check_not_of_server(caller, at).await?;
         }
-        self.change_message(caller, at.room, MessageOp::Delete { target: at.seq }).await
+        let (target, counts) = (at.seq, self.0.cluster.supports(Since::DeletedReplies));
+        let op = if counts { MessageOp::DeleteCounted { target } } else { MessageOp::Delete { target } };
+        self.change_message(caller, at.room, op).await
     }
 
     /// What a server key has sent in the caller's name is not the caller's own: deleting it needs the right for others' messages.

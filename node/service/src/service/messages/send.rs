@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use madang_actors::rooms::OrderedCommand;
-use madang_cluster::{EventPage, LogPage};
+use madang_cluster::{EventPage, LogPage, ShardReader};
 use madang_model::Since;
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};
@@ -204,7 +204,7 @@ impl Service {
     /// if the caller may not read it.
     pub async fn history(&self, caller: &Caller, request: History) -> Result<Page, ServiceError> {
         let limit = self.history_limit(&request)?;
-        let wanted = match (request.before, request.after, request.around) {
+        let mut wanted = match (request.before, request.after, request.around) {
             (Some(seq), ..) => LogPage::Before(seq),
             (None, Some(seq), _) => LogPage::After(seq),
             (None, None, Some(seq)) => LogPage::Around(seq),
@@ -213,6 +213,9 @@ impl Service {
         let (room, readers) = (request.room, self.readers());
         self.check_reads_history(&readers, caller, &room).await?;
         let from = Arc::new(readers.of_room(&room).await?.clone());
+        if let Some(from_ms) = request.from_ms {
+            wanted = LogPage::After(last_seq_before(&from, &room, from_ms).await?);
+        }
         let page = self.0.rooms.history(from, room, wanted, limit, self.0.options.history_bytes_max).await?;
         self.page_response(&readers, (caller, room), page, wanted).await
     }
@@ -241,6 +244,21 @@ impl Service {
         let mine = readers.my_reactions(&caller.user, &room, &page.events).await?;
         Ok(history_page::page(&page, &mine, wanted, readers.freshness()))
     }
+}
+
+/// The seq of the last event before a time, by bisection. What retention has removed counts as before it.
+async fn last_seq_before(reader: &ShardReader, room: &RoomId, at_ms: u64) -> Result<u64, ServiceError> {
+    let row = reader.room(room).await?.ok_or(Refusal::NoRoom)?;
+    let (mut low, mut high) = (row.retention.expired.through, row.last_seq);
+    while low < high {
+        let middle = low.midpoint(high + 1);
+        if reader.event(room, middle).await?.is_none_or(|event| event.row.at_ms < at_ms) {
+            low = middle;
+        } else {
+            high = middle - 1;
+        }
+    }
+    Ok(low)
 }
 
 /// The response to a command that adds an event to a room's log.

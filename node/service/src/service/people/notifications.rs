@@ -4,8 +4,8 @@ use madang_cluster::Freshness;
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
-    Switch,
+    AccountNotifications, InboxEntry, MemberState, NotificationReason, NotificationSubject, PushAddress,
+    PushDevice, PushLanguage, QuietHours, RoomClass, Switch,
 };
 use madang_protocol::Operation;
 use madang_protocol::accounts::Empty;
@@ -18,6 +18,11 @@ use madang_rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNot
 use crate::notifications::{InboxCause, NotificationMetrics, Notifications, addresses, is_too_old};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
+
+/// The rooms that one command tells of a new choice.
+const ROOMS_AT_ONCE: usize = 100;
+/// For how long an account counts as new.
+const NEW_ACCOUNT_MS: u64 = 7 * 24 * 3_600_000;
 
 impl Service {
     /// The caller's device shows this room, and somebody uses it; `None`: it shows none.
@@ -70,8 +75,12 @@ impl Service {
             readers.of_user(&caller.user).await?.callee(&caller.user, None, &caller.user).await?.settings;
         let devices = addresses::still_own(&self.0.cluster, &caller.user, row.devices).await?;
         let mine = devices.into_iter().find(|device| device.session == caller.session);
+        let account = readers.of_user(&caller.user).await?.user(&caller.user).await?;
         Ok(NotificationSettings {
+            new_account: account
+                .is_some_and(|row| self.now_ms().saturating_sub(row.created_ms) < NEW_ACCOUNT_MS),
             show: row.show.into(),
+            notify: self.0.cluster.supports(Since::NotificationChoices).then(|| row.notify.into()),
             quiet_hours: row.quiet_hours.map(|hours| QuietTimes {
                 from: time_text(hours.from_minute),
                 to: time_text(hours.to_minute),
@@ -105,6 +114,9 @@ impl Service {
                 Some(QuietHoursChange::Set(QuietHours { from_minute, to_minute, time_zone }))
             }
         };
+        if let Some(notify) = request.notify {
+            self.choose_notifications(caller, notify.into()).await?;
+        }
         if let Some(for_ms) = request.paused_for_ms {
             self.check_format(Since::WithdrawnNotifications)?;
             self.notify(&caller.user, NotificationOp::Pause(for_ms)).await?;
@@ -113,6 +125,29 @@ impl Service {
             self.notify(&caller.user, NotificationOp::Set { show, quiet_hours }).await?;
         }
         self.notification_settings(caller, Empty {}).await
+    }
+
+    /// Stores the account's choice, and then tells the rooms that have gained or lost a subscriber. A repeat continues what a
+    /// failure has left undone. Rooms that are joined meanwhile are told with the join.
+    async fn choose_notifications(
+        &self,
+        caller: &Caller,
+        notify: AccountNotifications,
+    ) -> Result<(), ServiceError> {
+        self.check_format(Since::NotificationChoices)?;
+        self.check_list_is_short(caller).await?;
+        self.notify(&caller.user, NotificationOp::SetAccount(notify)).await?;
+        let mut rooms = self.readers().of_user(&caller.user).await?.user_rooms(&caller.user).await?;
+        rooms.retain(|(_, row)| {
+            row.state == Some(MemberState::Joined)
+                && row.notify.in_force(notify, RoomClass::Large).is_all()
+                    != row.subscription.is_some_and(|told| told.is_on)
+        });
+        for page in rooms.chunks(ROOMS_AT_ONCE) {
+            let rooms = page.iter().map(|(room, _)| *room).collect();
+            self.notify(&caller.user, NotificationOp::UpdateSubscriptions(rooms)).await?;
+        }
+        Ok(())
     }
 
     /// A page on the caller's device showed a notification itself.
@@ -143,7 +178,12 @@ impl Service {
         let (all, mut bytes) = (entries.len(), 0);
         let fits = |cause: &InboxCause| {
             let fits = bytes <= self.0.options.history_bytes_max;
-            bytes += cause.message.as_deref().map_or(0, json_size::event);
+            bytes += cause
+                .message
+                .iter()
+                .chain(&cause.reason_message)
+                .map(|event| json_size::event(event))
+                .sum::<usize>();
             fits
         };
         let entries: Vec<InboxCause> = entries.into_iter().take(limit).take_while(fits).collect();
@@ -225,8 +265,14 @@ fn unread(entries: &[InboxCause]) -> u32 {
     u32::try_from(unread).unwrap_or(u32::MAX)
 }
 
-fn entry(InboxCause { entry, message }: InboxCause) -> Entry {
+fn entry(InboxCause { entry, message, reason_message }: InboxCause) -> Entry {
     let InboxEntry { subject, reason, by, seq, at_ms, unread } = entry;
-    let message = message.as_deref().map(responses::event);
-    Entry { about: About::new(&subject, reason, by, (seq, at_ms)), unread: unread == Switch::On, message }
+    let [message, reason_message] =
+        [message, reason_message].map(|event| event.as_deref().map(responses::event));
+    Entry {
+        about: About::new(&subject, reason, by, (seq, at_ms)),
+        unread: unread == Switch::On,
+        message,
+        reason_message,
+    }
 }

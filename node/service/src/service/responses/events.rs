@@ -31,7 +31,10 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
             deleted_event((cid.as_written(), thread), (by, deleted_ms), overlay)
         }
         EventBody::Edited { target, cid, now } => edit_event(target, cid.as_ref().map(Cid::as_written), now),
-        EventBody::Deleted { target } => EventKind::Deleted { target },
+        EventBody::Deleted { target, thread } => {
+            let (thread, thread_deleted) = thread.map(|thread| (thread.root, thread.deleted)).unzip();
+            EventKind::Deleted { target, thread, thread_deleted }
+        }
         EventBody::Reacted { target, emoji, to, count } => {
             reaction_event(event, target, &emoji, to == Switch::On, count)
         }
@@ -148,7 +151,10 @@ fn annotate(message: &mut Message, annotations: Option<&AnnotationsRow>, mine: O
             None => message.reactions.push(ReactionCount { emoji, count: *count, mine: is_mine }),
         }
     }
-    message.replies =
-        annotations.thread.map(|thread| ThreadMark { count: thread.replies, last_seq: thread.last_seq });
+    message.replies = annotations.thread.map(|thread| ThreadMark {
+        count: thread.replies,
+        last_seq: thread.last_seq,
+        deleted: (thread.deleted > 0).then_some(thread.deleted),
+    });
     message.pinned_ms = annotations.pinned_ms;
 }

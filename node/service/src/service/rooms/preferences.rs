@@ -1,9 +1,10 @@
 //! A user's own settings for a room: which messages call, muted notifications, and the pin in the
 //! room list.
 
-use madang_model::row::Until;
+use madang_model::Since;
+use madang_model::row::{RoomNotifications, Until};
 use madang_protocol::rooms::moderation::SetMyRoom;
-use madang_protocol::rooms::{InRoom, Room};
+use madang_protocol::rooms::{InRoom, Room, RoomNotify};
 use madang_protocol::rows::switch;
 use madang_rules::command::{AccountOp, NotificationOp};
 
@@ -26,8 +27,17 @@ impl Service {
                 (Some(until), for_ms)
             }
         };
-        if let Some(notify) = request.notify {
-            self.notify(&caller.user, NotificationOp::SetRoom(room, notify.into())).await?;
+        let notify = match request.notify {
+            Some(RoomNotify::All) if self.0.cluster.supports(Since::NotificationChoices) => {
+                Some(RoomNotifications::ChosenAll)
+            }
+            Some(RoomNotify::All) => Some(RoomNotifications::All),
+            Some(RoomNotify::Mentions) => Some(RoomNotifications::Mentions),
+            Some(RoomNotify::Nothing) => Some(RoomNotifications::Nothing),
+            None => (request.reset_notify == Some(true)).then(RoomNotifications::default),
+        };
+        if let Some(notify) = notify {
+            self.notify(&caller.user, NotificationOp::SetRoom(room, notify)).await?;
         }
         if (quiet, quiet_for_ms, pinned) != (None, None, None) {
             self.change_user(&caller.user, AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms }).await?;

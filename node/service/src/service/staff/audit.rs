@@ -84,7 +84,7 @@ impl Service {
 }
 
 /// The titles of those rooms that the staff may inspect, and whose shards are available.
-async fn titles(
+pub(super) async fn titles(
     readers: &ShardReaders,
     rooms: BTreeSet<RoomId>,
 ) -> Result<BTreeMap<RoomId, String>, ServiceError> {

@@ -89,6 +89,7 @@ impl Service {
             user_bytes_max: self.user_bytes_max(),
             second_factor: self.second_factor_policy(),
             strong_passwords: self.demands_strong_passwords(),
+            layout: stored.layout.map(Into::into),
             fixed: own.fixed(),
         }
     }
@@ -141,6 +142,9 @@ impl Service {
 
     /// Changes the stored values, also those that the operator's settings fix for now. Only for admins.
     pub async fn set_community(&self, caller: &Caller, request: SetCommunity) -> Result<(), ServiceError> {
+        if request.layout.is_some() {
+            self.check_format(Since::PageLayouts)?;
+        }
         if request.strong_passwords.is_some() {
             self.check_format(Since::ClusterSettings)?;
         }

@@ -86,7 +86,9 @@ impl Service {
             let what = "field `report`: it is about a user, not a message".to_owned();
             return Err(ServiceError::BadRequest { what });
         };
-        self.act_on_room(caller, room, StaffRoomOp::DeleteMessage(seq)).await?;
+        let counts = self.0.cluster.supports(Since::DeletedReplies);
+        let op = if counts { StaffRoomOp::DeleteCounted(seq) } else { StaffRoomOp::DeleteMessage(seq) };
+        self.act_on_room(caller, room, op).await?;
         for state in [ReportState::Taken, ReportState::Open] {
             let mut after = None;
             loop {
@@ -153,7 +155,13 @@ impl Service {
         let fitting =
             json_size::fitting(rows.iter().map(|(_, row)| json_size::report(row)), bytes_max).min(limit);
         let next = page_cursor::cut(&mut rows, fitting, |(position, _)| *position);
-        let reports = rows.into_iter().map(|((_, report), row)| Report::from((report, row))).collect();
+        let mut reports: Vec<_> =
+            rows.into_iter().map(|((_, report), row)| Report::from((report, row))).collect();
+        let rooms = reports.iter().filter_map(|report| report.room).collect();
+        let titles = super::audit::titles(&readers, rooms).await?;
+        for report in &mut reports {
+            report.room_title = report.room.and_then(|room| titles.get(&room).cloned());
+        }
         Ok(Reports { reports, next })
     }
 
