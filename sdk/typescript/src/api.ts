@@ -39,6 +39,9 @@ export interface Account {
   user: string;
 }
 
+/** Which messages notify in the rooms that have no choice of their own: `all`, `mentions` or `nothing`, as for a room. `default` means all in rooms of up to 100 people, and mentions in larger ones. `groups` means mentions in open rooms too. */
+export type AccountNotify = 'default' | 'all' | 'groups' | 'mentions' | 'nothing';
+
 /** An account with its sessions. */
 export interface AccountWithSessions {
   /** When the account was created. */
@@ -558,6 +561,7 @@ export interface ConfiguredSettings {
   file_bytes_max: number;
   /** The fields that the operator's settings decide, whatever `set_community` has stored. */
   fixed?: Array<string>;
+  layout?: PageLayout;
   /** `push.contact`: whom the browsers' push services can contact; empty: no Web Push. */
   push_contact?: string;
   /** `auth.second_factor`: who must use a second factor. */
@@ -822,6 +826,7 @@ export interface Entry {
   message?: Event;
   /** Why it concerns the user. */
   reason: NotificationReason;
+  reason_message?: Event;
   /** The room; absent for contact requests, reports, logins and changes of the account. */
   room?: string;
   /** Seq of the event in the room. */
@@ -961,6 +966,10 @@ export interface EventDeleted {
   subject?: string;
   /** The seq of the message. */
   target: number;
+  /** For a reply in a thread: the seq of the root. */
+  thread?: number;
+  /** With `thread`: the root's `replies.deleted` afterwards. */
+  thread_deleted?: number;
   /** The user who caused it. */
   user: string;
 }
@@ -1393,6 +1402,8 @@ export interface EventVoted {
 export interface Features {
   /** Presence: members see whether others are online. */
   presence: boolean;
+  /** Present and true if people can read the `history` of this open room before they join. */
+  preview?: boolean;
   /** Reactions to messages. */
   reactions: boolean;
   /** Receipts: members see how far others have read. */
@@ -1407,6 +1418,8 @@ export interface Features {
 export interface FeaturesChange {
   /** Whether members see who is online. */
   presence?: boolean;
+  /** Whether people can read the room's `history` before they join. Only for open rooms, and off in a new one. */
+  preview?: boolean;
   /** Reactions to messages. */
   reactions?: boolean;
   /** Read receipts. */
@@ -1794,8 +1807,10 @@ export interface My {
   mentions: number;
   /** When the caller's mute ends; 9007199254740991: never. Absent: the caller is not muted. */
   muted_until_ms?: number;
-  /** Which messages notify the caller; absent: all. */
+  /** The caller's choice of which messages notify. Absent if that is `all`, or if the account's choice holds. */
   notify?: RoomNotify;
+  /** Present and true if the caller has chosen `all` for this room. */
+  notify_all?: boolean;
   /** Whether the room is at the top of the caller's list. */
   pinned: boolean;
   /** Until when the caller wants no notifications from the room; 0: notifications are on. */
@@ -1965,6 +1980,9 @@ export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody'
 /** The caller's settings for notifications. */
 export interface NotificationSettings {
   device?: DeviceType;
+  /** Present and true if the account is less than a week old. A client may then replace `default` with a choice of its own. */
+  new_account?: boolean;
+  notify?: AccountNotify;
   /** Until when notifications are paused, if they are. */
   paused_until_ms?: number;
   quiet_hours?: QuietTimes;
@@ -2023,6 +2041,9 @@ export interface Page {
   /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
+
+/** How the chat page shows messages on a desktop, unless a person has chosen otherwise: in `bubbles`, or `flat` in one column. */
+export type PageLayout = 'bubbles' | 'flat';
 
 /** Why a password is easy to guess. */
 export type PasswordWeakness = 'short' | 'common' | 'name';
@@ -2232,7 +2253,7 @@ export interface Profile {
 }
 
 /** A push. As JSON it is an object without `id` whose only key is the name of the push. */
-export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
+export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushMyNotifications | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
 
 /** The user blocked or unblocked somebody on another device. */
 export interface PushBlock {
@@ -2313,6 +2334,17 @@ export interface PushInboxData {
   unread: number;
 }
 
+/** The user changed which messages notify the account, on any device. */
+export interface PushMyNotifications {
+  my_notifications: PushMyNotificationsData;
+}
+
+/** The user changed which messages notify the account, on any device. */
+export interface PushMyNotificationsData {
+  /** The new choice. */
+  notify: AccountNotify;
+}
+
 /** The user changed their own presence settings, on any device. */
 export interface PushMyPresence {
   /** The user changed their own presence settings, on any device. */
@@ -2326,8 +2358,10 @@ export interface PushMyRoom {
 
 /** The user changed their own settings for a room on another device. */
 export interface PushMyRoomData {
-  /** Which messages notify the user; absent: all. */
+  /** The user's choice for this room. Absent if that is `all`, or if there is none. */
   notify?: RoomNotify;
+  /** Present and true if the user has chosen `all` for this room. */
+  notify_all?: boolean;
   /** Whether the room is at the top of the user's list. */
   pinned: boolean;
   /** Until when the user wants no notifications from the room; 0: notifications are on. */
@@ -2639,6 +2673,8 @@ export interface Report {
   report: string;
   /** The room of the message, if a message was reported. */
   room?: string;
+  /** Only in `reports`: that room's title. Absent if it has none, is direct or deleted, or its shard is unavailable. */
+  room_title?: string;
   /** The seq of the message, if a message was reported. */
   seq?: number;
   /** The state of the report. */
@@ -2819,7 +2855,7 @@ export interface RoomListeners {
   listeners: Array<RoomListener>;
 }
 
-/** Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or `nothing`. In rooms of more than 100 people, `all` means the same as `mentions`. */
+/** Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or `nothing`. It holds in a room of any size. */
 export type RoomNotify = 'all' | 'mentions' | 'nothing';
 
 /** One room. */
@@ -3088,6 +3124,9 @@ export interface SignUpInvitations {
 
 /** Who may sign up here. */
 export interface SignUpPolicyInfo {
+  /** Present and true on a new server: everybody may sign up, and nobody has an account yet. */
+  empty?: boolean;
+  layout?: PageLayout;
   /** Present and true if this server sends mail, so that `set_mail` and `request_reset` work. */
   mail?: boolean;
   provider?: LoginProvider;
@@ -3201,6 +3240,8 @@ export interface Suspensions {
 export interface ThreadMark {
   /** The number of replies, deleted ones included. */
   count: number;
+  /** How many replies are deleted; absent: none. Show `count` minus this. */
+  deleted?: number;
   /** The seq of the newest reply. */
   last_seq: number;
 }
@@ -3934,10 +3975,12 @@ export interface Operations {
       after?: number;
       /** Return events centred on this seq. */
       around?: number;
-      /** Return events before this seq, excluding it. Use only one of `before`, `after` and `around`. */
+      /** Return events before this seq, excluding it. Use only one of `before`, `after`, `around` and `from_ms`. */
       before?: number;
       /** Permits the newest page as this connection has received it, from a gateway's cache; later events are pushed. Set it only if the response to `connect` has `cache`. It has no effect over HTTP. */
       cached?: boolean;
+      /** Return events from this time on, as with `after`. The page is empty if all events are older. Messages that were imported behind newer ones are out of order, and can make it begin at another place. */
+      from_ms?: number;
       /** Events on the page, 1 to 200; 50 if absent. */
       limit?: number;
       /** The room. */
@@ -4832,6 +4875,7 @@ export interface Operations {
     request: {
       /** The largest file, up to 1 TiB; 0: no uploads. */
       file_bytes_max?: number;
+      layout?: PageLayout;
       /** A mail address or https URL at which the browsers' push services can contact you. Empty: no Web Push. */
       push_contact?: string;
       second_factor?: SecondFactorPolicy;
@@ -4880,6 +4924,8 @@ export interface Operations {
       quiet_for_ms?: number;
       /** Until when the caller wants no notifications from the room; 0 turns them on again. */
       quiet_until_ms?: number;
+      /** Instead of `notify`: true removes the choice for this room, so that the account's holds again. */
+      reset_notify?: boolean;
     };
     answer: Room;
   };
@@ -4894,6 +4940,7 @@ export interface Operations {
   /** Changes the caller's notification settings. */
   set_notification_settings: {
     request: {
+      notify?: AccountNotify;
       /** Pauses notifications on all devices for this long, up to 30 days; 0 ends a pause. The inbox is still updated. Available once the cluster's upgrade is finished. */
       paused_for_ms?: number;
       quiet_hours?: QuietHoursAsked;
@@ -5215,6 +5262,8 @@ export interface Pushes {
   read: PushReadData;
   /** The user changed their own settings for a room on another device. */
   my_room: PushMyRoomData;
+  /** The user changed which messages notify the account, on any device. */
+  my_notifications: PushMyNotificationsData;
   /** The user's sections changed, on any device. Of two values the one with the greater version is newer. */
   sections: Sections;
   /** The user's inbox changed. */

@@ -42,7 +42,7 @@ CheckedResetLink = TypedDict("CheckedResetLink", {"second_factor": bool, "user":
 ClaimedKeyPackage = TypedDict("ClaimedKeyPackage", {"key": str, "package": str, "user": str})
 ClaimedKeyPackages = TypedDict("ClaimedKeyPackages", {"packages": "list[ClaimedKeyPackage]"})
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
-ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "strong_passwords": NotRequired[bool], "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
+ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "layout": NotRequired["PageLayout"], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "strong_passwords": NotRequired[bool], "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
 Connected = TypedDict("Connected", {"cache": NotRequired[bool], "cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "regions": NotRequired[bool], "resume": NotRequired["Resume"], "secret_rooms": NotRequired[bool], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
 Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -58,13 +58,13 @@ DeleteMark = TypedDict("DeleteMark", {"at_ms": int, "user": str})
 DroppedReply = TypedDict("DroppedReply", {"at_ms": int, "room": str, "why": str})
 EditMark = TypedDict("EditMark", {"at_ms": int, "count": int})
 Edits = TypedDict("Edits", {"versions": "list[Version]"})
-Entry = TypedDict("Entry", {"at_ms": int, "change": NotRequired["ChangeOfAccount"], "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
+Entry = TypedDict("Entry", {"at_ms": int, "change": NotRequired["ChangeOfAccount"], "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "reason_message": NotRequired["Event"], "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
 EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
 EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
 EventCommit = TypedDict("EventCommit", {"at_ms": int, "cid": str, "kind": Literal['commit'], "previous": int, "restart": NotRequired[bool], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventCreated = TypedDict("EventCreated", {"at_ms": int, "kind": Literal['created'], "room": str, "room_kind": "RoomKind", "seq": int, "subject": NotRequired[str], "title": str, "user": str})
-EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "thread": NotRequired[int], "thread_deleted": NotRequired[int], "user": str})
 EventDevices = TypedDict("EventDevices", {"at_ms": int, "kind": Literal['devices'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventEdited = TypedDict("EventEdited", {"at_ms": int, "buttons": NotRequired["list[Button]"], "cid": NotRequired[str], "custom": NotRequired["Custom"], "data": NotRequired[str], "kind": Literal['edited'], "live": NotRequired["LiveState"], "mentions": NotRequired["Mentions"], "room": str, "seq": int, "stopped_by": NotRequired[str], "subject": NotRequired[str], "target": int, "text": NotRequired[str], "user": str})
 EventExpired = TypedDict("EventExpired", {"at_ms": int, "before": int, "kind": Literal['expired'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
@@ -86,8 +86,8 @@ EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['u
 EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventVoted = TypedDict("EventVoted", {"answers": NotRequired[list[int]], "at_ms": int, "counts": list[int], "kind": Literal['voted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str, "voters": int})
-Features = TypedDict("Features", {"presence": bool, "reactions": bool, "receipts": bool, "threads": bool, "typing": bool})
-FeaturesChange = TypedDict("FeaturesChange", {"presence": NotRequired[bool], "reactions": NotRequired[bool], "receipts": NotRequired[bool], "threads": NotRequired[bool], "typing": NotRequired[bool]})
+Features = TypedDict("Features", {"presence": bool, "preview": NotRequired[bool], "reactions": bool, "receipts": bool, "threads": bool, "typing": bool})
+FeaturesChange = TypedDict("FeaturesChange", {"presence": NotRequired[bool], "preview": NotRequired[bool], "reactions": NotRequired[bool], "receipts": NotRequired[bool], "threads": NotRequired[bool], "typing": NotRequired[bool]})
 FileAddresses = TypedDict("FileAddresses", {"addresses": dict[str, str], "valid_ms": int})
 FirstAdmin = TypedDict("FirstAdmin", {"command": NotRequired[str]})
 FollowedThread = TypedDict("FollowedThread", {"last": "Event", "mentions": int, "root": "Event", "unread": int})
@@ -113,7 +113,7 @@ Members = TypedDict("Members", {"members": "list[Member]", "next": str | None, "
 MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequired[list[str]]})
 MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]})
-My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
+My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "notify_all": NotRequired[bool], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
 MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool, "pending": NotRequired[str]})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
 MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
@@ -121,7 +121,7 @@ NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
 Nodes = TypedDict("Nodes", {"limits": "ClientLimits", "nodes": list[str]})
-NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired["DeviceType"], "paused_until_ms": NotRequired[int], "quiet_hours": NotRequired["QuietTimes"], "show": "Shows", "web_push_key": NotRequired[str]})
+NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired["DeviceType"], "new_account": NotRequired[bool], "notify": NotRequired["AccountNotify"], "paused_until_ms": NotRequired[int], "quiet_hours": NotRequired["QuietTimes"], "show": "Shows", "web_push_key": NotRequired[str]})
 OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "name": str, "usage": NotRequired[str]})
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
@@ -151,7 +151,7 @@ Receipts = TypedDict("Receipts", {"receipts": "list[Receipt]"})
 ReceivedMark = TypedDict("ReceivedMark", {"received_seq": int})
 RecoveryCodes = TypedDict("RecoveryCodes", {"recovery_codes": list[str]})
 RenewedPassword = TypedDict("RenewedPassword", {"password": str})
-Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "unverified": NotRequired[bool], "user": str})
+Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "room_title": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "unverified": NotRequired[bool], "user": str})
 ReportStep = TypedDict("ReportStep", {"at_ms": int, "by": str, "note": str, "state": "ReportState"})
 Reported = TypedDict("Reported", {"report": str})
 Reports = TypedDict("Reports", {"next": NotRequired[str], "reports": "list[Report]"})
@@ -181,7 +181,7 @@ SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms
 SharedRoomMember = TypedDict("SharedRoomMember", {"role": "Role", "state": "MemberState", "user": str})
 SignUpInvitation = TypedDict("SignUpInvitation", {"by": str, "code": str, "created_ms": int, "link": str, "until_ms": int, "uses": int, "uses_max": int | None})
 SignUpInvitations = TypedDict("SignUpInvitations", {"invitations": "list[SignUpInvitation]"})
-SignUpPolicyInfo = TypedDict("SignUpPolicyInfo", {"mail": NotRequired[bool], "provider": NotRequired["LoginProvider"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str]})
+SignUpPolicyInfo = TypedDict("SignUpPolicyInfo", {"empty": NotRequired[bool], "layout": NotRequired["PageLayout"], "mail": NotRequired[bool], "provider": NotRequired["LoginProvider"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str]})
 Staff = TypedDict("Staff", {"staff": "list[StaffMember]"})
 StaffMember = TypedDict("StaffMember", {"by": NotRequired[str], "role": "StaffRole", "user": str})
 Status = TypedDict("Status", {"emoji": NotRequired[str], "expires_ms": NotRequired[int], "text": NotRequired[str]})
@@ -189,7 +189,7 @@ StatusAsked = TypedDict("StatusAsked", {"emoji": NotRequired[str], "expires_ms":
 StreamTicket = TypedDict("StreamTicket", {"ticket": str, "valid_ms": int})
 Suspension = TypedDict("Suspension", {"at_ms": int, "by": str, "reason": str, "until_ms": int, "user": str})
 Suspensions = TypedDict("Suspensions", {"next": NotRequired[str], "suspensions": "list[Suspension]"})
-ThreadMark = TypedDict("ThreadMark", {"count": int, "last_seq": int})
+ThreadMark = TypedDict("ThreadMark", {"count": int, "deleted": NotRequired[int], "last_seq": int})
 ThreadReadMark = TypedDict("ThreadReadMark", {"mentions": int, "read_seq": int, "thread": int, "unread": int})
 Tunable = TypedDict("Tunable", {"default": int, "max": int, "min": int, "name": str, "value": int, "what": str})
 TunedSettings = TypedDict("TunedSettings", {"changes": "list[SettingChange]", "configured": NotRequired["ConfiguredSettings"], "tunables": "list[Tunable]"})
@@ -230,7 +230,9 @@ State: TypeAlias = Literal['online', 'idle', 'offline']
 ReportReason: TypeAlias = Literal['spam', 'harassment', 'hate', 'violence', 'sexual', 'other']
 WebhookState: TypeAlias = Literal['working', 'failing', 'off']
 DeviceType: TypeAlias = Literal['page', 'web', 'fcm', 'apns', 'webhook']
+AccountNotify: TypeAlias = Literal['default', 'all', 'groups', 'mentions', 'nothing']
 Shows: TypeAlias = Literal['all', 'sender', 'nothing']
+PageLayout: TypeAlias = Literal['bubbles', 'flat']
 SecondFactorPolicy: TypeAlias = Literal['optional', 'staff', 'everybody']
 SignUpBy: TypeAlias = Literal['open', 'invited', 'closed']
 Language: TypeAlias = Literal['en', 'ko']
@@ -469,7 +471,7 @@ class Calls(ABC):
         """Forwards a text or media message from a room that the caller has joined."""
         return await self._call("forward", "POST", "/v1/rooms/{room}/forwards", locals())
 
-    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, limit: int | None = None) -> Page:
+    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None) -> Page:
         """Returns a page of a room's events, oldest first."""
         return await self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
@@ -821,7 +823,7 @@ class Calls(ABC):
         """Sets the commands of the calling bot, replacing its earlier ones."""
         return await self._call("set_commands", "POST", "/v1/me/commands", locals())
 
-    async def set_community(self, *, file_bytes_max: int | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, strong_passwords: bool | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
+    async def set_community(self, *, file_bytes_max: int | None = None, layout: PageLayout | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, strong_passwords: bool | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
         """Changes the team's name and the settings of the community, on all nodes and without a restart."""
         return await self._call("set_community", "PATCH", "/v1/community", locals())
 
@@ -833,7 +835,7 @@ class Calls(ABC):
         """Replaces the caller's mail address, and sends a link to it that confirms it."""
         return await self._call("set_mail", "PUT", "/v1/me/mail", locals())
 
-    async def set_my_room(self, room: str, *, notify: RoomNotify | None = None, pinned: bool | None = None, quiet_for_ms: int | None = None, quiet_until_ms: int | None = None) -> Room:
+    async def set_my_room(self, room: str, *, notify: RoomNotify | None = None, pinned: bool | None = None, quiet_for_ms: int | None = None, quiet_until_ms: int | None = None, reset_notify: bool | None = None) -> Room:
         """Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list."""
         return await self._call("set_my_room", "PATCH", "/v1/rooms/{room}/my", locals())
 
@@ -841,7 +843,7 @@ class Calls(ABC):
         """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
         return await self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
 
-    async def set_notification_settings(self, *, paused_for_ms: int | None = None, quiet_hours: QuietHoursAsked | None = None, show: Shows | None = None) -> NotificationSettings:
+    async def set_notification_settings(self, *, notify: AccountNotify | None = None, paused_for_ms: int | None = None, quiet_hours: QuietHoursAsked | None = None, show: Shows | None = None) -> NotificationSettings:
         """Changes the caller's notification settings."""
         return await self._call("set_notification_settings", "PATCH", "/v1/me/notifications", locals())
 
