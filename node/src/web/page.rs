@@ -1,9 +1,19 @@
 //! Serves the embedded files: compressed, with an `ETag` and a strict content security policy.
+//!
+//! No file is compressed twice. `make page` writes Brotli beside the files of the chat page. Browsers accept that
+//! only with https or on localhost, so the node makes gzip at a file's first request, and keeps it.
 
-use actix_web::http::header::{self, ETag, EntityTag, IfNoneMatch};
-use actix_web::middleware::Compress;
-use actix_web::{HttpRequest, HttpResponse, web};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::io::Write;
+
+use actix_web::http::header::{self, AcceptEncoding, ETag, Encoding, EntityTag, IfNoneMatch};
+use actix_web::web::Bytes;
+use actix_web::{HttpMessage, HttpRequest, HttpResponse, web};
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use rust_embed::{EmbeddedFile, RustEmbed};
+use tokio::sync::Mutex;
 
 use crate::http::not_found;
 use crate::http::state::HttpState;
@@ -31,22 +41,16 @@ const POLICY_NODES_MAX: usize = 64;
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
                    form-action 'self'; frame-ancestors 'none'";
 
+/// The embedded files that were requested as gzip, by the hash of their content.
+static GZIPPED: Mutex<BTreeMap<[u8; 32], Bytes>> = Mutex::const_new(BTreeMap::new());
+
 /// Registers `/`, `/cluster`, `/staff` and every path that no other service has taken.
 pub(crate) fn routes(config: &mut web::ServiceConfig) {
-    config.service(
-        web::resource("/{file:.*}")
-            .wrap(Compress::default())
-            .route(web::get().to(file))
-            .default_service(web::to(not_found)),
-    );
+    config
+        .service(web::resource("/{file:.*}").route(web::get().to(file)).default_service(web::to(not_found)));
 }
 
-async fn file(
-    request: HttpRequest,
-    path: web::Path<String>,
-    if_none_match: Option<web::Header<IfNoneMatch>>,
-    state: web::Data<HttpState>,
-) -> HttpResponse {
+async fn file(request: HttpRequest, path: web::Path<String>, state: web::Data<HttpState>) -> HttpResponse {
     let path = match path.as_str() {
         "" => "index.html",
         "cluster" => "cluster.html",
@@ -63,9 +67,7 @@ async fn file(
         response.insert_header((header::CACHE_CONTROL, "no-cache")).content_type(file.metadata.mimetype());
         return response.body(named);
     }
-    let mut response = answer(&file, if_none_match.map(web::Header::into_inner), &policy(&(state.nodes)()));
-    response.headers_mut().insert(header::CACHE_CONTROL, header::HeaderValue::from_static(caching(path)));
-    response
+    answer(&request, path, &file, &policy(&(state.nodes)())).await
 }
 
 /// The manifest with the team's name in every language; `None`: the team has no name.
@@ -95,22 +97,78 @@ fn caching(path: &str) -> &'static str {
     if path.starts_with(NAMED_BY_CONTENT) { "public, max-age=31536000, immutable" } else { "no-cache" }
 }
 
-fn answer(file: &EmbeddedFile, known: Option<IfNoneMatch>, policy: &str) -> HttpResponse {
+async fn answer(request: &HttpRequest, path: &str, file: &EmbeddedFile, policy: &str) -> HttpResponse {
     // A weak tag, because the bytes sent depend on the encoding.
     let tag = EntityTag::new_weak(hex(&file.metadata.sha256_hash()));
-    let fresh = match &known {
+    let fresh = match request.get_header::<IfNoneMatch>() {
         Some(IfNoneMatch::Any) => true,
         Some(IfNoneMatch::Items(tags)) => tags.iter().any(|known| known.weak_eq(&tag)),
         None => false,
     };
     let mut response = if fresh { HttpResponse::NotModified() } else { HttpResponse::Ok() };
     response.insert_header(ETag(tag)).insert_header((header::CONTENT_SECURITY_POLICY, policy));
+    response
+        .insert_header((header::CACHE_CONTROL, caching(path)))
+        .insert_header((header::VARY, "accept-encoding"));
     if fresh {
         return response.finish();
     }
     let kind = file.metadata.mimetype();
     let charset = if kind.starts_with("text/") { "; charset=utf-8" } else { "" };
-    response.content_type(format!("{kind}{charset}")).body(file.data.to_vec())
+    response.content_type(format!("{kind}{charset}"));
+    match compressed(request.get_header(), path, file).await {
+        Some((encoding, body)) => response.insert_header((header::CONTENT_ENCODING, encoding)).body(body),
+        None => response.body(bytes_of(file)),
+    }
+}
+
+/// The file in the encoding that the client prefers, with its name; `None`: it is sent as it is.
+async fn compressed(
+    accepted: Option<AcceptEncoding>,
+    path: &str,
+    file: &EmbeddedFile,
+) -> Option<(&'static str, Bytes)> {
+    if file.metadata.mimetype() == "image/png" {
+        return None;
+    }
+    let brotli = find(&format!("{path}.br"));
+    let mut offered = vec![Encoding::identity(), Encoding::gzip()];
+    if brotli.is_some() {
+        offered.push(Encoding::brotli());
+    }
+    let chosen = accepted?.negotiate(offered.iter())?;
+    if chosen == Encoding::brotli() {
+        Some(("br", bytes_of(&brotli?)))
+    } else if chosen == Encoding::gzip() {
+        Some(("gzip", gzipped(file).await?))
+    } else {
+        None
+    }
+}
+
+async fn gzipped(file: &EmbeddedFile) -> Option<Bytes> {
+    let hash = file.metadata.sha256_hash();
+    // The lock is held while compressing, because after an upgrade all pages ask for the same file at once.
+    let mut known = GZIPPED.lock().await;
+    if let Some(bytes) = known.get(&hash) {
+        return Some(bytes.clone());
+    }
+    let plain = bytes_of(file);
+    let compress = move || {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+        encoder.write_all(&plain).ok()?;
+        encoder.finish().ok()
+    };
+    let bytes = Bytes::from(madang_system::blocking(compress).await.ok()??);
+    known.insert(hash, bytes.clone());
+    Some(bytes)
+}
+
+fn bytes_of(file: &EmbeddedFile) -> Bytes {
+    match &file.data {
+        Cow::Borrowed(embedded) => Bytes::from_static(embedded),
+        Cow::Owned(read) => Bytes::copy_from_slice(read),
+    }
 }
 
 /// The policy of the page. If its own node goes away, it uses the others: it opens WebSockets to them, sends
