@@ -202,7 +202,7 @@ test('the sound plays only with a note', async () => {
   await until('the page has it', () => page.evaluate((room) => window.seen.shown.includes(room), room));
   assert.equal(await page.evaluate(() => window.seen.tones), 0);
   await guest.post(`rooms/${room}/messages`, { cid: 'named', text: 'ring', mentions: { users: [id('minji')] } });
-  await note(minji).getByText('ring').waitFor();
+  await note(minji).getByText('Porch').waitFor();
   await until('it sounds', () => page.evaluate(() => window.seen.tones > 0));
   await page.locator('[data-do=close-note]').click();
 });
