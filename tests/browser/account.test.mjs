@@ -145,8 +145,7 @@ test('a user pins a room to the top of their list and sets it to do not disturb'
   await minji.page.locator('[data-do=pin-room]').check();
   await until('it is on top', async () => (await titles())[0].includes(LATER));
   await minji.page.locator('dialog input[value=night]').check();
-  await minji.page.locator('dialog button[type=submit]').click();
-  await minji.page.locator('dialog').waitFor({ state: 'detached' });
+  await close(minji);
   await until('the focus is back', () => focused(minji, '[data-do=room-title]'));
   await minji.page.locator('.room-item.is-quiet').filter({ hasText: LATER }).waitFor();
   const { my } = await host.get(`rooms/${later}`);

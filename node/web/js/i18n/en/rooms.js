@@ -80,9 +80,7 @@ export default {
   'preferences.pinHint': 'Only you see this.',
   'preferences.dnd': 'Do not disturb',
   'preferences.dndUntil': 'Do not disturb until {time}.',
-  'preferences.dndForever': 'Do not disturb until you turn it off.',
 
-  'dnd.keep': 'No change',
   'dnd.off': 'Off',
   'dnd.hour': 'For 1 hour',
   'dnd.night': 'For 8 hours',

@@ -80,9 +80,7 @@ export default {
   'preferences.pinHint': '나에게만 보여요.',
   'preferences.dnd': '방해 금지',
   'preferences.dndUntil': '{time}까지 조용히 해요.',
-  'preferences.dndForever': '바꿀 때까지 조용히 해요.',
 
-  'dnd.keep': '그대로 두기',
   'dnd.off': '사용 안 함',
   'dnd.hour': '한 시간 동안',
   'dnd.night': '여덟 시간 동안',

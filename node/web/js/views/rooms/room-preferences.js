@@ -6,8 +6,7 @@ import { accountNotifyOf, chosenNotifyOf, notifyOf } from '../../state/notify.js
 import { mutedUntil } from '../../state/rooms.js';
 import { savedChoice } from '../notifications/settings.js';
 import { openDialog } from '../shared/dialog.js';
-import { choice, form, switchRow } from '../shared/form.js';
-import { toast } from '../shared/toast.js';
+import { switchRow } from '../shared/form.js';
 
 const NOTIFY = ['all', 'mentions', 'nothing'];
 const HOUR_MS = 3_600_000;
@@ -15,7 +14,6 @@ const HOUR_MS = 3_600_000;
 export const FOREVER_MS = Number.MAX_SAFE_INTEGER;
 /** The fields to send. They hold durations, because the clock of a device may be wrong. */
 const SPANS = {
-  keep: null,
   off: { quiet_until_ms: 0 },
   hour: { quiet_for_ms: HOUR_MS },
   night: { quiet_for_ms: 8 * HOUR_MS },
@@ -28,18 +26,13 @@ export const setPreferences = async (app, id, fields) =>
 
 export function roomPreferencesDialog(app, id) {
   const set = (fields) => setPreferences(app, id, fields);
-  openDialog(t('preferences.title'), (close) => {
+  openDialog(t('preferences.title'), () => {
     const room = app.store.state.rooms.get(id);
     const until_ms = mutedUntil(room, Date.now());
-    // `keep` is the default while do not disturb is on, so that saving without a choice does not end it.
-    const spans = Object.keys(SPANS).filter((key) => key !== 'keep' || until_ms > 0);
-    let [span] = spans;
-    const now =
-      until_ms === 0
-        ? ''
-        : until_ms < FOREVER_MS
-          ? t('preferences.dndUntil', { time: fullTime(until_ms) })
-          : t('preferences.dndForever');
+    const spans = Object.keys(SPANS).map((key) => [key, t(`dnd.${key}`)]);
+    if (until_ms > 0 && until_ms < FOREVER_MS)
+      spans.unshift(['keep', t('preferences.dndUntil', { time: fullTime(until_ms) })]);
+    const silence = (span) => set(SPANS[span] ?? { quiet_until_ms: until_ms });
     return [
       app.notifications.isOffered() && notifySection(app.store.state, room, set),
       h(
@@ -53,29 +46,7 @@ export function roomPreferencesDialog(app, id) {
           t('preferences.pinHint'),
         ),
       ),
-      h(
-        'section',
-        {},
-        now && h('p', { class: 'hint' }, now),
-        form({
-          fields: [
-            choice(
-              t('preferences.dnd'),
-              'quiet',
-              spans.map((key) => [key, t(`dnd.${key}`)]),
-              (value) => {
-                span = value;
-              },
-            ),
-          ],
-          submit: t('action.save'),
-          action: async () => {
-            if (span !== 'keep') await set(SPANS[span]);
-            close();
-            toast(t('account.saved'));
-          },
-        }),
-      ),
+      savedChoice(t('preferences.dnd'), 'quiet', spans, until_ms < FOREVER_MS ? 'keep' : 'forever', silence),
     ].filter(Boolean);
   });
 }
