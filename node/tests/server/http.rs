@@ -109,7 +109,7 @@ async fn a_node_that_nobody_uses_takes_no_commands_but_probes() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn metrics_move_with_what_happens() {
-    let node = TestNode::start().await;
+    let node = TestNode::start_with(|config| config.raft.shards = 4).await;
     let gauges = ["connections", "sessions", "users_online", "rooms_active", "room_tails_bytes"];
     for gauge in gauges {
         assert_eq!(metric(&node, &format!("madang_{gauge}")).await, 0.0, "{gauge}");
@@ -140,8 +140,7 @@ async fn metrics_move_with_what_happens() {
     for (counter, before) in counters.iter().zip(before) {
         assert!(metric(&node, &format!("madang_{counter}")).await > before, "{counter}");
     }
-    let shards = f64::from(node.cluster().slots().shards());
-    assert_eq!(metric(&node, "madang_raft_groups").await, 1.0 + shards, "META and the shards");
+    assert_eq!(metric(&node, "madang_raft_groups").await, 5.0, "META and four shards");
     assert_eq!(metric(&node, "madang_raft_groups_led").await, 5.0);
 
     let refused = metric(&node, "madang_command_refusals_total").await;
