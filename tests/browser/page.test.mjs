@@ -286,13 +286,13 @@ test('a reload keeps the session and the open room', async () => {
 test('the page remembers the chosen language', async () => {
   await haru.openAccount('settings');
   await haru.applyLanguage('ko');
-  await haru.page.locator('[aria-label="대화방"]').waitFor();
+  await haru.page.locator('.sidebar[aria-label="대화방"]').waitFor();
   assert.equal(await haru.page.locator('html').getAttribute('lang'), 'ko');
   await haru.page.reload();
-  await haru.page.locator('[aria-label="대화방"]').waitFor();
+  await haru.page.locator('.sidebar[aria-label="대화방"]').waitFor();
   await haru.openAccount('settings');
   await haru.applyLanguage('en');
-  await haru.page.locator('[aria-label="Rooms"]').waitFor();
+  await haru.page.locator('.sidebar[aria-label="Rooms"]').waitFor();
 });
 
 test('on a phone the list and the room are two views, and the back button leads to the list', async () => {
