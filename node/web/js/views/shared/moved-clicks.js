@@ -26,7 +26,9 @@ export function deliverMovedClicks() {
     const { target, el, box } = pressed;
     pressed = null;
     isDelivered = covers(box, release) && !(target.isConnected && covers(el.getBoundingClientRect(), release));
-    if (isDelivered) inPage(el)?.dispatchEvent(new MouseEvent('click', release));
+    if (!isDelivered) return;
+    // Without a count it would pass for a click of the keyboard.
+    inPage(el)?.dispatchEvent(Object.defineProperty(new MouseEvent('click', release), 'detail', { value: 1 }));
   }
 
   /** Clicks of keys and scripts have no count. @param {MouseEvent} click */
