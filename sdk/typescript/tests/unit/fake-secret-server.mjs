@@ -241,6 +241,10 @@ export class FakeClient extends Emitter {
     setImmediate(() => this.emit('push', { name, body: structuredClone(body) }));
   }
 
+  get lastUser() {
+    return this.user;
+  }
+
   atLogOut() {
     return () => {};
   }
