@@ -124,7 +124,7 @@ const onCopies = (page, method) =>
   }, method);
 
 test('no unsent message is lost in silence', async (t) => {
-  const { first, open, line, room, haru } = await minjisTabs(t);
+  const { first, open, line, room, minji, haru } = await minjisTabs(t);
   const [closed, full, reloaded] = [await open(), await open(), await open()];
   const { page } = first;
   const copied = (text) => until(`"${text}" has a copy`, async () => (await onCopies(page, 'getAll')).includes(text));
@@ -172,6 +172,22 @@ test('no unsent message is lost in silence', async (t) => {
     for (const text of ['fourth', 'third']) await heard(reloaded, text);
     const { events } = await haru.get(`rooms/${room}/messages`);
     assert.deepEqual(events.flatMap(({ text }) => text ?? []).sort(), ['first', 'fourth', 'second', 'third']);
+  });
+
+  await t.test('a logout asks first, and a message whose room has gone is handed back', async () => {
+    await line.cut();
+    await reloaded.locator('.connection-status').waitFor();
+    await say(reloaded, 'too late');
+    await reloaded.locator('[data-do=account]').click();
+    await reloaded.locator('[data-do=log-out]').click();
+    await reloaded.getByRole('button', { name: 'Cancel' }).click();
+    await reloaded.goto('about:blank');
+    await minji.delete(`rooms/${room}`);
+    await line.mend();
+    await reloaded.goto(line.url);
+    assert.equal(await reloaded.locator('dialog textarea').inputValue(), 'too late');
+    await reloaded.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
+    await until('it is deleted', async () => !(await onCopies(reloaded, 'getAll')).includes('too late'));
   });
 });
 

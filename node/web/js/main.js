@@ -52,6 +52,7 @@ import { deliverMovedClicks } from './views/shared/moved-clicks.js';
 import { isPageCovered } from './views/shared/panel.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
+import { reportUnsent } from './views/shared/unsent.js';
 import { finishFirstRun } from './views/staff/first-run.js';
 
 const loadChat = onDemand(() => import('./chat.js'));
@@ -89,6 +90,7 @@ const nodeUrl = () => `${client.url}/`;
 const files = createUnsentFiles((kept) => store.dispatch({ type: 'files_kept', kept }));
 const backup = createUnsentBackup(store, () => openDialog(t('unsent.title'), () => t('unsent.lost')));
 const unsent = createUnsentStorage(store, files, backup, () => toast(t('unsent.notKept')));
+reportUnsent(store);
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
 keepNotice(store, call);
@@ -137,6 +139,7 @@ const app = {
   showMessage: (room, seq) => showMessage(app, () => view, room, seq),
   startSession,
   logOut,
+  hasUnsent: unsent.hasMessages,
   endSession,
   /** The code of the invitation to sign up that opened the page. */
   invitation: null,
@@ -266,7 +269,7 @@ function connectionChanged(link) {
   if (link.state === 'ended') {
     // Another tab may have been first, and the login screen says why.
     if (link.isDisplaced && token.read() === ownToken) displacedUser.write(token.user(ownToken));
-    return endSession(displacedUser.read() === null ? t('auth.ended') : null);
+    return endSession(displacedUser.read() === null ? t(unsent.hasMessages() ? 'unsent.ended' : 'auth.ended') : null);
   }
   if (link.state === 'held') {
     gate.demandFactor(ownToken);

@@ -98,7 +98,14 @@ export interface OutboxEntry {
   /** Its room is secret. */
   secret?: true;
   extra?: Pick<RequestOf<'send'>, 'thread' | 'reply' | 'mentions'>;
-  file?: { mime: string; duration_ms: number | undefined; upload?: string; slow?: boolean; stored?: unknown };
+  file?: {
+    name?: string;
+    mime: string;
+    duration_ms: number | undefined;
+    upload?: string;
+    slow?: boolean;
+    stored?: unknown;
+  };
 }
 
 /** A window over the log of a room (state/timeline.js). */

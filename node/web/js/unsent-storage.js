@@ -1,7 +1,7 @@
 // Stores the outbox and the drafts in the browser's tab, and their files (unsent-files.js). They outlive a reload and end
 // with the session, unless a newer login has displaced it: then they wait for the same user.
 
-import { displacedUser, forgetUnsent, unsentStore } from './browser-storage.js';
+import { displacedUser, forgetUnsent, sendingTabs, unsentStore } from './browser-storage.js';
 
 /** Messages with status `sent` are in the log already. */
 const waiting = (outbox) =>
@@ -50,6 +50,8 @@ export function createUnsentStorage(store, files, backup, onRisk) {
 
   return {
     isAtRisk,
+    /** Whether any tab has some. */
+    hasMessages: () => waiting(seen.outbox).length + sendingTabs.read().length > 0,
     copy,
     /** Restores what this user left in the tab, and takes over from closed ones. */
     restore(newUser) {

@@ -7,7 +7,7 @@ import { MadangError } from '../sdk.js';
 
 /** @import { OperationName } from '../sdk.js' */
 /** @import { Call, Store } from '../types.js' */
-/** @typedef {{ room: string, seq: number, emoji?: string, on?: boolean, thread?: number, scope?: string }} Request */
+/** @typedef {{ room: string, seq: number, emoji?: string, on?: boolean | undefined, thread?: number, scope?: string }} Request */
 /** @typedef {{ resolve(response: unknown): void, reject(error: unknown): void }} Caller */
 /** @typedef {{ operation: OperationName, request: Request, callers: Caller[], isOnItsWay: boolean }} Entry */
 /** @typedef {(operation: OperationName, request?: Request) => Promise<unknown>} LooseCall */

@@ -7,7 +7,7 @@ import { allows } from '../../state/permissions.js';
 import { layoutSection } from '../messages/layout.js';
 import { notificationSettingsDialog } from '../notifications/settings.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
-import { openDialog } from '../shared/dialog.js';
+import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { field, form, switchRow } from '../shared/form.js';
 import { languageSwitch } from '../shared/language-switch.js';
 import { tabsView } from '../shared/tabs.js';
@@ -62,7 +62,8 @@ function accountView(app, close, section) {
   );
   const logOut = () => {
     close();
-    app.logOut();
+    if (app.hasUnsent()) confirmDialog(t('unsent.title'), t('unsent.logOut'), t('account.logOut'), app.logOut);
+    else app.logOut();
   };
   const button = (name, sign, text, onclick, kind = null) =>
     h('button', { type: 'button', class: kind, data: { do: name }, onclick }, icon(sign), t(text));
