@@ -1,6 +1,6 @@
 // Writes node/web/dist, the page as users get it: few files, named by their content, which browsers keep for good.
 // Before that it writes node/web/js/sdk.js, the part of the SDK that the page uses, for the sources of both, and
-// node/web/js/sdk-secret.js, the SDK's secret rooms, which the page loads on demand, and node/web/js/preact.js.
+// node/web/js/sdk-secret.js and sdk-keys.js, for secret rooms, which are loaded on demand, and node/web/js/preact.js.
 //
 //   node deploy/bundle-page.mjs            write it (`make page`)
 //   node deploy/bundle-page.mjs --check    fail if it is not what the sources give (`make lint`)
@@ -36,6 +36,9 @@ export { newId } from './new-id.js';
 import * as errors from './errors.js';
 ${SHARED_ERRORS} = errors;`;
 const SECRET_EXPORTS = "export * from './secret.js';";
+const KEYS_EXPORTS = `export { erase, openDevice } from './secret/device.js';
+export { indexedDbSecrets } from './secret/indexed-db.js';
+export { Records } from './secret/records.js';`;
 const PREACT = path.join(ROOT, 'tests/browser/node_modules/preact');
 const PREACT_EXPORTS = `export { Fragment, h, render } from 'preact';
 export { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';`;
@@ -269,6 +272,7 @@ const secret = { plugins: [sharedErrors, correctedMls], banner: { js: await mlsL
 for (const [name, bytes] of [
   ['js/sdk.js', await sdk(SDK_EXPORTS)],
   ['js/sdk-secret.js', await sdk(SECRET_EXPORTS, secret)],
+  ['js/sdk-keys.js', await sdk(KEYS_EXPORTS, secret)],
   ['js/preact.js', await preact()],
 ]) {
   if (!isCheck) await writeFile(path.join(SOURCES, name), bytes);

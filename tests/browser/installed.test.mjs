@@ -19,7 +19,7 @@ const PLAIN = 'madang.test';
 const FLAGS = [`--host-resolver-rules=MAP ${PLAIN} 127.0.0.1`];
 const LOGIN_FORM_BYTES = 120_000;
 /** Until the first messages, with the worker and the keys for secret rooms. */
-const FIRST_VISIT_BYTES = 240_000;
+const FIRST_VISIT_BYTES = 220_000;
 let browser;
 let host;
 let haru;
@@ -121,7 +121,7 @@ test('a first visit stays within its budget of bytes, and a reload takes 2 reque
   await untilDevice(minji);
   await until('the worker keeps the page', async () => (await worker(minji)) === 'activated');
   assertBytes(FIRST_VISIT_BYTES);
-  assert.doesNotMatch(line.requests.join(' '), /page.(ko|emoji-data|highlighter)-/);
+  assert.doesNotMatch(line.requests.join(' '), /page.(ko|emoji-data|highlighter|sdk-secret)-/);
   // The worker has only English so far, which is better than no page.
   await line.cut();
   await minji.page.evaluate(() => localStorage.setItem('madang.language', 'ko'));

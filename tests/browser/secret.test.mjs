@@ -283,6 +283,23 @@ test("a person's card opens a secret chat beside the plain one", async () => {
   await haru.hears(`${WORD} for you alone`);
 });
 
+test('a new login loads the code for secret rooms with its first one, and reads there', async (t) => {
+  const sora = await personAt(people.browser, people.url);
+  t.after(() => sora.context.close());
+  await sora.signUp(id('sora'), 'Sora');
+  await untilDevice(sora);
+  const loaded = await sora.page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
+  assert.doesNotMatch(loaded.join(' '), /sdk-secret/);
+  const { room: direct } = await people.host.post('rooms', { kind: 'direct', with: id('sora'), secret: true });
+  const before = minji.page.url();
+  await minji.page.goto(`${people.url}/#${direct}`);
+  await minji.page.locator('.room-head h1').getByText('Sora').waitFor();
+  await minji.say(`${WORD} to begin with`);
+  await sora.page.locator(`.room-item[data-room="${direct}"]`).click();
+  await sora.hears(`${WORD} to begin with`);
+  await minji.page.goto(before);
+});
+
 test('no request has had a word of a secret chat', async () => {
   assert.notDeepEqual(leaks('said in the open'), [], 'the recording has what a plain room sends');
   assert.deepEqual([...leaks(WORD), ...leaks(EMOJI)], []);

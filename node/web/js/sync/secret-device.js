@@ -1,7 +1,7 @@
 // @ts-check
 // This browser as a device for secret rooms. The cryptography is loaded on demand, so the page starts without it.
 
-import { secretRoomIds } from '../browser-storage.js';
+import { secretRoomIds, token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
 import { onDemand } from '../on-demand.js';
 import { MadangError } from '../sdk.js';
@@ -14,6 +14,7 @@ const DATABASE = 'madang.secret';
 /** A busy page sets the device up after this time at the latest. */
 const IDLE_WITHIN_MS = 1_000;
 const loadSdk = /* @__PURE__ */ onDemand(() => import('../sdk-secret.js'));
+const loadKeys = /* @__PURE__ */ onDemand(() => import('../sdk-keys.js'));
 
 /** Browsers have WebCrypto and Web Locks only with https or on localhost. */
 export const supportsSecretRooms = () =>
@@ -31,6 +32,10 @@ export function createSecretDevice(store, client) {
   let opened = null;
   let session = new AbortController();
   let isPlanned = false;
+  /** A new login has no stored rooms or old keys to look after, until its first connection ends. */
+  let isNewLogin = token.read() === null;
+  /** @type {Promise<void> | null} */
+  let published = null;
 
   /** @param {AbortSignal} ended */
   async function load(ended) {
@@ -57,23 +62,47 @@ export function createSecretDevice(store, client) {
     return loading;
   }
 
+  /** Makes the session a device with a third of the code. @param {AbortSignal} ended */
+  async function publishKeys(ended) {
+    const sdk = await loadKeys();
+    if (ended.aborted || client.state.state !== 'online') return;
+    const records = new sdk.Records(sdk.indexedDbSecrets(DATABASE), client.state.server.user);
+    // The keys may be written after a logout has deleted the database.
+    const erase = () => sdk.erase(records).catch(() => {});
+    ended.addEventListener('abort', erase);
+    await sdk.openDevice(client, records, client.state.server).finally(() => ended.removeEventListener('abort', erase));
+  }
+
+  function needsOnlyKeys() {
+    const { rooms, nextRooms, roomsStatus } = store.state;
+    const hasNone =
+      nextRooms === null && roomsStatus === 'current' && ![...rooms.values()].some(({ secret }) => secret);
+    return isNewLogin && hasNone && supportsSecretRooms() && !isSharedComputer();
+  }
+
   /** Every login becomes a device once the first screen is there, so that others can write to it while it is away. */
   function openWhenIdle() {
     isPlanned = true;
     const { signal } = session;
+    const openAll = () => {
+      if (!signal.aborted && client.state.state === 'online') open().catch(() => {});
+    };
     const start = () => {
       isPlanned = false;
-      if (!signal.aborted && client.state.state === 'online') open().catch(() => {});
+      if (signal.aborted) return;
+      if (needsOnlyKeys() && client.state.state === 'online') published ??= publishKeys(signal).catch(openAll);
+      else openAll();
     };
     if (typeof requestIdleCallback === 'function') requestIdleCallback(start, { timeout: IDLE_WITHIN_MS });
     else setTimeout(start, IDLE_WITHIN_MS);
   }
 
   store.subscribe(({ offersSecretRooms, nextRooms }, { type }) => {
+    if (published !== null && (type === 'connection_lost' || type === 'session_started')) isNewLogin = false;
     if (type === 'session_started' || type === 'session_ended') {
       session.abort();
       [session, opened, isPlanned] = [new AbortController(), null, false];
-    } else if (type === 'rooms_loaded' || type === 'connection_changed')
+    } else if (type === 'rooms_loaded' || type === 'room_loaded' || type === 'connection_changed')
       if (offersSecretRooms && nextRooms !== undefined && opened === null && !isPlanned) openWhenIdle();
   });
 
