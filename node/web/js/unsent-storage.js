@@ -46,6 +46,8 @@ export function createUnsentStorage(store, files, backup, onRisk) {
     }
     // The browser may have evicted the copy, so each try to connect writes it again.
     if (changed.includes('outbox') || type === 'connection_changed') void copy();
+    // What a tab has left just now goes out before this.
+    if (type === 'send_queued' && state.connection.state !== 'online') void backup.takeOver();
   });
 
   return {
