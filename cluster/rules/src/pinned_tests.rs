@@ -9,7 +9,7 @@ use madang_model::row::table::{self, DeletedWith};
 use madang_model::row::{Features, Right, Rights, Role, RoomKind, RoomRow, StaffRole};
 
 /// Every constant and every default variant, as it stands in the source. New ones are added; none is changed. Only a
-/// list of tables may grow, by a table that no logged command names.
+/// list of tables or features may grow, by one that no logged command names.
 const PINNED: &str = include_str!("pinned.txt");
 
 /// The code of the shards' state machines and of their rows, without tests and comments.

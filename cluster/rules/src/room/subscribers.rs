@@ -42,6 +42,7 @@ mod tests {
     fn a_room_knows_its_subscribers_in_whatever_order_their_choices_arrive() {
         let mut yard = TestRoom::of(RoomKind::Open, &["jun"]);
         yard.tell("jun", sign_up("jun")).unwrap();
+        yard.ok("jun", RoomOp::Join);
         yard.deliver_all();
         let after = |yard: &mut TestRoom, ops: &[NotificationOp]| {
             for op in ops {
