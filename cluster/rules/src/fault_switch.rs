@@ -21,4 +21,14 @@ pub enum FaultSwitch {
     CacheIgnoresLease,
     /// A gateway answers from its cache although an event has outdated the entry.
     CacheIgnoresStamp,
+    /// A shard stores that its events have notified everybody before they have.
+    NoticedTooEarly,
+    /// Messages that are held back for a room's summary are forgotten.
+    HeldNoticesLost,
+    /// A notification that has gone out is not stored until those that left with it have a result too.
+    SentWaitsForSlowest,
+    /// A notification that was sent before it was stored is not reviewed afterwards.
+    SentUnreviewed,
+    /// Badges and inboxes lack the notifications that are not stored yet.
+    SentUnlisted,
 }

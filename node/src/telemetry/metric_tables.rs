@@ -402,7 +402,11 @@ const FILES: &[MetricRow<FileMetrics>] = &[
 ];
 
 const NOTIFICATIONS: &[MetricRow<NotificationMetrics>] = &[
-    counter("notifications", "Notifications that were put into a queue", |sent| sent.called),
+    counter(
+        "notifications",
+        "Notifications that were queued or sent at once; messages that wait for one summary may count as one",
+        |sent| sent.called,
+    ),
     counter("notifications_shown", "Notifications that an open page showed itself", |sent| sent.shown),
     counter("notifications_pushed", "Notifications that a push service took, one for each device", |sent| {
         sent.pushed

@@ -133,6 +133,7 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     command.args(run.without_dedup.then_some("--without-dedup"));
     command.args(run.without_waiting_rows.then_some("--without-waiting-rows"));
     command.args(run.stale_cached_row.then_some("--stale-cached-row"));
+    command.args(run.control.then_some("--control"));
     command.args(run.cache_ignores_lease.then_some("--cache-ignores-lease"));
     command.args(run.cache_ignores_stamp.then_some("--cache-ignores-stamp"));
     command.args(run.choices());

@@ -73,6 +73,8 @@ pub(crate) struct Plan {
     /// Whether notifications go through the node's real sender, to [`crate::push_webhook`].
     pub(crate) has_push_webhook: bool,
     pub(crate) fault_switch: FaultSwitch,
+    /// The fault that a script must find, and a part of the message with which it then fails.
+    pub(crate) control: Option<(FaultSwitch, &'static str)>,
     pub(crate) scanned_rows: ScannedRows,
     /// Of the first node.
     pub(crate) cache_updates: CacheUpdates,
@@ -162,6 +164,7 @@ impl Plan {
             slow: None,
             has_push_webhook: false,
             fault_switch: FaultSwitch::None,
+            control: None,
             scanned_rows: ScannedRows::All,
             cache_updates: CacheUpdates::All,
         };

@@ -21,6 +21,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
+use madang_rules::fault_switch::FaultSwitch;
 
 pub(crate) use chat::{LIGHT_CHAT, PASTED_BYTES, get, paste, post, request, say};
 pub(crate) use monitoring::{ByteCount, is_ready, metric};
@@ -88,6 +89,11 @@ impl ScriptSetup {
     /// Notifications go through the real sender, to a webhook. [`SimCluster::push_requests`] has what arrives.
     pub(crate) fn push_webhook(self) -> Self {
         Self { plan: Plan { has_push_webhook: true, ..self.plan }, ..self }
+    }
+
+    /// Adds a negative control as a further test: with this fault the script must fail, and say this.
+    pub(crate) fn finds(self, fault: FaultSwitch, message: &'static str) -> Self {
+        Self { plan: Plan { control: Some((fault, message)), ..self.plan }, ..self }
     }
 
     /// What happens before the nodes start, such as settings for one node, or a clock that is wrong from the beginning.

@@ -48,6 +48,12 @@ fn all(arguments: &Arguments) -> Vec<Trial> {
     });
     let mut trials: Vec<Trial> =
         scripts.chain(kept).map(|(name, run)| Trial::test(name, move || passes(run).map(then))).collect();
+    for (position, (name, script)) in scripts::all().enumerate() {
+        if let Some((_, message)) = script().plan.control {
+            let run = SeedRun { script: Some(position), control: true, ..SeedRun::default() };
+            trials.push(Trial::test(format!("{name}::control"), move || fails_with(run, message)));
+        }
+    }
     trials.push(Trial::test("a_seed_gives_the_same_timeline_in_another_process", replays));
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
@@ -125,34 +131,26 @@ fn finds_double_press() -> Result<(), Failed> {
 }
 
 /// The script is a test of its own without the fault.
-fn finds_late_cache(script: &str, run: SeedRun) -> Result<(), Failed> {
-    let (outcome, _) = run_seed(SeedRun { seed: SCRIPT_SEED, script: Some(scripts::find(script)?), ..run });
-    if outcome.problems.iter().any(|problem| problem.contains(SHOWN_TOO_LATE)) {
+fn fails_with(run: SeedRun, message: &str) -> Result<(), Failed> {
+    let (outcome, _) = run_seed(SeedRun { seed: SCRIPT_SEED, ..run });
+    if outcome.problems.iter().any(|problem| problem.contains(message)) {
         Ok(())
     } else {
-        Err(format!("the script was shown nothing too late: {:?}", outcome.problems).into())
+        Err(format!("the script has not failed with \"{message}\": {:?}", outcome.problems).into())
     }
+}
+
+fn finds_late_cache(script: &str, run: SeedRun) -> Result<(), Failed> {
+    fails_with(SeedRun { script: Some(scripts::find(script)?), ..run }, SHOWN_TOO_LATE)
 }
 
 fn finds_stale_row() -> Result<(), Failed> {
     let script = Some(scripts::find("replicas_write_the_same_rows_with_any_row_cache")?);
-    let (outcome, _) =
-        run_seed(SeedRun { seed: SCRIPT_SEED, script, stale_cached_row: true, ..SeedRun::default() });
-    if outcome.problems.iter().any(|problem| problem.contains("has written other rows")) {
-        Ok(())
-    } else {
-        Err(format!("the replicas have not differed: {:?}", outcome.problems).into())
-    }
+    fails_with(SeedRun { script, stale_cached_row: true, ..SeedRun::default() }, "has written other rows")
 }
 
 fn finds_missed_rows() -> Result<(), Failed> {
     // It reads the history right after a send, and is a test of its own without the fault.
     let script = Some(scripts::find("what_is_said_while_the_clock_is_behind_stays")?);
-    let (outcome, _) =
-        run_seed(SeedRun { seed: SCRIPT_SEED, script, without_waiting_rows: true, ..SeedRun::default() });
-    if outcome.problems.iter().any(|problem| problem.contains("`left == right` failed")) {
-        Ok(())
-    } else {
-        Err(format!("the script has not missed a message: {:?}", outcome.problems).into())
-    }
+    fails_with(SeedRun { script, without_waiting_rows: true, ..SeedRun::default() }, "`left == right` failed")
 }

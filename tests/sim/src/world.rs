@@ -53,6 +53,9 @@ pub(crate) struct SeedRun {
     /// One write misses the row cache of the first node, to show that this is found
     #[arg(long)]
     pub(crate) stale_cached_row: bool,
+    /// The nodes have the fault that the script names as its negative control
+    #[arg(long, requires = "script")]
+    pub(crate) control: bool,
     /// Gateways use their cache without a lease, to show that this is found
     #[arg(long)]
     pub(crate) cache_ignores_lease: bool,
@@ -201,6 +204,7 @@ pub(crate) fn run(run: SeedRun) -> ! {
         (run.without_dedup, FaultSwitch::WithoutDedup),
         (run.cache_ignores_lease, FaultSwitch::CacheIgnoresLease),
         (run.cache_ignores_stamp, FaultSwitch::CacheIgnoresStamp),
+        (run.control, plan.control.unwrap_or_default().0),
     ];
     if let Some((_, switch)) = switches.into_iter().find(|(is_on, _)| *is_on) {
         plan.fault_switch = switch;

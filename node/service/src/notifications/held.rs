@@ -67,6 +67,11 @@ impl HeldNotices {
         released
     }
 
+    /// The negative control.
+    pub(super) fn lose_all(&mut self) {
+        self.0.values_mut().for_each(|held| *held = None);
+    }
+
     /// Holds nothing more. Returns what was held.
     pub(super) fn release_all(&mut self) -> Vec<UserNotice> {
         std::mem::take(&mut self.0).into_values().flatten().collect()

@@ -5,16 +5,20 @@
 //! stays before their events. So a failure repeats such a notification, with the same id, and does not lose it.
 
 use std::collections::HashMap;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
 use madang_cluster::ClusterError;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{NotificationReason, NotificationSubject, Switch};
 use madang_rules::command::{NotificationCall, NotificationOp, Ring};
+use madang_rules::fault_switch::FaultSwitch;
 use parking_lot::Mutex;
 use tokio::sync::{oneshot, watch};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout_at};
 
 use super::NotificationsShared;
 use super::causes::{Causes, SharedReaders};
@@ -24,7 +28,10 @@ use super::review::ReviewScope;
 
 /// How long the calls of one request wait for their push services. The next events of the room's shard wait with them.
 const SENT_WITHIN: Duration = Duration::from_millis(250);
-/// If none of them was sent in time, calls are queued for so long.
+/// How long a result waits for others, to share their command. Only a notification that is stored can be withdrawn by the next
+/// leader, so none waits for a slower push service.
+const STORED_WITHIN: Duration = Duration::from_millis(10);
+/// If no call of a request was sent in time, calls are queued for so long.
 const QUEUED_FOR: Duration = Duration::from_secs(3);
 /// An older event comes from a follower that is behind, and must not wait for push services.
 const EVENT_AGE_MS_MAX: u64 = 2_500;
@@ -35,23 +42,33 @@ pub(super) struct ImmediatePush {
     pub(super) call: NotificationCall,
     /// Takes the devices that have it. Closed once the call is queued instead.
     pub(super) reached: oneshot::Sender<Vec<SessionId>>,
+    /// Closed if its command fails. The readers are not used before it is stored.
+    stored: oneshot::Receiver<SharedReaders>,
     turn: Arc<ImmediateTurn>,
+}
+
+/// The other end of an [`ImmediatePush`].
+struct AwaitedPush<'a> {
+    listed: ListedCall<'a>,
+    result: oneshot::Receiver<Vec<SessionId>>,
+    reached: Option<Vec<SessionId>>,
+    stored: oneshot::Sender<SharedReaders>,
+}
+
+impl AwaitedPush<'_> {
+    /// Returns whether it has a result, or will get none.
+    fn take_result(&mut self) -> bool {
+        self.reached = self.reached.take().or_else(|| self.result.try_recv().ok());
+        self.result.is_terminated()
+    }
 }
 
 /// What the calls of one request share.
 struct ImmediateTurn {
     /// For their decisions.
     before: SharedReaders,
-    /// Not used until they are stored.
-    after: SharedReaders,
-    /// Closed when their command has ended.
+    /// Closed when their commands have ended.
     storing: watch::Receiver<()>,
-}
-
-impl ImmediateTurn {
-    async fn ended(&self) {
-        let _closed = self.storing.clone().changed().await;
-    }
 }
 
 type CallInTurn = (NotificationCall, Arc<ImmediateTurn>);
@@ -70,35 +87,33 @@ impl UnstoredCalls {
     pub(super) async fn settle(&self, user: &UserId) {
         let calls = self.0.lock().get(user).cloned().unwrap_or_default();
         for (_, turn) in calls {
-            turn.ended().await;
+            let _closed = turn.storing.clone().changed().await;
         }
     }
 
-    fn list<'a>(&'a self, calls: &'a [UserCall], turn: &'a Arc<ImmediateTurn>) -> ListedCalls<'a> {
-        let mut unstored = self.0.lock();
-        for (user, call) in calls.iter().filter(|(_, call)| call.inbox == Switch::On) {
-            unstored.entry(user.clone()).or_default().push((call.clone(), Arc::clone(turn)));
+    fn list<'a>(&'a self, (user, call): &'a UserCall, turn: &'a Arc<ImmediateTurn>) -> ListedCall<'a> {
+        if call.inbox == Switch::On {
+            self.0.lock().entry(user.clone()).or_default().push((call.clone(), Arc::clone(turn)));
         }
-        ListedCalls { unstored: self, calls, turn }
+        ListedCall { unstored: self, user, call, turn }
     }
 }
 
-/// Lists calls as unstored until it is dropped, also with its task.
-struct ListedCalls<'a> {
+/// Lists a call as unstored until it is dropped, also with its task.
+struct ListedCall<'a> {
     unstored: &'a UnstoredCalls,
-    calls: &'a [UserCall],
+    user: &'a UserId,
+    call: &'a NotificationCall,
     turn: &'a Arc<ImmediateTurn>,
 }
 
-impl Drop for ListedCalls<'_> {
+impl Drop for ListedCall<'_> {
     fn drop(&mut self) {
         let mut unstored = self.unstored.0.lock();
-        for (user, _) in self.calls {
-            let mut others = unstored.remove(user).unwrap_or_default();
-            others.retain(|(_, turn)| !Arc::ptr_eq(turn, self.turn));
-            if !others.is_empty() {
-                unstored.insert(user.clone(), others);
-            }
+        let mut others = unstored.remove(self.user).unwrap_or_default();
+        others.retain(|(call, turn)| !Arc::ptr_eq(turn, self.turn) || call != self.call);
+        if !others.is_empty() {
+            unstored.insert(self.user.clone(), others);
         }
     }
 }
@@ -123,40 +138,83 @@ impl NotificationsShared {
             return Ok(());
         }
         let (cluster, (_until_stored, storing)) = (&self.parts.cluster, watch::channel(()));
-        let (before, after) = (SharedReaders::new(cluster), SharedReaders::new(cluster));
-        let turn = Arc::new(ImmediateTurn { before, after, storing });
-        let _listed = self.unstored.list(&calls, &turn);
-        let (mut pushes, mut results) = (Vec::new(), Vec::new());
-        for (user, call) in calls.iter().cloned() {
-            let (reached, result) = oneshot::channel();
-            pushes.push(ImmediatePush { user, call, reached, turn: Arc::clone(&turn) });
-            results.push((result, None));
+        let turn = Arc::new(ImmediateTurn { before: SharedReaders::new(cluster), storing });
+        let (mut pushes, mut awaited) = (Vec::new(), Vec::new());
+        for one in &calls {
+            let ((user, call), listed) = (one.clone(), self.unstored.list(one, &turn));
+            let ((reached, result), (tell_stored, stored)) = (oneshot::channel(), oneshot::channel());
+            pushes.push(ImmediatePush { user, call, reached, stored, turn: Arc::clone(&turn) });
+            awaited.push(AwaitedPush { listed, result, reached: None, stored: tell_stored });
+        }
+        if cluster.fault_switch() == FaultSwitch::SentUnlisted {
+            self.unstored.0.lock().clear();
         }
         self.send_immediately(pushes);
-        // The last one first: most others are done by then, and do not wake this task.
-        let all_sent = async {
-            for (result, reached) in results.iter_mut().rev() {
-                *reached = result.await.ok();
-            }
-        };
-        let is_late = timeout(SENT_WITHIN, all_sent).await.is_err();
-        let (mut changes, mut queued) = (Vec::new(), Vec::new());
-        for ((user, call), (mut result, reached)) in calls.iter().cloned().zip(results) {
-            result.close();
-            match reached.or_else(|| result.try_recv().ok()) {
-                Some(devices) => changes.push((user, NotificationOp::Sent(Box::new(call), devices))),
-                None => {
-                    queued.push(((user.clone(), call.subject.clone()), call.reason));
-                    changes.push((user, NotificationOp::Call(call)));
+        let (late_at, mut is_any_sent) = (Instant::now() + SENT_WITHIN, false);
+        let (mut commands, mut all_stored) = (FuturesUnordered::new(), Ok(()));
+        while !awaited.is_empty() {
+            let mut next = pin!(self.next_results(&mut awaited, late_at));
+            let ended = loop {
+                tokio::select! {
+                    biased;
+                    Some(stored) = commands.next() => all_stored = all_stored.and(stored),
+                    ended = &mut next => break ended,
                 }
-            }
+            };
+            is_any_sent |= ended.iter().any(|push| push.reached.is_some());
+            commands.extend((!ended.is_empty()).then(|| self.store_results(ended)));
         }
-        if is_late && queued.len() == calls.len() {
+        if !is_any_sent && Instant::now() >= late_at {
             *self.found_slow_at.lock() = Some(Instant::now());
         }
+        while let Some(stored) = commands.next().await {
+            all_stored = all_stored.and(stored);
+        }
+        all_stored
+    }
+
+    /// Takes out the calls that have a result after [`STORED_WITHIN`]. From `late_at` on it takes all.
+    async fn next_results<'a>(
+        &self,
+        awaited: &mut Vec<AwaitedPush<'a>>,
+        late_at: Instant,
+    ) -> Vec<AwaitedPush<'a>> {
+        let until = match self.parts.cluster.fault_switch() {
+            FaultSwitch::SentWaitsForSlowest => late_at,
+            _ => late_at.min(Instant::now() + STORED_WITHIN),
+        };
+        // The last one first: most others are done by then, and do not wake this task.
+        let all_sent = async {
+            for push in awaited.iter_mut().rev() {
+                push.reached = (&mut push.result).await.ok();
+            }
+        };
+        if timeout_at(until, all_sent).await.is_err() && until == late_at {
+            awaited.iter_mut().for_each(|push| push.result.close());
+        }
+        awaited.extract_if(.., AwaitedPush::take_result).collect()
+    }
+
+    /// Stores calls as sent, and queues those that have not reached their devices.
+    async fn store_results(&self, ended: Vec<AwaitedPush<'_>>) -> Result<(), ClusterError> {
+        let mut changes = Vec::with_capacity(ended.len());
+        for AwaitedPush { listed, reached, .. } in &ended {
+            let op = match reached {
+                Some(devices) => NotificationOp::Sent(Box::new(listed.call.clone()), devices.clone()),
+                None => NotificationOp::Call(listed.call.clone()),
+            };
+            changes.push((listed.user.clone(), op));
+        }
         self.change_all(changes).await?;
-        calls.iter().for_each(|_| count(&self.counters.called));
-        queued.into_iter().for_each(|(key, reason)| self.send_first(key, reason));
+        let readers = SharedReaders::new(&self.parts.cluster);
+        for AwaitedPush { listed, reached, stored, .. } in ended {
+            count(&self.counters.called);
+            if reached.is_none() {
+                self.send_first((listed.user.clone(), listed.call.subject.clone()), listed.call.reason);
+            }
+            // Its delivery may never have begun.
+            let _ = stored.send(readers.clone());
+        }
         Ok(())
     }
 
@@ -165,17 +223,18 @@ impl NotificationsShared {
         self: &Arc<Self>,
         push: ImmediatePush,
     ) -> Result<(), ClusterError> {
-        let (ImmediatePush { user, call, reached, turn }, cluster) = (push, &self.parts.cluster);
+        let (ImmediatePush { user, call, reached, stored, turn }, cluster) = (push, &self.parts.cluster);
         let (row, before) =
             (call.queued(&user, Switch::Off), Causes::sharing(cluster, &user, &[], turn.before.clone()));
         let Some(attempt) = self.attempt(&before, &row, Some(&call)).await? else { return Ok(()) };
         let is_stored_as_sent =
             attempt.devices_showing(&call.entry()).is_some_and(move |devices| reached.send(devices).is_ok());
-        turn.ended().await;
-        let now = Causes::sharing(cluster, &user, &[], turn.after.clone());
+        let after = stored.await.unwrap_or_else(|_| SharedReaders::new(cluster));
+        let now = Causes::sharing(cluster, &user, &[], after);
         // A review may have come before the entry was stored.
         let mut reviewed = Ok(());
         if let Some(room) = call.subject.room()
+            && cluster.fault_switch() != FaultSwitch::SentUnreviewed
             && !now.finds_the_same_as(&before, &call.by).await.unwrap_or(false)
         {
             reviewed = Box::pin(self.review_again(&now, &user, ReviewScope::Room(room))).await;
