@@ -4,6 +4,7 @@
 //! Methods that run consensus return boxed futures. The body of an `async fn` would be compiled in each crate
 //! that calls it, and all of consensus with it.
 
+mod bursts;
 mod gateways;
 mod jobs;
 mod live_key;

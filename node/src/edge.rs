@@ -16,7 +16,7 @@
 
 mod config;
 mod handler;
-pub use config::{EdgeConfig, Origins};
+pub use config::{EdgeConfig, Origins, TurnListener};
 pub use handler::{
     Closed, ConnectionLabel, LastFrameWriter, SessionFactory, SessionHandler, SessionLink, WebSocketProtocol,
 };

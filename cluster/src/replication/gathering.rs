@@ -8,9 +8,13 @@
 //! does not wait. With a single shard a turn is one entry, which is cheap enough to be proposed more often. So such a node
 //! waits the whole time only while commands come fast, and not only in short bursts.
 //!
+//! While the nodes take their clients' requests in bursts, the commands of a burst arrive over some milliseconds, and
+//! their number says nothing about the next. So one turn waits for the whole burst.
+//!
 //! An overloaded node takes longer to commit a turn than to gather one. Small turns would then add to its load, so it
 //! prolongs a turn until the one before is answered and its clients had a moment to send again.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -34,6 +38,10 @@ const AVERAGED_TIMES: u32 = 20;
 const PROLONGED_TIMES_MAX: u32 = 4;
 /// A turn is prolonged by this part of the whole time. After an answer, clients get two such parts to send again.
 const PARTS_PER_WAIT: u32 = 5;
+/// The commands of a burst, forwarded ones too, have arrived after so many short turns.
+const SHORT_TURNS_PER_BURST: u32 = 3;
+/// Those of other nodes may come this part of the whole time before the burst.
+const EARLY_PARTS_PER_WAIT: u32 = 20;
 /// After so long without a command all credit is gone.
 const QUIET: Duration = Duration::from_millis(100);
 
@@ -76,12 +84,23 @@ pub(super) struct Gathering {
     answered_at: Option<Instant>,
     /// Until when the next turn may be prolonged; `None`: it is a short one.
     prolonged_until_max: Option<Instant>,
+    /// When the commands of the newest burst of requests arrive, and those of the next.
+    bursts: Option<[Range<Instant>; 2]>,
+    /// Whether the newest turn is a short one that waits for a burst.
+    is_for_burst: bool,
 }
 
 impl Gathering {
     /// A command waits longer than `wait_max` only in a prolonged turn.
     pub(super) fn new(wait_max: Duration) -> Self {
         Self { wait_max, ..Self::default() }
+    }
+
+    /// This node takes a burst of requests.
+    pub(super) fn burst_begins(&mut self, now: Instant, next_in: Duration) {
+        let length = self.wait_max / SHORT_TURNS_PER_WAIT * SHORT_TURNS_PER_BURST;
+        let early = now + next_in.saturating_sub(self.wait_max / EARLY_PARTS_PER_WAIT);
+        self.bursts = Some([now..now + length, early..now + next_in + length]);
     }
 
     /// A command is submitted, in a cluster with so many shards.
@@ -99,13 +118,18 @@ impl Gathering {
         let ahead = self.fast_until.map_or(Duration::ZERO, |until| until.saturating_duration_since(now));
         let each = self.wait_max / COMMANDS_ON_AVERAGE;
         self.fast_until = Some(now + (ahead + each).min(self.wait_max * AVERAGED_TIMES));
+        let burst_end =
+            self.bursts.iter().flatten().find(|burst| burst.contains(&now)).map(|burst| burst.end);
         if self.waiting.is_none() {
             let is_short = shards == 1 && (self.pace < COMMANDS_FOR_LONG_TURNS || ahead < 2 * self.wait_max);
             self.wait = if is_short { self.wait_max / SHORT_TURNS_PER_WAIT } else { self.wait_max };
+            self.wait = self.wait.max(burst_end.map_or(Duration::ZERO, |end| end - now));
+            self.is_for_burst = is_short && burst_end.is_some();
             self.prolonged_until_max = (!is_short).then(|| now + self.wait_max * PROLONGED_TIMES_MAX);
         }
         let (until, before) = self.waiting.unwrap_or((now + self.wait, 0));
-        if self.credit >= CREDIT_NEEDED && now < until && before + 1 < self.expected.min(COMMANDS_ENOUGH) {
+        let enough = if burst_end.is_some() { COMMANDS_ENOUGH } else { self.expected.min(COMMANDS_ENOUGH) };
+        if self.credit >= CREDIT_NEEDED && now < until && before + 1 < enough {
             self.waiting = Some((until, before + 1));
             return TurnStep::Waits(self.next);
         }
@@ -131,8 +155,11 @@ impl Gathering {
         if commands == 1 {
             self.credit = self.credit.saturating_sub(IN_VAIN);
         }
-        // The second half of the time has brought nothing, so these are all senders.
-        if self.last_at.is_some_and(|last| last + self.wait / 2 < until) {
+        if self.is_for_burst {
+            // Its senders rest now, so the next command must not wait for them.
+            self.expected = 1;
+        } else if self.last_at.is_some_and(|last| last + self.wait / 2 < until) {
+            // The second half of the time has brought nothing, so these are all senders.
             self.expected = self.under_way;
         }
         self.begin();
@@ -153,7 +180,8 @@ impl Gathering {
 
     fn begin(&mut self) {
         let commands = self.waiting.map_or(0, |(_, commands)| u32::try_from(commands).unwrap_or(u32::MAX));
-        self.pace = commands.saturating_mul(if self.wait < self.wait_max { SHORT_TURNS_PER_WAIT } else { 1 });
+        let was_short = self.wait <= self.wait_max / SHORT_TURNS_PER_WAIT;
+        self.pace = commands.saturating_mul(if was_short { SHORT_TURNS_PER_WAIT } else { 1 });
         (self.next, self.waiting) = (Turn(self.next.0 + 1), None);
     }
 }

@@ -11,10 +11,13 @@ use super::gathering::{COMMANDS_ENOUGH, Gathering, TurnStep};
 const WAIT_US: u64 = 10_000;
 /// From the begin of a turn to its answers.
 const COMMIT_US: u64 = 2_000;
+/// From one burst of requests to the next.
+const BURST_US: u64 = 20_000;
 
 /// What happens at a time, in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Happens {
+    Burst,
     Answer,
     Command,
 }
@@ -26,6 +29,17 @@ fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Ve
 }
 
 fn turns_of_shards(
+    cluster: (u16, u64),
+    wait_us: u64,
+    first: impl IntoIterator<Item = u64>,
+    total: usize,
+) -> Vec<Vec<u64>> {
+    turns_with_bursts(0, cluster, wait_us, first, total)
+}
+
+/// The node also takes so many bursts of requests, from the beginning on.
+fn turns_with_bursts(
+    bursts: u64,
     (shards, commit_us): (u16, u64),
     wait_us: u64,
     first: impl IntoIterator<Item = u64>,
@@ -35,6 +49,7 @@ fn turns_of_shards(
     let mut due: BTreeSet<_> =
         first.into_iter().zip(0..).map(|(us, id)| (us, Happens::Command, id)).collect();
     let (mut sent, mut turns, mut waiting, mut open) = (due.len(), Vec::new(), Vec::new(), None);
+    due.extend(each(BURST_US, bursts).map(|us| (us, Happens::Burst, 0)));
     loop {
         let ends = open.map(|turn| {
             (turn, u64::try_from((gathering.begins_at(turn).unwrap() - zero).as_micros()).unwrap())
@@ -50,6 +65,11 @@ fn turns_of_shards(
                 us
             }
             (_, None) => return turns,
+            (_, Some((us, Happens::Burst, _))) => {
+                due.pop_first();
+                gathering.burst_begins(zero + Duration::from_micros(us), Duration::from_micros(BURST_US));
+                continue;
+            }
             (_, Some((us, Happens::Answer, id))) => {
                 due.pop_first();
                 gathering.answered(zero + Duration::from_micros(us));
@@ -100,6 +120,30 @@ fn a_single_shard_does_not_wait_the_whole_time_after_a_short_burst() {
     let bursts = each(20_000, 100).flat_map(|us| each(100, 20).chain([8_000]).map(move |later| us + later));
     let waits = turns_of_shards((1, COMMIT_US), WAIT_US, bursts, 0).concat();
     assert_eq!(waits.into_iter().max(), Some(WAIT_US / 4));
+}
+
+#[test]
+fn a_burst_of_requests_takes_one_turn() {
+    // Those of three nodes, of which one is early.
+    let of_burst = |us| {
+        [19_500, 21_000, 25_000]
+            .into_iter()
+            .flat_map(move |node| each(50, 7).map(move |later| us + node + later))
+    };
+    let turns = |bursts| {
+        turns_with_bursts(bursts, (1, COMMIT_US), WAIT_US, each(BURST_US, 100).flat_map(of_burst), 0)
+            .split_off(40)
+    };
+    assert!(turns(101).iter().all(|waits| waits.len() == 21 && waits[0] == 8_000), "{:?}", turns(101));
+    assert!(turns(3).concat().iter().all(|us| *us <= WAIT_US / 4), "after the bursts");
+}
+
+#[test]
+fn a_lone_command_between_two_bursts_does_not_wait() {
+    let commands =
+        each(BURST_US, 100).flat_map(|us| each(100, 20).chain([12_000]).map(move |later| us + later));
+    let turns = turns_with_bursts(100, (1, COMMIT_US), WAIT_US, commands, 0);
+    assert_eq!(turns.last().unwrap(), &[0]);
 }
 
 #[test]
@@ -166,12 +210,14 @@ proptest! {
     fn every_command_gets_its_turn_in_time(
         gaps in prop::collection::vec(prop_oneof![9 => 0..3_000_u64, 1 => 0..30_000_u64], 1..400),
         more in 0..400_usize,
+        bursts in 0..50_u64,
+        shards in 1..3_u16,
     ) {
         let times = gaps.iter().scan(0, |us, gap| {
             *us += gap;
             Some(*us)
         });
-        let waits = turns(WAIT_US, times, gaps.len() + more).concat();
+        let waits = turns_with_bursts(bursts, (shards, COMMIT_US), WAIT_US, times, gaps.len() + more).concat();
         prop_assert_eq!(waits.len(), gaps.len() + more);
         prop_assert!(waits.iter().all(|us| *us <= WAIT_US));
     }

@@ -29,6 +29,11 @@ impl Turns {
         Self { gathering: Mutex::new(Gathering::new(wait_max)), begun: Notify::new(), shards }
     }
 
+    /// See [`Gathering::burst_begins`].
+    pub(crate) fn burst_begins(&self, next_in: Duration) {
+        self.gathering.lock().burst_begins(Instant::now(), next_in);
+    }
+
     /// Takes a submitted command.
     pub(super) fn enter(self: &Arc<Self>) -> TurnTicket {
         let shards = self.shards.now().shards();

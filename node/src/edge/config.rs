@@ -17,6 +17,16 @@ pub trait Origins: fmt::Debug + Send + Sync {
     fn has(&self, origin: &WebOrigin) -> bool;
 }
 
+/// Called by each thread that takes a turn of requests, with the time until the next turn. It must return at once.
+#[derive(Clone)]
+pub struct TurnListener(pub Arc<dyn Fn(Duration) + Send + Sync>);
+
+impl fmt::Debug for TurnListener {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("TurnListener")
+    }
+}
+
 /// Limits and addresses of the edge.
 #[derive(Debug, Clone)]
 pub struct EdgeConfig {
@@ -34,6 +44,10 @@ pub struct EdgeConfig {
     pub admission: ConnectionAdmission,
     /// The time between the turns in which a busy node takes requests. Zero: it takes each at once.
     pub request_turn: Duration,
+    /// A burst of more requests than this makes a node busy. 0: it always is.
+    pub busy_after_requests: u32,
+    /// Who is told of the turns.
+    pub turn_listener: Option<TurnListener>,
     /// The longest message in bytes, all fragments together.
     pub frame_bytes_max: usize,
     /// The most bytes that may wait for one connection; with more, the client is closed as a slow reader.
@@ -85,6 +99,8 @@ impl Default for EdgeConfig {
             sockets_max: 60_000,
             admission: ConnectionAdmission::default(),
             request_turn: Duration::ZERO,
+            busy_after_requests: super::request_turns::AHEAD_NEEDED,
+            turn_listener: None,
             frame_bytes_max: 64 * 1024,
             outbound_bytes_max: 256 * 1024,
             send_buffer_bytes: 64 * 1024,

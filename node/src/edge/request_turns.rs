@@ -1,7 +1,7 @@
 //! Lets a busy node take the requests of its WebSocket clients in turns.
 //!
 //! A request that travels alone wakes each thread and task on its way, and has frames between nodes to itself. Requests that
-//! start together share all that, without a timer at any later stage. Turns begin at multiples of their length on the system
+//! start together share all that, and one raft entry. Turns begin at multiples of their length on the system
 //! clock, so those of all threads and nodes fall together. If clocks differ, less is shared.
 //!
 //! Only the request of a client that was at rest waits, and only such requests make a node busy. It waits as bytes, and
@@ -15,28 +15,33 @@ use std::time::{Duration, Instant, SystemTime};
 use madang_actors::outbound::{CoarseTime, Outbound};
 use parking_lot::Mutex;
 
+use super::config::{EdgeConfig, TurnListener};
 use super::pending_replies;
 
 /// The masked frame of the ping `{}`. What is no longer than that is not a request.
 const PING_BYTES: usize = 8;
 /// Turns pay if a node has more requests than this in each.
 const REQUESTS_PER_TURN_MIN: u32 = 4;
-/// A node is busy once it is so many requests ahead of that rate.
-const AHEAD_NEEDED: u32 = 32;
+/// A node is busy once it is more than so many requests ahead of that rate.
+pub(super) const AHEAD_NEEDED: u32 = 33;
 /// No more are remembered, so the turns end soon after the load.
 const AHEAD_MAX: u32 = 48;
 /// So many connections of a thread go on at once: more would save little, and keep others waiting.
 const WAITING_MAX: usize = 64;
 
 /// Whether a node is busy: a leaky bucket, as the time at which it is empty.
-#[derive(Debug, Default)]
-pub(super) struct RequestLoad(Mutex<Option<Instant>>);
+#[derive(Debug)]
+pub(super) struct RequestLoad {
+    empty_at: Mutex<Option<Instant>>,
+    ahead_needed: u32,
+}
 
 /// The turns of one thread.
 pub(super) struct ThreadTurns {
     /// Zero: nothing waits.
     length: Duration,
     load: Arc<RequestLoad>,
+    listener: Option<TurnListener>,
     waiting: RefCell<Vec<Outbound>>,
     /// The connections of the current turn.
     taken: RefCell<Vec<Outbound>>,
@@ -44,19 +49,24 @@ pub(super) struct ThreadTurns {
 }
 
 impl RequestLoad {
+    pub(super) fn new(ahead_needed: u32) -> Self {
+        Self { empty_at: Mutex::default(), ahead_needed }
+    }
+
     /// Counts a request. Returns whether it should wait for a turn of this length.
     fn count(&self, now: Instant, turn: Duration) -> bool {
-        let (each, mut empty_at) = (turn / REQUESTS_PER_TURN_MIN, self.0.lock());
+        let (each, mut empty_at) = (turn / REQUESTS_PER_TURN_MIN, self.empty_at.lock());
         let ahead = empty_at.map_or(Duration::ZERO, |at| at.saturating_duration_since(now));
         *empty_at = Some(now + (ahead + each).min(each * AHEAD_MAX));
-        ahead > each * AHEAD_NEEDED
+        ahead + each > each * self.ahead_needed
     }
 }
 
 impl ThreadTurns {
-    pub(super) fn new(length: Duration, load: Arc<RequestLoad>) -> Rc<Self> {
+    pub(super) fn new(config: &EdgeConfig, load: Arc<RequestLoad>) -> Rc<Self> {
         let (waiting, taken, is_running) = Default::default();
-        Rc::new(Self { length, load, waiting, taken, is_running })
+        let (length, listener) = (config.request_turn, config.turn_listener.clone());
+        Rc::new(Self { length, load, listener, waiting, taken, is_running })
     }
 
     /// So many bytes were read from a connection. [`Outbound::waits_for_turn`] then says whether they wait.
@@ -84,6 +94,9 @@ impl ThreadTurns {
             self.taken.borrow_mut().drain(..).for_each(|connection| connection.end_turn());
             self.take_waiting();
             self.is_running.set(!self.taken.borrow().is_empty());
+            if let Some(TurnListener(tell)) = self.listener.as_ref().filter(|_| self.is_running.get()) {
+                tell(until_next_turn(self.length));
+            }
         }
     }
 
@@ -107,7 +120,8 @@ mod tests {
 
     /// How many of the requests at these milliseconds wait.
     fn waiting(turn_ms: u64, times_ms: impl IntoIterator<Item = u64>) -> usize {
-        let (load, zero, turn) = (RequestLoad::default(), Instant::now(), Duration::from_millis(turn_ms));
+        let (load, zero, turn) =
+            (RequestLoad::new(AHEAD_NEEDED), Instant::now(), Duration::from_millis(turn_ms));
         times_ms.into_iter().filter(|ms| load.count(zero + Duration::from_millis(*ms), turn)).count()
     }
 
@@ -118,5 +132,6 @@ mod tests {
         assert_eq!(waiting(20, (0..10_000).step_by(5)), 0, "200 a second");
         assert_eq!(waiting(20, [0; 32]), 0, "a short burst");
         assert_eq!(waiting(0, [0; 1_000]), 0, "switched off");
+        assert!(RequestLoad::new(0).count(Instant::now(), Duration::from_millis(20)), "always busy");
     }
 }

@@ -62,7 +62,7 @@ impl EdgeServer {
         let places = ConnectionLimit::new(config.sockets_max);
         let stopping = CancellationToken::new();
         let parts = (config.clone(), connections.clone(), places.clone(), stopping.clone());
-        let load = Arc::<RequestLoad>::default();
+        let load = Arc::new(RequestLoad::new(config.busy_after_requests));
         let service = move |addr| {
             let (config, connections, places, stopping) = parts.clone();
             let app = app().into_factory().map_err(|error| error.into().error_response());
@@ -134,7 +134,7 @@ fn upgrades(
 > {
     fn_factory(move || {
         let worker = Worker::start(connections.clone(), config.supervisor.clone());
-        let turns = ThreadTurns::new(config.request_turn, load.clone());
+        let turns = ThreadTurns::new(&config, load.clone());
         let io = Rc::new(ThreadIo { writes: worker.socket_writes(), turns });
         let upgrader = Rc::new(Upgrader { config: config.clone(), worker, io, factory: factory.clone() });
         async move {

@@ -38,7 +38,7 @@ use crate::cluster_settings::{SettingsExchange, SettingsInForce};
 use crate::command_line::OperatorCommandLine;
 use crate::config::{Config, LiveConfig, SecretText};
 use crate::content_filter::ContentFilter;
-use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, WebSocketProtocol};
+use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, TurnListener, WebSocketProtocol};
 use crate::forwarding::{self, Forwarder};
 use crate::http::state::HttpState;
 use crate::http::{ClusterAccess, LiveClusterSource, app};
@@ -112,7 +112,8 @@ impl RunningNode {
             rules::join((own, secret), tls.clone(), options, (log.clone(), state), &mut beside).await?;
         let (config, files) = (&settings.config, rules::write_files(&settings)?);
         let room = SocketLimits::make(config);
-        let edge = EdgeConfig { tls: tls.clone(), supervisor, ..options::edge(config, room) };
+        let mut edge = EdgeConfig { tls: tls.clone(), supervisor, ..options::edge(config, room) };
+        overrides.edge(&mut edge);
         if let Some(tls) = &tls {
             // Before the first client comes.
             certificate::keep_current(live.clone(), tls, &cluster, &mut beside)?;
@@ -149,8 +150,7 @@ impl RunningNode {
         beside.start("rules", (exchange, readers), rules::follow);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(config, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
-        let bound = edge.addrs().first().copied().unwrap_or(config.http.listen);
-        cluster.serves_clients_at(&advertise::for_clients_of(config, bound));
+        cluster.serves_clients_at(&advertise::for_clients_of(config, bound_address(&edge, config)));
         // Nothing else sets it.
         let _ = this_edge.set(Arc::downgrade(&edge));
         let client_drain = ClientDrain::new(edge.clone(), directory, &config.drain);
@@ -476,7 +476,12 @@ fn start_edge(
         nodes: Arc::new(move || nodes.all()),
         peer_origins: Some(Arc::new(directory)),
     };
-    let edge = EdgeConfig { peer_origins: http.peer_origins.clone(), ..edge };
+    let turn_listener = Some(TurnListener(cluster.burst_listener()));
+    let edge = EdgeConfig { peer_origins: http.peer_origins.clone(), turn_listener, ..edge };
     EdgeServer::start(edge, move || app(http.clone()), factory)
         .map_err(|error| NodeError::Listen { address: config.http.listen, error })
+}
+
+fn bound_address(edge: &EdgeHandle, config: &Config) -> SocketAddr {
+    edge.addrs().first().copied().unwrap_or(config.http.listen)
 }

@@ -8,6 +8,7 @@ use madang_cluster::ClusterOptions;
 use madang_service::notifications::PushGateway;
 use madang_storage::{LogOptions, StateOptions};
 
+use crate::edge::EdgeConfig;
 use crate::mail::MailSink;
 
 /// Changes what the settings have given, before each part starts. The simulator reaches rare paths with small limits.
@@ -20,6 +21,9 @@ pub trait Overrides: Sync {
 
     /// The options of the actors.
     fn actors(&self, _options: &mut ActorOptions) {}
+
+    /// The options of the edge.
+    fn edge(&self, _config: &mut EdgeConfig) {}
 
     /// For how long a file that no row names stays on the disk.
     fn files_removed_after(&self) -> Duration {

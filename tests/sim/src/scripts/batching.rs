@@ -25,7 +25,7 @@ scripts![
 const ONE_SHARD: Counts = Counts { commands: 20.0, syncs: 0.15, peer_messages: 2.0, socket_writes: 1.8 };
 const EIGHT_SHARDS: Counts = Counts { commands: 4.0, syncs: 0.3, peer_messages: 3.0, socket_writes: 1.8 };
 
-const IN_TURNS: Counts = Counts { commands: 11.0, syncs: 0.55, peer_messages: 6.5, socket_writes: 4.2 };
+const IN_TURNS: Counts = Counts { commands: 25.0, syncs: 0.25, peer_messages: 6.5, socket_writes: 4.2 };
 
 /// Each types and sends once in so many milliseconds, which makes 1,000 messages a second.
 const PAUSING_SENDERS: usize = 180;
