@@ -15,6 +15,7 @@ use madang_cluster::{Cluster, ClusterOptions, Leader};
 use madang_model::id::ShardId;
 use madang_model::row::PushAddress;
 use madang_node::config::{Layers, LiveConfig};
+use madang_node::edge::EdgeConfig;
 use madang_node::mail::{MailFailure, MailSink, OutgoingMail};
 use madang_node::serve::{DiskWatch, Overrides, RunningNode};
 use madang_node::telemetry::Metrics;
@@ -208,6 +209,11 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
     Layers { environment, ..Layers::default() }
 }
 
+/// Lower seeds keep the timing with which they were saved.
+const TURNS_FROM_SEED: u64 = 21_500;
+/// The push service takes a second longer for the webhook device with this address.
+pub(crate) const SLOW_PHONE: &str = "slow";
+
 /// With the number of the machine.
 struct PlanOverrides(&'static World, u8);
 
@@ -265,6 +271,16 @@ impl Overrides for PlanOverrides {
         }
     }
 
+    fn edge(&self, config: &mut EdgeConfig) {
+        let plan = &self.0.plan;
+        if plan.limits.is_some() && plan.seed >= TURNS_FROM_SEED {
+            // No seed has the load of a busy node. So a node takes requests in turns always, now and then, or never.
+            let thresholds = [0, 0, 0, 1, 1, 2, config.busy_after_requests];
+            config.busy_after_requests =
+                thresholds[((plan.seed % 7) as usize + usize::from(self.1)) % thresholds.len()];
+        }
+    }
+
     fn push_gateway(&self, configured: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {
         if self.0.plan.has_push_webhook { configured } else { Arc::new(NotedPushes(self.0)) }
     }
@@ -293,7 +309,8 @@ impl PushGateway for NotedPushes {
     }
 
     fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
-        let (world, takes) = (self.0, *self.0.push_takes.lock());
+        let is_slow = matches!(&push.address, PushAddress::Webhook(address) if address == SLOW_PHONE);
+        let (world, takes) = (self.0, *self.0.push_takes.lock() + Duration::from_secs(is_slow.into()));
         let is_webhook = matches!(push.address, PushAddress::Webhook(_));
         let pause = is_webhook
             .then(|| world.push_requests.lock().receive(&format!("{} {}", push.to, push.id)))

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use madang_rules::fault_switch::FaultSwitch;
 use madang_service::notifications::PushMessage;
 use madang_test_support::ask_until;
 use madang_tests::people::Person;
@@ -11,6 +12,7 @@ use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
 use super::crowds::subscribe;
+use crate::node::SLOW_PHONE;
 use crate::operator::PATIENCE;
 use crate::script::{Script, SimCluster, get, millis, request, say, secs};
 
@@ -21,6 +23,7 @@ scripts![
     a_notification_that_goes_out_at_once_takes_one_command,
     a_home_that_fails_before_it_has_stored_a_notification_loses_none,
     a_notification_whose_cause_ends_while_it_is_sent_is_withdrawn,
+    the_next_leader_withdraws_a_notification_that_left_beside_a_slow_one,
     badge_and_inbox_have_the_notifications_that_are_being_sent,
     messages_for_a_summary_take_few_commands_and_outlive_their_leader,
     reading_ends_a_summary_only_if_all_its_messages_are_read,
@@ -80,6 +83,21 @@ impl PhoneChat {
     async fn read(&self, seq: u64) {
         self.ask(&self.jun, Method::POST, &format!("/v1/rooms/{}/read", self.room), json!({ "seq": seq }))
             .await;
+    }
+
+    async fn delete(&self, seq: u64) {
+        let path = format!("/v1/rooms/{}/messages/{seq}", self.room);
+        self.ask(&self.minji, Method::DELETE, &path, json!({})).await;
+    }
+
+    async fn assert_is_withdrawn(&self, seq: u64) {
+        sleep(secs(4)).await;
+        let shown = self.shown();
+        assert_eq!(
+            (shown.seq, &*shown.text.body, shown.badge),
+            (Some(seq), "This notification was taken back", 0),
+            "it is not withdrawn"
+        );
     }
 
     fn requests(&self) -> Vec<String> {
@@ -145,7 +163,8 @@ fn a_notification_that_goes_out_at_once_takes_one_command() -> Script {
 }
 
 fn a_home_that_fails_before_it_has_stored_a_notification_loses_none() -> Script {
-    Script::nodes(3).shards(1).run(async |cluster| {
+    let setup = Script::nodes(3).shards(1);
+    setup.finds(FaultSwitch::NoticedTooEarly, "the phone rings").run(async |cluster| {
         let chat = PhoneChat::new(cluster).await;
         cluster.delay_pushes(millis(200));
         // Its request arrives, and it cannot store that.
@@ -169,27 +188,14 @@ fn a_home_that_fails_before_it_has_stored_a_notification_loses_none() -> Script 
 }
 
 fn a_notification_whose_cause_ends_while_it_is_sent_is_withdrawn() -> Script {
-    Script::nodes(1).shards(2).run(async |cluster| {
+    let setup = Script::nodes(1).shards(2);
+    setup.finds(FaultSwitch::SentUnreviewed, "is not withdrawn").run(async |cluster| {
         let chat = PhoneChat::new(cluster).await;
-        let assert_is_withdrawn = async |seq| {
-            sleep(secs(4)).await;
-            let shown = chat.shown();
-            assert_eq!(
-                (shown.seq, &*shown.text.body, shown.badge),
-                (Some(seq), "This notification was taken back", 0)
-            );
-        };
         for takes in [secs(1), millis(230)] {
             cluster.delay_pushes(takes);
             let seq = chat.mention_in(&chat.room).await;
-            chat.ask(
-                &chat.minji,
-                Method::DELETE,
-                &format!("/v1/rooms/{}/messages/{seq}", chat.room),
-                json!({}),
-            )
-            .await;
-            assert_is_withdrawn(seq).await;
+            chat.delete(seq).await;
+            chat.assert_is_withdrawn(seq).await;
         }
         // The review of a block comes from Jun's shard, and so before the notification is stored.
         for takes in [secs(1), millis(230)] {
@@ -197,14 +203,35 @@ fn a_notification_whose_cause_ends_while_it_is_sent_is_withdrawn() -> Script {
             let (seq, block) =
                 (chat.mention_in(&chat.room).await, format!("/v1/me/blocks/{}", chat.minji.user));
             chat.ask(&chat.jun, Method::POST, &block, json!({})).await;
-            assert_is_withdrawn(seq).await;
+            chat.assert_is_withdrawn(seq).await;
             chat.ask(&chat.jun, Method::DELETE, &block, json!({})).await;
         }
     })
 }
 
+fn the_next_leader_withdraws_a_notification_that_left_beside_a_slow_one() -> Script {
+    let setup = Script::nodes(3).shards(1).fast_machines();
+    setup.finds(FaultSwitch::SentWaitsForSlowest, "is not withdrawn").run(async |cluster| {
+        let (mut chat, [mia]) = (PhoneChat::new(cluster).await, cluster.people(["mia"]).await);
+        chat.room = cluster.room_of(&[&chat.minji, &chat.jun, &mia]).await;
+        sleep(secs(1)).await;
+        chat.ask(&mia, Method::POST, "/v1/me/push", json!({ "type": "webhook", "address": SLOW_PHONE }))
+            .await;
+        let (home, before) = (cluster.leader_of_room(&chat.room).await, chat.requests().len());
+        let seq = chat.mention_in(&chat.room).await;
+        sleep(millis(30)).await;
+        // Its review waits behind the slow request.
+        chat.delete(seq).await;
+        assert_eq!(chat.requests().len() - before, 2);
+        assert!(chat.shown().text.body.contains("secret"));
+        cluster.kill(home);
+        chat.assert_is_withdrawn(seq).await;
+    })
+}
+
 fn badge_and_inbox_have_the_notifications_that_are_being_sent() -> Script {
-    Script::nodes(3).shards(2).run(async |cluster| {
+    let setup = Script::nodes(3).shards(2);
+    setup.finds(FaultSwitch::SentUnlisted, "the inbox lacks").run(async |cluster| {
         let chat = PhoneChat::new(cluster).await;
         let other = cluster
             .room_in(&[&chat.minji, &chat.jun], |shard| shard != cluster.shard_of_room(&chat.room))
@@ -213,14 +240,15 @@ fn badge_and_inbox_have_the_notifications_that_are_being_sent() -> Script {
         cluster.delay_pushes(millis(230));
         chat.mention_in(&chat.room).await;
         chat.mention_in(&other).await;
-        assert_eq!(chat.unread().await, 2);
+        assert_eq!(chat.unread().await, 2, "the inbox lacks what the phone has");
         chat.wait_for_rings(2).await;
         assert_eq!(chat.shown().badge, 2);
     })
 }
 
 fn messages_for_a_summary_take_few_commands_and_outlive_their_leader() -> Script {
-    Script::nodes(3).shards(1).set("notifications.later_ms", LATER_MS).run(async |cluster| {
+    let setup = Script::nodes(3).shards(1).set("notifications.later_ms", LATER_MS);
+    setup.finds(FaultSwitch::HeldNoticesLost, "the summary names").run(async |cluster| {
         let chat = PhoneChat::new(cluster).await;
         let first = chat.say().await;
         sleep(secs(1)).await;
@@ -228,7 +256,7 @@ fn messages_for_a_summary_take_few_commands_and_outlive_their_leader() -> Script
         let last = chat.chatter(20).await;
         let used = chat.commands() - before;
         assert!((20.0..30.0).contains(&used), "{used} commands for 20 messages and their summary");
-        assert_eq!(chat.wait_for_rings(2).await, [first, last]);
+        assert_eq!(chat.wait_for_rings(2).await, [first, last], "the summary names an older message");
 
         chat.read(last).await;
         sleep(secs(1)).await;
@@ -241,7 +269,8 @@ fn messages_for_a_summary_take_few_commands_and_outlive_their_leader() -> Script
 }
 
 fn reading_ends_a_summary_only_if_all_its_messages_are_read() -> Script {
-    Script::nodes(1).shards(1).set("notifications.later_ms", LATER_MS).run(async |cluster| {
+    let setup = Script::nodes(1).shards(1).set("notifications.later_ms", LATER_MS);
+    setup.finds(FaultSwitch::HeldNoticesLost, "the phone rings").run(async |cluster| {
         let chat = PhoneChat::new(cluster).await;
         let first = chat.say().await;
         sleep(millis(500)).await;
