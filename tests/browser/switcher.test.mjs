@@ -92,6 +92,16 @@ test('an open room is found by Ctrl+K and by #room, and read before joining if i
   await page.locator('.room-preview li', { hasText: '민지' }).locator('.bubble strong').getByText('Pachinko').waitFor();
   assert.ok(!(await listed(haru)).includes('Book club'));
   await checkView(haru, 'room-preview-desktop');
+  await haru.openAccount('settings');
+  await page.locator('.layout-switch button').last().click();
+  assert.equal(
+    await page
+      .locator('.room-preview .bubble')
+      .first()
+      .evaluate((el) => getComputedStyle(el).padding),
+    '0px',
+  );
+  await haru.closeDialogs();
   await page.locator('[data-do=accept]').click();
   await haru.rowOf('Pachinko').getByRole('link', { name: '#novel' }).click();
   assert.equal(await page.locator('.search-form input[type=search]').inputValue(), '#novel');

@@ -38,13 +38,19 @@ export async function readWords(typed, state, call) {
   const filters = {};
   const rest = typed.replace(PART, (whole, name, quoted, value = quoted) => {
     if (value === undefined) return whole;
-    if (name) Object.assign(filters, FILTERS[name.toLowerCase()]?.(value.toLowerCase(), state));
+    if (name) addFilter(filters, FILTERS[name.toLowerCase()]?.(value.toLowerCase(), state) ?? {}, whole);
     else filters.without = [...(filters.without ?? []), value];
     return '';
   });
   const read = { ...filters, ...(await senderIn(rest, state, call)) };
   const { text, from, has, problem } = { .../** @type {Filters} */ (state.search), ...read };
   return problem || text?.trim() || from || has ? read : { problem: t('search.needsWords') };
+}
+
+/** The server takes one value for each filter. @type {(filters: Filters, added: Filters, word: string) => void} */
+function addFilter(filters, added, word) {
+  const clashes = Object.entries(added).some(([field, value]) => (Reflect.get(filters, field) ?? value) !== value);
+  Object.assign(filters, clashes && { problem: t('search.onlyOne', { word }) }, added);
 }
 
 /** A whole name counts before a part of one. `@user` is the direct room. @param {string} name @param {State} state */

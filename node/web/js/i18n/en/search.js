@@ -8,6 +8,7 @@ export default {
   'search.results': 'Messages found',
   'search.hint': 'Type a word. Narrow it with from:name, in:room, has:link, before:2026-12-31 or -word.',
   'search.needsWords': 'Add a word to search for.',
+  'search.onlyOne': '{word} cannot be combined with an earlier filter of its kind. Remove one of them.',
   'search.hasWhat': 'Type has:image, has:file or has:link.',
   'search.whichDay': 'Type the day like this: 2026-12-31.',
   'search.inNone': 'No room that you can search is called {name}.',

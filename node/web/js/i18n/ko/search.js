@@ -8,6 +8,7 @@ export default {
   'search.results': '찾은 메시지',
   'search.hint': '단어를 입력해 보세요. from:이름, in:대화방, has:link, before:2026-12-31, -단어로 좁힐 수 있어요.',
   'search.needsWords': '찾을 단어도 입력해 주세요.',
+  'search.onlyOne': '같은 종류의 필터는 하나만 쓸 수 있어요. 하나를 지워 주세요: {word}',
   'search.hasWhat': 'has:image, has:file, has:link 중 하나를 입력해 주세요.',
   'search.whichDay': '날짜는 2026-12-31처럼 입력해 주세요.',
   'search.inNone': '검색할 수 있는 대화방 중에 ‘{name}’ 이름은 없어요.',

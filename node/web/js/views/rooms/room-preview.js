@@ -7,6 +7,7 @@ import { isFolded } from '../../state/blocked.js';
 import { authorName } from '../../state/profiles.js';
 import { isOnlyInThread } from '../../state/thread.js';
 import { render, v } from '../../vdom.js';
+import { isFlat, onLayout } from '../messages/layout.js';
 import { previewText } from '../messages/message-content.js';
 import { richText } from '../messages/rich-text.js';
 
@@ -69,6 +70,7 @@ export function roomPreview(app, room) {
   }
 
   function draw() {
+    el.classList.toggle('flat', isFlat());
     const label = t(isLoading ? 'room.loading' : problem ? 'thread.again' : 'rooms.more');
     const more = next && v('button', { type: 'button', class: 'quiet', onclick: load }, label);
     render(v('div', {}, v('p', { class: 'hint', role: 'status' }, problem), more, v('ol', {}, messages.map(row))), el);
@@ -77,6 +79,7 @@ export function roomPreview(app, room) {
   void load();
   return {
     el,
+    destroy: onLayout(() => el.classList.toggle('flat', isFlat())),
     /** @param {State} state */
     update(state) {
       if (names !== state.names) draw();

@@ -223,6 +223,7 @@ export function roomView(app, id) {
     });
 
   function show(next) {
+    preview?.destroy();
     [mode, preview] = [next, null];
     pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
     if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
@@ -232,6 +233,7 @@ export function roomView(app, id) {
   }
 
   function destroy() {
+    preview?.destroy();
     document.removeEventListener('paste', pasted);
     app.player.stop();
     timeline.destroy();
