@@ -89,11 +89,10 @@ function edited(known: MessageEvent, event: Change<'edited'>): MessageEvent {
   const before = known.edited;
   if (known.deleted || (before !== undefined && before.at_ms > at_ms)) return known;
   const message = withExtras(known, event);
-  const count = (before?.count ?? 0) + (before?.at_ms === at_ms ? 0 : 1);
-  // It changes only the extras. Or it was overwritten by a later edit or a deletion, whose event follows.
-  if (text === undefined && data === undefined)
-    return known.live === 'writing' ? message : { ...message, edited: { at_ms, count } };
+  // The edit was overwritten by a later edit or a deletion, whose event follows.
+  if (text === undefined && data === undefined) return message;
   const { mentions: _, ...rest } = message;
+  const count = (before?.count ?? 0) + (before?.at_ms === at_ms ? 0 : 1);
   return {
     ...rest,
     text: text ?? rest.text,

@@ -187,7 +187,7 @@ export class StoredLog {
 
   /** A stored event as `history` returns it after a later one. */
   #after(kept: Event, event: Event): Event {
-    if (kept.kind === 'message') return applyToMessage(kept, event, this.#me);
+    if (kept.kind === 'message') return withEditCounted(applyToMessage(kept, event, this.#me), event);
     if (kept.kind !== 'edited' || (event.kind !== 'edited' && event.kind !== 'deleted')) return kept;
     if (kept.target !== event.target || kept.seq >= event.seq) return kept;
     const { text: _text, data: _data, mentions: _mentions, buttons: _buttons, custom: _custom, ...overwritten } = kept;
@@ -253,4 +253,12 @@ export class StoredLog {
     const numbers = new Set([...Object.keys(this.#head.chunks).map(Number), ...this.#changed]);
     return [...numbers].sort((one, other) => one - other);
   }
+}
+
+/** `history` also counts an edit whose event has no text, which `applyToMessage` does not. */
+function withEditCounted(message: MessageEvent, event: Event): MessageEvent {
+  if (event.kind !== 'edited' || event.target !== message.seq || event.live !== undefined) return message;
+  const { at_ms = 0, count = 0 } = message.edited ?? {};
+  if (message.deleted || message.live === 'writing' || event.at_ms <= at_ms) return message;
+  return { ...message, edited: { at_ms: event.at_ms, count: count + 1 } };
 }
