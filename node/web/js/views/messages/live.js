@@ -19,8 +19,11 @@ export function stopButton(app, message) {
   return vButton('stop', vIcon('stop'), stop, 'icon-button stop', { title: label, 'aria-label': label });
 }
 
-/** Why the text breaks off, or null if it does not. */
-export const endText = ({ live = '', deleted = false }) =>
+/**
+ * Why the text breaks off, or null if it does not.
+ * @param {import('../../sdk.js').EventMessage} message
+ */
+export const endText = ({ live = '', deleted }) =>
   !deleted && ['stopped', 'abandoned', 'failed'].includes(live) ? t(`live.${live}`) : null;
 
 /** Then the reason stands in place of the text. */
