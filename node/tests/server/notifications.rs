@@ -165,7 +165,7 @@ async fn an_entry_names_the_earlier_message_that_has_its_reason() {
         let strong = say(&mut minji, &room, reason, json!({ "thread": root, field: value })).await;
         let lunch = say(&mut minji, &room, &format!("lunch-{reason}"), json!({ "thread": root })).await;
         let mut newest = async || {
-            let entry = jun.ask("inbox", json!({})).await["entries"][0].take();
+            let entry = jun.ask("inbox", json!({})).await["entries"][0].clone();
             json!([entry["seq"], entry["reason"], entry["reason_message"]["seq"]])
         };
         ask_until(reason, LIMIT, async || newest().await == json!([lunch, reason, strong])).await;
