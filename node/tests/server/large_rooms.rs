@@ -289,6 +289,14 @@ async fn the_choice_of_the_account_holds_unless_the_room_has_one_and_all_means_a
         client.ask("subscribe", json!({ "type": "page" })).await;
     }
     assert_eq!(clients[2].push("my_notifications").await, json!({ "notify": "all" }));
+    let knows_choices = async || {
+        let (reader, after) =
+            (node.cluster().reader_of_room(&id).await.unwrap(), UserId::parse("yz").unwrap());
+        let rows = reader.subscribers(&id, Some(&after), names.len()).await.unwrap();
+        let on: Vec<_> = rows.iter().filter(|(_, row)| row.is_on).map(|(user, _)| user.to_string()).collect();
+        on == ["zb", "zc", "zg"]
+    };
+    ask_until("the large room knows the choices", LIMIT, knows_choices).await;
 
     for (at, room) in rooms.iter().enumerate() {
         let seq = say(&mut minji, room, "plain", json!({})).await;
