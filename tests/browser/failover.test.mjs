@@ -8,6 +8,9 @@ import { startNodes } from './node.mjs';
 import { personAt, until } from './person.mjs';
 import { file, picture } from './samples.mjs';
 
+// Only the bundled page is kept by its worker.
+process.env.MADANG_BUNDLE = '1';
+
 /** Three nodes that can lose one, and a browser. Both end with the test. */
 async function clusterFor(t) {
   const nodes = await startNodes(3);
@@ -34,11 +37,24 @@ test('a page whose node is killed continues at another node without a reload', a
   await minji.createRoom('open', { title: 'Yard' });
   await minji.say('before');
   await minji.hears('before');
+  await until('the worker serves the page', () =>
+    minji.page.evaluate(() => navigator.serviceWorker.controller !== null),
+  );
   const hosts = nodes.urls.map((url) => new URL(url).host);
   await nodes.kill(0);
   await until('a socket to another node', () => hosts.slice(1).includes(sockets.at(-1)));
   await minji.say('after');
   await minji.hears('after');
+
+  // A part of the page may be needed before the worker has stored it.
+  let emoji;
+  const takeEmoji = async () => {
+    const cache = await caches.open((await caches.keys()).find((name) => name.startsWith('madang-page-')));
+    const stored = (await cache.keys()).find(({ url }) => url.includes('emoji-data'));
+    return stored && (await cache.delete(stored)) && stored.url;
+  };
+  await until('the worker has stored the rest', async () => (emoji = await minji.page.evaluate(takeEmoji)));
+  assert.ok(await minji.page.evaluate(async (url) => Object.keys(await import(`${url}?anew`)).length > 0, emoji));
   assert.deepEqual(minji.problems, []);
 });
 

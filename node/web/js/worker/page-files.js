@@ -89,7 +89,9 @@ export function answer(event) {
   const address = request.url.split(/[?#]/)[0];
   const isPage = request.mode === 'navigate' && address === PAGE;
   if (!isPage && !FILES.some((file) => address === PAGE + file)) return;
-  event.respondWith(cached(address).then((known) => known ?? fetch(request)));
+  // The node that served the page may be gone by the time that a part of it is first needed.
+  const load = () => (isPage ? fetch(request) : find(address.slice(PAGE.length)));
+  event.respondWith(cached(address).then((known) => known ?? load()));
 }
 
 /**
