@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 from aiohttp import SocketTimeoutError, web
-from fake_node import problem, serving
+from fake_node import connected, parts, problem, push, serving
 from standardwebhooks.webhooks import Webhook
 
 from madang import Madang, MadangError, verify_webhook
@@ -29,6 +29,34 @@ async def test_fields_go_to_path_query_body_and_header() -> None:
         ("POST", "/v1/rooms/a%2Fb/messages", "minji", '{"text":"안녕","cid":"c"}'),
         ("GET", "/v1/search?from=jun&text=a%20b%26c", None, ""),
     ]
+
+
+@pytest.mark.parametrize("room", ["listed", "pushed"])
+async def test_no_plain_word_leaves_for_a_room_that_is_known_as_secret(room: str) -> None:
+    written: list[str] = []
+
+    async def node(request: web.Request) -> web.StreamResponse:
+        if request.path == "/v1/ws":
+            return (await push(request, connected(), {"room_added": {"room": "pushed", "secret": True}}, code=3502))[0]
+        if request.method != "GET":
+            written.append(request.path)
+        return web.json_response({"rooms": [{"room": "plain"}, {"room": "listed", "secret": True}]})
+
+    async with serving(node) as url, Madang(url, token="t") as chat:
+        await chat.rooms()
+        with pytest.raises(MadangError, match="revoked"):
+            await anext(chat.events())
+        for call in (
+            chat.send(room, text="1234"),
+            chat.edit(room, 1, text="1234"),
+            chat.react(room, 1, emoji="1234"),
+            chat.upload(room, b"1234", name="pin.txt"),
+            chat.stream(room, parts("1234")),
+        ):
+            with pytest.raises(MadangError, match="secret_room"):
+                await call
+        await chat.send("plain", text="hello")
+    assert written == ["/v1/rooms/plain/messages"]
 
 
 async def test_a_lost_response_is_repeated_on_the_next_node_only_if_that_is_harmless() -> None:

@@ -71,6 +71,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       renewToken,
       onState: (state) => this.#enter(state),
       onPush: (name, body) => {
+        this.calls.plainWords.learn(body);
         this.hear(name, body);
         this.emit('push', { name, body } as Events['push']);
       },
@@ -214,6 +215,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
    */
   async send(room: string, message: string | Sendable): Promise<Operations['send']['answer']> {
     if (this.#sender === null) throw closed();
+    this.calls.plainWords.check('send', { room });
     this.#typing.sent(room);
     // The connection may have died while the device slept.
     this.connection.leaveIfSilent();
@@ -265,9 +267,16 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     const signal = options.signal === undefined ? session : firstOf(options.signal, session, done.signal);
     const access = async () => {
       await unlessAborted(signal, () => this.calls.online);
+      // An encrypted file has this name.
+      if (options.name !== 'secret') this.calls.plainWords.check('upload', { room });
       return { url: this.url, token: this.connection.token };
     };
     return unlessAborted(session, () => upload(access, room, file, { ...options, signal })).finally(() => done.abort());
+  }
+
+  /** @internal Refuses plain words for this room from now on. */
+  markSecret(room: string): void {
+    this.calls.plainWords.secretRooms.add(room);
   }
 
   /** @internal `logOut` calls this, and waits for it. Returns a function that ends that. */
@@ -328,6 +337,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   #forgetUser(): void {
     this.#isLoggedOut = true;
     this.#server = undefined;
+    this.calls.plainWords.secretRooms.clear();
     this.begin('');
   }
 
@@ -338,7 +348,11 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       storage: user === '' ? memoryStorage() : storage,
       outboxMax,
       sendTries,
-      command: (request) => this.connection.command('send', request, timeoutMs),
+      command: (request) => {
+        // It may have waited since before the room was known.
+        this.calls.plainWords.check('send', request);
+        return this.connection.command('send', request, timeoutMs);
+      },
       onOthersSend: () => this.connection.check(),
       onChange: oncePerTurn(() => this.emit('unsent', this.unsent as Events['unsent'])),
       onFailure: (failure) => this.emit('send_failed', failure as Events['send_failed']),

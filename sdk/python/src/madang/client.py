@@ -103,6 +103,9 @@ class Madang(Calls):
 
     async def upload(self, room: str, content: bytes, *, name: str) -> UploadedFile:
         """Uploads a file in one request. A message then refers to it in `content`."""
+        # An encrypted file has this name.
+        if name != "secret":
+            self._transport.plain_words.check("upload", room)
         target = f"/v1/rooms/{_segment(room)}/files?{urlencode({'name': name}, quote_via=quote)}"
         headers = self._headers | {"content-type": "application/octet-stream"}
         # A repeat leaves at most a file that no message refers to.
@@ -211,6 +214,7 @@ class Madang(Calls):
     async def _call(self, operation: str, method: str, path: str, arguments: dict[str, Any]) -> Any:
         fields = {name.removesuffix("_"): value for name, value in arguments.items() if value is not None}
         del fields["self"]
+        self._transport.plain_words.check(operation, fields.get("room"))
         if "cid" in arguments:
             fields.setdefault("cid", uuid.uuid4().hex)
         repeatable = operation in REPEATABLE or REPEATABLE_WITH.get(operation) in fields
@@ -222,7 +226,9 @@ class Madang(Calls):
         elif fields:
             query = {name: value if isinstance(value, str) else _json(value) for name, value in fields.items()}
             target += f"?{urlencode(query, quote_via=quote)}"
-        return parse(await self._transport.request(method, target, headers, body, repeatable=repeatable))
+        response = parse(await self._transport.request(method, target, headers, body, repeatable=repeatable))
+        self._transport.plain_words.learn(response)
+        return response
 
 
 def _json(value: object) -> str:

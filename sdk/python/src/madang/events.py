@@ -76,6 +76,7 @@ async def _read(
                 elif drain := frame.get("drain"):
                     transport.addresses.redirect(drain["nodes"])
                     raise MadangError("draining", "the node is stopping", True, drain["reconnect_after_ms"])
+                transport.plain_words.learn(frame)
                 yield frame
     except (aiohttp.ClientError, OSError) as error:
         raise MadangError("no_response", f"the connection broke: {error!r}", temporary=True) from error

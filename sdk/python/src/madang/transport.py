@@ -12,6 +12,7 @@ from yarl import URL
 
 from .addresses import Addresses
 from .errors import MadangError
+from .plain_words import PlainWords
 
 T = TypeVar("T")
 
@@ -35,6 +36,7 @@ class Transport:
         self.credential = credential
         self.patience_s = patience_s
         self.text_bytes_max: int | None = None
+        self.plain_words = PlainWords()
         self._bytes_under_way = 0
         self._session: aiohttp.ClientSession | None = None
 

@@ -4,6 +4,7 @@
 import { type OperationName, type Operations, REPEATABLE } from '../api.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { MadangError, NotSent, offline } from '../errors.js';
+import { PlainWords } from '../plain-words.js';
 import type { ClientConnection, ConnectionState } from './connection.js';
 import { repeat } from './repeat.js';
 
@@ -32,6 +33,7 @@ export interface CallsOptions {
 }
 
 export class Calls {
+  readonly plainWords = new PlainWords();
   readonly #connection: ClientConnection;
   readonly #options: CallsOptions;
   /** Resolves with the connection, and rejects if there will be none. */
@@ -46,6 +48,7 @@ export class Calls {
   }
 
   readonly call: Call = async (operation, request, { once = false } = {}) => {
+    this.plainWords.check(operation, request);
     if (this.#running >= this.#options.callsMax) throw tooMany(this.#options.callsMax);
     this.#running += 1;
     const { session } = this.#connection;
@@ -54,7 +57,9 @@ export class Calls {
         once
           ? this.#connection.command(operation, request, this.#options.timeoutMs)
           : this.#repeat(session, operation, request);
-      return (await unlessAborted(session, work)) as never;
+      const response = await unlessAborted(session, work);
+      this.plainWords.learn(response);
+      return response as never;
     } finally {
       this.#running -= 1;
     }
