@@ -122,6 +122,11 @@ for part; do
       step "browser, for a release" node_tests tests/browser test:release
       step "openmls client" build_openmls
       step "SDK, for a release" node_tests sdk/typescript test:release
+      if [ -n "${MADANG_MLS_VECTORS:-}" ]; then
+        step "MLS vectors" node --no-warnings --test --test-reporter=spec sdk/typescript/tests/mls-vectors.mjs
+      else
+        echo "MLS vectors: not run, since MADANG_MLS_VECTORS names no folder" | tee -a "$work/times"
+      fi
       step "properties with a new seed" new_property_cases
       step "fault schedules" new_fault_schedules
       ;;

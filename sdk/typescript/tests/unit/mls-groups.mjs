@@ -12,14 +12,14 @@ export const ROOM = '01ARZ3NDEKTSV4RRFFQ69G5FAV';
 const INTERNALS = ['clientState', 'createCommit', 'keyPackage', 'keySchedule', 'message', 'privateMessage', 'treeHash'];
 
 /** `mls.ts` and what tests need of ts-mls, `corrected` or `published`. `cs` is the cipher suite. */
-export async function library(kind) {
+export async function library(kind, moreInternals = []) {
   const folder = await mkdtemp(path.join(tmpdir(), 'madang-mls-'));
   const outfile = path.join(folder, 'mls.mjs');
   const contents = [
     "export * from '../../src/secret/mls.ts';",
     "export * from 'ts-mls/crypto/ciphersuite.js';",
     "export * from 'ts-mls/crypto/getCiphersuiteImpl.js';",
-    ...INTERNALS.map((name) => `export * from 'ts-mls/${name}.js';`),
+    ...[...INTERNALS, ...moreInternals].map((name) => `export * from 'ts-mls/${name}.js';`),
   ].join('\n');
   await build({
     stdin: { contents, resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
