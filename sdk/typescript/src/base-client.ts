@@ -19,6 +19,7 @@ import { type ClientOptions, type Settings, settings } from './options.js';
 import type { UnsentMessage } from './outbox/outbox.js';
 import { Sender } from './outbox/sender.js';
 import { clear, memoryStorage } from './outbox/storage.js';
+import { nextRequest } from './paging.js';
 import { Presses } from './presses.js';
 import { sameOr } from './snapshot.js';
 import { type Opening, type Streamed, type StreamOptions, stream } from './stream.js';
@@ -196,17 +197,19 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return this.calls.call(operation, request, options);
   }
 
-  /** All pages of a list, each when it is asked for: `for await (const { members } of client.pages('members', …))`. */
+  /**
+   * All pages of a list, each when it is asked for: `for await (const { members } of client.pages('members', …))`.
+   * `history` and `thread` go towards older events, or with `after` or `from_ms` towards newer ones.
+   */
   async *pages<Name extends PagedOperation>(
     operation: Name,
     request: Operations[Name]['request'],
   ): AsyncGenerator<Operations[Name]['answer'], void> {
-    let next: string | null | undefined;
-    do {
-      const page = await this.call(operation, { ...request, ...(next && { next }) });
+    for (let next: object | null = { ...request }; next !== null; ) {
+      const page: Operations[Name]['answer'] = await this.call(operation, next as typeof request);
+      next = nextRequest(operation, next, page);
       yield page;
-      next = (page as { next?: string | null }).next;
-    } while (next);
+    }
   }
 
   /**

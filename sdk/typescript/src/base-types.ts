@@ -1,6 +1,6 @@
 // What applications give to a client, and hear of it.
 
-import type { OperationName, Operations, Pushes } from './api.js';
+import type { OperationName, Operations, Page, Pushes } from './api.js';
 import type { ConnectionState } from './connection/connection.js';
 import type { HttpRequest } from './connection/http.js';
 import type { UnsentMessage } from './outbox/outbox.js';
@@ -26,13 +26,15 @@ export interface Session {
 /** A message with more than a text. Without a `cid` it gets one; name one to repeat a message that may have arrived. */
 export type Sendable = Omit<UnsentMessage, 'room' | 'cid' | 'text'> & { text?: string; cid?: string };
 
-/** Operations whose answers are pages with `next`. */
+/** Operations whose answers are pages of a list. */
 export type PagedOperation = {
   [Name in OperationName]: Operations[Name]['answer'] extends Record<string, never>
     ? never
     : 'next' extends keyof Operations[Name]['answer']
       ? Name
-      : never;
+      : Operations[Name]['answer'] extends Page
+        ? Name
+        : never;
 }[OperationName];
 
 export type RequestOptions = Partial<Pick<HttpRequest, 'method' | 'headers' | 'body' | 'signal' | 'onSent'>>;

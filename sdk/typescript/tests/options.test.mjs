@@ -173,6 +173,9 @@ test('timelines keep to timelinesMax and timelineEventsMax, and lists come in pa
   for await (const { members } of minji.pages('members', { room, limit: 1 }))
     users.push(...members.map(({ user }) => user));
   assert.deepEqual(users.sort(), ['jun', 'minji']);
+  const log = [];
+  for await (const { events } of minji.pages('history', { room, limit: 2 })) log.unshift(...events);
+  assert.deepEqual(log, (await minji.call('history', { room })).events);
   assert.equal((await (await minji.request('/v1/users/jun')).json()).user, 'jun');
 });
 

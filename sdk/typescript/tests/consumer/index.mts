@@ -39,6 +39,7 @@ export async function typed(): Promise<Room | undefined> {
   });
   client.on('presence', ({ user, state }) => user + state);
   for await (const { members } of client.pages('members', { room: 'room' })) members[0]?.display_name.trim();
+  for await (const { events } of client.pages('history', { room: 'room', after: 0 })) events[0]?.seq.toFixed();
   indexedDbStorage();
   return events[0] && client.rooms.get(events[0].room);
 }

@@ -33,7 +33,15 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
   node.written = () => logs.r.filter((each) => each.kind === 'message' && each.user === user);
   for (const room of Object.keys(logs)) node.log({ kind: 'created' }, room);
 
-  const roomOf = (room) => ({ room, created_ms: 0, members: 2, last: null, last_seq: logs[room].length, my: node.my });
+  const roomOf = (room) => ({
+    room,
+    created_ms: 0,
+    members: 2,
+    features: { receipts: true },
+    last: null,
+    last_seq: logs[room].length,
+    my: node.my,
+  });
   const refusal = (name, more) => ({ error: { name, message: name, ...more } });
   function append({ room, seq, offset, text }) {
     const message = logs[room][seq - 1];
@@ -76,6 +84,7 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
       return node.log({ kind: 'edited', user, target: seq, text: message.text, ...end }, room);
     },
   };
+  node.operations = operations;
 
   class Socket {
     constructor() {
