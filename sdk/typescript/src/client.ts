@@ -21,6 +21,8 @@ export class Client extends BaseClient<ClientEvents> {
   /** The events on the device, if the option `store` is given. */
   readonly store: EventStore | undefined;
   readonly #sync: RoomSync;
+  /** The active steps of load shedding, by room. */
+  readonly #shed = new Map<string, string[]>();
 
   /** `urls` are addresses of one or more nodes: `https://chat.example.org`. The client learns of the others. */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
@@ -71,6 +73,11 @@ export class Client extends BaseClient<ClientEvents> {
     return this.#sync.timeline(room);
   }
 
+  /** @internal Whether the node leaves out these pushes of a room for now. */
+  isShed(room: string, step: string): boolean {
+    return this.#shed.get(room)?.includes(step) ?? false;
+  }
+
   /** The room's notice, which is its newest pin, or null. */
   async notice(room: string): Promise<MessageEvent | null> {
     const event = (await this.call('pins', { room, limit: 1 })).pins[0]?.event;
@@ -90,11 +97,18 @@ export class Client extends BaseClient<ClientEvents> {
 
   /** @internal */
   protected override disconnected(): void {
+    this.#shed.clear();
     this.#sync.disconnected();
   }
 
   /** @internal */
   protected override hear(name: string, body: unknown): void {
+    if (name === 'shed') {
+      const { room, shed } = body as Pushes['shed'];
+      if (shed?.length) this.#shed.set(room, shed);
+      else this.#shed.delete(room);
+    }
+    if (name === 'room_removed') this.#shed.delete((body as Pushes['room_removed']).room);
     this.#sync.hear(name as keyof Pushes, body as never);
     // These come out of the synchronisation, in order and without holes.
     if (name !== 'event') super.hear(name, body);

@@ -1,9 +1,14 @@
-// The package in a real browser: examples/message-list.html, with its outbox in IndexedDB.
+// The package in a real browser: examples/message-list.html, with its outbox in IndexedDB, and the hooks.
 
 import assert from 'node:assert/strict';
+import { build } from 'esbuild';
+import { indexedDbEvents, indexedDbStorage } from 'madang';
+import { createElement } from 'react';
+import { renderToString } from 'react-dom/server';
 import { test } from '../../../tests/browser/harness.mjs';
+import { AllHooks } from './all-hooks.mjs';
 import { browserFor } from './browser-tabs.mjs';
-import { textsOf, until } from './people.mjs';
+import { clientFor, textsOf, until } from './people.mjs';
 
 const EXAMPLE = 'examples/message-list.html';
 
@@ -72,4 +77,34 @@ test('tabs send on after the browser has cut their connections to the database',
   }
   assert.deepEqual(await textsOf(minji, room), ['before 0', 'before 1', 'after 0', 'after 1']);
   assert.deepEqual(problems, []);
+});
+
+test('a page from a server hydrates with a client that is connected already', async (t) => {
+  const { node, minji, room, open, problems } = await browserFor(t, 'tests/tab.html');
+  await minji.send(room, 'hello');
+  const options = { shareConnection: true, storage: indexedDbStorage(), store: { storage: indexedDbEvents() } };
+  const html = renderToString(createElement(AllHooks, { client: clientFor(t, node.url, options), room }));
+  const contents = `
+    import { createElement } from 'react';
+    import { hydrateRoot } from 'react-dom/client';
+    import { AllHooks } from './all-hooks.mjs';
+    const root = document.body.appendChild(document.createElement('main'));
+    root.innerHTML = ${JSON.stringify(html)};
+    hydrateRoot(root, createElement(AllHooks, { client, room }));`;
+  const { outputFiles } = await build({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    bundle: true,
+    write: false,
+  });
+  const page = await open();
+  await page.waitForFunction(() => globalThis.isReady);
+  await page.addScriptTag({ content: outputFiles[0].text });
+  const values = async () => JSON.parse(await page.locator('output').textContent());
+  await until(async () => Object.values(await values()).every(({ loading }) => !loading));
+  assert.deepEqual(problems, []);
+  const { useTimeline, useMembers, useProfile } = await values();
+  assert.deepEqual(
+    [useTimeline.messages[0].text, useMembers.members[0].user, useProfile.profile.user],
+    ['hello', 'minji', 'minji'],
+  );
 });

@@ -36,10 +36,11 @@ const CHECKS = {
   async React(t, { run, room, minji, jun }) {
     const { Rooms, Chat } = await run({}, '{ Rooms, Chat }');
     const list = render(t, Rooms, { client: minji });
+    await jun.call('set_profile', { display_name: 'Jun' });
     await jun.send(room, 'hello');
     await until(() => list.text() === 'madang (1)', list.text);
     const chat = render(t, Chat, { client: minji, room });
-    await until(() => chat.text() === 'jun: hello', chat.text);
+    await until(() => chat.text() === 'Jun: hello', chat.text);
     await until(() => list.text() === 'madang (0)', list.text);
     jun.typing(room);
     await until(() => chat.text().endsWith('jun typing'), chat.text);
@@ -48,6 +49,13 @@ const CHECKS = {
       .findByType('form')
       .props.action(new Map([['text', '안녕']]));
     await until(() => chat.text().includes('minji: 안녕'), chat.text);
+    assert.doesNotMatch(chat.text(), /✓/);
+    await jun.call('mark_read', { room, seq: (await jun.call('room', { room })).last_seq });
+    await until(() => chat.text().includes('안녕 ✓'), chat.text);
+    const { file } = await jun.upload(room, new Blob(['paid']), { name: 'receipt.txt' });
+    await jun.send(room, { content: { type: 'file', file } });
+    await until(() => chat.text().includes('receipt.txt'), chat.text);
+    assert.equal(await (await fetch(chat.root().findByType('a').props.href)).text(), 'paid');
   },
 
   async Polls(_, { run, room, minji }) {
