@@ -121,7 +121,7 @@ async function tryAssistant(t, name, ...command) {
 test('each block of the two pages has its test', () => {
   const counts = (blocks) => Object.fromEntries(Object.entries(blocks).map(([name, all]) => [name, all.length]));
   assert.deepEqual(counts(product), { toml: 1, sh: 4, python: 1, js: 1 });
-  assert.deepEqual(counts(readme), { python: 4 });
+  assert.deepEqual(counts(readme), { python: 5 });
 });
 
 test('the settings close the server, and the shell makes, reads and closes the room of an order', async () => {
@@ -146,8 +146,9 @@ test('the assistant of the Python README answers only people, and outlives a ref
   await tryAssistant(t, 'py', 'python', '-u', '-c', here(readme.python[1]));
 });
 
-test('the server, the listener and the webhook of the Python README work', async (t) => {
-  const [server, , listener, webhook] = readme.python;
+test('the servers, the listener and the webhook of the Python README work', async (t) => {
+  const [server, , listener, webhook, withoutAsyncio] = readme.python;
+  assert.equal(await python(withoutAsyncio), 'Your refund is on its way.\n');
   const hook = start(t, {}, 'python', '-u', '-c', here(webhook));
   await until('the webhook is set', () => hook.said().includes('Running on'));
   for (const _ of ['first', 'repeated']) assert.equal(await python(server), 'ticket-8 minji Where is my parcel?\n');

@@ -43,8 +43,16 @@ export function pythonApi(document) {
   const lines = [...declared.values()];
   const isAlias = (line) => /^\w+: TypeAlias/.test(line);
   const types = [...lines.filter((line) => !isAlias(line)).sort(), '', ...lines.filter(isAlias)];
-  return `${[HEAD, ...types, repeatable(routes), CLASS, ...methods].join('\n')}\n`;
+  const version = `__version__ = "${document.info.version}"\n`;
+  const calls = [CLASS, ...methods].join('\n');
+  return `${[HEAD, version, ...types, repeatable(routes), calls, withoutAsync(calls)].join('\n')}\n`;
 }
+
+const withoutAsync = (calls) =>
+  calls
+    .replace('class Calls', 'class SyncCalls')
+    .replace(/^( +)async def /gm, '$1def ')
+    .replace(/^( +)return await /gm, '$1return ');
 
 function repeatable(routes) {
   const always = routes.filter((route) => route['x-repeatable'] === true).map((route) => `"${route.operationId}"`);

@@ -1,10 +1,10 @@
 // The tests of the Python package that need no node.
 
 import assert from 'node:assert/strict';
-import { cp, readdir, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from '../browser/harness.mjs';
-import { folderFor, needsPython, PYTHON_SDK, runner } from './programs.mjs';
+import { folderFor, needsPython, PYTHON_SDK, ROOT, runner } from './programs.mjs';
 
 /** The dependencies are there already, so nothing is fetched. */
 const OFFLINE = ['--quiet', '--disable-pip-version-check', '--no-index', '--no-build-isolation', '--no-cache-dir'];
@@ -25,6 +25,8 @@ test('the Python package installs with its types from a wheel and from a git add
   await git('commit', '--quiet', '--no-gpg-sign', '--message', 'all');
   await run('pip', 'wheel', ...OFFLINE, '--no-deps', './clone/sdk/python');
   const wheel = (await readdir(folder)).find((name) => name.endsWith('.whl'));
+  const [, version] = /^version = "(.*)"$/m.exec(await readFile(join(ROOT, 'Cargo.toml'), 'utf8'));
+  assert.equal(wheel, `madang-${version}-py3-none-any.whl`);
   // The tests run with versions that the package allows.
   await run('pip', 'install', ...OFFLINE, '--dry-run', wheel);
   await writeFile(join(folder, 'use.py'), 'import madang.api\nprint(madang.Madang.send.__module__, madang.__file__)\n');

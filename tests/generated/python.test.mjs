@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pagingCases } from '../../sdk/typescript/tests/paging-cases.mjs';
 import { after, before, test } from '../browser/harness.mjs';
 import { OWN_NODE, startNode } from '../browser/node.mjs';
 import { needs } from '../browser/skip.mjs';
@@ -30,11 +31,12 @@ test('the calls of the Python package are those of the node', async () => {
   assert.ok((await readFile(PYTHON_API, 'utf8')) === pythonApi(document), 'api.py is out of date: run `make docs`');
 });
 
-test('the Python package acts for users, resumes, streams, answers and verifies webhooks', async () => {
+test('the Python package acts for users, pages, resumes, streams, answers and verifies webhooks', async () => {
   needsPython();
   needs(node.canRestart, OWN_NODE);
   const scopes = 'users,rooms,send,webhook,read,write,moderate,bots';
   const { key } = JSON.parse(await node.operate('key', 'create', 'tests', '--scopes', scopes, '--json'));
-  const run = runner(PYTHON_SDK, { TEST_URL: node.url, TEST_KEY: key, TEST_SECRET: SECRET });
+  const TEST_PAGING = JSON.stringify(pagingCases(await (await fetch(`${node.url}/v1/openapi.json`)).json()));
+  const run = runner(PYTHON_SDK, { TEST_URL: node.url, TEST_KEY: key, TEST_SECRET: SECRET, TEST_PAGING });
   await run('pytest', '--quiet', 'tests/with_node.py');
 });

@@ -1,19 +1,21 @@
 """Against the closed node that tests/generated/python.test.mjs starts, with a key that has all scopes."""
 
 import asyncio
+import json
 import os
 import time
 import uuid
 from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, aclosing, asynccontextmanager
 from dataclasses import asdict
+from typing import Any
 
 import jwt
 import pytest
 from aiohttp import web
 from fake_node import parts, serving
 
-from madang import Madang, MadangError, Position, verify_webhook
+from madang import Madang, MadangError, Position, SyncMadang, verify_webhook
 from madang.api import Event, EventMessage, EventPressed, RoomEventsPostData
 
 pytestmark = pytest.mark.anyio
@@ -102,6 +104,48 @@ async def test_a_key_acts_as_a_user_and_as_the_owner(ticket: Ticket) -> None:
         await ticket.customer.send(room, text="late")
     with pytest.raises(MadangError, match="no events"):
         await anext(server.events())
+
+
+async def test_each_list_of_the_openapi_document_is_paged_by_both_clients() -> None:
+    asked: list[dict[str, str]] = []
+
+    async def node(request: web.Request) -> web.Response:
+        asked.append(dict(request.query))
+        return web.json_response(responses.pop(0))
+
+    async with serving(node) as url, Madang(url, key="k") as chat:
+        with SyncMadang(url, key="k") as sync:
+            for case in json.loads(os.environ["TEST_PAGING"]):
+                name, fields, responses = case["operation"], case["path"] | case["requests"][0], case["pages"] * 2
+                assert [page async for page in chat.pages(getattr(chat, name), **fields)] == case["pages"], name
+                assert await asyncio.to_thread(list, sync.pages(getattr(sync, name), **fields)) == case["pages"], name
+                expected = [{field: str(value).lower() for field, value in each.items()} for each in case["requests"]]
+                assert asked == expected * 2, name
+                asked.clear()
+        responses = [{"commands": [], "more": True}]
+        with pytest.raises(TypeError, match="commands cannot be read in pages"):
+            await anext(chat.pages(chat.commands, "r"))
+
+
+def test_a_server_without_asyncio_writes_a_ticket_and_reads_all_of_it() -> None:
+    with SyncMadang(URL, key=os.environ["TEST_KEY"]) as chat:
+        user = chat.server_user(subject=uuid.uuid4().hex)["user"]
+        room, customer = chat.server_room(title="t", members=[user])["room"], chat.as_user(user)
+        file = customer.upload(room, b"receipt", name="영수증 1.txt")["file"]
+        root = customer.send(room, text="0", content={"type": "file", "file": file})["seq"]
+        assert chat.download(room, file) == b"receipt"
+        for text in "1234":
+            chat.server_send(room, text=text, thread=root)
+        assert customer.stream(room, ["5", "", "6"], thread=root).text == "56"
+
+        def texts(call: Any, *path: object, **start: int) -> str:
+            pages = chat.pages(call, *path, limit=1, **start)
+            return " ".join(each["text"] for page in pages for each in page["events"] if each["kind"] == "message")
+
+        assert texts(chat.history, room, after=0) == texts(chat.history, room, from_ms=0) == "0 1 2 3 4 56"
+        assert texts(chat.history, room) == "56 4 3 2 1 0"
+        assert texts(chat.thread, room, root, after=0) == "1 2 3 4 56"
+        assert texts(chat.thread, room, root) == "56 4 3 2 1"
 
 
 @pytest.mark.parametrize("count", [2, 25], ids=["ok", "limited"])

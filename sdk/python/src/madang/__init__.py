@@ -1,9 +1,11 @@
-"""The client of madang for servers and bots. Begin with `Madang`; the types of responses are in `madang.api`."""
+"""The client of madang for servers and bots. Begin with `Madang` or `SyncMadang`; types are in `madang.api`."""
 
+from .api import __version__
 from .client import Madang
 from .errors import MadangError
 from .events import Position
 from .stream import Ending, Streamed
+from .sync_client import SyncMadang
 from .webhooks import verify_webhook
 
-__all__ = ["Ending", "Madang", "MadangError", "Position", "Streamed", "verify_webhook"]
+__all__ = ["Ending", "Madang", "MadangError", "Position", "Streamed", "SyncMadang", "__version__", "verify_webhook"]

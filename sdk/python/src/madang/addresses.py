@@ -33,8 +33,10 @@ class Addresses:
 
     def give_up(self, url: str) -> None:
         """Goes on to the next node, unless another request has done so already."""
-        if self.current == url:
-            self.all.append(self.all.pop(0))
+        # Other threads read the list, so it is replaced in one step.
+        current, *others = self.all
+        if current == url:
+            self.all = [*others, current]
 
     def _usable(self, nodes: Sequence[str]) -> list[str]:
         ignored = [node for node in nodes if not self._is_usable(node)]

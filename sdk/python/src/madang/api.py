@@ -5,6 +5,8 @@
 from abc import ABC, abstractmethod
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
+__version__ = "0.4.0"
+
 Account = TypedDict("Account", {"created_ms": int, "devices": int, "display_name": str, "logs_in_elsewhere": NotRequired[bool], "role": NotRequired["StaffRole"], "suspended": NotRequired["Suspension"], "user": str})
 AccountWithSessions = TypedDict("AccountWithSessions", {"created_ms": int, "devices": int, "display_name": str, "logs_in_elsewhere": NotRequired[bool], "role": NotRequired["StaffRole"], "rooms": int, "second_factor": bool, "sessions": "list[SessionInfo]", "suspended": NotRequired["Suspension"], "user": str})
 Accounts = TypedDict("Accounts", {"accounts": "list[Account]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -966,3 +968,722 @@ class Calls(ABC):
     async def webhooks(self, room: str) -> Webhooks:
         """Lists the webhooks of a room, without their secrets."""
         return await self._call("webhooks", "GET", "/v1/rooms/{room}/webhooks", locals())
+
+
+class SyncCalls(ABC):
+    """The operations. Fields of the path are positional, and a field that is None is left out."""
+
+    @abstractmethod
+    def _call(self, operation: str, method: str, path: str, arguments: dict[str, Any]) -> Any: ...
+
+    def accept_contact(self, user: str) -> Contact:
+        """Accepts a contact request."""
+        return self._call("accept_contact", "POST", "/v1/me/contacts/{user}/accept", locals())
+
+    def account(self, user: str) -> AccountWithSessions:
+        """Returns an account with its sessions."""
+        return self._call("account", "GET", "/v1/accounts/{user}", locals())
+
+    def accounts(self, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> Accounts:
+        """Lists the accounts of the cluster, ordered by user id, or by name with `search`."""
+        return self._call("accounts", "GET", "/v1/accounts", locals())
+
+    def all_rooms(self, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> AllRooms:
+        """Lists all groups and open rooms of the cluster, newest first."""
+        return self._call("all_rooms", "GET", "/v1/all-rooms", locals())
+
+    def append(self, room: str, seq: int, *, offset: int, text: str) -> Appended:
+        """Adds a part to a live message."""
+        return self._call("append", "POST", "/v1/rooms/{room}/messages/{seq}/parts", locals())
+
+    def appoint(self, user: str, *, role: StaffRole) -> Empty:
+        """Gives a user a staff role. The role `none` dismisses the user from the staff."""
+        return self._call("appoint", "POST", "/v1/staff/{user}", locals())
+
+    def archive(self, room: str) -> Room:
+        """Archives a room, which makes it read-only."""
+        return self._call("archive", "POST", "/v1/rooms/{room}/archive", locals())
+
+    def archive_any_room(self, room: str) -> Empty:
+        """Archives any group or open room. The room's admins can unarchive it."""
+        return self._call("archive_any_room", "POST", "/v1/all-rooms/{room}/archive", locals())
+
+    def ask_to_stop(self, room: str, seq: int) -> Empty:
+        """Asks the sender of a live message to stop writing."""
+        return self._call("ask_to_stop", "POST", "/v1/rooms/{room}/messages/{seq}/stop", locals())
+
+    def audit(self, *, by: AuditActor | None = None, limit: int | None = None, next: str | None = None, user: str | None = None) -> Audit:
+        """Returns a page of the audit log, newest first."""
+        return self._call("audit", "GET", "/v1/audit", locals())
+
+    def ban(self, room: str, *, user: str, for_ms: int | None = None, reason: str | None = None) -> Empty:
+        """Bans a user from a room, whether or not the user is a member."""
+        return self._call("ban", "POST", "/v1/rooms/{room}/bans", locals())
+
+    def bans(self, room: str, *, limit: int | None = None, next: str | None = None) -> Bans:
+        """Lists the users who are banned from a room."""
+        return self._call("bans", "GET", "/v1/rooms/{room}/bans", locals())
+
+    def begin_second_factor(self, *, password: str) -> AuthenticatorSetup:
+        """Creates a key for an authenticator app (RFC 6238: SHA-1, six digits, 30 s)."""
+        return self._call("begin_second_factor", "POST", "/v1/me/second-factor", locals())
+
+    def block(self, user: str) -> Empty:
+        """Blocks a user."""
+        return self._call("block", "POST", "/v1/me/blocks/{user}", locals())
+
+    def blocks(self, *, limit: int | None = None, next: str | None = None) -> Blocks:
+        """Lists the users whom the caller has blocked, ordered by user id."""
+        return self._call("blocks", "GET", "/v1/me/blocks", locals())
+
+    def bot_tokens(self, bot: str) -> BotTokens:
+        """Lists the tokens of one of the caller's bots, without their secrets."""
+        return self._call("bot_tokens", "GET", "/v1/me/bots/{bot}/tokens", locals())
+
+    def bots(self) -> Bots:
+        """Lists the caller's bots, oldest first."""
+        return self._call("bots", "GET", "/v1/me/bots", locals())
+
+    def change_password(self, *, new_password: str, old_password: str) -> Empty:
+        """Changes the caller's password and ends all other sessions."""
+        return self._call("change_password", "POST", "/v1/me/password", locals())
+
+    def check_password(self, *, password: str, display_name: str | None = None, user: str | None = None) -> CheckedPassword:
+        """Says whether a password is too weak to be chosen."""
+        return self._call("check_password", "POST", "/v1/passwords/check", locals())
+
+    def check_reset_link(self, *, link: str) -> CheckedResetLink:
+        """Checks a reset link without using it."""
+        return self._call("check_reset_link", "POST", "/v1/reset-links/check", locals())
+
+    def claim_key_packages(self, room: str, *, devices: dict[str, list[str]], previous: int) -> ClaimedKeyPackages:
+        """Hands out a key package of each of these devices, for the caller's next commit."""
+        return self._call("claim_key_packages", "POST", "/v1/rooms/{room}/key-packages", locals())
+
+    def commands(self, room: str) -> RoomCommands:
+        """Lists the commands of the bots in a room."""
+        return self._call("commands", "GET", "/v1/rooms/{room}/commands", locals())
+
+    def commit(self, room: str, *, previous: int, roster: dict[str, list[str]], cid: str | None = None, commit: str | None = None, group: str | None = None, welcome: str | None = None) -> Sent:
+        """Logs a commit of a secret room's group, or starts a new group."""
+        return self._call("commit", "POST", "/v1/rooms/{room}/commits", locals())
+
+    def confirm_mail(self, *, link: str) -> Empty:
+        """Confirms a mail address with the link that was sent to it."""
+        return self._call("confirm_mail", "POST", "/v1/mail/confirm", locals())
+
+    def confirm_second_factor(self, *, code: str) -> RecoveryCodes:
+        """Turns the second factor on, ends all other sessions, and returns ten recovery codes."""
+        return self._call("confirm_second_factor", "POST", "/v1/me/second-factor/confirm", locals())
+
+    def contacts(self, *, limit: int | None = None, next: str | None = None) -> Contacts:
+        """Lists the caller's contacts and pending contact requests, ordered by user id."""
+        return self._call("contacts", "GET", "/v1/me/contacts", locals())
+
+    def create_bot(self, *, bot: str, display_name: str | None = None) -> Profile:
+        """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
+        return self._call("create_bot", "POST", "/v1/me/bots", locals())
+
+    def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None) -> NewBotToken:
+        """Creates a token for one of the caller's bots."""
+        return self._call("create_bot_token", "POST", "/v1/me/bots/{bot}/tokens", locals())
+
+    def create_link(self, room: str, *, for_ms: int | None = None, sign_up: bool | None = None, uses_max: int | None = None) -> LinkInfo:
+        """Creates an invitation link to a room."""
+        return self._call("create_link", "POST", "/v1/rooms/{room}/links", locals())
+
+    def create_reset_link(self, *, user: str | None = None) -> NewResetLink:
+        """Creates a link with which a user chooses a new password, without the old one."""
+        return self._call("create_reset_link", "POST", "/v1/reset-links", locals())
+
+    def create_room(self, *, kind: RoomKind, members: list[str] | None = None, secret: bool | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
+        """Creates a room, or returns the existing direct room of two users."""
+        return self._call("create_room", "POST", "/v1/rooms", locals())
+
+    def create_webhook(self, room: str, *, name: str, address: str | None = None, bot: str | None = None) -> NewWebhook:
+        """Creates a webhook for a room."""
+        return self._call("create_webhook", "POST", "/v1/rooms/{room}/webhooks", locals())
+
+    def decline(self, room: str) -> Empty:
+        """Declines an invitation. Unlike `leave`, it never removes a member who has joined."""
+        return self._call("decline", "POST", "/v1/rooms/{room}/decline", locals())
+
+    def decline_contact(self, user: str) -> Contact:
+        """Declines a contact request."""
+        return self._call("decline_contact", "POST", "/v1/me/contacts/{user}/decline", locals())
+
+    def default_rooms(self) -> DefaultRooms:
+        """Lists the default rooms, which every user joins automatically."""
+        return self._call("default_rooms", "GET", "/v1/default-rooms", locals())
+
+    def delete(self, room: str, seq: int) -> Sent:
+        """Deletes a message for everybody."""
+        return self._call("delete", "DELETE", "/v1/rooms/{room}/messages/{seq}", locals())
+
+    def delete_account(self, *, password: str | None = None) -> Empty:
+        """Deletes the caller's account permanently."""
+        return self._call("delete_account", "POST", "/v1/me/delete", locals())
+
+    def delete_any_room(self, room: str) -> Empty:
+        """Deletes any group or open room."""
+        return self._call("delete_any_room", "DELETE", "/v1/all-rooms/{room}", locals())
+
+    def delete_bot(self, bot: str) -> Empty:
+        """Deletes one of the caller's bots. Its messages stay."""
+        return self._call("delete_bot", "DELETE", "/v1/me/bots/{bot}", locals())
+
+    def delete_my_webhook(self) -> Empty:
+        """Deletes the account-wide webhook of the calling bot or of the product."""
+        return self._call("delete_my_webhook", "DELETE", "/v1/me/webhook", locals())
+
+    def delete_reported(self, report: str) -> Empty:
+        """Deletes the message that a report is about, and resolves the reports about it."""
+        return self._call("delete_reported", "DELETE", "/v1/reports/{report}/message", locals())
+
+    def delete_room(self, room: str) -> Empty:
+        """Deletes a room for everybody."""
+        return self._call("delete_room", "DELETE", "/v1/rooms/{room}", locals())
+
+    def delete_webhook(self, room: str, webhook: str) -> Empty:
+        """Deletes a webhook of a room."""
+        return self._call("delete_webhook", "DELETE", "/v1/rooms/{room}/webhooks/{webhook}", locals())
+
+    def edit(self, room: str, seq: int, *, buttons: list[Button] | None = None, cid: str | None = None, custom: Custom | None = None, data: str | None = None, mentions: Mentions | None = None, text: str | None = None) -> Sent:
+        """Edits one of the caller's messages."""
+        return self._call("edit", "PATCH", "/v1/rooms/{room}/messages/{seq}", locals())
+
+    def edits(self, room: str, seq: int) -> Edits:
+        """Lists the earlier versions of an edited message, oldest first."""
+        return self._call("edits", "GET", "/v1/rooms/{room}/messages/{seq}/edits", locals())
+
+    def end_poll(self, room: str, seq: int) -> Sent:
+        """Ends a poll."""
+        return self._call("end_poll", "POST", "/v1/rooms/{room}/messages/{seq}/end-poll", locals())
+
+    def end_second_factor(self, *, code: str, password: str) -> Empty:
+        """Turns the caller's second factor off."""
+        return self._call("end_second_factor", "POST", "/v1/me/second-factor/end", locals())
+
+    def end_session(self, user: str, session: str) -> Empty:
+        """Ends one session of another user, which logs that device out."""
+        return self._call("end_session", "DELETE", "/v1/accounts/{user}/sessions/{session}", locals())
+
+    def file_addresses(self, room: str, *, files: list[str]) -> FileAddresses:
+        """Returns signed paths at which a browser can load a room's files without a token."""
+        return self._call("file_addresses", "POST", "/v1/rooms/{room}/file-addresses", locals())
+
+    def find_users(self, *, prefix: str, limit: int | None = None, next: str | None = None) -> People:
+        """Finds users by the beginning of their id or display name."""
+        return self._call("find_users", "GET", "/v1/users", locals())
+
+    def finish(self, room: str, seq: int, *, offset: int, buttons: list[Button] | None = None, custom: Custom | None = None, failed: bool | None = None, text: str | None = None) -> Sent:
+        """Adds the last part to a live message, and stores its whole text durably."""
+        return self._call("finish", "POST", "/v1/rooms/{room}/messages/{seq}/finish", locals())
+
+    def first_admin(self) -> FirstAdmin:
+        """While the cluster has no admin, returns the command that an operator runs to make the caller one."""
+        return self._call("first_admin", "GET", "/v1/first-admin", locals())
+
+    def focus(self, *, room: str | None = None) -> Empty:
+        """Reports which room the user is looking at on this device."""
+        return self._call("focus", "POST", "/v1/me/focus", locals())
+
+    def forward(self, room: str, *, from_room: str, from_seq: int, after: str | None = None, cid: str | None = None) -> Sent:
+        """Forwards a text or media message from a room that the caller has joined."""
+        return self._call("forward", "POST", "/v1/rooms/{room}/forwards", locals())
+
+    def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None) -> Page:
+        """Returns a page of a room's events, oldest first."""
+        return self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
+
+    def inbox(self, *, account: bool | None = None, limit: int | None = None, logins: bool | None = None, next: str | None = None) -> Inbox:
+        """Lists the entries of the caller's inbox, newest first."""
+        return self._call("inbox", "GET", "/v1/me/inbox", locals())
+
+    def inspect_room(self, room: str, *, limit: int | None = None, next: str | None = None) -> InspectedRoom:
+        """Returns a group or open room with a page of its members, ordered by user id."""
+        return self._call("inspect_room", "GET", "/v1/all-rooms/{room}", locals())
+
+    def invitations(self) -> Invitations:
+        """Lists the caller's pending invitations to rooms, newest first."""
+        return self._call("invitations", "GET", "/v1/me/invitations", locals())
+
+    def invite(self, room: str, *, user: str) -> Empty:
+        """Invites a user to a room."""
+        return self._call("invite", "POST", "/v1/rooms/{room}/invite", locals())
+
+    def invite_to_sign_up(self, *, for_ms: int | None = None, uses_max: int | None = None) -> SignUpInvitation:
+        """Creates a sign-up invitation."""
+        return self._call("invite_to_sign_up", "POST", "/v1/sign-up/invitations", locals())
+
+    def join(self, room: str) -> Room:
+        """Joins an open room, or accepts an invitation."""
+        return self._call("join", "POST", "/v1/rooms/{room}/join", locals())
+
+    def join_link(self, code: str) -> Room:
+        """Joins a room with an invitation link."""
+        return self._call("join_link", "POST", "/v1/links/{code}/join", locals())
+
+    def kick(self, room: str, *, user: str) -> Empty:
+        """Removes a member from a room, together with that member's bots."""
+        return self._call("kick", "POST", "/v1/rooms/{room}/kick", locals())
+
+    def leave(self, room: str) -> Empty:
+        """Leaves a room, or declines an invitation."""
+        return self._call("leave", "POST", "/v1/rooms/{room}/leave", locals())
+
+    def link_card(self, code: str) -> LinkCard:
+        """Returns what an invitation link shows to somebody without an account."""
+        return self._call("link_card", "GET", "/v1/links/{code}/card", locals())
+
+    def links(self, room: str) -> Links:
+        """Lists the valid invitation links of a room."""
+        return self._call("links", "GET", "/v1/rooms/{room}/links", locals())
+
+    def listeners(self, room: str) -> RoomListeners:
+        """Lists the webhooks that receive a room's events."""
+        return self._call("listeners", "GET", "/v1/rooms/{room}/listeners", locals())
+
+    def live_text(self, room: str, seq: int) -> LiveText:
+        """Returns the text that a live message has so far."""
+        return self._call("live_text", "GET", "/v1/rooms/{room}/messages/{seq}/live", locals())
+
+    def login(self, *, password: str, user: str, code: str | None = None, device: str | None = None, device_key: str | None = None) -> LoggedIn:
+        """Logs in, which creates a session with its own token."""
+        return self._call("login", "POST", "/v1/login", locals())
+
+    def logout(self) -> Empty:
+        """Ends the caller's session."""
+        return self._call("logout", "POST", "/v1/logout", locals())
+
+    def mail(self) -> MyMail:
+        """Returns the caller's mail address. Nobody else can see it."""
+        return self._call("mail", "GET", "/v1/me/mail", locals())
+
+    def mark_read(self, room: str, *, seq: int, scope: ReadScope | None = None, thread: int | None = None) -> ReadMark:
+        """Marks a room or a thread as read up to a message. The read marker only moves forwards."""
+        return self._call("mark_read", "POST", "/v1/rooms/{room}/read", locals())
+
+    def mark_received(self, room: str, *, seq: int) -> ReceivedMark:
+        """Reports that a room's messages have reached one of the caller's devices. The marker only moves forwards."""
+        return self._call("mark_received", "POST", "/v1/rooms/{room}/received", locals())
+
+    def mark_unread(self, room: str, *, seq: int) -> ReadMark:
+        """Marks a message, and the messages after it, as unread for the caller."""
+        return self._call("mark_unread", "POST", "/v1/rooms/{room}/unread", locals())
+
+    def me(self) -> Profile:
+        """Returns the caller's profile."""
+        return self._call("me", "GET", "/v1/me", locals())
+
+    def members(self, room: str, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> Members:
+        """Lists the members of a room, ordered by user id."""
+        return self._call("members", "GET", "/v1/rooms/{room}/members", locals())
+
+    def mentions(self, *, limit: int | None = None, next: str | None = None) -> MentionList:
+        """Lists the messages that mention the caller in all joined rooms, newest first."""
+        return self._call("mentions", "GET", "/v1/me/mentions", locals())
+
+    def move_report(self, report: str, *, state: ReportState, note: str | None = None) -> Report:
+        """Changes the state of a report."""
+        return self._call("move_report", "PATCH", "/v1/reports/{report}", locals())
+
+    def mute(self, room: str, *, user: str, for_ms: int | None = None) -> Empty:
+        """Mutes a member, who can then read, delete and moderate, but not send, pin, invite or change the room."""
+        return self._call("mute", "POST", "/v1/rooms/{room}/mutes", locals())
+
+    def my_webhook(self) -> MyWebhook:
+        """Returns the account-wide webhook of the calling bot or of the product."""
+        return self._call("my_webhook", "GET", "/v1/me/webhook", locals())
+
+    def nodes(self) -> Nodes:
+        """Returns the nodes that the caller can connect to, and the limits for clients."""
+        return self._call("nodes", "GET", "/v1/connect", locals())
+
+    def notification_settings(self) -> NotificationSettings:
+        """Returns the caller's notification settings."""
+        return self._call("notification_settings", "GET", "/v1/me/notifications", locals())
+
+    def notification_shown(self, *, id: str) -> Empty:
+        """Reports that this device has shown a notification itself, so that its push service does not deliver it again."""
+        return self._call("notification_shown", "POST", "/v1/me/notifications/shown", locals())
+
+    def open_rooms(self, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> Rooms:
+        """Lists the open rooms, which anybody may join, ordered by title."""
+        return self._call("open_rooms", "GET", "/v1/open-rooms", locals())
+
+    def people(self, *, limit: int | None = None, next: str | None = None) -> People:
+        """Lists the people on this server, ordered by display name."""
+        return self._call("people", "GET", "/v1/people", locals())
+
+    def pin(self, room: str, seq: int, *, on: bool | None = None) -> Sent:
+        """Pins or unpins a message."""
+        return self._call("pin", "POST", "/v1/rooms/{room}/messages/{seq}/pin", locals())
+
+    def pins(self, room: str, *, limit: int | None = None, next: str | None = None) -> Pins:
+        """Lists the pinned messages of a room, newest pin first."""
+        return self._call("pins", "GET", "/v1/rooms/{room}/pins", locals())
+
+    def poll_votes(self, room: str, seq: int, *, limit: int | None = None, next: str | None = None) -> PollVotes:
+        """Lists the votes in a poll, with the voters. For a secret poll it returns only the caller's own vote."""
+        return self._call("poll_votes", "GET", "/v1/rooms/{room}/messages/{seq}/votes", locals())
+
+    def presence(self, *, users: list[str]) -> Presences:
+        """Returns the presence of up to 100 users, in the order of the request."""
+        return self._call("presence", "POST", "/v1/presence", locals())
+
+    def press(self, room: str, seq: int, *, button: str, cid: str | None = None) -> Sent:
+        """Presses a button of a message."""
+        return self._call("press", "POST", "/v1/rooms/{room}/messages/{seq}/presses", locals())
+
+    def preview_link(self, code: str) -> Preview:
+        """Returns the room that an invitation link leads to, without joining it."""
+        return self._call("preview_link", "GET", "/v1/links/{code}", locals())
+
+    def privacy(self) -> Privacy:
+        """Returns the caller's privacy settings."""
+        return self._call("privacy", "GET", "/v1/me/privacy", locals())
+
+    def profile(self, user: str) -> Profile:
+        """Returns a user's profile. That of `_server` has the name of the system user, `product.name`."""
+        return self._call("profile", "GET", "/v1/users/{user}", locals())
+
+    def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None) -> OwnSecretDevice:
+        """Publishes key packages, with which others add the caller's device to secret rooms."""
+        return self._call("publish_key_packages", "POST", "/v1/me/key-packages", locals())
+
+    def react(self, room: str, seq: int, *, emoji: str, on: bool | None = None) -> Sent:
+        """Adds or removes the caller's reaction to a message."""
+        return self._call("react", "POST", "/v1/rooms/{room}/messages/{seq}/reactions", locals())
+
+    def reactions(self, room: str, seq: int, *, emoji: str | None = None, limit: int | None = None, next: str | None = None) -> Reactions:
+        """Lists the reactions to a message, with the users who reacted."""
+        return self._call("reactions", "GET", "/v1/rooms/{room}/messages/{seq}/reactions", locals())
+
+    def read_inbox(self, *, tags: list[str] | None = None) -> InboxUnread:
+        """Marks entries of the caller's inbox as read. It moves no read marker of a room."""
+        return self._call("read_inbox", "POST", "/v1/me/inbox/read", locals())
+
+    def readmit(self, user: str) -> Empty:
+        """Allows a single sign-on user to get a new account, after an operator has deleted the old one."""
+        return self._call("readmit", "POST", "/v1/accounts/{user}/readmit", locals())
+
+    def reauthenticate(self, *, password: str, code: str | None = None) -> Empty:
+        """Proves again that the caller owns the account, for the operations that need a fresh proof."""
+        return self._call("reauthenticate", "POST", "/v1/me/reauthenticate", locals())
+
+    def receipts(self, room: str) -> Receipts:
+        """Returns how far each member of a room has read and received its messages."""
+        return self._call("receipts", "GET", "/v1/rooms/{room}/receipts", locals())
+
+    def remove_contact(self, user: str) -> Contact:
+        """Removes a contact, or ends a contact request in either direction."""
+        return self._call("remove_contact", "DELETE", "/v1/me/contacts/{user}", locals())
+
+    def remove_logo(self) -> ConfiguredSettings:
+        """Removes the team's logo. `PUT` on the same path uploads one."""
+        return self._call("remove_logo", "DELETE", "/v1/community/logo", locals())
+
+    def remove_mail(self) -> Empty:
+        """Removes the caller's mail address. Links that were sent to it stop working."""
+        return self._call("remove_mail", "DELETE", "/v1/me/mail", locals())
+
+    def remove_picture(self) -> Profile:
+        """Removes the caller's profile picture. `PUT` on the same path uploads one."""
+        return self._call("remove_picture", "DELETE", "/v1/me/picture", locals())
+
+    def remove_second_factor(self, user: str) -> Empty:
+        """Removes the second factor of a user who has lost the app and the recovery codes."""
+        return self._call("remove_second_factor", "DELETE", "/v1/accounts/{user}/second-factor", locals())
+
+    def renew_password(self, user: str) -> RenewedPassword:
+        """Gives another user a generated password, and logs all of that user's devices out."""
+        return self._call("renew_password", "POST", "/v1/accounts/{user}/password", locals())
+
+    def renew_recovery_codes(self, *, code: str, password: str) -> RecoveryCodes:
+        """Replaces all recovery codes of the caller with ten new ones."""
+        return self._call("renew_recovery_codes", "POST", "/v1/me/second-factor/recovery-codes", locals())
+
+    def report(self, *, reason: ReportReason, note: str | None = None, room: str | None = None, seq: int | None = None, user: str | None = None, words: str | None = None) -> Reported:
+        """Reports a message or a user to the staff."""
+        return self._call("report", "POST", "/v1/reports", locals())
+
+    def reports(self, *, limit: int | None = None, next: str | None = None, state: ReportState | None = None) -> Reports:
+        """Lists the reports in one state, oldest first."""
+        return self._call("reports", "GET", "/v1/reports", locals())
+
+    def request_contact(self, user: str) -> Contact:
+        """Sends a contact request to a user."""
+        return self._call("request_contact", "POST", "/v1/me/contacts/{user}", locals())
+
+    def request_reset(self, *, address: str, language: Language | None = None) -> Empty:
+        """Sends a reset link to a mail address, if an account has confirmed it."""
+        return self._call("request_reset", "POST", "/v1/reset-links/request", locals())
+
+    def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
+        """Sets a new password with a reset link, ends all sessions, and logs in."""
+        return self._call("reset_password", "POST", "/v1/reset-links/use", locals())
+
+    def restore(self, user: str) -> Empty:
+        """Lifts a user's suspension; a server key only one by a key."""
+        return self._call("restore", "DELETE", "/v1/suspensions/{user}", locals())
+
+    def resume_webhook(self, room: str, webhook: str) -> Empty:
+        """Turns a webhook on again."""
+        return self._call("resume_webhook", "POST", "/v1/rooms/{room}/webhooks/{webhook}/resume", locals())
+
+    def revoke(self, session: str) -> Empty:
+        """Ends one of the caller's sessions."""
+        return self._call("revoke", "DELETE", "/v1/me/sessions/{session}", locals())
+
+    def revoke_bot_token(self, bot: str, session: str) -> Empty:
+        """Revokes a token of one of the caller's bots."""
+        return self._call("revoke_bot_token", "DELETE", "/v1/me/bots/{bot}/tokens/{session}", locals())
+
+    def revoke_link(self, room: str, link: str) -> Empty:
+        """Revokes an invitation link."""
+        return self._call("revoke_link", "DELETE", "/v1/rooms/{room}/links/{link}", locals())
+
+    def revoke_server_key(self, id: str) -> Empty:
+        """Revokes a server key, and the bot tokens that it has made."""
+        return self._call("revoke_server_key", "DELETE", "/v1/server-keys/{id}", locals())
+
+    def revoke_sign_up_invitation(self, link: str) -> Empty:
+        """Revokes a sign-up invitation."""
+        return self._call("revoke_sign_up_invitation", "DELETE", "/v1/sign-up/invitations/{link}", locals())
+
+    def room(self, room: str) -> Room:
+        """Returns a room."""
+        return self._call("room", "GET", "/v1/rooms/{room}", locals())
+
+    def rooms(self, *, limit: int | None = None, next: str | None = None) -> Rooms:
+        """Lists the caller's rooms: pinned rooms first, then the others by their newest message."""
+        return self._call("rooms", "GET", "/v1/rooms", locals())
+
+    def save_message(self, room: str, seq: int) -> MessageSaved:
+        """Adds a message to the caller's saved messages."""
+        return self._call("save_message", "POST", "/v1/me/saved/{room}/{seq}", locals())
+
+    def saved_messages(self, *, limit: int | None = None, next: str | None = None, with_: SavedContent | None = None) -> SavedMessages:
+        """Lists the caller's saved messages, most recently saved first."""
+        return self._call("saved_messages", "GET", "/v1/me/saved", locals())
+
+    def search(self, *, after_ms: int | None = None, before_ms: int | None = None, from_: str | None = None, has: HasContent | None = None, limit: int | None = None, next: str | None = None, other_forms: bool | None = None, room: str | None = None, text: str | None = None) -> FoundMessages:
+        """Searches the messages of the rooms that the caller has joined, newest first."""
+        return self._call("search", "GET", "/v1/search", locals())
+
+    def second_factor(self) -> SecondFactor:
+        """Returns whether the caller has a second factor, and whether the server demands one."""
+        return self._call("second_factor", "GET", "/v1/me/second-factor", locals())
+
+    def secret_commit(self, room: str, seq: int) -> LoggedCommit:
+        """Returns a commit, or its welcome if it has added the caller's device."""
+        return self._call("secret_commit", "GET", "/v1/rooms/{room}/commits/{seq}", locals())
+
+    def secret_device(self) -> OwnSecretDevice:
+        """Returns the device of the caller's session, and how many of its key packages are left."""
+        return self._call("secret_device", "GET", "/v1/me/secret-device", locals())
+
+    def secret_room(self, room: str) -> SecretRoomState:
+        """Returns the devices that may be in a secret room's group, and those that are."""
+        return self._call("secret_room", "GET", "/v1/rooms/{room}/secret", locals())
+
+    def secret_send(self, room: str, *, data: str, cid: str | None = None, file: str | None = None, target: int | None = None) -> Sent:
+        """Sends an encrypted message, edit or reaction to a secret room."""
+        return self._call("secret_send", "POST", "/v1/rooms/{room}/secret-messages", locals())
+
+    def sections(self) -> Sections:
+        """Returns the sections into which the caller has sorted the list of rooms."""
+        return self._call("sections", "GET", "/v1/me/sections", locals())
+
+    def send(self, room: str, *, text: str, after: str | None = None, buttons: list[Button] | None = None, cid: str | None = None, content: Content | None = None, custom: Custom | None = None, keep_unread: bool | None = None, live: bool | None = None, mentions: Mentions | None = None, reply: int | None = None, stop_by: list[str] | None = None, thread: int | None = None) -> Sent:
+        """Sends a message."""
+        return self._call("send", "POST", "/v1/rooms/{room}/messages", locals())
+
+    def server_add_member(self, room: str, user: str, *, notify: bool | None = None, role: Role | None = None) -> Empty:
+        """Adds a user to a room without an invitation, or changes a member's role."""
+        return self._call("server_add_member", "POST", "/v1/server/rooms/{room}/members/{user}", locals())
+
+    def server_delete_user(self, user: str) -> Empty:
+        """Deletes the account of a user of the product permanently."""
+        return self._call("server_delete_user", "DELETE", "/v1/server/users/{user}", locals())
+
+    def server_keys(self) -> ServerKeys:
+        """Lists the server keys, without their secrets."""
+        return self._call("server_keys", "GET", "/v1/server-keys", locals())
+
+    def server_remove_member(self, room: str, user: str) -> Empty:
+        """Removes a member from a room, with the same effects as a kick."""
+        return self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
+
+    def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
+        """Creates a group that no person owns, or returns the room with this `key`."""
+        return self._call("server_room", "POST", "/v1/server/rooms", locals())
+
+    def server_rooms(self, *, after: str | None = None, field: str | None = None, limit: int | None = None, value: str | None = None) -> Rooms:
+        """Lists the rooms that server keys have made, ordered by id."""
+        return self._call("server_rooms", "GET", "/v1/server/rooms", locals())
+
+    def server_send(self, room: str, *, text: str, after: str | None = None, buttons: list[Button] | None = None, cid: str | None = None, custom: Custom | None = None, live: bool | None = None, mentions: Mentions | None = None, reply: int | None = None, stop_by: list[str] | None = None, thread: int | None = None, user: str | None = None) -> Sent:
+        """Sends a message as a member of the room, or as the system."""
+        return self._call("server_send", "POST", "/v1/server/rooms/{room}/messages", locals())
+
+    def server_set_room(self, room: str, *, custom: Custom | None = None, title: str | None = None, topic: str | None = None) -> Room:
+        """Changes a room's title, topic or custom data. Members receive the event `changed`."""
+        return self._call("server_set_room", "PATCH", "/v1/server/rooms/{room}", locals())
+
+    def server_user(self, *, subject: str, custom: Custom | None = None, issuer: str | None = None, may: list[Permission] | None = None, name: str | None = None, user: str | None = None) -> Profile:
+        """Creates or updates the user who logs in with the product's tokens for this subject."""
+        return self._call("server_user", "POST", "/v1/server/users", locals())
+
+    def sessions(self) -> Sessions:
+        """Lists the caller's sessions, one for each login."""
+        return self._call("sessions", "GET", "/v1/me/sessions", locals())
+
+    def set_commands(self, *, commands: list[OwnCommand]) -> OwnCommands:
+        """Sets the commands of the calling bot, replacing its earlier ones."""
+        return self._call("set_commands", "POST", "/v1/me/commands", locals())
+
+    def set_community(self, *, file_bytes_max: int | None = None, layout: PageLayout | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, strong_passwords: bool | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
+        """Changes the team's name and the settings of the community, on all nodes and without a restart."""
+        return self._call("set_community", "PATCH", "/v1/community", locals())
+
+    def set_default_room(self, room: str, *, on: bool) -> Empty:
+        """Makes a room a default room, or an ordinary room again."""
+        return self._call("set_default_room", "POST", "/v1/default-rooms/{room}", locals())
+
+    def set_mail(self, *, address: str, password: str, language: Language | None = None) -> MyMail:
+        """Replaces the caller's mail address, and sends a link to it that confirms it."""
+        return self._call("set_mail", "PUT", "/v1/me/mail", locals())
+
+    def set_my_room(self, room: str, *, notify: RoomNotify | None = None, pinned: bool | None = None, quiet_for_ms: int | None = None, quiet_until_ms: int | None = None, reset_notify: bool | None = None) -> Room:
+        """Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list."""
+        return self._call("set_my_room", "PATCH", "/v1/rooms/{room}/my", locals())
+
+    def set_my_webhook(self, *, url: str) -> MyWebhook:
+        """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
+        return self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
+
+    def set_notification_settings(self, *, notify: AccountNotify | None = None, paused_for_ms: int | None = None, quiet_hours: QuietHoursAsked | None = None, show: Shows | None = None) -> NotificationSettings:
+        """Changes the caller's notification settings."""
+        return self._call("set_notification_settings", "PATCH", "/v1/me/notifications", locals())
+
+    def set_presence(self, *, state: StateAsked | None = None, status: StatusAsked | None = None) -> MyPresence:
+        """Changes the caller's presence state, status, or both."""
+        return self._call("set_presence", "PATCH", "/v1/me/presence", locals())
+
+    def set_privacy(self, *, findable: bool | None = None, private_reading: bool | None = None) -> Privacy:
+        """Changes the caller's privacy settings."""
+        return self._call("set_privacy", "PATCH", "/v1/me/privacy", locals())
+
+    def set_profile(self, *, display_name: str) -> Profile:
+        """Changes the caller's display name."""
+        return self._call("set_profile", "PATCH", "/v1/me", locals())
+
+    def set_role(self, room: str, *, role: Role, user: str) -> Empty:
+        """Changes a member's role."""
+        return self._call("set_role", "POST", "/v1/rooms/{room}/role", locals())
+
+    def set_room(self, room: str, *, features: FeaturesChange | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
+        """Changes a room's title, topic, picture or settings."""
+        return self._call("set_room", "PATCH", "/v1/rooms/{room}", locals())
+
+    def set_sections(self, *, sections: list[RoomSection], version: int) -> Sections:
+        """Replaces the caller's sections. All devices of the caller receive the push `sections`."""
+        return self._call("set_sections", "PUT", "/v1/me/sections", locals())
+
+    def sign_up(self, *, password: str, user: str, device: str | None = None, display_name: str | None = None, invitation: str | None = None) -> LoggedIn:
+        """Creates an account and logs in."""
+        return self._call("sign_up", "POST", "/v1/users", locals())
+
+    def sign_up_invitations(self) -> SignUpInvitations:
+        """Lists the valid sign-up invitations, oldest first."""
+        return self._call("sign_up_invitations", "GET", "/v1/sign-up/invitations", locals())
+
+    def sign_up_policy(self, *, invitation: str | None = None) -> SignUpPolicyInfo:
+        """Returns who may sign up here, and checks an invitation."""
+        return self._call("sign_up_policy", "GET", "/v1/sign-up", locals())
+
+    def staff(self) -> Staff:
+        """Lists the staff of the cluster."""
+        return self._call("staff", "GET", "/v1/staff", locals())
+
+    def stream_ticket(self) -> StreamTicket:
+        """Creates a ticket that opens an event stream (`GET /v1/stream`) without a token."""
+        return self._call("stream_ticket", "POST", "/v1/stream-tickets", locals())
+
+    def subscribe(self, *, type: DeviceType, address: str | None = None, auth: str | None = None, closes: bool | None = None, endpoint: str | None = None, language: Language | None = None, p256dh: str | None = None, token: str | None = None) -> Empty:
+        """Subscribes this device to notifications."""
+        return self._call("subscribe", "POST", "/v1/me/push", locals())
+
+    def suspend(self, user: str, *, for_ms: int | None = None, reason: str | None = None) -> Empty:
+        """Suspends a user from the whole cluster."""
+        return self._call("suspend", "POST", "/v1/suspensions/{user}", locals())
+
+    def suspensions(self, *, limit: int | None = None, next: str | None = None) -> Suspensions:
+        """Lists the suspended users, ordered by user id."""
+        return self._call("suspensions", "GET", "/v1/suspensions", locals())
+
+    def thread(self, room: str, seq: int, *, after: int | None = None, before: int | None = None, limit: int | None = None) -> Page:
+        """Returns a page of the replies in a thread. Paging works as in `history`."""
+        return self._call("thread", "GET", "/v1/rooms/{room}/messages/{seq}/thread", locals())
+
+    def threads(self, *, limit: int | None = None, next: str | None = None) -> FollowedThreads:
+        """Lists the threads that the caller follows, in all rooms."""
+        return self._call("threads", "GET", "/v1/me/threads", locals())
+
+    def tunables(self) -> TunedSettings:
+        """Returns the settings that can be changed while the cluster runs, and who changed them."""
+        return self._call("tunables", "GET", "/v1/tunables", locals())
+
+    def tune(self, *, name: str, value: int) -> TunedSettings:
+        """Changes a setting on all nodes."""
+        return self._call("tune", "PATCH", "/v1/tunables", locals())
+
+    def typing(self, room: str, *, on: bool) -> Empty:
+        """Reports that the caller is typing in a room, or has stopped."""
+        return self._call("typing", "POST", "/v1/rooms/{room}/typing", locals())
+
+    def unarchive(self, room: str) -> Room:
+        """Unarchives a room."""
+        return self._call("unarchive", "POST", "/v1/rooms/{room}/unarchive", locals())
+
+    def unarchive_any_room(self, room: str) -> Empty:
+        """Unarchives any group or open room."""
+        return self._call("unarchive_any_room", "POST", "/v1/all-rooms/{room}/unarchive", locals())
+
+    def unban(self, room: str, user: str) -> Empty:
+        """Lifts a user's ban from a room."""
+        return self._call("unban", "DELETE", "/v1/rooms/{room}/bans/{user}", locals())
+
+    def unblock(self, user: str) -> Empty:
+        """Unblocks a user."""
+        return self._call("unblock", "DELETE", "/v1/me/blocks/{user}", locals())
+
+    def unmute(self, room: str, user: str) -> Empty:
+        """Unmutes a member."""
+        return self._call("unmute", "DELETE", "/v1/rooms/{room}/mutes/{user}", locals())
+
+    def unread(self) -> Unread:
+        """Returns the caller's unread counts, added up over all joined rooms."""
+        return self._call("unread", "GET", "/v1/me/unread", locals())
+
+    def unsave_message(self, room: str, seq: int) -> Empty:
+        """Removes a message from the caller's saved messages."""
+        return self._call("unsave_message", "DELETE", "/v1/me/saved/{room}/{seq}", locals())
+
+    def unsubscribe(self) -> Empty:
+        """Unsubscribes this device from notifications."""
+        return self._call("unsubscribe", "DELETE", "/v1/me/push", locals())
+
+    def vote(self, room: str, seq: int, *, answers: list[int]) -> Sent:
+        """Sets the caller's vote in a poll."""
+        return self._call("vote", "POST", "/v1/rooms/{room}/messages/{seq}/votes", locals())
+
+    def web_preview(self, room: str, seq: int, *, link: str) -> WebPreview:
+        """Returns a preview of a web page that a message links to."""
+        return self._call("web_preview", "GET", "/v1/rooms/{room}/messages/{seq}/web-preview", locals())
+
+    def webhooks(self, room: str) -> Webhooks:
+        """Lists the webhooks of a room, without their secrets."""
+        return self._call("webhooks", "GET", "/v1/rooms/{room}/webhooks", locals())

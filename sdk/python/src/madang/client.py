@@ -2,18 +2,17 @@
 
 import asyncio
 import copy
-import inspect
-import json
 import logging
 import uuid
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import aclosing
 from typing import Any, ParamSpec, Self, TypeVar, Unpack
-from urllib.parse import quote, urlencode
 
-from .api import REPEATABLE, REPEATABLE_WITH, Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
+from . import requests
+from .api import Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
 from .errors import MadangError
 from .events import Listener, Position, frames
+from .paging import turn_page
 from .stream import Streamed, StreamOptions, Writer
 from .transport import Transport, parse
 
@@ -31,7 +30,8 @@ class Madang(Calls):
     """A client with a server's `key`, or with a bot's `token`. Each operation is a method.
 
     A call tries one node of `urls` after the other, and starts no further try after `patience_s`. `text_bytes_max` is
-    the server's limit of that name. Without it, the first `stream` connects once to learn it.
+    the server's limit of that name. Without it, the first `stream` connects once to learn it. `proxy` is the address
+    of an HTTP proxy, or says whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY count.
     """
 
     def __init__(
@@ -42,10 +42,11 @@ class Madang(Calls):
         token: str | None = None,
         patience_s: float = PATIENCE_S,
         text_bytes_max: int | None = None,
+        proxy: str | bool = False,
     ) -> None:
         if bool(key) == bool(token):
             raise ValueError("give either `key`, a server key, or `token`, the token of a bot or a user")
-        self._transport = Transport([urls] if isinstance(urls, str) else urls, key or token or "", patience_s)
+        self._transport = Transport(urls, key or token or "", patience_s, proxy)
         self._transport.text_bytes_max = text_bytes_max
         self._has_key = bool(key)
         self._headers: dict[str, str] = {}
@@ -61,14 +62,13 @@ class Madang(Calls):
         code: str | None = None,
         device: str | None = None,
         device_key: str | None = None,
+        proxy: str | bool = False,
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
-        given = {"user": user, "password": password, "code": code, "device": device, "device_key": device_key}
-        body = _json({name: value for name, value in given.items() if value is not None}).encode(errors="replace")
-        headers = {"content-type": "application/json"}
-        transport = Transport([urls] if isinstance(urls, str) else urls, "", PATIENCE_S)
+        request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
+        transport = Transport(urls, "", PATIENCE_S, proxy)
         try:
-            login: LoggedIn = parse(await transport.request("POST", "/v1/login", headers, body, repeatable=False))
+            login: LoggedIn = parse(await transport.request(request, {}))
         finally:
             await transport.close()
         return login
@@ -92,29 +92,21 @@ class Madang(Calls):
 
     @staticmethod
     async def pages(call: Callable[P, Awaitable[PageT]], *args: P.args, **kwargs: P.kwargs) -> AsyncIterator[PageT]:
-        """All pages of a list whose responses have `next`: `pages(chat.members, room)`."""
-        name = "next" if "next" in inspect.signature(call).parameters else "after"
-        while True:
+        """All pages of a list: `pages(chat.members, room)`, or oldest first `pages(chat.history, room, after=0)`."""
+        has_more = True
+        while has_more:
             page = await call(*args, **kwargs)
+            has_more = turn_page(call, kwargs, page)
             yield page
-            if not page.get("next"):
-                return
-            kwargs[name] = page["next"]
 
     async def upload(self, room: str, content: bytes, *, name: str) -> UploadedFile:
         """Uploads a file in one request. A message then refers to it in `content`."""
-        # An encrypted file has this name.
-        if name != "secret":
-            self._transport.plain_words.check("upload", room)
-        target = f"/v1/rooms/{_segment(room)}/files?{urlencode({'name': name}, quote_via=quote)}"
-        headers = self._headers | {"content-type": "application/octet-stream"}
-        # A repeat leaves at most a file that no message refers to.
-        uploaded: UploadedFile = parse(await self._transport.request("POST", target, headers, content, repeatable=True))
+        request = requests.of_upload(self._transport.plain_words, room, content, name)
+        uploaded: UploadedFile = parse(await self._transport.request(request, self._headers))
         return uploaded
 
     async def download(self, room: str, file: str) -> bytes:
-        target = f"/v1/rooms/{_segment(room)}/files/{_segment(file)}"
-        return await self._transport.request("GET", target, self._headers, None, repeatable=True)
+        return await self._transport.request(requests.of_download(room, file), self._headers)
 
     def events(self, position: Position | None = None) -> AsyncGenerator[Event]:
         """The events of all rooms of the bot, from `position` or from now on. Reconnects until the token ends.
@@ -212,34 +204,10 @@ class Madang(Calls):
         return self._transport.text_bytes_max or DEFAULT_TEXT_BYTES_MAX
 
     async def _call(self, operation: str, method: str, path: str, arguments: dict[str, Any]) -> Any:
-        fields = {name.removesuffix("_"): value for name, value in arguments.items() if value is not None}
-        del fields["self"]
-        self._transport.plain_words.check(operation, fields.get("room"))
-        if "cid" in arguments:
-            fields.setdefault("cid", uuid.uuid4().hex)
-        repeatable = operation in REPEATABLE or REPEATABLE_WITH.get(operation) in fields
-        target = "/".join(_segment(fields.pop(part[1:-1], "")) if "{" in part else part for part in path.split("/"))
-        headers, body = self._headers, None
-        if method not in ("GET", "DELETE"):
-            headers = headers | {"content-type": "application/json"}
-            body = _json(fields).encode(errors="replace")
-        elif fields:
-            query = {name: value if isinstance(value, str) else _json(value) for name, value in fields.items()}
-            target += f"?{urlencode(query, quote_via=quote)}"
-        response = parse(await self._transport.request(method, target, headers, body, repeatable=repeatable))
+        request = requests.of_operation(self._transport.plain_words, operation, method, path, arguments)
+        response = parse(await self._transport.request(request, self._headers))
         self._transport.plain_words.learn(response)
         return response
-
-
-def _json(value: object) -> str:
-    return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
-
-
-def _segment(value: object) -> str:
-    """With one of these values the path would lead to another operation."""
-    if value in ("", ".", ".."):
-        raise MadangError("bad_request", f"{value!r} is not an id")
-    return quote(str(value), safe="")
 
 
 async def _only(text: str) -> AsyncIterator[str]:

@@ -13,7 +13,7 @@ import aiohttp
 
 from .api import Calls, Connected, Event, Room
 from .errors import MadangError
-from .transport import SILENCE_S, Transport, pause_after, status_error
+from .transport import SILENCE_S, Transport, pause_after, status_error, unreachable
 
 log = logging.getLogger("madang")
 
@@ -38,10 +38,11 @@ class Position:
 @asynccontextmanager
 async def frames(transport: Transport, url: str, cursor: str | None) -> AsyncIterator[AsyncIterator[dict[str, Any]]]:
     """The pushes and pings of one connection, and the response to its `connect`. They end with a `MadangError`."""
+    session, proxy = await transport.session(), transport.proxy_for(url)
     try:
         async with asyncio.timeout(SILENCE_S):
-            socket = await transport.session.ws_connect(
-                f"{url}/v1/ws", max_msg_size=0, timeout=aiohttp.ClientWSTimeout(ws_close=1)
+            socket = await session.ws_connect(
+                f"{url}/v1/ws", max_msg_size=0, proxy=proxy, timeout=aiohttp.ClientWSTimeout(ws_close=1)
             )
     except aiohttp.WSServerHandshakeError as error:
         refusal = status_error(url, error.status)
@@ -49,7 +50,7 @@ async def frames(transport: Transport, url: str, cursor: str | None) -> AsyncIte
             refusal.retry_after_ms = int(seconds) * 1000
         raise refusal from error
     except (aiohttp.ClientError, TimeoutError) as error:
-        raise MadangError("unreachable", f"{url}: {error!r}", temporary=True) from error
+        raise unreachable(url, error) from error
     async with socket, aclosing(_read(transport, socket, cursor)) as received:
         yield received
 

@@ -4,8 +4,10 @@ import asyncio
 import json
 import random
 import time
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import Any, TypeVar
+from urllib.request import getproxies, proxy_bypass
 
 import aiohttp
 from yarl import URL
@@ -13,6 +15,7 @@ from yarl import URL
 from .addresses import Addresses
 from .errors import MadangError
 from .plain_words import PlainWords
+from .requests import Request
 
 T = TypeVar("T")
 
@@ -20,6 +23,7 @@ NOTHING_DONE = frozenset({"unreachable", "rate_limited", "overloaded", "slow_mod
 """After these errors every request can be repeated."""
 SAME_NODE = frozenset({"rate_limited", "slow_mode", "out_of_order", "draining"})
 """Temporary errors that say nothing against the node. With `draining` it has named the next one."""
+NOT_CONNECTED = (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.ClientHttpProxyError)
 SILENCE_S = 10
 """A node that is silent for so long is given up. It starts no attempt later than 5 s after a request."""
 CONNECT_S = 3
@@ -31,82 +35,142 @@ LINE_MAX_S = 300
 class Transport:
     """The nodes, the connections to them, and the credential. A client shares it with its `as_user` views."""
 
-    def __init__(self, urls: Sequence[str], credential: str, patience_s: float) -> None:
-        self.addresses = Addresses(urls)
+    def __init__(
+        self, urls: str | Sequence[str], credential: str, patience_s: float, proxy: str | bool = False
+    ) -> None:
+        self.addresses = Addresses([urls] if isinstance(urls, str) else urls)
         self.credential = credential
         self.patience_s = patience_s
         self.text_bytes_max: int | None = None
         self.plain_words = PlainWords()
         self._bytes_under_way = 0
-        self._session: aiohttp.ClientSession | None = None
+        self._proxy = proxy if isinstance(proxy, str) else None
+        self._usual_proxies = getproxies() if proxy is True else {}
+        self._sessions: dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, AsyncGenerator[object]]] = {}
 
-    @property
-    def session(self) -> aiohttp.ClientSession:
-        if self._session is None:
-            timeout = aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S)
-            self._session = aiohttp.ClientSession(timeout=timeout, cookie_jar=aiohttp.DummyCookieJar())
-        return self._session
+    async def session(self) -> aiohttp.ClientSession:
+        """That of the running loop, because a connection works only in the loop that has opened it."""
+        loop = asyncio.get_running_loop()
+        if loop in self._sessions:
+            return self._sessions[loop][0]
+        session = await anext(holder := _hold_session())
+        self._sessions[loop] = (session, holder)
+        await self._close_sessions(lambda other: other.is_closed())
+        return session
 
     async def close(self) -> None:
-        session, self._session = self._session, None
-        if session is not None:
-            await session.close()
+        """The connections of other loops that still run end with those."""
+        await self._close_sessions(lambda loop: loop is asyncio.get_running_loop() or loop.is_closed())
+
+    def proxy_for(self, url: str) -> str | None:
+        """aiohttp's `trust_env` would also read ~/.netrc, and then refuse the header with the credential."""
+        usual = self._usual_proxies.get(URL(url).scheme)
+        proxy = usual if usual and not proxy_bypass(URL(url).authority) else self._proxy
+        if not proxy:
+            return None
+        address = proxy if "://" in proxy else f"http://{proxy}"
+        if URL(address).scheme not in ("http", "https"):
+            raise ValueError("only HTTP proxies are supported: give one as `proxy`, or False for none")
+        return address
+
+    def headers_of(self, request: Request, others: Mapping[str, str]) -> dict[str, str]:
+        headers = {"authorization": f"Bearer {self.credential}", **others} if self.credential else dict(others)
+        return headers if request.body is None else headers | {"content-type": request.content_type}
+
+    @contextmanager
+    def under_way(self, request: Request) -> Iterator[None]:
+        size = len(request.body or b"")
+        self._bytes_under_way += size
+        try:
+            yield
+        finally:
+            self._bytes_under_way -= size
+
+    @property
+    def line_s(self) -> float:
+        """What a slow line needs for the requests under way."""
+        return min(self._bytes_under_way / SLOW_BYTES_PER_S, LINE_MAX_S)
 
     async def retry(self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool, line_s: float = 0) -> T:
-        """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over.
-
-        The `line_s` that a silent node got for a slow line leave the next node its turn.
-        """
-        end = time.monotonic() + self.patience_s
-        failures = 0
+        """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over."""
+        tries = Tries(self, repeatable=repeatable, line_s=line_s)
         while True:
             url = self.addresses.current
             try:
                 return await attempt(url)
             except MadangError as error:
-                if error.temporary and error.name not in SAME_NODE:
-                    self.addresses.give_up(url)
-                if isinstance(error.__cause__, aiohttp.SocketTimeoutError):
-                    end, line_s = end + line_s, 0
-                pause_s = pause_after(error, failures)
-                may_repeat = error.temporary and (repeatable or error.name in NOTHING_DONE)
-                if not may_repeat or time.monotonic() + pause_s > end:
-                    raise
-            failures += 1
+                was_silent = isinstance(error.__cause__, aiohttp.SocketTimeoutError)
+                pause_s = tries.pause_or_raise(url, error, was_silent=was_silent)
             await asyncio.sleep(pause_s)
 
-    async def request(
-        self, method: str, target: str, headers: Mapping[str, str], body: bytes | None, *, repeatable: bool
-    ) -> bytes:
-        """`target` is a path with its query, already encoded."""
-        if self.credential:
-            headers = {"authorization": f"Bearer {self.credential}", **headers}
-
+    async def request(self, request: Request, headers: Mapping[str, str]) -> bytes:
         async def attempt(url: str) -> bytes:
-            address = URL(url + target, encoded=True)
-            timeout = aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S + line_s)
+            session = await self.session()
             try:
-                async with self.session.request(
-                    method, address, headers=headers, data=body, allow_redirects=False, timeout=timeout
+                async with session.request(
+                    request.method,
+                    URL(url + request.target, encoded=True),
+                    headers=self.headers_of(request, headers),
+                    data=request.body,
+                    allow_redirects=False,
+                    proxy=self.proxy_for(url),
+                    timeout=aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S + line_s),
                 ) as response:
                     content = await response.read()
-            except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
-                raise MadangError("unreachable", f"{url}: {error}", temporary=True) from error
+            except NOT_CONNECTED as error:
+                raise unreachable(url, error) from error
             except (aiohttp.ClientError, TimeoutError) as error:
                 raise MadangError("no_response", f"{url}: {error!r}", temporary=True) from error
             if response.status >= 300:
-                raise _refusal(url, response.status, content)
+                raise refusal(url, response.status, content)
             return content
 
-        size = len(body or b"")
-        self._bytes_under_way += size
-        try:
+        with self.under_way(request):
             # Requests that begin together share the line, so all are counted first.
             await asyncio.sleep(0)
-            line_s = min(self._bytes_under_way / SLOW_BYTES_PER_S, LINE_MAX_S)
-            return await self.retry(attempt, repeatable=repeatable, line_s=line_s)
-        finally:
-            self._bytes_under_way -= size
+            line_s = self.line_s
+            return await self.retry(attempt, repeatable=request.repeatable, line_s=line_s)
+
+    async def _close_sessions(self, is_over: Callable[[asyncio.AbstractEventLoop], bool]) -> None:
+        for loop in filter(is_over, self._sessions.copy()):
+            if held := self._sessions.pop(loop, None):
+                await held[1].aclose()
+
+
+class Tries:
+    """Decides whether and when one request is tried again, for both clients."""
+
+    def __init__(self, transport: Transport, *, repeatable: bool, line_s: float) -> None:
+        self._addresses, self._repeatable, self._line_s = transport.addresses, repeatable, line_s
+        self._end = time.monotonic() + transport.patience_s
+        self._failures = 0
+
+    def pause_or_raise(self, url: str, error: MadangError, *, was_silent: bool) -> float:
+        """The seconds until the next try. The `line_s` that a silent node got leave the next node its turn."""
+        if error.temporary and error.name not in SAME_NODE:
+            self._addresses.give_up(url)
+        if was_silent:
+            self._end, self._line_s = self._end + self._line_s, 0
+        pause_s = pause_after(error, self._failures)
+        may_repeat = error.temporary and (self._repeatable or error.name in NOTHING_DONE)
+        if not may_repeat or time.monotonic() + pause_s > self._end:
+            raise error
+        self._failures += 1
+        return pause_s
+
+
+async def _hold_session() -> AsyncGenerator[aiohttp.ClientSession]:
+    """`asyncio.run` closes the generators of its loop at the end, and so this session."""
+    timeout = aiohttp.ClientTimeout(sock_connect=CONNECT_S, sock_read=SILENCE_S)
+    async with aiohttp.ClientSession(timeout=timeout, cookie_jar=aiohttp.DummyCookieJar()) as session:
+        yield session
+
+
+def unreachable(url: str, error: Exception) -> MadangError:
+    # The text of a proxy's refusal may have the proxy's password.
+    if isinstance(error, aiohttp.ClientHttpProxyError):
+        return MadangError("unreachable", f"{url}: the proxy responded with status {error.status}", temporary=True)
+    return MadangError("unreachable", f"{url}: {str(error) or repr(error)}", temporary=True)
 
 
 def pause_after(error: MadangError, failures: int) -> float:
@@ -130,7 +194,7 @@ def parse(content: bytes) -> Any:
         raise MadangError("bad_response", "the response is not JSON: is this the address of a node?") from error
 
 
-def _refusal(url: str, status: int, content: bytes) -> MadangError:
+def refusal(url: str, status: int, content: bytes) -> MadangError:
     try:
         return MadangError.of(json.loads(content))
     except (ValueError, KeyError, TypeError):
