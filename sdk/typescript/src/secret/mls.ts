@@ -1,4 +1,4 @@
-// MLS (RFC 9420) in the profile of docs/protocol.md. The only importer of ts-mls: the build replaces this module by a
+// MLS (RFC 9420) in the profile of docs/secret-protocol.md. The only importer of ts-mls: the build replaces this module by a
 // bundle with the corrections of scripts/mls-plugin.mjs. Binary values are base64. No function changes its arguments.
 
 import { type ClientConfig, defaultClientConfig } from 'ts-mls/clientConfig.js';
@@ -7,6 +7,7 @@ import { createCommit } from 'ts-mls/createCommit.js';
 import { createApplicationMessage } from 'ts-mls/createMessage.js';
 import { type CiphersuiteImpl, getCiphersuiteFromName } from 'ts-mls/crypto/ciphersuite.js';
 import { getCiphersuiteImpl } from 'ts-mls/crypto/getCiphersuiteImpl.js';
+import { signWithLabel, verifyWithLabel } from 'ts-mls/crypto/signature.js';
 import { generateKeyPackageWithKey, type KeyPackage, makeKeyPackageRef, verifyKeyPackage } from 'ts-mls/keyPackage.js';
 import { type LeafNode, verifyLeafNodeSignatureKeyPackage } from 'ts-mls/leafNode.js';
 import { defaultLifetime } from 'ts-mls/lifetime.js';
@@ -18,10 +19,13 @@ import { emptyPskIndex } from 'ts-mls/pskIndex.js';
 import { getHpkePublicKey } from 'ts-mls/ratchetTree.js';
 import { decryptGroupInfo, decryptGroupSecrets } from 'ts-mls/welcome.js';
 import { fromBase64, toBase64 } from './base64.js';
-import type { Devices } from './devices.js';
+import type { Device, Devices } from './devices.js';
 
-/** A device. */
-export type Identity = { user: string; key: string; privateKey: string };
+export type KeyPair = { key: string; privateKey: string };
+/** A person key's signature of a device. */
+export type Certificate = { person: string; signature: string };
+/** A device. Without a certificate, its own key is its person key. */
+export type Identity = KeyPair & { user: string; certificate?: Certificate };
 /** A key package of this device. `secret` has its private keys. */
 export type OwnPackage = { ref: string; package: string; secret: string };
 /** A key package, and whose the server says it is. */
@@ -36,6 +40,14 @@ export class InvalidMls extends Error {
 
 const SUITE = 'MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519';
 const LAST_RESORT = 10;
+/** The code points from here on are for private use (RFC 9420, 17). */
+const PRIVATE_USE = 0xf000;
+const PROFILE_2 = PRIVATE_USE + 2;
+const CERTIFICATE_LABEL = 'madang device';
+/** A key and a signature, with 12 bits in each value. */
+const CERTIFICATE_VALUES = 64;
+/** Later profiles may use them. Each counts with its data and 4 bytes. */
+const LEAF_EXTENSION_BYTES_MAX = 256;
 const KEY_BYTES = 32;
 const GROUP_RANDOM_BYTES = 16;
 const NOTHING = new Uint8Array();
@@ -50,6 +62,30 @@ let loaded: Promise<CiphersuiteImpl> | undefined;
 export async function newIdentity(user: string): Promise<Identity> {
   const { publicKey, signKey } = await (await suite()).signature.keygen();
   return { user, key: toBase64(publicKey), privateKey: toBase64(signKey) };
+}
+
+export async function certify(person: KeyPair, { user, key }: Device): Promise<Certificate> {
+  const { signature } = await suite();
+  const signed = await signWithLabel(
+    fromBase64(person.privateKey),
+    CERTIFICATE_LABEL,
+    utf8(`${user} ${key}`),
+    signature,
+  );
+  return { person: person.key, signature: toBase64(signed) };
+}
+
+export async function isCertified({ user, key }: Device, { person, signature }: Certificate): Promise<boolean> {
+  const cs = await suite();
+  const signed = utf8(`${user} ${key}`);
+  return verifyWithLabel(fromBase64(person), CERTIFICATE_LABEL, signed, fromBase64(signature), cs.signature).catch(
+    () => false,
+  );
+}
+
+/** A leaf has its certificate among its capabilities: clients of profile 1 refuse a tree with a leaf extension. */
+export function certificateValues({ person, signature }: Certificate): number[] {
+  return regroup([...fromBase64(person), ...fromBase64(signature)], 8, 12).map((value) => PRIVATE_USE + value);
 }
 
 export async function newPackage(me: Identity, kind: 'once' | 'last_resort'): Promise<OwnPackage> {
@@ -75,9 +111,10 @@ export async function usable(group: Group, claimed: Claimed[]): Promise<Claimed[
   const state = stateOf(group);
   const taken = new Set(publicKeysOf(state));
   const checked = await Promise.all(claimed.map((each) => checkedPackage(each, cs).catch(() => undefined)));
+  const hasOutdated = outdatedOf(group).length > 0 || checked.some((found) => found && isOutdated(found.leafNode));
   return claimed.filter((_, at) => {
     const found = checked[at];
-    if (found === undefined) return false;
+    if (found === undefined || (hasOutdated && found.leafNode.extensions.length > 0)) return false;
     const keys = [found.initKey, found.leafNode.hpkePublicKey, found.leafNode.signaturePublicKey].map(toBase64);
     if (new Set(keys).size < keys.length || keys.some((key) => taken.has(key))) return false;
     for (const key of keys) taken.add(key);
@@ -104,7 +141,7 @@ export function makeCommit(
       ...add.map((each): Proposal => ({ proposalType: 'add', add: { keyPackage: packageOf(each.package) } })),
     ];
     const { newState, commit, welcome } = await createCommit(
-      { state, cipherSuite },
+      { state: add.length === 0 ? withProfile(state) : state, cipherSuite },
       { extraProposals, wireAsPublicMessage: true, ratchetTreeExtension: true },
     );
     return {
@@ -213,6 +250,27 @@ export function rosterOf(group: Group): Devices {
   return Object.fromEntries([...users].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
+/** Device key → person key, for the leaves with a valid certificate. Those of `known` are not checked again. */
+export async function signersOf(group: Group, known: Record<string, string> = {}): Promise<Record<string, string>> {
+  const signers: Record<string, string> = {};
+  for (const { leaf } of leavesOf(stateOf(group))) {
+    const key = toBase64(leaf.signaturePublicKey);
+    const certificate = certificateOf(leaf);
+    if (
+      certificate &&
+      (known[key] === certificate.person || (await isCertified({ user: userOf(leaf), key }, certificate)))
+    )
+      signers[key] = certificate.person;
+  }
+  return signers;
+}
+
+/** The keys of the leaves of profile 1. */
+export const outdatedOf = (group: Group): string[] =>
+  leavesOf(stateOf(group))
+    .filter(({ leaf }) => isOutdated(leaf))
+    .map(({ leaf }) => toBase64(leaf.signaturePublicKey));
+
 export const saveGroup = (group: Group): string => toBase64(encodeGroupState(stateOf(group)));
 
 export function loadGroup(saved: string): Group {
@@ -233,6 +291,7 @@ const textOf = (bytes: Uint8Array) => new TextDecoder('utf-8', { fatal: true, ig
 const isSame = (a: Uint8Array, b: Uint8Array) => a.length === b.length && a.every((byte, at) => byte === b[at]);
 const encode = (content: MlsMessageContent) => toBase64(encodeMlsMessage({ ...content, version: 'mls10' }));
 const packageOf = (base64: string) => decode(base64, 'mls_key_package').keyPackage;
+const isOutdated = (leaf: LeafNode) => !leaf.capabilities.extensions.includes(PROFILE_2);
 const deviceOf = (leaf: LeafNode) => `${userOf(leaf)} ${toBase64(leaf.signaturePublicKey)}`;
 
 function check(condition: boolean, otherwise: string): asserts condition {
@@ -267,7 +326,13 @@ function checkHeader(
 async function generatePackage(me: Identity, kind: 'once' | 'last_resort') {
   return generateKeyPackageWithKey(
     { credentialType: 'basic', identity: utf8(me.user) },
-    { versions: ['mls10'], ciphersuites: [SUITE], extensions: [LAST_RESORT], proposals: [], credentials: ['basic'] },
+    {
+      versions: ['mls10'],
+      ciphersuites: [SUITE],
+      extensions: [LAST_RESORT, PROFILE_2],
+      proposals: me.certificate ? certificateValues(me.certificate) : [],
+      credentials: ['basic'],
+    },
     defaultLifetime,
     kind === 'last_resort' ? [{ extensionType: LAST_RESORT, extensionData: NOTHING }] : [],
     { signKey: fromBase64(me.privateKey), publicKey: fromBase64(me.key) },
@@ -275,10 +340,40 @@ async function generatePackage(me: Identity, kind: 'once' | 'last_resort') {
   );
 }
 
+function certificateOf({ capabilities }: LeafNode): Certificate | undefined {
+  const values = capabilities.proposals.map((value) => value - PRIVATE_USE).filter((value) => value >= 0);
+  if (values.length !== CERTIFICATE_VALUES) return undefined;
+  const bytes = Uint8Array.from(regroup(values, 12, 8));
+  return { person: toBase64(bytes.subarray(0, KEY_BYTES)), signature: toBase64(bytes.subarray(KEY_BYTES)) };
+}
+
+/** The same bits, as numbers of another width. */
+function regroup(values: number[], fromBits: number, toBits: number): number[] {
+  const bits = values.map((value) => value.toString(2).padStart(fromBits, '0')).join('');
+  return Array.from({ length: bits.length / toBits }, (_, at) =>
+    Number.parseInt(bits.slice(at * toBits, (at + 1) * toBits), 2),
+  );
+}
+
+/** Only for a commit with a path, whose new leaf copies the capabilities of the old one. That may be of profile 1. */
+function withProfile(state: ClientState): ClientState {
+  const { leafIndex } = state.privatePath;
+  const leaf = leafAt(state, leafIndex);
+  const capabilities = { ...leaf.capabilities, extensions: [...new Set([...leaf.capabilities.extensions, PROFILE_2])] };
+  const ratchetTree = [...state.ratchetTree];
+  ratchetTree[2 * leafIndex] = { nodeType: 'leaf', leaf: { ...leaf, capabilities } };
+  return { ...state, ratchetTree };
+}
+
 async function checkedPackage(claimed: Claimed, cs: CiphersuiteImpl): Promise<KeyPackage> {
   const found = packageOf(claimed.package);
   const { leafNode, extensions } = found;
   checkLeaf(leafNode);
+  const isListed = (type: unknown) => leafNode.capabilities.extensions.some((each) => each === type);
+  check(
+    leafNode.extensions.every(({ extensionType }) => isListed(extensionType)),
+    'the leaf lacks a capability',
+  );
   check(found.cipherSuite === SUITE, 'the package has another cipher suite');
   check(userOf(leafNode) === claimed.user, 'the package is of another user');
   check(toBase64(leafNode.signaturePublicKey) === claimed.key, 'the package is of another device');
@@ -300,7 +395,8 @@ function checkLeaf(leaf: LeafNode): void {
   check(/^\S+$/.test(userOf(leaf)), "a leaf's identity is no user id");
   check(versions.includes('mls10') && ciphersuites.includes(SUITE), 'a leaf lacks the version or the cipher suite');
   check(credentials.includes('basic') && extensions.includes(LAST_RESORT), 'a leaf lacks a capability');
-  check(leaf.extensions.length === 0, 'a leaf has extensions');
+  const extensionBytes = leaf.extensions.reduce((sum, { extensionData }) => sum + 4 + extensionData.length, 0);
+  check(extensionBytes <= LEAF_EXTENSION_BYTES_MAX, "a leaf's extensions are too long");
   if (leaf.leafNodeSource !== 'key_package') return;
   const { notBefore, notAfter } = leaf.lifetime;
   check(notBefore === defaultLifetime.notBefore && notAfter === defaultLifetime.notAfter, 'a leaf can expire');

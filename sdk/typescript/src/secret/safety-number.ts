@@ -1,4 +1,4 @@
-// The number that members compare to see that they have the same devices in a room (docs/protocol.md).
+// The number that members compare to see that they have the same keys in a room (docs/secret-protocol.md).
 
 const GROUPS = 12;
 const GROUP_BYTES = 5;

@@ -137,3 +137,34 @@ test('both builds have ts-mls and its licence inside, and its types nowhere', as
   }
   await groupOf(createRequire(import.meta.url)('../../dist/cjs/secret/mls.js'), ['a', 'b']);
 });
+
+test('a leaf with an extension is added only once no leaf is of profile 1, which a path renews', async () => {
+  const ofProfile = async (user, listed, inLeaf) => {
+    const device = await deviceOf(mls, user);
+    const { credential, capabilities, lifetime } = packageOf(device).leafNode;
+    const keys = { signKey: bytesOf(device.me.privateKey), publicKey: bytesOf(device.me.key) };
+    const can = { ...capabilities, extensions: listed };
+    const made = await raw.generateKeyPackageWithKey(credential, can, lifetime, [], keys, raw.cs, inLeaf);
+    const own = {
+      ref: Buffer.from(await raw.makeKeyPackageRef(made.publicPackage, raw.cs.hash)).toString('base64'),
+      package: encoded({ wireformat: 'mls_key_package', keyPackage: made.publicPackage }),
+      secret: Buffer.concat([made.privatePackage.initPrivateKey, made.privatePackage.hpkePrivateKey]).toString(
+        'base64',
+      ),
+    };
+    return { ...device, own, claimed: { ...device.claimed, package: own.package } };
+  };
+  const later = (bytes) =>
+    ofProfile('c', [10, 0xf002, 0xf100], [{ extensionType: 0xf100, extensionData: new Uint8Array(bytes) }]);
+  const [[a], old, fitting, long] = await Promise.all([
+    groupOf(mls, ['a']),
+    ofProfile('b', [10]),
+    later(252),
+    later(253),
+  ]);
+  await change(mls, [a], a, { add: [old] });
+  assert.deepEqual([mls.outdatedOf(a.group), await mls.usable(a.group, [fitting.claimed])], [[old.me.key], []]);
+  await change(mls, [a, old], old);
+  assert.deepEqual(await mls.usable(a.group, [long.claimed, fitting.claimed]), [fitting.claimed]);
+  await change(mls, [a, old], a, { add: [fitting] });
+});

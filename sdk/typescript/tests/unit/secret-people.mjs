@@ -14,15 +14,23 @@ export async function until(condition) {
   }
 }
 
-/** `name` is the session: the user, and perhaps a digit. A second one with the same storage is a tab, or a reload. */
-export async function device(t, server, name, storage = memorySecrets()) {
+/**
+ * `name` is the session: the user, and perhaps a digit. A second one with the same storage is a tab, or a reload.
+ * It is linked with the user's first device, unless `linked` is false. Other options are those of `SecretRooms`.
+ */
+export async function device(t, server, name, storage = memorySecrets(), { linked = true, ...options } = {}) {
   const client = new FakeClient(server, name.replace(/\d$/, ''), name);
-  const secrets = new SecretRooms(client, { storage });
+  const record = `${client.user}/trust/key`;
+  server.personKeys ??= new Map();
+  const known = server.personKeys.get(record);
+  if (linked && known && !(await storage.get(record))) await storage.write([[record, known]]);
+  const secrets = new SecretRooms(client, { storage, ...options });
   const heard = [];
   secrets.on('event', (event) => heard.push(event));
   t.after(() => secrets.close());
   client.connect();
   await secrets.ready();
+  if (!known) server.personKeys.set(record, await storage.get(record));
   const messages = async () => (await secrets.history({ room: ROOM })).events.filter(({ kind }) => kind === 'message');
   return {
     ...{ client, secrets, storage, heard, messages },
@@ -33,6 +41,13 @@ export async function device(t, server, name, storage = memorySecrets()) {
     stored: async () => JSON.stringify(await storage.list('')),
     offline: () => client.enter({ state: 'waiting' }),
   };
+}
+
+/** A login that no device of its user has signed. It accepts everybody. */
+export async function unlinked(t, server, name) {
+  const made = await device(t, server, name, undefined, { linked: false, whenHeld: 'wait' });
+  made.secrets.on('status', ({ room, status }) => made.secrets.accept(room, status.warnings).catch(() => {}));
+  return made;
 }
 
 /** The devices are in the group, and the first has said `hello`. */

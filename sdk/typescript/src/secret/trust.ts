@@ -1,0 +1,95 @@
+// What a device remembers of people, across all rooms: their accepted person keys, and who belongs in which room.
+// The server's word adds to it only at first sight. Its lock may be taken under a room's, never the other way round.
+
+import { MadangError } from '../errors.js';
+import { isText } from './payload.js';
+import type { Records } from './records.js';
+import type { Seen } from './room-store.js';
+
+export interface Person {
+  keys: string[];
+  isCompared: boolean;
+}
+
+export interface Circle {
+  /** The other user of a direct room. */
+  peer?: string;
+  /** The users of a room whose number was compared, and those accepted since. */
+  users?: string[];
+}
+
+export interface Trust {
+  /** By user. The own entry has the unlinked devices that the user has accepted. */
+  people: Map<string, Person>;
+  /** By room. */
+  circles: Map<string, Circle>;
+}
+
+export interface StoredTrust {
+  people: [string, Person][];
+  circles: [string, Circle][];
+}
+
+const TRUST = 'trust/people';
+
+const storedOf = ({ people, circles }: Trust): StoredTrust => ({ people: [...people], circles: [...circles] });
+
+export async function readTrust(records: Records): Promise<Trust> {
+  const stored = await records.get<StoredTrust>(TRUST);
+  if (stored) return { people: new Map(stored.people), circles: new Map(stored.circles) };
+  const people = await peopleOfRosters(records);
+  // Another room may have stored the record meanwhile, and then a roster that nobody has accepted.
+  return (await records.get(TRUST)) ? readTrust(records) : { people, circles: new Map() };
+}
+
+export function changeTrust<Result>(records: Records, work: (trust: Trust) => Result): Promise<Result> {
+  return records.lock('trust', async () => {
+    const before = JSON.stringify(await records.get(TRUST));
+    const trust = await readTrust(records);
+    const result = work(trust);
+    if (JSON.stringify(storedOf(trust)) !== before) await records.write([[TRUST, storedOf(trust)]]);
+    return result;
+  });
+}
+
+/** Resolves with the user to whom the direct room is pinned: the first that was ever named. */
+export function pinPeer(records: Records, room: string, named: string): Promise<string> {
+  return changeTrust(records, ({ circles }) => {
+    const circle = { peer: named, ...circles.get(room) };
+    circles.set(room, circle);
+    return circle.peer;
+  });
+}
+
+export const exportTrust = async (records: Records): Promise<StoredTrust> => storedOf(await readTrust(records));
+
+/** Takes the result of `exportTrust` on a linked device. Its entries win, unless only this device has compared a person. */
+export async function importTrust(records: Records, data: unknown): Promise<void> {
+  const { people, circles } = (data ?? {}) as StoredTrust;
+  const isValid =
+    areEntries(people, ({ keys, isCompared }) => areTexts(keys) && typeof isCompared === 'boolean') &&
+    areEntries(circles, ({ peer = '', users = [] }) => isText(peer) && areTexts(users));
+  if (!isValid) throw new MadangError({ name: 'bad_request', message: 'the list of known people is malformed' });
+  await changeTrust(records, (trust) => {
+    for (const [user, person] of people)
+      if (person.isCompared || !trust.people.get(user)?.isCompared) trust.people.set(user, person);
+    for (const [room, circle] of circles) trust.circles.set(room, { ...trust.circles.get(room), ...circle });
+  });
+}
+
+const areTexts = (list: unknown) => Array.isArray(list) && list.every(isText);
+
+const areEntries = <Value>(list: [string, Value][], isValue: (value: Value) => boolean) =>
+  Array.isArray(list) &&
+  list.every((entry) => Array.isArray(entry) && isText(entry[0]) && entry[1] && isValue(entry[1]));
+
+/** A storage of profile 1 knows devices by room. They count as accepted, unless their warning is still open. */
+async function peopleOfRosters(records: Records): Promise<Trust['people']> {
+  const people: Trust['people'] = new Map();
+  for (const [, { roster = {}, changed = [] }] of await records.list<Partial<Seen>>('secret/'))
+    for (const [user, seen] of Object.entries(roster)) {
+      const keys = new Set([...(people.get(user)?.keys ?? []), ...(changed.includes(user) ? [] : seen)]);
+      people.set(user, { keys: [...keys], isCompared: false });
+    }
+  return people;
+}

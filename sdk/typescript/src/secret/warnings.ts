@@ -1,0 +1,173 @@
+// Judges the leaves of a room's tree by what the device remembers of people. Any member can put a leaf into the tree, also
+// by a restart, so adding one grants nothing: what counts is that nothing is encrypted while a leaf is not accepted.
+
+import { MadangError } from '../errors.js';
+import { type Device, type Devices, listOf } from './devices.js';
+import { type Group, type Identity, outdatedOf, signersOf } from './mls.js';
+import { personOf } from './person-key.js';
+import type { RoomChange, RoomState } from './room-store.js';
+import { safetyNumber } from './safety-number.js';
+import { changeTrust, readTrust, type Trust } from './trust.js';
+import type { SecretTrust, SecretWarning } from './types.js';
+
+export type Leaf = Device & { person: string };
+
+export const leafOf = ({ signers }: RoomState, { user, key }: Device): Leaf => ({
+  user,
+  key,
+  person: signers?.[key] ?? key,
+});
+
+export const leavesOf = (state: RoomState): Leaf[] => listOf(state.roster).map((device) => leafOf(state, device));
+
+/** Without those that the next commit removes. They are no reason to warn, and `maySeal` does not rely on that commit. */
+const stayingLeaves = (state: RoomState): Leaf[] => leavesOf(state).filter(({ key }) => !state.ended?.includes(key));
+
+const distinct = (texts: string[]) => [...new Set(texts)].sort();
+const keysOf = (leaves: Leaf[]) => distinct(leaves.map(({ person }) => person));
+const byUser = (leaves: Leaf[]): [string, Leaf[]][] =>
+  distinct(leaves.map(({ user }) => user)).map((user) => [user, leaves.filter((leaf) => leaf.user === user)]);
+
+/** The person keys of each user in the tree. */
+export const personKeysOf = (state: RoomState): Devices =>
+  Object.fromEntries(byUser(leavesOf(state)).map(([user, leaves]) => [user, keysOf(leaves)]));
+
+/** One room, as one device trusts it. */
+export class RoomTrust {
+  readonly #trust: Trust;
+  readonly #room: string;
+  readonly #me: Identity;
+
+  constructor(trust: Trust, room: string, me: Identity) {
+    this.#trust = trust;
+    this.#room = room;
+    this.#me = me;
+  }
+
+  isAccepted(leaf: Leaf): boolean {
+    return this.objectionTo(leaf.user) === undefined && this.#isKnown(leaf);
+  }
+
+  /** What speaks against the user in this room, whatever their keys. */
+  objectionTo(user: string): 'outsider' | 'joined' | undefined {
+    const { peer, users } = this.#trust.circles.get(this.#room) ?? {};
+    if (user === this.#me.user) return undefined;
+    if (peer !== undefined && user !== peer) return 'outsider';
+    return users === undefined || users.includes(user) ? undefined : 'joined';
+  }
+
+  /** `writers` have left something that is withheld. */
+  async status(state: RoomState, writers: Leaf[]): Promise<SecretTrust> {
+    const me = this.#me;
+    const leaves = stayingLeaves(state);
+    const users = byUser(leaves);
+    const holding = users.flatMap(([user, own]) => this.#warningOf(user, own) ?? []);
+    const gone = writers.filter(
+      (one) => !leaves.some(({ user, person }) => user === one.user && person === one.person),
+    );
+    const warnings = [...holding, ...byUser(gone).flatMap(([user, own]) => this.#warningOf(user, own, 'wrote') ?? [])];
+    const people = users.map(([user, own]) => {
+      const devices = own.map((leaf) => ({ key: leaf.key, person: leaf.person, isAccepted: this.isAccepted(leaf) }));
+      const isCompared = this.#wasCompared(user) && devices.every(({ isAccepted }) => isAccepted);
+      return [user, { keys: keysOf(own), devices, isCompared }] as const;
+    });
+    const others = people.filter(([user]) => user !== me.user);
+    const unlinked = leaves.filter(({ user, person }) => user === me.user && person !== personOf(me));
+    const isIn = state.revision !== null;
+    return {
+      warnings,
+      changed: distinct(warnings.map(({ user }) => user)),
+      isHeld: holding.length > 0,
+      safetyNumber: isIn ? await safetyNumber(numberedKeys(state, me)) : null,
+      deviceNumber: isIn ? await safetyNumber(state.roster) : null,
+      isCompared: others.length > 0 && unlinked.length === 0 && others.every(([, { isCompared }]) => isCompared),
+      people: Object.fromEntries(people),
+      unlinked: unlinked.map(({ key }) => key),
+      outdated: distinct(
+        leaves.filter(({ key }) => key !== me.key && state.outdated?.includes(key)).map(({ user }) => user),
+      ),
+    };
+  }
+
+  /** The keys replace the user's former ones, so that a key which was lost or stolen does not come back unseen. */
+  accept({ user, keys, kind }: SecretWarning): void {
+    if (kind === 'wrote' || this.objectionTo(user) === 'outsider') return;
+    if (this.objectionTo(user) === 'joined') this.#trust.circles.get(this.#room)?.users?.push(user);
+    if (keys.every((key) => this.#isKnown({ user, key, person: key }))) return;
+    this.#trust.people.set(user, { keys: keys.filter((key) => key !== personOf(this.#me)), isCompared: false });
+  }
+
+  #warningOf(user: string, leaves: Leaf[], given?: 'wrote'): SecretWarning | undefined {
+    const devices = distinct(leaves.filter((leaf) => !this.isAccepted(leaf)).map(({ key }) => key));
+    if (devices.length === 0) return undefined;
+    const known = leaves.filter((leaf) => this.#isKnown(leaf)).length;
+    const change = known > 0 || user === this.#me.user ? 'added' : 'replaced';
+    const objection = this.objectionTo(user);
+    // A new member whose keys have changed is more than a new member.
+    const kind = given ?? (objection === 'joined' && known < leaves.length ? change : (objection ?? change));
+    return { user, kind, keys: keysOf(leaves), devices, wasCompared: this.#wasCompared(user) };
+  }
+
+  #isKnown({ user, key, person }: Leaf): boolean {
+    if (user === this.#me.user && person === personOf(this.#me)) return true;
+    // What was accepted under profile 1 is a device's key.
+    return this.#trust.people.get(user)?.keys.some((each) => each === person || each === key) === true;
+  }
+
+  #wasCompared(user: string): boolean {
+    return this.#trust.people.get(user)?.isCompared === true;
+  }
+}
+
+/** One change may take a whole page of messages. */
+const read = new WeakMap<RoomChange, Trust>();
+
+export async function trustIn(change: RoomChange, me: Identity): Promise<RoomTrust> {
+  const trust = read.get(change) ?? (await readTrust(change.records));
+  read.set(change, trust);
+  return new RoomTrust(trust, change.room, me);
+}
+
+/** Reads whose the leaves of `state.roster` are. Another user is accepted as first seen, in whichever room that is. */
+export async function meet(change: RoomChange, group: Group, me: Identity): Promise<void> {
+  const { state, records } = change;
+  read.delete(change);
+  state.signers = await signersOf(group, state.signers);
+  state.outdated = outdatedOf(group);
+  // A path replaces the own leaf by one of this profile.
+  if (state.outdated.includes(me.key)) state.pathMs = 0;
+  await changeTrust(records, ({ people }) => {
+    for (const [user, keys] of Object.entries(personKeysOf(state)))
+      if (user !== me.user && !people.has(user)) people.set(user, { keys, isCompared: false });
+  });
+}
+
+export async function maySeal(change: RoomChange, me: Identity): Promise<boolean> {
+  const trust = await trustIn(change, me);
+  return leavesOf(change.state).every((leaf) => trust.isAccepted(leaf));
+}
+
+/** From now on exactly the people and keys of this number are accepted: the server may have hidden others meanwhile. */
+export async function markCompared({ state, records, room }: RoomChange, me: Identity, number: string): Promise<void> {
+  const numbered = numberedKeys(state, me);
+  if (state.revision === null || number !== (await safetyNumber(numbered)))
+    throw new MadangError({ name: 'conflict', message: "this is not the room's present safety number: compare again" });
+  await changeTrust(records, ({ people, circles }) => {
+    for (const [user, keys] of Object.entries(numbered)) people.set(user, { keys, isCompared: true });
+    people.delete(me.user);
+    circles.set(room, { ...circles.get(room), users: Object.keys(numbered) });
+  });
+}
+
+export const notAccepted = (users: string[]) =>
+  new MadangError({
+    name: 'not_accepted',
+    message: `the message waits, because devices of ${users.join(', ')} are not accepted: see \`warnings\` in \`status\`, and call \`accept\` or \`discard\``,
+    temporary: true,
+  });
+
+/** Each side counts only its own key as its own. So a stranger makes the numbers differ, although both trees have him. */
+function numberedKeys(state: RoomState, me: Identity): Devices {
+  const all = byUser(stayingLeaves(state)).map(([user, leaves]) => [user, keysOf(leaves)]);
+  return Object.fromEntries([...all, [me.user, [personOf(me)]]]);
+}
