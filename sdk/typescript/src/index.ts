@@ -16,6 +16,7 @@ export { indexedDbStorage } from './outbox/indexed-db.js';
 export type { UnsentMessage } from './outbox/outbox.js';
 export type { SendFailure } from './outbox/sender.js';
 export type { Delivered, OutboxStorage } from './outbox/storage.js';
+export { isLinkRoom } from './rooms/link-room.js';
 export type { LogPage, PageQuery } from './rooms/log-window.js';
 export { applyToMessage, type MessageEvent, withOwnVote } from './rooms/messages.js';
 export { countNotRead } from './rooms/not-read.js';

@@ -2,6 +2,7 @@
 
 import type { Event, Pushes, ReadMark, Room } from '../api.js';
 import { sameOr } from '../snapshot.js';
+import { isLinkRoom } from './link-room.js';
 import { applyToMessage } from './messages.js';
 import { afterMessage, withCounts } from './unread.js';
 
@@ -43,7 +44,8 @@ export class RoomList {
     if (this.#isListed) return this.#list;
     const group = ({ my }: Room) => (my?.state === 'invited' ? 0 : my?.pinned ? 1 : 2);
     const at = (room: Room) => Math.max(room.created_ms, room.last?.at_ms ?? 0);
-    const sorted = [...this.#rooms.values()].sort((a, b) => group(a) - group(b) || at(b) - at(a));
+    const chats = [...this.#rooms.values()].filter((room) => !isLinkRoom(room));
+    const sorted = chats.sort((a, b) => group(a) - group(b) || at(b) - at(a));
     this.#list = sameOr(this.#list, sorted);
     this.#isListed = true;
     return this.#list;
