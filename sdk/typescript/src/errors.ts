@@ -27,7 +27,7 @@ export class MadangError extends Error {
   readonly status: number;
   /** Of `wrong_offset`: the byte from which to send again. */
   readonly length: number | undefined;
-  /** Of `unauthenticated`: `too_many_sessions` if a newer login has ended the session. */
+  /** Of `unauthenticated`: `too_many_sessions` if a newer login has ended the session, `wiped` to erase its device. */
   readonly reason: string | undefined;
 
   constructor(fields: ErrorFields) {

@@ -4,7 +4,10 @@
 import type { Connected, Operations, OwnSecretDevice } from '../api.js';
 import type { BaseClient } from '../base-client.js';
 import type { MadangError } from '../errors.js';
-import { type Identity, newIdentity, newPackage, type OwnPackage } from './mls.js';
+import { outlivesKeys, outlivesWipe } from './lifetime.js';
+import { type Identity, newPackage, type OwnPackage } from './mls.js';
+import type { Unsent } from './outbox.js';
+import { isOfPerson, keepPersonKey, newDevice, personKey } from './person-key.js';
 import type { Changes, DeviceContext, Records } from './records.js';
 import { current } from './requests.js';
 
@@ -30,19 +33,31 @@ const ONCE = { once: true };
 export const knownDevice = (client: BaseClient, records: Records) =>
   records.lock('device', async () => known(records, await stockOf(client)));
 
-/** The stored device. If it is not the one of this session, it is erased for a new one. */
-export function openDevice(client: BaseClient, records: Records, server: Connected): Promise<Identity> {
+/**
+ * The stored device. If it is not the one of this session, a new one takes its place, its history and its unsent messages.
+ * `onLost` is called if the session was a device, of which the storage has nothing.
+ */
+export function openDevice(
+  client: BaseClient,
+  records: Records,
+  server: Connected,
+  onLost = () => {},
+): Promise<Identity> {
   return records.lock('device', async () => {
     const stock = await stockOf(client);
     const stored = await known(records, stock);
     if (stored !== undefined) return stored;
-    const me = await newIdentity(server.user);
+    const isLost = stock.key !== undefined && (await personKey(records)) === undefined;
+    const me = await newDevice(records, server.user);
     const { changes, publication } = await newBatch(me, stock.batch + 1, STOCK, true);
     const session: StoredSession = { id: server.session, expires: server.token_ms !== undefined };
     // From here on the old device writes nothing.
     await records.write([['device', 'replaced']]);
-    const old = (await records.deletions('')).filter(([key]) => !key.startsWith('secret/'));
+    const old = (await records.deletions('')).filter(([key]) => !outlivesKeys(key));
+    for (const [key, { sealed, ...unsent }] of await records.list<Unsent>('outbox/'))
+      if (!unsent.isDiscarded) changes.push([key, { ...unsent, ...(sealed && { former: sealed }) }]);
     await records.write([...new Map([...old, ...changes, ['identity', me], ['session', session], ['device', me.key]])]);
+    if (isLost) onLost();
     await publish(client, records, publication);
     return me;
   });
@@ -68,9 +83,13 @@ export function refill({ client, records, me }: DeviceContext): Promise<void> {
   });
 }
 
-export const erase = (records: Records) => records.lock('device', () => eraseAll(records));
+export const erase = (records: Records) => records.lock('device', () => eraseBut(records, () => false));
 
-/** Erases the device if the error that closed the client has ended its session. `session` is the client's, if it had one. */
+export const eraseKeys = (records: Records) => records.lock('device', () => eraseBut(records, outlivesKeys));
+
+export const wipe = (records: Records) => records.lock('device', () => eraseBut(records, outlivesWipe));
+
+/** Erases the keys if the error that closed the client has ended its session. `session` is the client's, if it had one. */
 export async function eraseIfEnded(records: Records, error: MadangError, session: string | undefined): Promise<void> {
   if (!['logged_out', 'unauthenticated', 'suspended'].includes(error.name)) return;
   await records.lock('device', async () => {
@@ -78,20 +97,33 @@ export async function eraseIfEnded(records: Records, error: MadangError, session
     const isOfLaterLogin = session !== undefined && stored?.id !== session;
     const mayHaveExpired =
       stored?.expires && (error.name === 'unauthenticated' || error.code === CLOSE_UNAUTHENTICATED);
-    if (!isOfLaterLogin && !mayHaveExpired) await eraseAll(records);
+    // Nobody has chosen to give up what is unsent.
+    if (!isOfLaterLogin && !mayHaveExpired)
+      await eraseBut(records, (key) => outlivesKeys(key) || key.startsWith('outbox/'));
   });
 }
 
-async function eraseAll(records: Records): Promise<void> {
+async function eraseBut(records: Records, stays: (key: string) => boolean): Promise<void> {
+  // A full disk must not keep the keys alive.
+  if (stays('trust/key')) await keepOldPersonKey(records).catch(() => {});
   // First the guard, so that no tab adds a record between the listing and the deletion.
   await records.write([['device', null]]);
-  await records.write(await records.deletions(''));
+  await records.write((await records.deletions('')).filter(([key]) => !stays(key)));
+}
+
+/** A device of 0.3.0 has its person key only as its identity. */
+async function keepOldPersonKey(records: Records): Promise<void> {
+  if (!(await records.get('trust/key'))) await keepPersonKey(records);
 }
 
 const stockOf = async (client: BaseClient) => current(await client.call('secret_device', {}, ONCE));
 
 async function known(records: Records, { key }: OwnSecretDevice): Promise<Identity | undefined> {
-  return key !== undefined && key === (await records.get('device')) ? records.get<Identity>('identity') : undefined;
+  if (key === undefined || key !== (await records.get('device'))) return undefined;
+  const me = await records.get<Identity>('identity');
+  if (me === undefined || !(await isOfPerson(records, me))) return undefined;
+  await keepOldPersonKey(records);
+  return me;
 }
 
 async function newBatch(me: Identity, batch: number, count: number, withLastResort: boolean) {

@@ -8,8 +8,15 @@
 //   state/ROOM                `RoomState`
 //   group/ROOM, next/ROOM     the MLS state, and that after an own commit which is on its way
 //   outbox/ROOM/CID           what waits to be sent
+//   delivery/ROOM/…           own messages that somebody lacks, and what this device could not read
 //   log/ROOM/event/SEQ        what was decrypted
+//   log/ROOM/aside/SEQ/…      messages that a restore has taken out of the log
+//   log/ROOM/early/SEQ/…      edits and reactions of a message that an archive may still bring
 //   log/ROOM/sent/CID         the results of own sends
+//   kept/ROOM, checked/ROOM   its title and retention, and how far its history is compared with the log
+//   trust/link/ID, link/ID    the progress of a link with another device of the user, and its secrets
+//
+// lifetime.ts says which of them outlive the device.
 
 import type { BaseClient } from '../base-client.js';
 import { erased, errorOf, storageFailed } from './errors.js';

@@ -4,7 +4,9 @@
 import type { Sent } from '../api.js';
 import type { ErrorFields } from '../errors.js';
 import { newId } from '../new-id.js';
+import type { Audience } from './audience.js';
 import type { Devices } from './devices.js';
+import { outlivesKeys } from './lifetime.js';
 import { type Group, loadGroup, saveGroup } from './mls.js';
 import type { Records } from './records.js';
 import type { CommitRequest } from './requests.js';
@@ -34,8 +36,15 @@ export interface RoomState {
   roster: Devices;
   /** Users who have left since the last commit. Their devices have deleted the group, even if they are back. */
   gone: string[];
+  /** Open warnings that a client of profile 1 has stored. They are read once, by trust.ts. */
   changed: string[];
+  /** The person key of each signed leaf of `roster`, by the device's key. */
+  signers?: Record<string, string>;
+  /** The keys of its leaves of profile 1, and of those that the server no longer lists. */
+  outdated?: string[];
+  ended?: string[];
   withoutDevice: string[];
+  audience?: Audience;
   /** The room's reactions are switched off behind this seq. Null: they are on. */
   reactionsOffSeq: number | null;
   /** Own messages in this epoch. */
@@ -49,10 +58,11 @@ export interface RoomState {
   failures: [cid: string, error: ErrorFields][];
 }
 
-/** Kept when a room's other records go. Otherwise a server could add a reader unseen, by pretending a new membership. */
-export type Seen = Pick<RoomState, 'roster' | 'changed'>;
+/** Kept when a room's other records go, so that the next commit shows whom it has added. */
+export type Seen = Pick<RoomState, 'roster' | 'changed' | 'signers'>;
 
-const seenOf = ({ start, roster, changed }: RoomState): Seen | null => (start === null ? null : { roster, changed });
+const seenOf = ({ start, roster, changed, signers }: RoomState): Seen | null =>
+  start === null ? null : { roster, changed, ...(signers && { signers }) };
 
 const newState = (): RoomState => ({
   start: null,
@@ -106,13 +116,16 @@ export class RoomStore {
     });
   }
 
+  /** The membership has ended. The history stays. */
   forget(): Promise<void> {
     const { room, records } = this;
     return records.lock(`room/${room}`, async () => {
-      const prefixes = ['state', 'group', 'next', 'outbox', 'log'].map((kind) => `${kind}/${room}`);
+      const prefixes = ['state', 'group', 'next', 'outbox', 'checked', 'delivery', 'log'].map(
+        (kind) => `${kind}/${room}`,
+      );
       const found = (await Promise.all(prefixes.map((prefix) => records.deletions(prefix)))).flat();
       // A wrong id may be the beginning of others.
-      const changes = found.filter(([key]) => key.split('/')[1] === room);
+      const changes = found.filter(([key]) => key.split('/')[1] === room && !outlivesKeys(key));
       if (changes.length > 0) await records.write(changes);
       this.#cache = null;
     });
@@ -123,7 +136,7 @@ export class RoomStore {
 export class RoomChange {
   readonly room: string;
   readonly state: RoomState;
-  readonly #records: Records;
+  readonly records: Records;
   readonly #writes = new Map<string, unknown>();
   #cache: Cache;
   #hasNewGroup = false;
@@ -131,17 +144,17 @@ export class RoomChange {
   constructor({ room, records }: RoomStore, state: RoomState, cache: Cache) {
     this.room = room;
     this.state = state;
-    this.#records = records;
+    this.records = records;
     this.#cache = cache;
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
-    return this.#writes.has(key) ? ((this.#writes.get(key) ?? undefined) as Value | undefined) : this.#records.get(key);
+    return this.#writes.has(key) ? ((this.#writes.get(key) ?? undefined) as Value | undefined) : this.records.get(key);
   }
 
   async list<Value>(prefix: string): Promise<[string, Value][]> {
     const own = [...this.#writes].filter(([key]) => key.startsWith(prefix)) as [string, Value | null][];
-    const all = new Map([...(await this.#records.list<Value>(prefix)), ...own]);
+    const all = new Map([...(await this.records.list<Value>(prefix)), ...own]);
     return [...all].filter((record): record is [string, Value] => record[1] !== null);
   }
 
@@ -198,7 +211,7 @@ export class RoomChange {
     if (JSON.stringify(this.state) !== before) this.put(`state/${this.room}`, this.state);
     const seen = seenOf(this.state);
     if (JSON.stringify(seen) !== JSON.stringify(seenOf(JSON.parse(before)))) this.put(`secret/${this.room}`, seen);
-    if (this.#writes.size > 0) await this.#records.write([...this.#writes]);
+    if (this.#writes.size > 0) await this.records.write([...this.#writes]);
     return this.#cache;
   }
 }

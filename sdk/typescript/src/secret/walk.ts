@@ -2,19 +2,26 @@
 // by whichever tab comes first, and every tab tells of it. The server is never called under the room's lock.
 
 import type { Event, LoggedCommit, Room, SecretRoomState } from '../api.js';
+import { isLinkRoom } from '../rooms/link-room.js';
+import { audienceOf, followAudience, followTree } from './audience.js';
 import { adoptCommit, isPending, leave, takeCommit } from './commits.js';
-import { deleteMessage, takeChange, takeMessage } from './messages.js';
+import { findOriginals, type Originals } from './copies.js';
+import { followDelivery, forgetDelivery, reportAgain } from './delivery.js';
+import { beyond } from './devices.js';
+import { checkTargets, describe, HISTORY_PAGE } from './kept-check.js';
+import { checkedKey, keepHistory, makeWay } from './kept-room.js';
+import { notAChat } from './link-store.js';
+import { deleteMessage, open, takeChange, takeMessage } from './messages.js';
 import { dropDiscarded } from './outbox.js';
 import type { DeviceContext } from './records.js';
 import { current, getCommit } from './requests.js';
 import { reveal } from './reveal.js';
 import type { RoomChange, RoomState, RoomStore, Seen } from './room-store.js';
+import { pinPeer } from './trust.js';
 import type { SecretEvent } from './types.js';
 
 /** Pushes that wait for earlier events. Others are read from the history. */
 const PUSHED_MAX = 500;
-/** Until the server has named its own limit. */
-const HISTORY_PAGE = 50;
 
 /** The user whom this event takes out of the room. */
 export function leaverOf(event: Event | SecretEvent): string | undefined {
@@ -56,6 +63,8 @@ export class Walk {
       const { commitSeq, through } = change.state;
       // Retention has removed commits that this device has not seen.
       if (commitSeq < view.commit_seq && view.commit_seq <= through) leave(change, view.commit_seq, 'dropped');
+      if (change.state.commitSeq === view.commit_seq)
+        change.state.ended = beyond(change.state.roster, view.devices).map(({ key }) => key);
     });
     return view;
   }
@@ -66,7 +75,11 @@ export class Walk {
     const view = current(await client.call('secret_room', { room }));
     // The walk learns the features from the log, but for those from before its beginning.
     const settings = mayBegin(await this.#store.state(), view) ? await client.call('room', { room }) : undefined;
+    // Its events may come before the room itself. A walk would use up the welcome that the link needs.
+    if (settings && isLinkRoom(settings) && !(await this.#device.records.get(`secret/${room}`))) throw notAChat();
+    if (settings?.kind === 'direct' && settings.peer) await pinPeer(this.#device.records, room, settings.peer.user);
     await this.#store.change((change) => begin(change, view, settings));
+    if (settings) await describe(this.#device, { ...settings, room });
     return view;
   }
 
@@ -112,12 +125,14 @@ export class Walk {
     const state = await this.#store.state();
     const isOthers = last?.kind === 'commit' && last.seq > state.through && !isPending(state, last, me);
     const body = isOthers ? await getCommit(client, room, last.seq) : undefined;
+    await checkTargets(this.#device, this.#store, events);
+    const originals = await findOriginals(this.#device, this.#store, events);
     const through = await this.#store.change(async (change) => {
       // Another tab may have deleted the room meanwhile.
       if (change.state.start === null || change.state.through < after) return 0;
       for (const event of events) {
         if (event.seq <= change.state.through) continue;
-        if (!(await this.#take(change, event, event === last ? body : undefined))) break;
+        if (!(await this.#take(change, event, event === last ? body : undefined, originals))) break;
         change.state.through = event.seq;
       }
       return change.state.through;
@@ -129,15 +144,28 @@ export class Walk {
   }
 
   /** False if it is a commit that has to be fetched first. */
-  async #take(change: RoomChange, event: Event, body: LoggedCommit | null | undefined): Promise<boolean> {
+  async #take(
+    change: RoomChange,
+    event: Event,
+    body: LoggedCommit | null | undefined,
+    originals: Originals,
+  ): Promise<boolean> {
     const { me } = this.#device;
     const { state } = change;
-    if (event.seq > state.through + 1) await change.dropBefore(event.seq);
+    if (event.seq > state.through + 1) change.put(checkedKey(change.room), null);
+    await makeWay(change, event);
     const leaver = leaverOf(event);
     if (leaver !== undefined && Object.hasOwn(state.roster, leaver)) state.gone = [...new Set([...state.gone, leaver])];
-    if (event.kind === 'message') await takeMessage(change, event, me);
-    if (event.kind === 'secret_change') await takeChange(change, event, me);
+    followAudience(state, event, leaver);
+    if (event.kind === 'message' || event.kind === 'secret_change') {
+      const opened = await open(change, event, me);
+      await (event.kind === 'message'
+        ? takeMessage(change, event, opened)
+        : takeChange(change, event, opened, originals));
+      await followDelivery(change, event, opened, me);
+    }
     if (event.kind === 'deleted') await deleteMessage(change, event.target, { user: event.user, at_ms: event.at_ms });
+    if (event.kind === 'deleted') await forgetDelivery(change, event.target);
     if (event.kind === 'expired') await change.dropBefore(event.before);
     if (event.kind === 'changed' && event.features?.reactions !== undefined)
       state.reactionsOffSeq = event.features.reactions ? null : event.seq;
@@ -145,6 +173,7 @@ export class Walk {
     if (isPending(state, event, me)) await adoptCommit(change, event, me);
     else if (body === undefined) return false;
     else await takeCommit(change, event, body, me);
+    if (state.revision !== null) await reportAgain(change, followTree(state, event, me.key));
     await dropDiscarded(change);
     return true;
   }
@@ -165,9 +194,10 @@ async function begin(change: RoomChange, view: SecretRoomState, settings: Room |
       leave(change, view.first_seq === 0 ? view.commit_seq : 0, 'dropped');
       Object.assign(state, { through: start }, await change.get<Seen>(`secret/${change.room}`));
     }
+    await keepHistory(change, state.start === null ? Infinity : start + 1);
     state.start = start;
+    audienceOf(state).isListed = false;
     if (settings) state.reactionsOffSeq = settings.features.reactions ? null : settings.last_seq;
-    await change.dropBefore(start + 1);
   }
   state.firstSeq = view.first_seq;
   const members = Object.entries(view.devices).filter(([user]) => !view.pending.includes(user));
