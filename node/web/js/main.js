@@ -11,29 +11,25 @@ import { loadOrUpgrade, onDemand } from './on-demand.js';
 import { createPageWorker } from './page-worker.js';
 import { createRouter } from './routing/router.js';
 import { showMessage } from './routing/show-message.js';
+import { eraseSecretKeys } from './secret-storage.js';
 import { unreadTotal } from './state/rooms.js';
 import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
 import { createAttention } from './sync/attention.js';
 import { createCall, createClient, createUserCall } from './sync/client.js';
 import { createDevice } from './sync/device.js';
-import { createFileAddresses } from './sync/file-addresses.js';
 import { createFocus } from './sync/focus.js';
 import { keepLiveTexts } from './sync/live.js';
 import { keepNotice } from './sync/notice.js';
 import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
 import { keepSecretVotes } from './sync/polls.js';
-import { createSearcher } from './sync/searcher.js';
 import { createSecret } from './sync/secret.js';
-import { createSecretDevice, eraseSecretDevice } from './sync/secret-device.js';
-import { withSecretFiles } from './sync/secret-files.js';
+import { createSecretDevice } from './sync/secret-device.js';
 import { keepSections } from './sync/sections.js';
 import { createSender } from './sync/sender.js';
 import { createSync } from './sync/sync.js';
-import { createUploader } from './sync/uploader.js';
 import { withWaiting } from './sync/waiting.js';
-import { createWebPreviews } from './sync/web-previews.js';
 import { keepWriterNames } from './sync/writer-names.js';
 import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
@@ -44,9 +40,7 @@ import { createGate } from './views/accounts/gate.js';
 import { authView } from './views/accounts/login.js';
 import { handBackProof } from './views/accounts/provider-proof.js';
 import { guardDrops } from './views/files/drop-zone.js';
-import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
-import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 import { closeDialogs, openDialog } from './views/shared/dialog.js';
 import { deliverMovedClicks } from './views/shared/moved-clicks.js';
 import { isPageCovered } from './views/shared/panel.js';
@@ -73,7 +67,7 @@ const receivePush = secret.pushesTo((name, body) => {
   app.sync.receivePush(name, body);
   app.notifications.receivePush(name, body);
 });
-const device = createDevice(store, client, secret.around);
+const device = createDevice(store, client, secret);
 const call = secret.around(createCall(client));
 const userCall = secret.around(
   withWaiting(
@@ -170,16 +164,18 @@ function reportSight(isInput) {
 function sessionServices() {
   const activity = createActivity(store, call);
   const sync = createSync(store, call, activity, sees, userCall, device);
-  const addresses = withSecretFiles(store, createFileAddresses(call, nodeUrl, files), secret.download);
+  // The login form needs no more.
+  if (chat === null) return { activity, sync };
+  const addresses = chat.withSecretFiles(store, chat.createFileAddresses(call, nodeUrl, files), secret.download);
   return {
     activity,
     sync,
     sender: createSender(store, secret.outgoing, sync.fillGap),
-    uploader: createUploader(store, secret.outgoing, files),
-    searcher: createSearcher(store, userCall, sync),
+    uploader: chat.createUploader(store, secret.outgoing, files),
+    searcher: chat.createSearcher(store, userCall, sync),
     addresses,
-    webPreviews: createWebPreviews(store, call),
-    player: createVoicePlayer(addresses),
+    webPreviews: chat.createWebPreviews(store, call),
+    player: chat.createVoicePlayer(addresses),
   };
 }
 
@@ -241,7 +237,8 @@ function logOut() {
 }
 
 /**
- * Clears everything of this session, so that the next user of the browser finds nothing. The server may have ended it.
+ * Clears everything of this session but the history of secret chats, which the next user of the browser is not shown. The
+ * server may have ended it.
  */
 function endSession(message) {
   client.close();
@@ -258,7 +255,7 @@ function endSession(message) {
     foldedNotices.forget();
   }
   store.dispatch({ type: 'session_ended' });
-  if (token.read() === null) eraseSecretDevice();
+  if (token.read() === null) eraseSecretKeys();
   closeDialogs();
   clearToasts();
   mount();
@@ -329,8 +326,8 @@ function openJoinLink() {
   const done = () => {
     if (parseAddress(location.hash).code === code) router.forgetLink();
   };
-  const ask = () => joinLinkDialog(app, code, done);
-  if (code === acceptedCode) enterByLink(app, code, done).catch(ask);
+  const ask = () => chat.joinLinkDialog(app, code, done);
+  if (code === acceptedCode) chat.enterByLink(app, code, done).catch(ask);
   else ask();
   acceptedCode = null;
 }
@@ -354,13 +351,13 @@ store.subscribe((state, input) => {
   if (state.outbox !== sentOutbox || input.type === 'connection_changed') {
     sentOutbox = state.outbox;
     if (state.connection.state !== 'online' && state.outbox.size > 0) worker.sendLater();
-    app.sender.pump();
-    app.uploader.pump();
+    app.sender?.pump();
+    app.uploader?.pump();
   }
 });
 store.onPaint((state) => {
   paint(state);
-  app.player.update(state);
+  app.player?.update(state);
   reportSight(false);
 });
 guardDrops();
@@ -404,7 +401,7 @@ if (storedToken === null) {
   void files.open(displacedUser.read());
   void lastState.forget();
   void device.erase();
-  eraseSecretDevice();
+  eraseSecretKeys();
   // The login form comes first, so that it gets the answer that start.js has preloaded.
   mount();
   void loadTeam();

@@ -17,10 +17,13 @@ export {
   withOwnVote,
 } from '../../../sdk/typescript/src/index.js';
 export { newId } from '../../../sdk/typescript/src/new-id.js';
+export { isLinkRoom } from '../../../sdk/typescript/src/rooms/link-room.js';
 export * from '../../../sdk/typescript/src/rooms/log-window.js';
 export { applyToRows } from '../../../sdk/typescript/src/rooms/messages.js';
 export { mergeRoom, statusOf, withStaleOf } from '../../../sdk/typescript/src/rooms/room-list.js';
 export { roomReadSeq, UnreadCounter, withCounts } from '../../../sdk/typescript/src/rooms/unread.js';
+export { outlivesKeys, outlivesWipe } from '../../../sdk/typescript/src/secret/lifetime.js';
+export { isWiped } from '../../../sdk/typescript/src/secret/wipe.js';
 export { EventStore, fetchPage } from '../../../sdk/typescript/src/store/event-store.js';
 export { indexedDbEvents } from '../../../sdk/typescript/src/store/indexed-db.js';
 export type { EventStorage } from '../../../sdk/typescript/src/store/storage.js';

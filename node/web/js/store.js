@@ -20,6 +20,7 @@ import { rooms } from './state/rooms.js';
 import { saved } from './state/saved.js';
 import { search } from './state/search.js';
 import { secrets } from './state/secret.js';
+import { secretHistory } from './state/secret-history.js';
 import { sections } from './state/sections.js';
 import { timelines } from './state/timeline.js';
 import { uploads } from './state/uploads.js';
@@ -113,6 +114,12 @@ export const EMPTY = Object.freeze({
   /** Whether the server has secret rooms; room id → the status of one (state/secret.js). */
   offersSecretRooms: false,
   secrets: new Map(),
+  /** Id → link between two of the user's devices; the sessions that name them (state/secret-trust.js). */
+  secretLinks: new Map(),
+  ownSessions: [],
+  /** Whether their storage has `failed` or was `lost`; room id → how many of its messages only this device still has. */
+  secretStorage: null,
+  lostMessages: new Map(),
 });
 
 const PARTS = [
@@ -123,6 +130,7 @@ const PARTS = [
   notices,
   rooms,
   secrets,
+  secretHistory,
   place,
   sections,
   outbox,

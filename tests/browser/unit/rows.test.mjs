@@ -35,3 +35,14 @@ test('a date leads to the first message since, and asks the server only for what
   assert.deepEqual(await find(71), [undefined, 1]);
   assert.deepEqual(await find(21, 1), [6, 2]);
 });
+
+test('secret messages that the device lacks are one line, under the last of their days', () => {
+  const on = (day, seq, unreadable) => message(seq, { at_ms: day * 86_400_000, unreadable });
+  const events = [on(1, 1, 'earlier'), on(2, 2, 'earlier'), on(2, 3, 'earlier'), on(2, 4), on(2, 5, 'failed')];
+  const rows = rowsOf(EMPTY, { room: 'R', events, waiting: [], divider: null });
+  assert.deepEqual(
+    rows.map(({ type }) => type),
+    ['day', 'absent', 'message', 'message'],
+  );
+  assert.deepEqual([rows[0].at_ms, rows[1].parts.length, rows[2].first], [events[3].at_ms, 3, true]);
+});

@@ -52,6 +52,7 @@ const changesOnlyCustom = (event) =>
 /** Unknown kinds make no row, and neither do events that only change a message. */
 export const makesRow = (event) =>
   event.kind === 'message' ||
+  (event.kind === 'secret_change' && event.notice === true) ||
   (event.kind === 'commit' ? changesDevices(event) : SHOWN_EVENTS.has(event.kind) && !changesOnlyCustom(event));
 /** Replies that stand only in their thread are not part of the window, because a busy thread would fill it. */
 const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
@@ -145,7 +146,9 @@ export const timelines = {
   window_checked: (state, { place }) =>
     inWindows(state, [place], ({ restored, applied, following, divider }) => {
       const stays = applied === state.rooms.get(place.room)?.last_seq || (!following && divider === null);
-      return { restored: restored && !(stays && state.savedAt_ms === null), ...errorAt(place, null) };
+      // Of a secret room the device has only the messages that it could read.
+      const isWhole = !state.rooms.get(place.room)?.secret;
+      return { restored: restored && !(stays && isWhole && state.savedAt_ms === null), ...errorAt(place, null) };
     }),
 
   /**

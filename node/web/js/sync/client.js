@@ -1,6 +1,7 @@
 // The page's client: that of the SDK, with one connection for all tabs of the browser.
 
 import { BaseClient, MadangError, READS } from '../sdk.js';
+import { wipeIfAsked } from '../secret-storage.js';
 
 /** The close code of a session that had to make room for a newer one. */
 const DEVICE_LIMIT = 3503;
@@ -29,6 +30,7 @@ export function createClient({ knownUrls = [], onLink, onPush }) {
   });
   client.on('push', ({ name, body }) => onPush(name, body));
   client.on('state', (now) => {
+    if (now.state === 'closed' && LOGGED_OUT.has(now.error.name)) void wipeIfAsked(client, now.error);
     if (now.state === 'online') onLink({ ...now.server, state: 'online', resume: now.resume });
     else if (now.state !== 'closed') onLink(now);
     else if (LOGGED_OUT.has(now.error.name)) onLink({ state: 'ended', isDisplaced: isDisplaced(now.error) });

@@ -7,7 +7,7 @@ import { EventStore, indexedDbEvents, MadangError } from '../sdk.js';
 import { createCall } from './client.js';
 
 /** @import { BaseClient, EventStorage, PageQuery, Room } from '../sdk.js' */
-/** @import { Call, Device, RequestOf, Store } from '../types.js' */
+/** @import { App, Call, Device, RequestOf, Store } from '../types.js' */
 
 /** Marks the cursors of a search on the device. */
 const OWN_CURSOR = 'device:';
@@ -15,14 +15,14 @@ const OWN_CURSOR = 'device:';
 /**
  * @param {Store} store
  * @param {BaseClient} client
- * @param {(call: Call) => Call} decrypting
+ * @param {Pick<App['secret'], 'around' | 'stored'>} secret
  */
-export function createDevice(store, client, decrypting) {
+export function createDevice(store, client, secret) {
   const database = indexedDbEvents();
   /** @type {EventStorage} */
   const storage = { transact: (work) => (isSharedComputer() ? work(new Map()) : database.transact(work)) };
   const events = new EventStore(client, { storage, call: createCall(client) });
-  const history = decrypting(/** @type {never} */ ((_ = '', /** @type {PageQuery} */ query) => events.page(query)));
+  const history = secret.around(/** @type {never} */ ((_ = '', /** @type {PageQuery} */ query) => events.page(query)));
 
   /** The first attempt to connect is worth waiting for. */
   let isCutOff = false;
@@ -37,7 +37,7 @@ export function createDevice(store, client, decrypting) {
 
   /** @type {Device['stored']} */
   async function stored(query) {
-    const page = secretRoomIds.has(query.room) ? null : await events.stored(query);
+    const page = await (secretRoomIds.has(query.room) ? secret : events).stored(query);
     if (page === null)
       throw new MadangError({ name: 'offline', message: 'the device lacks this page', temporary: true });
     return page;

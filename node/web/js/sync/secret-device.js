@@ -1,16 +1,16 @@
 // @ts-check
 // This browser as a device for secret rooms. The cryptography is loaded on demand, so the page starts without it.
 
-import { secretRoomIds, token } from '../browser-storage.js';
+import { token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
 import { onDemand } from '../on-demand.js';
 import { MadangError } from '../sdk.js';
+import { SECRET_DATABASE } from '../secret-storage.js';
 
 /** @import { BaseClient } from '../sdk.js' */
 /** @import { SecretRooms } from '../sdk-secret.js' */
 /** @import { Store } from '../types.js' */
 
-const DATABASE = 'madang.secret';
 /** A busy page sets the device up after this time at the latest. */
 const IDLE_WITHIN_MS = 1_000;
 const loadSdk = /* @__PURE__ */ onDemand(() => import('../sdk-secret.js'));
@@ -44,9 +44,31 @@ export function createSecretDevice(store, client) {
     if (ended.aborted || client.state.state === 'closed') throw failure('closed', 'the session has ended');
     if (sdk === null) throw failure('secret_not_loaded', 'the code for secret rooms could not be loaded');
     const rooms = new sdk.SecretRooms(client, {
-      storage: isSharedComputer() ? sdk.memorySecrets() : sdk.indexedDbSecrets(DATABASE),
+      storage: isSharedComputer() ? sdk.memorySecrets() : sdk.indexedDbSecrets(SECRET_DATABASE),
+      whenHeld: 'wait',
     });
+    rooms.on('link', (link) => ended.aborted || store.dispatch({ type: 'secret_link_heard', link }));
+    rooms.on('revealed', ({ room }) => ended.aborted || store.dispatch({ type: 'secret_history_changed', room }));
     rooms.on('status', (news) => ended.aborted || store.dispatch({ type: 'secret_status_heard', ...news }));
+    rooms.on('history', ({ room }) => ended.aborted || store.dispatch({ type: 'secret_history_changed', room }));
+    const own = token.read();
+    rooms.on('keys_lost', () => {
+      // Otherwise another tab has logged out, and erased them.
+      const isCurrent = () => !ended.aborted && token.read() === own;
+      if (!isCurrent()) return;
+      store.dispatch({ type: 'secret_storage_changed', problem: 'lost' });
+      // A device that has lost them while it was connected would wait for the next connection.
+      const replace = (/** @type {MadangError} */ { name }) => {
+        if (name !== 'erased' || !isCurrent()) return;
+        void rooms.close();
+        opened = null;
+        return open();
+      };
+      rooms
+        .ready()
+        .catch(replace)
+        .catch(() => {});
+    });
     ended.addEventListener('abort', () => rooms.close());
     return rooms;
   }
@@ -66,9 +88,9 @@ export function createSecretDevice(store, client) {
   async function publishKeys(ended) {
     const sdk = await loadKeys();
     if (ended.aborted || client.state.state !== 'online') return;
-    const records = new sdk.Records(sdk.indexedDbSecrets(DATABASE), client.state.server.user);
-    // The keys may be written after a logout has deleted the database.
-    const erase = () => sdk.erase(records).catch(() => {});
+    const records = new sdk.Records(sdk.indexedDbSecrets(SECRET_DATABASE), client.state.server.user);
+    // The keys may be written after a logout has erased them.
+    const erase = () => sdk.eraseKeys(records).catch(() => {});
     ended.addEventListener('abort', erase);
     await sdk.openDevice(client, records, client.state.server).finally(() => ended.removeEventListener('abort', erase));
   }
@@ -107,14 +129,4 @@ export function createSecretDevice(store, client) {
   });
 
   return { open };
-}
-
-/** Deletes the keys and all that was decrypted, whether or not this page has loaded the code for them. */
-export function eraseSecretDevice() {
-  secretRoomIds.forget();
-  try {
-    if (!isSharedComputer()) indexedDB.deleteDatabase(DATABASE);
-  } catch {
-    // The browser blocks its database, so nothing is stored.
-  }
 }

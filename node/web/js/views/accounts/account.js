@@ -7,7 +7,9 @@ import { allows } from '../../state/permissions.js';
 import { layoutSection } from '../messages/layout.js';
 import { notificationSettingsDialog } from '../notifications/settings.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
-import { confirmDialog, openDialog } from '../shared/dialog.js';
+import { historySection } from '../secret/history.js';
+import { linkedSection } from '../secret/own-devices.js';
+import { openDialog } from '../shared/dialog.js';
 import { field, form, switchRow } from '../shared/form.js';
 import { languageSwitch } from '../shared/language-switch.js';
 import { tabsView } from '../shared/tabs.js';
@@ -19,6 +21,7 @@ import { passwordSection } from './change-password.js';
 import { deleteSection } from './delete-account.js';
 import { devicesSection } from './devices.js';
 import { invitationsSection } from './invitations.js';
+import { askToLogOut } from './log-out.js';
 import { mailSection } from './mail.js';
 import { ownDataSection } from './own-data.js';
 import { ownPicture } from './own-picture.js';
@@ -39,6 +42,8 @@ const SECTIONS = {
   privacy: (app) => [privacySection(app), ownDataSection(app), deleteSection(app)],
   security: (app) => [
     devicesSection(app),
+    linkedSection(app),
+    historySection(app),
     ...(app.store.state.me?.without_password ? [] : loginSections(app)),
     botsSection(app),
   ],
@@ -62,8 +67,7 @@ function accountView(app, close, section) {
   );
   const logOut = () => {
     close();
-    if (app.hasUnsent()) confirmDialog(t('unsent.title'), t('unsent.logOut'), t('account.logOut'), app.logOut);
-    else app.logOut();
+    void askToLogOut(app);
   };
   const button = (name, sign, text, onclick, kind = null) =>
     h('button', { type: 'button', class: kind, data: { do: name }, onclick }, icon(sign), t(text));

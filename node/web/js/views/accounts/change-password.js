@@ -24,7 +24,12 @@ function passwordForm(call, me, done) {
   const old = passwordField(label, 'current', 'old_password');
   const wanted = passwordField(t('account.newPassword'), 'new', 'new_password');
   return form({
-    fields: [old.el, wanted.el, h('p', { class: 'hint' }, t('account.passwordNote')), me && accountName(me.user)],
+    fields: [
+      old.el,
+      wanted.el,
+      h('p', { class: 'hint' }, t('account.passwordNote'), ' ', t('history.stays')),
+      me && accountName(me.user),
+    ],
     submit: t('account.changePassword'),
     action: async (el) => {
       const [old_password, new_password] = [old.input.value, await newPasswordIn(wanted.input, me ?? {})];

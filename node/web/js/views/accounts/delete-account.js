@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { eraseSecrets } from '../../secret-storage.js';
 import { lacks } from '../../state/permissions.js';
 import { field, form } from '../shared/form.js';
 
@@ -20,12 +21,18 @@ export function deleteSection(app) {
       { data: { do: 'delete-account' } },
       h('summary', {}, t('delete.title')),
       form({
-        fields: [h('p', {}, t('delete.goes')), h('p', {}, t('delete.stays')), needsPassword && password.el],
+        fields: [
+          h('p', {}, t('delete.goes'), ' ', t('history.goes')),
+          h('p', {}, t('delete.stays')),
+          needsPassword && password.el,
+        ],
         submit: t('delete.submit'),
         danger: true,
         action: async () => {
+          const { user } = app.store.state.me;
           await app.call('delete_account', needsPassword ? { password: password.input.value } : {});
           app.endSession(t('delete.done'));
+          await eraseSecrets(user);
         },
       }),
     ),

@@ -2,9 +2,8 @@
 
 import { h } from '../../dom.js';
 import { fullTime, shortTime, t } from '../../i18n/index.js';
-import { actionButton } from '../shared/form.js';
 import { drawLate } from '../shared/late.js';
-import { toast } from '../shared/toast.js';
+import { revokeButton } from './log-out.js';
 
 export function devicesSection(app) {
   const el = h('section');
@@ -13,7 +12,7 @@ export function devicesSection(app) {
     sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms);
     return [h('h3', {}, t('account.sessions')), h('ul', { class: 'sessions' }, sessions.map(row))];
   });
-  const row = ({ session, device, created_ms, seen_ms, online, current }) =>
+  const row = ({ session, device, created_ms, seen_ms, online, current, secret_key }) =>
     h(
       'li',
       { data: { session } },
@@ -35,16 +34,7 @@ export function devicesSection(app) {
           ].join(' · '),
         ),
       ),
-      !current &&
-        actionButton(
-          t('account.revoke'),
-          async () => {
-            await app.call('revoke', { session });
-            await load();
-          },
-          { class: 'danger', data: { do: 'revoke' } },
-          toast,
-        ),
+      !current && revokeButton(app, session, load, secret_key),
     );
   return el;
 }

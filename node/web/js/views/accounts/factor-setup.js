@@ -32,7 +32,7 @@ export function factorSetup(call, confirmed) {
     el.replaceChildren(step);
     step.focus();
   };
-  const fields = [h('p', {}, t('factor.needs')), password.el];
+  const fields = [h('p', {}, t('factor.needs'), ' ', t('history.stays')), password.el];
   const el = h('div', {}, form({ fields, submit: t('auth.continue'), action }));
   return el;
 }

@@ -61,7 +61,12 @@ export function resetView(app, link, { leave, start }) {
         fail(error);
       }
     };
-    const fields = [name.el, password.el, code.el, h('p', { class: 'hint' }, t('account.passwordNote'))];
+    const fields = [
+      name.el,
+      password.el,
+      code.el,
+      h('p', { class: 'hint' }, t('account.passwordNote'), ' ', t('history.stays')),
+    ];
     show(form({ fields, submit: t('reset.submit'), action }), leaveButton(leave, 'action.cancel'));
   }
 

@@ -36,18 +36,21 @@ import { withWaitingChanges } from '../../state/waiting.js';
  * @property {boolean} [isTimeAbove]
  * @property {boolean} [namesake]
  * @property {boolean} [folded]
+ * @property {boolean} [isHeld] It waits for a change of devices to be accepted.
  * @property {boolean} [program]
  * @property {string | false | undefined} [picture]
  * @property {boolean} [mayPress]
  * @property {boolean} [mayStop]
  * @property {number | undefined} [notRead]
  * @property {string | undefined} [reached]
+ * @property {import('../../sdk-secret.js').SecretStatus['undelivered'][number] | undefined} [undelivered]
  */
 /**
  * @typedef {Look & { type: 'message', event: EventMessage }} MessageRow
  * @typedef {Look & { type: 'album', parts: MessageRow[] }} AlbumRow
  * @typedef {{ key: string, type: 'event', events: [Event, ...Event[]] }} EventRow Several are joins.
- * @typedef {MessageRow | AlbumRow | EventRow | { key: string, type: 'day', at_ms: number, today: number }
+ * @typedef {{ key: string, type: 'absent', parts: MessageRow[] }} AbsentRow Secret messages that this device lacks.
+ * @typedef {MessageRow | AlbumRow | AbsentRow | EventRow | { key: string, type: 'day', at_ms: number, today: number }
  *   | { key: string, type: 'divider' } | { key: string, type: 'replies', n: number }} Row
  */
 
@@ -56,9 +59,15 @@ const GROUP_MS = 5 * 60_000;
 /** In larger groups, as in open rooms, somebody has always not read a message, and the number says nothing. */
 const COUNTED_MEMBERS_MAX = 8;
 
-/** @type {(a: Event | undefined, b: Event) => boolean} Joins become one line, and pictures an album. */
+/** @param {Event} event */
+const isAbsent = (event) => 'unreadable' in event && event.unreadable === 'earlier' && !('deleted' in event);
+
+/** @type {(a: Event | undefined, b: Event) => boolean} Joins and absent messages become one line, and pictures an album. */
 export const mayShareRow = (a, b) =>
-  a !== undefined && (b.kind === 'joined' ? a.kind === 'joined' : isPicture(a) && isPicture(b) && a.user === b.user);
+  a !== undefined &&
+  (b.kind === 'joined'
+    ? a.kind === 'joined'
+    : (isAbsent(a) && isAbsent(b)) || (isPicture(a) && isPicture(b) && a.user === b.user));
 
 /** @type {(replies?: { count: number, deleted?: number }) => number} */
 export const replyCount = (replies) => (replies?.count ?? 0) - (replies?.deleted ?? 0);
@@ -102,7 +111,7 @@ export function rowsOf(state, content) {
   const own = rows.slice(start, end);
   // Without a bubble the number would read as a part of the text.
   if (root === null) addReceipts(own, state, room, events.slice(from), withCounts && !content.isFlat);
-  return withAlbums(own);
+  return withAlbums(withAbsentFolded(own));
 }
 
 /** @type {(rows: Row[], event: Event, me: string) => void} */
@@ -131,16 +140,19 @@ function addReceipts(rows, state, room, later, withCounts) {
   const isCounted = withCounts && kind !== 'open' && members <= COUNTED_MEMBERS_MAX;
   const counts = isCounted ? notReadIn(state, room, later) : new Map();
   const lastOwn = later.findLast((event) => event.kind === 'message' && event.user === state.me?.user);
+  const undelivered = new Map(state.secrets.get(room)?.undelivered?.map((each) => [each.seq, each]));
   for (const row of rows.filter(isMessage)) {
     row.notRead = counts.get(row.event.seq);
+    row.undelivered = row.event.deleted ? undefined : undelivered.get(row.event.seq);
+    const { waiting = [], missed = [] } = row.undelivered ?? {};
     if (lastOwn && row.event.seq === lastOwn.seq && !isWriting(lastOwn))
-      row.reached = receiptText(state, room, newsAt(lastOwn));
+      row.reached = receiptText(state, room, newsAt(lastOwn), [...waiting, ...missed]);
   }
 }
 
-/** @type {(state: State, room: string, seq: number) => string} */
-function receiptText(state, room, seq) {
-  const { read, received } = receiptsAt(state, room, seq);
+/** @type {(state: State, room: string, seq: number, lacking: string[]) => string} */
+function receiptText(state, room, seq, lacking) {
+  const { read, received } = receiptsAt(state, room, seq, lacking);
   if (read.length === 0) return received.length > 0 ? t('receipt.received', { n: received.length }) : '';
   if (state.rooms.get(room)?.kind === 'direct') return t('receipt.read');
   const names = read
@@ -168,6 +180,7 @@ const isOneGroup = (a, b) =>
   isMessage(a) &&
   isMessage(b) &&
   a.user === b.user &&
+  isAbsent(a.event) === isAbsent(b.event) &&
   a.event.webhook?.name === b.event.webhook?.name &&
   Math.abs(b.at_ms - a.at_ms) < GROUP_MS;
 
@@ -185,6 +198,7 @@ function addLooks(rows, state, { room: id, isFlat = false }) {
     row.isTimeAbove = isFlat && row.first;
     row.name = authorName(state, event);
     row.folded = isFolded(state, event);
+    if (row.status === 'sending' && state.secrets.get(id)?.isHeld) row.isHeld = true;
     row.program = Boolean(event.bot || event.webhook) && row.user !== SYSTEM;
     row.picture = row.first && !row.own && state.pictures.get(row.user);
     row.named = row.first && !row.own && (isFlat || !direct || row.user === SYSTEM);
@@ -193,6 +207,25 @@ function addLooks(rows, state, { room: id, isFlat = false }) {
     if (isWriting(event))
       row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
   });
+}
+
+/** @type {(rows: Row[]) => Row[]} One line for several days stands under the last of them. */
+function withAbsentFolded(rows) {
+  /** @type {Row[]} */
+  const out = [];
+  for (const row of rows) {
+    if (!isMessage(row) || !isAbsent(row.event)) {
+      out.push(row);
+      continue;
+    }
+    const day = out.at(-1)?.type === 'day' ? out.splice(-1) : [];
+    const before = out.at(-1);
+    const parts = before?.type === 'absent' ? before.parts : [];
+    if (parts.length > 0) out.pop();
+    if (day.length > 0 && out.at(-1)?.type === 'day') out.pop();
+    out.push(...day, { key: `absent ${row.key}`, type: 'absent', parts: [...parts, row] });
+  }
+  return out;
 }
 
 /** @type {(rows: Row[]) => Row[]} Pictures of one user right after each other become one row of type `album`. */
@@ -217,4 +250,4 @@ function withAlbums(rows) {
  * @returns {row is MessageRow & { status: Exclude<Look['status'], 'failed'> }}
  */
 const isTile = (row) =>
-  isMessage(row) && !row.folded && isPicture(row.event) && !row.event.forward && row.status !== 'failed';
+  isMessage(row) && !row.isHeld && !row.folded && isPicture(row.event) && !row.event.forward && row.status !== 'failed';

@@ -2,6 +2,7 @@
 
 import { t } from '../../i18n/index.js';
 import { roomName } from '../../state/rooms.js';
+import { keepOrEraseDialog } from '../accounts/log-out.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
 
@@ -17,10 +18,14 @@ export async function hideRoom(app, room) {
 export function confirmLeaving(app, room) {
   const { kind, secret } = app.store.state.rooms.get(room) ?? {};
   const text = t(kind === 'direct' ? 'room.leaveDirectText' : 'room.leaveText');
-  confirmDialog(t('room.leave'), secret ? `${t('secret.leaveText')} ${text}` : text, t('room.leave'), async () => {
+  const leave = async (erases = false) => {
     await app.call('leave', { room });
     app.store.dispatch({ type: 'room_removed', room, isOwn: true });
-  });
+    if (erases) await (await app.secret.kept()).forget(room);
+  };
+  if (secret)
+    keepOrEraseDialog(t('room.leave'), { text, keep: t('history.keepRoom'), erase: t('history.eraseRoom') }, leave);
+  else confirmDialog(t('room.leave'), text, t('room.leave'), leave);
 }
 
 /** Says why a room has gone. Its removal can overtake the event with the reason. Returns `stop()`. */

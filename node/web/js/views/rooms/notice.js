@@ -38,7 +38,7 @@ export function noticeView(app, room) {
     if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
     drawn = parts;
     const { message } = parts;
-    el.hidden = !message || isRemoved(state, message);
+    el.hidden = !message || message.unreadable === 'earlier' || isRemoved(state, message);
     text.textContent = el.hidden ? '' : previewText(message, state);
     if (el.hidden) return;
     ({ seq } = message);

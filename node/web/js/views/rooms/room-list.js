@@ -14,6 +14,8 @@ import { previewText } from '../messages/message-content.js';
 import { askView } from '../notifications/ask.js';
 import { pausedView } from '../notifications/pause.js';
 import { typingText } from '../people/typing.js';
+import { watchSecretStorage } from '../secret/history.js';
+import { trustReminder } from '../secret/warnings.js';
 import { drawList, onChange, steady, vButton } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { PHONE } from '../shared/screen.js';
@@ -46,6 +48,7 @@ export function roomListView(app) {
   const frame = frameView(app);
   const shortcuts = shortcutsView(app);
   const ask = askView(app);
+  const reminder = trustReminder(app);
   const paused = pausedView(app);
   const list = steady(h('div', { class: 'room-groups' }));
   offerRoomMenus(app, list);
@@ -59,7 +62,7 @@ export function roomListView(app) {
   const stale = partialNote({ text: t('rooms.stale') });
   const scroll = h('div', { class: 'rooms-scroll' }, paused.el, stale.el, list, filter.none, none, more, ask.el);
   const edge = outOfSight(scroll);
-  const el = h('div', { class: 'sidebar-body' }, shortcuts.el, filter.el, scroll, edge.el, frame.foot);
+  const el = h('div', { class: 'sidebar-body' }, shortcuts.el, filter.el, scroll, edge.el, reminder.el, frame.foot);
   const linkOf = (room) => list.querySelector(`[data-room="${CSS.escape(room)}"]`);
   const drawChanges = onChange((state) => [redraws, ...inputsOf(state)], draw);
   let redraws = 0;
@@ -70,6 +73,7 @@ export function roomListView(app) {
   /** The room that was last scrolled into sight. */
   let revealed = null;
   const stopAnnouncing = announceRemovals(app.store);
+  const stopWatching = watchSecretStorage(app);
   PHONE.addEventListener('change', redraw);
 
   function redraw() {
@@ -78,7 +82,7 @@ export function roomListView(app) {
   }
 
   function update(state) {
-    for (const view of [frame, shortcuts, ask, paused, steps]) view.update(state);
+    for (const view of [frame, shortcuts, ask, paused, steps, reminder]) view.update(state);
     // Without a connection its status says more.
     stale.show(state.roomsStatus !== 'current' && state.connection.state === 'online');
     none.hidden = !hasNoRooms(state);
@@ -122,6 +126,7 @@ export function roomListView(app) {
 
   function destroy() {
     stopAnnouncing();
+    stopWatching();
     PHONE.removeEventListener('change', redraw);
   }
 

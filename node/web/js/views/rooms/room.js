@@ -15,6 +15,8 @@ import { peopleView } from '../people/member-panel.js';
 import { personDialog } from '../people/person-card.js';
 import { typingView } from '../people/typing.js';
 import { searchPanel } from '../search/search.js';
+import { historyNote } from '../secret/history.js';
+import { secretDifferences } from '../secret/safety.js';
 import { actionButton } from '../shared/form.js';
 import { closePanel, panelTitle } from '../shared/panel.js';
 import { partialNote } from '../shared/partial-note.js';
@@ -26,7 +28,7 @@ import { roomAvatar } from './room-avatar.js';
 import { titleMenu } from './room-menu.js';
 import { roomBell } from './room-preferences.js';
 import { roomPreview } from './room-preview.js';
-import { secretDifferences, secretView } from './secret-room.js';
+import { secretView } from './secret-room.js';
 import { backButton } from './unread-rooms.js';
 import { whyEmptyView } from './why-empty.js';
 
@@ -53,6 +55,7 @@ export function roomView(app, id) {
   const bell = roomBell(app, id);
   const back = backButton(app, id);
   const secret = secretView(app, id);
+  const kept = historyNote(app, id);
   const head = h(
     'header',
     { class: 'room-head' },
@@ -74,7 +77,7 @@ export function roomView(app, id) {
   const whyEmpty = whyEmptyView(id);
   const body = h('div', { class: 'room-body' });
   const stale = partialNote({ text: t('room.stale') });
-  const column = h('div', { class: 'room-column' }, head, stale.el, secret.el, body);
+  const column = h('div', { class: 'room-column' }, head, stale.el, secret.el, kept.el, body);
   const el = h(
     'section',
     { class: `room${app.store.state.peopleShown ? ' with-people' : ''}`, 'aria-label': t('room.label') },
@@ -179,6 +182,7 @@ export function roomView(app, id) {
     if (mode === 'invited') render(by ? t('invitation.by', { name: by }) : '\u00a0', body.querySelector('.inviter'));
     whyEmpty.update(state);
     secret.update(state);
+    kept.update(state);
     const isSearchable = mode === 'joined' && !room.secret;
     if (searchButton.hidden === isSearchable) searchButton.hidden = !isSearchable;
     if (mode !== 'joined') return updatePreview(state, room);
