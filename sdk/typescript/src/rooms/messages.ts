@@ -15,6 +15,12 @@ export function applyToMessage(message: MessageEvent, event: Event, me: string):
       return event.live === undefined ? edited(message, event) : ended(message, event, event.live);
     case 'deleted':
       return deleted(message, event);
+    case 'secret_change': {
+      // `madang/secret` adds the message if this is a copy of one that it could not read.
+      const { message: copy } = event as { message?: MessageEvent };
+      const { pinned_ms } = message;
+      return copy && 'unreadable' in message ? { ...copy, ...(pinned_ms !== undefined && { pinned_ms }) } : message;
+    }
     case 'pressed':
       return event.once && message.buttons
         ? withExtras(message, { buttons: message.buttons.filter(({ id }) => id !== event.button) })

@@ -18,6 +18,8 @@ const FLAG: Rule = [(value) => typeof value === 'boolean', 'true or false'];
 const FILE: Rules = {
   file: TEXT,
   key: TEXT,
+  sha256: TEXT,
+  may_have_location: FLAG,
   type: [(value) => value === 'image' || value === 'voice' || value === 'file', '`image`, `voice` or `file`'],
   name: TEXT,
   mime: TEXT,
@@ -39,7 +41,7 @@ const EMOJI: Rule = [isEmoji, '1 to 64 bytes without spaces or control character
 const REQUIRED = new Set(['file.file', 'file.key']);
 
 /** The most that MLS adds to a plaintext: its header, signature and tags. */
-const MLS_BYTES = 176;
+export const MLS_BYTES = 176;
 
 export const badField = (field: string, why: string) =>
   new MadangError({ name: 'bad_request', message: `field \`${field}\`: ${why}` });
@@ -79,14 +81,16 @@ export function reactionOf(target: number, emoji: string, on: boolean): Payload 
   return { type: 'reaction', cid: newId(), target, emoji, on };
 }
 
+export const checkSeq = (seq: number): void => check('seq', seq, COUNT);
 export const checkFile = (file: SecretFile): void => check('file', file, FILE);
 
 /** `dataBytesMax` is the server's limit, which holds for the ciphertext in base64. */
+export const freeBytes = (plain: object, dataBytesMax: number): number =>
+  Math.floor(dataBytesMax / 4) * 3 - MLS_BYTES - new TextEncoder().encode(JSON.stringify(plain)).length;
+
 export function checkSize(payload: Payload, dataBytesMax: number): void {
-  const free = (fields: object) =>
-    Math.floor(dataBytesMax / 4) * 3 - MLS_BYTES - new TextEncoder().encode(JSON.stringify(fields)).length;
-  if (free(payload) >= 0) return;
-  const limit = Math.max(0, free({ ...payload, text: '' }));
+  if (freeBytes(payload, dataBytesMax) >= 0) return;
+  const limit = Math.max(0, freeBytes({ ...payload, text: '' }, dataBytesMax));
   const message = `field \`text\` is over the limit of ${limit} bytes, as JSON, that this secret message has room for`;
   throw new MadangError({ name: 'too_large', message });
 }

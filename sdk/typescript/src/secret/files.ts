@@ -1,4 +1,4 @@
-// Files of secret rooms: a header, then chunks of AES-256-GCM under a key of the file's own (docs/protocol.md).
+// Files of secret rooms: a header, then chunks of AES-256-GCM under a key of the file's own (docs/secret-protocol.md).
 
 import { MadangError } from '../errors.js';
 import { fromBase64, toBase64 } from './base64.js';
@@ -7,8 +7,8 @@ import { fromBase64, toBase64 } from './base64.js';
 export const FILE_BYTES_MAX = 100 * 2 ** 20;
 
 const HEADER = Uint8Array.of(0x00, 0x4d, 0x44, 0x53, 0x31, 0x00, 0x00, 0x00);
-const CHUNK_BYTES = 2 ** 20;
-const TAG_BYTES = 16;
+export const CHUNK_BYTES = 2 ** 20;
+export const TAG_BYTES = 16;
 const KEY_BYTES = 32;
 
 /** Rejects with `too_large` above `FILE_BYTES_MAX`. */
@@ -30,8 +30,12 @@ export async function decryptFile(blob: Blob, key: string): Promise<Blob> {
   return new Blob(chunks);
 }
 
+/** Every member has a file's key and could encrypt other bytes with it, so the signed message has this hash. */
+export const hashOfFile = async (plain: Blob): Promise<string> =>
+  toBase64(new Uint8Array(await crypto.subtle.digest('SHA-256', await plain.arrayBuffer())));
+
 /** An IV has the chunk's number and whether it is the last, so that chunks cannot be moved or left out. */
-async function eachChunk(use: 'encrypt' | 'decrypt', rawKey: BufferSource, blob: Blob, bytes: number): Promise<Blob[]> {
+export async function eachChunk(use: 'encrypt' | 'decrypt', rawKey: BufferSource, blob: Blob, bytes: number): Promise<Blob[]> {
   const key = await crypto.subtle.importKey('raw', rawKey, 'AES-GCM', false, [use]);
   const count = Math.max(1, Math.ceil(blob.size / bytes));
   const chunks: Blob[] = [];

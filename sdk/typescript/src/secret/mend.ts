@@ -3,6 +3,7 @@
 import type { SecretRoomState } from '../api.js';
 import { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
+import { isRestartDue } from './audience.js';
 import { leave } from './commits.js';
 import { beyond, type Device, devicesOf, has, listOf, nameOf } from './devices.js';
 import { errorOf } from './errors.js';
@@ -18,6 +19,8 @@ import type { RoomState, RoomStore } from './room-store.js';
 export type Mended = { is: 'settled' } | { is: 'open'; waitMs: number | null } | { is: 'wait'; waitMs: number };
 
 const CLAIM_MAX = 200;
+/** A send does not depend on a claim that fails so. */
+const NO_CLAIM = ['rate_limited', 'unavailable', 'timeout'];
 /** For the devices of a new member, and for another member to add this device. */
 const PATIENCE_MS = 5_000;
 /** For others' turns, before a message goes without the adds. A turn lasts 10 s. */
@@ -50,6 +53,11 @@ export class Mender {
     this.#store = store;
   }
 
+  /** The users of whom a device has given no good key package. */
+  get skippedUsers(): string[] {
+    return [...this.#skipped.keys()].map((name) => name.slice(0, name.indexOf(' ')));
+  }
+
   /** The server has called the epoch after this commit stale. */
   refused(commitSeq: number): void {
     this.#refusedAt = commitSeq;
@@ -69,7 +77,21 @@ export class Mender {
     const pendingMs = (this.#pendingSinceMs ?? -Infinity) + PATIENCE_MS - Date.now();
     if (sendMs !== null && pendingMs > 0) return wait(pendingMs);
     for (const [name, untilMs] of this.#skipped) if (untilMs <= Date.now()) this.#skipped.delete(name);
-    return state.revision === null ? this.#restart(view, state, sendMs) : this.#update(view, state, sendMs);
+    if (state.revision === null) return this.#restart(view, state, sendMs);
+    const welcomed = sendMs !== null && isRestartDue(state) ? await this.#welcomeAll(view, state, sendMs) : undefined;
+    return welcomed ?? this.#update(view, state, sendMs);
+  }
+
+  /** A restart by a device that is in. Undefined if the message has to go without it: who misses it will say so. */
+  async #welcomeAll(view: SecretRoomState, state: RoomState, sendMs: number): Promise<Mended | undefined> {
+    const asked = this.#claimable(beyond(view.devices, devicesOf([this.#device.me])));
+    try {
+      return await this.#commit(state, asked, await this.#claim(view, asked), 'all');
+    } catch (thrown) {
+      const { name, retryAfterMs } = errorOf(thrown);
+      if (!NO_CLAIM.includes(name)) throw thrown;
+      return name === 'rate_limited' && sendMs < TURNS_MS ? wait(retryAfterMs || PATIENCE_MS) : undefined;
+    }
   }
 
   /** A welcome may lead into another epoch than the room's. No commit would ever mend that. */
@@ -93,7 +115,7 @@ export class Mender {
     if (waitMs > 0) return wait(waitMs);
     const asked = this.#claimable(beyond(view.devices, devicesOf([me])));
     try {
-      return await this.#commit(state, asked, await this.#claim(view, asked), []);
+      return await this.#commit(state, asked, await this.#claim(view, asked), 'all');
     } catch (thrown) {
       const error = errorOf(thrown);
       if (error.name !== 'rate_limited') throw error;
@@ -122,7 +144,7 @@ export class Mender {
       claimed = await this.#claim(view, asked);
     } catch (thrown) {
       const error = errorOf(thrown);
-      if (!['rate_limited', 'unavailable', 'timeout'].includes(error.name)) throw error;
+      if (!NO_CLAIM.includes(error.name)) throw error;
       const waitMs = error.retryAfterMs || PATIENCE_MS;
       if (error.name === 'rate_limited' && (sendMs ?? 0) < TURNS_MS) return wait(waitMs);
       return isDue ? this.#commit(state, [], [], remove, true) : { is: 'open', waitMs };
@@ -157,19 +179,25 @@ export class Mender {
     return packages.filter((claimed) => has(devices, claimed));
   }
 
-  /** It is a restart if the device is out. Unless `isDue`, a normal commit is made only if it adds somebody. */
-  async #commit(seen: RoomState, asked: Device[], claimed: Claimed[], remove: Device[], isDue = true): Promise<Mended> {
+  /** To remove `all` is a restart. Unless `isDue`, a normal commit is made only if it adds somebody. */
+  async #commit(
+    seen: RoomState,
+    asked: Device[],
+    claimed: Claimed[],
+    remove: Device[] | 'all',
+    isDue = true,
+  ): Promise<Mended> {
     await this.#store.change(async (change) => {
       const { state } = change;
       const isSame = state.commitSeq === seen.commitSeq && (state.revision === null) === (seen.revision === null);
       if (!isSame || state.start === null || state.pending !== null) return;
-      const present = await change.group();
+      const present = remove === 'all' ? null : await change.group();
       const { group, id } = present ? { group: present, id: null } : await newGroup(this.#device.me, change.room);
       const add = await usable(group, claimed);
       for (const device of beyond(devicesOf(asked), devicesOf(add)))
         this.#skipped.set(nameOf(device), Date.now() + REST_MS);
       if (add.length === 0 && !isDue) return;
-      const made = await makeCommit(group, add, devicesOf(remove)).catch((thrown: unknown) => {
+      const made = await makeCommit(group, add, remove === 'all' ? {} : devicesOf(remove)).catch((thrown: unknown) => {
         // A member has put a key into the tree to which nothing can be encrypted.
         if (id === null && thrown instanceof InvalidMls) return null;
         throw thrown;

@@ -4,11 +4,14 @@
 import type { Sent } from '../api.js';
 import { Deferred } from '../deferred.js';
 import { MadangError } from '../errors.js';
+import { withAbsent } from './audience.js';
 import { erased } from './errors.js';
 import type { MessageRecord } from './messages.js';
-import { encrypt } from './mls.js';
+import { encrypt, type Identity } from './mls.js';
 import type { Payload } from './payload.js';
 import { eventKey, outboxKey, type RoomChange, type RoomStore, sentKey } from './room-store.js';
+import { stamped } from './stamp.js';
+import { maySeal } from './warnings.js';
 
 export interface Sealed {
   data: string;
@@ -19,7 +22,10 @@ export interface Sealed {
 export interface Unsent {
   order: number;
   payload: Payload;
+  about?: string;
   sealed?: Sealed;
+  /** What the former device of this storage had sealed (former-send.ts). */
+  former?: Sealed;
   /** It is not sent again. Its ciphertext may have arrived, so the words stay until its epoch is over. */
   isDiscarded?: boolean;
 }
@@ -54,7 +60,12 @@ export class Outbox {
       if (known !== undefined || stored !== undefined) return known;
       const unsent = await this.#list();
       if (unsent.length >= UNSENT_MAX) throw full();
-      change.put(outboxKey(change.room, cid), { order: (unsent.at(-1)?.order ?? 0) + 1, payload } satisfies Unsent);
+      const { about } = await stamped(change, payload);
+      change.put(outboxKey(change.room, cid), {
+        order: (unsent.at(-1)?.order ?? 0) + 1,
+        ...(about && { about }),
+        payload,
+      } satisfies Unsent);
       change.state.failures = change.state.failures.filter(([failed]) => failed !== cid);
       return undefined;
     });
@@ -83,16 +94,19 @@ export class Outbox {
   /**
    * The ciphertext to send, which is stored with the advanced MLS state. Null if the message is gone or the device is out.
    * It is encrypted again only when the walk has passed a newer commit: the old ciphertext can then never enter the log.
+   * It is `held` while the tree has a leaf that is not accepted.
    */
-  seal(cid: string): Promise<Sealed | null> {
+  seal(cid: string, me: Identity, dataBytesMax?: number): Promise<Sealed | 'held' | null> {
     return this.#store.change(async (change) => {
       const key = outboxKey(change.room, cid);
       const unsent = await change.get<Unsent>(key);
       const before = await change.group();
       const { commitSeq } = change.state;
       if (unsent === undefined || unsent.isDiscarded || before === null) return null;
+      if (!(await maySeal(change, me))) return 'held';
       if (unsent.sealed?.commitSeq === commitSeq) return unsent.sealed;
-      const { group, data } = await encrypt(before, JSON.stringify(unsent.payload));
+      const plain = withAbsent(change.state, await stamped(change, unsent.payload, unsent.about), dataBytesMax);
+      const { group, data } = await encrypt(before, JSON.stringify(plain));
       const sealed = { data, commitSeq };
       change.setGroup(group);
       change.state.encrypted += 1;

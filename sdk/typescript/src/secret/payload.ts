@@ -14,6 +14,10 @@ export type Payload = { cid: string } & (
   | ({ type: 'message' } & Words)
   | { type: 'edit'; target: number; text: string }
   | { type: 'reaction'; target: number; emoji: string; on: boolean }
+  /** `of` is the cid of the message. `notice`: its sender has asked for this copy. */
+  | ({ type: 'copy'; target: number; of: string; edited?: true; notice?: true } & Words)
+  /** The events that a device could not read, each with the message that it is, or is about. */
+  | { type: 'missed'; target: number; events: [target: number, seq: number][] }
 );
 
 type Fields<Name extends string> = { [Each in Name]?: unknown };
@@ -21,6 +25,7 @@ type Fields<Name extends string> = { [Each in Name]?: unknown };
 const EMOJI_BYTES_MAX = 64;
 export const MENTIONS_MAX = 50;
 export const WAVEFORM_MAX = 64;
+export const REPORTED_MAX = 100;
 
 export const isText = (value: unknown) => typeof value === 'string';
 export const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
@@ -30,23 +35,45 @@ export const isEmoji = (value: unknown): value is string =>
 
 /** Null if it is no payload that this release knows. */
 export function parsePayload(plain: string): Payload | null {
-  let fields: Fields<'type' | 'cid' | 'text' | 'reply' | 'mentions' | 'file' | 'target' | 'emoji' | 'on'>;
+  let fields: Fields<
+    | 'type'
+    | 'cid'
+    | 'text'
+    | 'reply'
+    | 'mentions'
+    | 'file'
+    | 'target'
+    | 'emoji'
+    | 'on'
+    | 'of'
+    | 'edited'
+    | 'notice'
+    | 'events'
+  >;
   try {
     fields = JSON.parse(plain) ?? {};
   } catch {
     return null;
   }
-  const { type, cid, text, reply, target, emoji, on } = fields;
+  const { type, cid, text, reply, target, emoji, on, of, edited, notice, events } = fields;
   if (!isText(cid)) return null;
   if (type === 'edit') return isCount(target) && isText(text) ? { type, cid, target, text } : null;
   if (type === 'reaction') {
     return isCount(target) && isEmoji(emoji) && typeof on === 'boolean' ? { type, cid, target, emoji, on } : null;
   }
-  if (type !== 'message' || !isText(text)) return null;
+  if (type === 'missed') {
+    const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && each.every(isCount);
+    const isList = Array.isArray(events) && events.length <= REPORTED_MAX && events.every(isPair);
+    return isCount(target) && isList ? { type, cid, target, events } : null;
+  }
+  if ((type !== 'message' && type !== 'copy') || !isText(text)) return null;
   const file = fields.file ? fileOf(fields.file) : undefined;
   if (file === null || (text === '' && file === undefined)) return null;
   const mentions = fields.mentions ? mentionsOf(fields.mentions) : undefined;
-  return { type, cid, text, ...(isCount(reply) && { reply }), ...(mentions && { mentions }), ...(file && { file }) };
+  const words = { text, ...(isCount(reply) && { reply }), ...(mentions && { mentions }), ...(file && { file }) };
+  if (type === 'message') return { type, cid, ...words };
+  if (!isCount(target) || !isText(of)) return null;
+  return { type, cid, target, of, ...words, ...(edited === true && { edited }), ...(notice === true && { notice }) };
 }
 
 function mentionsOf({ room, users }: Fields<keyof Mentions>): Mentions | undefined {
@@ -56,11 +83,12 @@ function mentionsOf({ room, users }: Fields<keyof Mentions>): Mentions | undefin
 }
 
 function fileOf(fields: Fields<keyof SecretFile>): SecretFile | null {
-  const { file, key, type, name, mime, bytes, width, height, duration_ms, waveform } = fields;
+  const { file, key, sha256, type, name, mime, bytes, width, height, duration_ms, waveform } = fields;
   if (!isText(file) || !isText(key)) return null;
   return {
     file,
     key,
+    ...(isText(sha256) && { sha256 }),
     type: type === 'image' || type === 'voice' ? type : 'file',
     name: isText(name) ? name : 'file',
     mime: isText(mime) ? mime : 'application/octet-stream',

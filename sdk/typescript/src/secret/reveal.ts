@@ -3,6 +3,7 @@
 
 import type { Content, Event, ReactionCount } from '../api.js';
 import type { CommitRecord } from './commits.js';
+import { checkedKey, isSameMessage } from './kept-room.js';
 import type { MessageRecord } from './messages.js';
 import type { Records } from './records.js';
 import { eventKey } from './room-store.js';
@@ -12,12 +13,16 @@ import type { OfKind, SecretEvent, SecretFile, SecretMessage, SecretReaction } f
 export async function reveal(records: Records | null, room: string, event: Event, me: string): Promise<SecretEvent> {
   const recordAt = async <Record>(seq: number) => records?.get<Record>(eventKey(room, seq));
   switch (event.kind) {
-    case 'message':
-      return message(event, await recordAt<MessageRecord>(event.seq), me);
+    case 'message': {
+      const record = await recordAt<MessageRecord>(event.seq);
+      // It may be from before a restore, and not yet set aside.
+      const isOther = record && !isSameMessage(record, event) && (await records?.get(checkedKey(room))) !== true;
+      return message(event, isOther ? undefined : record, me);
+    }
     case 'secret_change':
     case 'edited':
     case 'reacted':
-      return change(event, await recordAt<MessageRecord>(event.target));
+      return change(event, await recordAt<MessageRecord>(event.target), me);
     case 'commit': {
       const { cid, previous, restart } = event;
       const record = await recordAt<CommitRecord>(event.seq);
@@ -27,6 +32,12 @@ export async function reveal(records: Records | null, room: string, event: Event
     default:
       return event;
   }
+}
+
+/** A message as the device has it, without its event. */
+export function keptMessage(room: string, record: MessageRecord, me: string): SecretMessage {
+  const { seq, user, cid, at_ms = 0 } = record;
+  return message({ room, seq, at_ms, user, kind: 'message', cid, text: '' }, record, me);
 }
 
 const headOf = ({ room, seq, at_ms, user }: Event) => ({ room, seq, at_ms, user });
@@ -39,6 +50,7 @@ function message(event: OfKind<'message'>, record: MessageRecord | undefined, me
   const shown = { ...bare, ...(pinned_ms !== undefined && { pinned_ms }) };
   if (record?.words === undefined || record.user !== event.user || record.cid !== cid) {
     const opaque: Content = content?.type === 'opaque' ? content : { type: 'opaque', scheme: 'mls', data: '' };
+    if (record?.withheld && !record.words) return { ...shown, content: opaque, unreadable: 'unaccepted' };
     return { ...shown, content: opaque, unreadable: record === undefined ? 'earlier' : 'failed' };
   }
   const { edited, reactions = [] } = record;
@@ -53,10 +65,25 @@ function message(event: OfKind<'message'>, record: MessageRecord | undefined, me
   };
 }
 
-function change(event: OfKind<'secret_change' | 'edited' | 'reacted'>, record: MessageRecord | undefined): SecretEvent {
+function change(
+  event: OfKind<'secret_change' | 'edited' | 'reacted'>,
+  record: MessageRecord | undefined,
+  me: string,
+): SecretEvent {
   const head = { ...headOf(event), target: event.target };
   const cid = ('cid' in event && event.cid) || '';
-  const read = record?.changes?.find(({ seq, user }) => seq === event.seq && user === event.user);
+  if (record?.copy?.seq === event.seq && record.user === event.user)
+    return {
+      ...head,
+      ...record.copy,
+      kind: 'secret_change',
+      cid,
+      data: '',
+      message: keptMessage(event.room, record, me),
+    };
+  const read = record?.changes?.find(
+    (each) => each.seq === event.seq && each.user === event.user && (!cid || (each.cid ?? cid) === cid),
+  );
   if (read === undefined) return { ...head, kind: 'secret_change', cid, data: ('data' in event && event.data) || '' };
   if (read.reaction) return { ...head, kind: 'reacted', ...read.reaction };
   const words = record?.edited?.seq === event.seq ? record.words : undefined;
@@ -69,7 +96,7 @@ function change(event: OfKind<'secret_change' | 'edited' | 'reacted'>, record: M
   };
 }
 
-function mediaOf({ key: _, ...media }: SecretFile): Content {
+function mediaOf({ key: _, sha256: __, ...media }: SecretFile): Content {
   return media;
 }
 

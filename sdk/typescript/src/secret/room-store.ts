@@ -199,12 +199,6 @@ export class RoomChange {
     this.put(sentKey(this.room, cid), sent);
   }
 
-  /** Deletes what is kept of the events before this seq. */
-  async dropBefore(seq: number): Promise<void> {
-    for (const [key, record] of await this.list<{ seq: number }>(`log/${this.room}/`))
-      if (record.seq < seq) this.put(key, null);
-  }
-
   /** `before` is the JSON of the state as it was read. */
   async write(before: string): Promise<Cache> {
     if (this.#hasNewGroup) this.put(`group/${this.room}`, this.#cache && saveGroup(this.#cache.group));

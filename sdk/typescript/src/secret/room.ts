@@ -5,7 +5,11 @@ import { reconnectDelayMs } from '../connection/reconnect.js';
 import { unlessAborted } from '../deferred.js';
 import type { MadangError } from '../errors.js';
 import { admit } from './admit.js';
+import { isRestartDue } from './audience.js';
+import { Delivery, deliveryOf } from './delivery.js';
 import { errorOf, isNoMember } from './errors.js';
+import { settleFormerSend } from './former-send.js';
+import { isSameMessage } from './kept-room.js';
 import { isPathDue, Mender } from './mend.js';
 import { deleteMessage, type MessageRecord } from './messages.js';
 import { Outbox } from './outbox.js';
@@ -13,17 +17,29 @@ import { pause } from './pause.js';
 import type { Payload } from './payload.js';
 import type { DeviceContext } from './records.js';
 import { postCommit } from './requests.js';
+import { resend } from './resend.js';
 import { reveal } from './reveal.js';
+import { dismiss, review } from './review.js';
 import { eventKey, type PendingCommit, type RoomState, RoomStore } from './room-store.js';
-import { safetyNumber } from './safety-number.js';
 import { localLocks } from './storage.js';
-import type { SecretEvent, SecretRoomsEvents, SecretStatus } from './types.js';
+import type {
+  SecretDelivery,
+  SecretEvent,
+  SecretRoomsEvents,
+  SecretStatus,
+  SecretTrust,
+  SecretWarning,
+} from './types.js';
 import { leaverOf, Walk } from './walk.js';
+import { markCompared, maySeal, notAccepted } from './warnings.js';
 
 export interface RoomObserver {
+  whenHeld: 'reject' | 'wait';
   emit<Name extends keyof SecretRoomsEvents>(name: Name, value: SecretRoomsEvents[Name]): void;
   /** A commit may have used a key package of this device. */
   onAdded(): void;
+  /** The walk has got to the end of this room's log. */
+  onCaughtUp(room: string): void;
   /** The room still does not know this device. */
   onNoDevice(): void;
 }
@@ -33,6 +49,7 @@ interface Attempt {
   payload: Payload;
   sinceMs: number;
   noDeviceMs?: number;
+  heldMs?: number;
   /** The next mend looks whether a direct room has to be opened again. */
   mayBeClosed: boolean;
 }
@@ -42,6 +59,8 @@ const FAILURES_MAX = 10;
 const WAITS = new Set(['offline', 'rate_limited', 'slow_mode']);
 const NO_DEVICE_MS = 10_000;
 const AGAIN_MS = 200;
+/** A held send looks this often whether another tab has accepted. It rejects no sooner, so that a listener can accept. */
+const HELD_MS = 2_000;
 /** A new connection ends this wait. */
 const OFFLINE_MS = 30_000;
 
@@ -52,6 +71,7 @@ export class SecretRoom {
   readonly #walk: Walk;
   readonly #mender: Mender;
   readonly #outbox: Outbox;
+  readonly #delivery: Delivery;
   /** Messages enter the outbox in the order of the calls, however long their checks take. */
   readonly #inTurn = localLocks();
   /** The group has to be compared with the room: because somebody said so, or because of an event after `#mendedSeq`. */
@@ -62,6 +82,8 @@ export class SecretRoom {
   /** The cids of sends since the last read of the log began. Pushes lag, and who has joined before must be able to read them. */
   readonly #newerThanLog = new Set<string>();
   #attempt: Attempt | undefined;
+  /** Since when an errand has waited for a mend. */
+  #errandMs: number | null = null;
   #failures = 0;
   #isRunning = false;
   #woken = new AbortController();
@@ -74,6 +96,7 @@ export class SecretRoom {
     this.#store = new RoomStore(device.records, room);
     this.#walk = new Walk(device, this.#store, (events) => this.#walked(events));
     this.#mender = new Mender(device, this.#store);
+    this.#delivery = new Delivery(device, this.#store, this.#walk, (commitSeq) => this.#mender.refused(commitSeq));
     this.#outbox = new Outbox(this.#store, (cid, error) => observer.emit('send_failed', { room, cid, error }));
   }
 
@@ -111,6 +134,23 @@ export class SecretRoom {
     return unlessAborted(this.#device.signal, () => result);
   }
 
+  async resend(seq: number): Promise<Sent> {
+    return resend(this.#device, this.#store, seq, (payload) => this.send(payload)).finally(() =>
+      this.#followDelivery(),
+    );
+  }
+
+  async readThrough(seq: number): Promise<number> {
+    await this.#walkTo(seq);
+    return this.#delivery.readThrough(seq).finally(() => this.#followDelivery());
+  }
+
+  /** Own messages may have come or gone without an event. */
+  historyChanged(): void {
+    this.#delivery.historyChanged();
+    this.check();
+  }
+
   async discard(cid: string): Promise<void> {
     await this.#inTurn('', () => this.#outbox.discard(cid));
     this.#wake();
@@ -121,7 +161,8 @@ export class SecretRoom {
     await this.#walkTo(events.reduce((end, { seq }) => Math.max(end, seq), 0));
     for (const event of events) {
       const deleted = event.kind === 'message' && event.deleted;
-      if (deleted && (await this.message(event.seq))?.words)
+      const known = deleted && (await this.message(event.seq));
+      if (deleted && known && !known.deleted && isSameMessage(known, event))
         await this.#store.change((change) => deleteMessage(change, event.seq, deleted));
     }
     return Promise.all(events.map((event) => reveal(records, this.#store.room, event, me.user)));
@@ -133,12 +174,23 @@ export class SecretRoom {
 
   async status(): Promise<SecretStatus> {
     await this.#walkTo(0);
-    return statusOf(await this.#store.state());
+    return this.#tellStatus();
   }
 
-  async acknowledge(): Promise<void> {
-    await this.#store.change(({ state }) => state.changed.splice(0));
+  /** Without warnings, it follows what was decided in another room. */
+  async accept(warnings: SecretWarning[]): Promise<void> {
+    await this.#tellStatus(warnings);
+  }
+
+  async dismiss(): Promise<void> {
+    const { warnings } = await this.status();
+    await this.#store.change((change) => dismiss(change, warnings));
+    this.#observer.emit('history', { room: this.#store.room });
     await this.#tellStatus();
+  }
+
+  markCompared(number: string): Promise<void> {
+    return this.#store.change((change) => markCompared(change, this.#device.me, number));
   }
 
   /** What is stored needs no connection. */
@@ -154,11 +206,24 @@ export class SecretRoom {
   #walked(events: SecretEvent[]): void {
     const { me } = this.#device;
     for (const event of events) {
-      if (['joined', 'devices', 'commit'].includes(event.kind) || leaverOf(event)) this.#changedSeq = event.seq;
+      if (['invited', 'joined', 'devices', 'commit'].includes(event.kind) || leaverOf(event))
+        this.#changedSeq = event.seq;
       if (event.kind === 'commit' && (event.restart || event.added?.[me.user])) this.#observer.onAdded();
       this.#observer.emit('event', event);
     }
     if (this.#changedSeq > this.#mendedSeq || this.#outbox.isAwaited) this.#wake();
+    this.#followDelivery();
+  }
+
+  #followDelivery(): void {
+    const follow = async () => {
+      const { lookSeq, errand, status } = await this.#delivery.due();
+      const isNews = lookSeq > Math.max(this.#changedSeq, this.#mendedSeq);
+      if (isNews) this.#changedSeq = lookSeq;
+      if (errand || isNews) this.#wake();
+      if (status) await this.#tellStatus();
+    };
+    follow().catch(() => this.#device.signal.aborted || this.#wake());
   }
 
   #wake(): void {
@@ -185,8 +250,8 @@ export class SecretRoom {
     if (attempt && this.#newerThanLog.has(attempt.payload.cid) && this.#isSettled) return this.#readToEnd();
     const state = await this.#store.state();
     if (state.pending !== null) return this.#submit(state.pending);
-    const isReady = this.#isSettled && state.revision !== null && !isPathDue(state);
-    if (this.#isDue || this.#changedSeq > this.#mendedSeq || (attempt && !isReady)) {
+    const isReady = this.#isSettled && state.revision !== null && !isPathDue(state) && !isRestartDue(state);
+    if (this.#isDue || this.#changedSeq > this.#mendedSeq || (!isReady && (await this.#waitedMs(attempt)) !== null)) {
       this.#isDue = false;
       this.#isSettled = false;
       this.#newerThanLog.clear();
@@ -194,17 +259,30 @@ export class SecretRoom {
       if (view === null) return null;
       attempt = await this.#nextAttempt();
       if (attempt && (await this.#reopen(view, attempt))) return 0;
-      const mended = await this.#mender.mend(view, attempt ? Date.now() - attempt.sinceMs : null);
+      await this.#delivery.look(view);
+      const waitedMs = await this.#waitedMs(attempt);
+      const mended = await this.#mender.mend(view, waitedMs);
       await this.#tellStatus();
       this.#isSettled = mended.is === 'settled';
       if (mended.is !== 'settled') {
         this.#isDue ||= mended.waitMs !== null;
-        if (mended.is === 'wait' || attempt === undefined) return mended.waitMs;
+        if (mended.is === 'wait' || waitedMs === null) return mended.waitMs;
       }
     }
-    if (attempt !== undefined) return this.#newerThanLog.has(attempt.payload.cid) ? 0 : this.#send(attempt.payload);
+    if (attempt && this.#newerThanLog.has(attempt.payload.cid)) return 0;
+    if (attempt?.payload.type === 'message') await this.#delivery.passing(Infinity);
+    const isSent = await this.#delivery.sendErrand(attempt ? 'reports' : 'all');
+    if (attempt !== undefined && !isSent) return this.#send(attempt.payload);
+    this.#errandMs = null;
     this.#failures = 0;
-    return null;
+    return isSent ? 0 : null;
+  }
+
+  /** How long a message or an errand has waited. Null if there is none. */
+  async #waitedMs(attempt: Attempt | undefined): Promise<number | null> {
+    if (attempt) return Date.now() - attempt.sinceMs;
+    this.#errandMs = (await this.#delivery.hasErrand()) ? (this.#errandMs ?? Date.now()) : null;
+    return this.#errandMs === null ? null : Date.now() - this.#errandMs;
   }
 
   /** It costs less than `#catchUp`, whose response has all devices of the room. */
@@ -223,11 +301,12 @@ export class SecretRoom {
     return this.#attempt;
   }
 
-  /** Null if the user is not in the room: its records are deleted then. */
+  /** Null if the user is not in the room: its keys are deleted then. */
   async #catchUp(): Promise<SecretRoomState | null> {
     try {
       const view = await this.#walk.catchUp();
       this.#mendedSeq = view.last_seq;
+      this.#observer.onCaughtUp(this.#store.room);
       return view;
     } catch (thrown) {
       const error = errorOf(thrown);
@@ -272,8 +351,10 @@ export class SecretRoom {
 
   async #send(payload: Payload): Promise<number> {
     const { cid } = payload;
-    const sealed = await this.#outbox.seal(cid);
+    await settleFormerSend(this.#device, this.#store, cid);
+    const sealed = await this.#outbox.seal(cid, this.#device.me, this.#device.client.limits?.text_bytes_max);
     if (sealed === null) return 0;
+    if (sealed === 'held') return this.#hold(cid);
     const about = payload.type === 'message' ? payload.file && { file: payload.file.file } : { target: payload.target };
     const request = { room: this.#store.room, cid, data: sealed.data, ...about };
     const sent = await this.#device.client.call('secret_send', request, { once: true }).catch((thrown: unknown) => {
@@ -289,6 +370,25 @@ export class SecretRoom {
       this.#isDue = true;
     }
     await this.#outbox.acknowledge(cid, sent);
+    return 0;
+  }
+
+  /** Waits, without a request to the server, until the room changes or the message need not wait any more. */
+  async #hold(cid: string): Promise<number> {
+    const { me, signal } = this.#device;
+    const attempt = this.#attempt;
+    const { isHeld, changed } = await this.#tellStatus();
+    // Others may join meanwhile. And without a warning, the leaf is one that a commit has to remove.
+    this.#isDue = true;
+    if (!isHeld || attempt === undefined) return AGAIN_MS;
+    attempt.heldMs ??= Date.now();
+    while ((await this.#outbox.first())?.cid === cid && !(await this.#store.change((change) => maySeal(change, me)))) {
+      const restMs = attempt.heldMs + HELD_MS - Date.now();
+      if (this.#observer.whenHeld === 'reject' && restMs <= 0) this.#outbox.rejectAll(notAccepted(changed));
+      if (this.#woken.signal.aborted) break;
+      await pause(restMs > 0 ? restMs : HELD_MS, signal, this.#woken.signal);
+    }
+    attempt.sinceMs = Date.now();
     return 0;
   }
 
@@ -327,16 +427,29 @@ export class SecretRoom {
     return false;
   }
 
-  async #tellStatus(): Promise<void> {
-    const status = await statusOf(await this.#store.state());
-    if (JSON.stringify(status) === this.#status) return;
-    this.#status = JSON.stringify(status);
-    this.#observer.emit('status', { room: this.#store.room, status });
+  async #tellStatus(accepted: SecretWarning[] = []): Promise<SecretStatus> {
+    const { records, me } = this.#device;
+    const { room } = this.#store;
+    return this.#inTurn('status', async () => {
+      const { events, trust, state, delivery } = await this.#store.change(async (change) => ({
+        ...(await review(change, me, accepted)),
+        state: change.state,
+        delivery: await deliveryOf(change, this.#mender.skippedUsers),
+      }));
+      const revealed = await Promise.all(events.map((event) => reveal(records, room, event, me.user)));
+      if (revealed.length > 0) this.#observer.emit('revealed', { room, events: revealed });
+      const status = statusOf(state, { ...trust, ...delivery });
+      if (state.start === null || JSON.stringify(status) === this.#status) return status;
+      if (this.#attempt?.heldMs !== undefined && !status.isHeld) this.#wake();
+      this.#status = JSON.stringify(status);
+      // An acceptance may have freed an errand.
+      this.#followDelivery();
+      this.#observer.emit('status', { room, status });
+      return status;
+    });
   }
 }
 
-async function statusOf({ revision, roster, changed, withoutDevice }: RoomState): Promise<SecretStatus> {
-  const isIn = revision !== null;
-  const number = isIn ? await safetyNumber(roster) : null;
-  return { state: isIn ? 'in' : 'waiting', safetyNumber: number, roster, changed, withoutDevice };
+function statusOf({ revision, roster, withoutDevice }: RoomState, more: SecretTrust & SecretDelivery): SecretStatus {
+  return { state: revision === null ? 'waiting' : 'in', roster, withoutDevice, ...more };
 }

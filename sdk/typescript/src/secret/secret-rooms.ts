@@ -1,42 +1,53 @@
 // Secret rooms for one client: follows its connection, makes its session a device, and offers the rooms of that device.
 
-import type { Connected, Event, Operations, Page, Room, Sent } from '../api.js';
+import type { Connected, Event, Operations, Page, ReadMark, Room, Sent } from '../api.js';
 import type { BaseClient } from '../base-client.js';
 import type { ConnectionState } from '../connection/connection.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
 import { closed, MadangError } from '../errors.js';
-import { erase, eraseIfEnded, knownDevice, openDevice } from './device.js';
+import { erase, eraseIfEnded, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
 import { erased, errorOf } from './errors.js';
-import { badField, editOf, messageOf, reactionOf } from './fields.js';
-import type { Identity } from './mls.js';
+import { badField, checkSeq, editOf, messageOf, reactionOf } from './fields.js';
+import { KeptHistory } from './kept.js';
+import { type Identity, newIdentity } from './mls.js';
 import { discard } from './outbox.js';
 import { pause } from './pause.js';
-import { type Payload, parsePayload } from './payload.js';
+import { isUser, type Payload, parsePayload } from './payload.js';
+import { adoptPersonKey } from './person-key.js';
 import { Records } from './records.js';
 import { reveal } from './reveal.js';
+import { checkWarnings } from './review.js';
 import type { SecretRoom } from './room.js';
 import { RoomStore } from './room-store.js';
 import { RunningDevice } from './running-device.js';
 import type { SecretStorage } from './storage.js';
 import { download, upload } from './transfer.js';
+import { changeTrust, pinPeer } from './trust.js';
 import type {
   SecretEvent,
   SecretFile,
+  SecretLink,
   SecretReaction,
   SecretRoomsEvents,
+  SecretRoomsOptions,
   SecretSendable,
   SecretStatus,
   SecretUploadOptions,
+  SecretWarning,
 } from './types.js';
+import { isWiped } from './wipe.js';
 
 /** One try finds its records gone, the next that the device is replaced, and the third has the new one. */
 const DEVICE_TRIES = 3;
 
 export class SecretRooms extends Emitter<SecretRoomsEvents> {
+  /** The messages on this device. They outlive its keys, its sessions and the user's memberships. */
+  readonly kept: KeptHistory;
   readonly #client: BaseClient;
   readonly #storage: SecretStorage;
+  readonly #whenHeld: 'reject' | 'wait';
   readonly #unsubscribe: (() => void)[];
   readonly #release: (() => Promise<void>) | undefined;
   #device: RunningDevice | undefined;
@@ -48,15 +59,24 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   #server: Connected | undefined;
 
   /** It follows the client's connection and pushes, also if the client is connected already. */
-  constructor(client: BaseClient, { storage }: { storage: SecretStorage }) {
+  constructor(client: BaseClient, { storage, whenHeld = 'reject' }: SecretRoomsOptions) {
     super();
+    if (whenHeld !== 'reject' && whenHeld !== 'wait') throw badField('whenHeld', 'expected `reject` or `wait`');
+    this.#whenHeld = whenHeld;
     this.#client = client;
     this.#storage = storage;
+    this.kept = new KeptHistory(client, storage, (rooms) => {
+      if (this.#device) this.#device.historyAdded(rooms);
+      else for (const room of rooms) this.emit('history', { room });
+    });
     this.#release = storage.hold?.();
     this.#unsubscribe = [
       client.on('state', (state) => this.#enter(state)),
       client.on('push', (push) => this.#device?.hear(push)),
-      client.atLogOut(() => this.erase()),
+      client.atLogOut(() => {
+        this.#stop(erased());
+        return eraseKeys(this.#records());
+      }),
     ];
     if (client.state.state === 'online') this.#enter(client.state);
   }
@@ -71,6 +91,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     await this.ready();
     const room = await this.#client.call('create_room', { ...fields, secret: true });
     if (!room.secret) throw new MadangError({ name: 'conflict', message: 'the server has made a plain room' });
+    if (fields.kind === 'direct' && fields.with) await this.expectDirect(room.room, fields.with);
     // The room exists, whatever happens to the connection now.
     await this.#in(room.room, (each) => each.resume()).catch(() => {});
     return room;
@@ -88,6 +109,23 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   async react(room: string, seq: number, emoji: string, on = true): Promise<Sent> {
     return this.#send(room, reactionOf(seq, emoji, on));
+  }
+
+  /** Sends an own message again, for those who lack it. All present members can read it then, also newer ones. */
+  async resend(room: string, seq: number): Promise<Sent> {
+    checkSeq(seq);
+    return this.#in(room, (each) => each.resend(seq));
+  }
+
+  /** `mark_read` for a secret room. What this device could not decrypt stays unread, and its sender is told. */
+  async markRead(room: string, seq: number): Promise<ReadMark> {
+    return this.#client.call('mark_read', { room, seq: await this.readThrough(room, seq) });
+  }
+
+  /** `markRead` without its last step: resolves with the seq that `mark_read` may be given. */
+  async readThrough(room: string, seq: number): Promise<number> {
+    checkSeq(seq);
+    return this.#in(room, (each) => each.readThrough(seq));
   }
 
   /** Gives up an unsent message, also without a connection. A try that was made already may still arrive. */
@@ -136,9 +174,76 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#in(room, (each) => each.status());
   }
 
-  /** The user has seen whose devices have changed. */
-  acknowledge(room: string): Promise<void> {
-    return this.#in(room, (each) => each.acknowledge());
+  /** Accepts the keys of the warnings that the user was shown, for all rooms. What has changed since stays a warning. */
+  async accept(room: string, warnings: SecretWarning[]): Promise<void> {
+    checkWarnings(warnings);
+    await this.#decide(room, (each) => each.accept(warnings));
+  }
+
+  /** Accepts all warnings that the room has now. */
+  async acknowledge(room: string): Promise<void> {
+    await this.accept(room, (await this.status(room)).warnings);
+  }
+
+  /** Ends the warnings of the kind `wrote`, and deletes what they withhold. */
+  dismiss(room: string): Promise<void> {
+    return this.#in(room, (each) => each.dismiss());
+  }
+
+  /** The user has found this `safetyNumber` equal to that of each other member. */
+  markCompared(room: string, safetyNumber: string): Promise<void> {
+    return this.#decide(room, (each) => each.markCompared(safetyNumber));
+  }
+
+  /** Pins a room that is shown as the direct room with this user, so that nothing in it is encrypted for a third one. */
+  async expectDirect(room: string, peer: string): Promise<void> {
+    if (!isUser(peer)) throw badField('peer', 'expected a user id');
+    const pinned = await pinPeer(this.#records(), room, peer);
+    if (pinned !== peer)
+      throw new MadangError({ name: 'conflict', message: `this is the direct room with ${pinned}, not with ${peer}` });
+  }
+
+  /** The public keys of this device and of its person. */
+  async identity(): Promise<{ device: string; person: string }> {
+    const { key, person } = await (this.#device ?? this.#opened.promise);
+    return { device: key, person };
+  }
+
+  /** Replaces a person key that a thief may have. End the other sessions first. All contacts get a warning. */
+  async renewIdentity(): Promise<void> {
+    await this.ready();
+    const user = this.#client.lastUser;
+    await changeTrust(this.#records(), ({ people }) => people.delete(user));
+    await adoptPersonKey(this.#records(), await newIdentity(user));
+    await this.#rekey();
+  }
+
+  /**
+   * Asks the user's other devices to sign this one, and to give it the history. The event `link` tells how it goes on.
+   * Call this and `acceptLink` only at the user's wish: each try is a guess at the code for a hostile server.
+   */
+  requestLink(): Promise<SecretLink> {
+    return this.#onDevice(({ links }) => links.request());
+  }
+
+  /** The requests of the user's other devices, and this device's links until they are dismissed or a new one begins. */
+  links(): Promise<SecretLink[]> {
+    return this.#onDevice(({ links }) => links.list());
+  }
+
+  /** Answers a request, so that both devices show a code. It gives nothing away yet. */
+  acceptLink(id: string): Promise<void> {
+    return this.#onDevice(({ links }) => links.accept(id));
+  }
+
+  /** The user has seen the same code on both devices. Once both have said so, the new one is signed. */
+  confirmLink(id: string): Promise<void> {
+    return this.#onDevice(({ links }) => links.confirm(id));
+  }
+
+  /** Declines a request, stops a link, or dismisses one that has ended. It does not take a signature back. */
+  cancelLink(id: string): Promise<void> {
+    return this.#onDevice(({ links }) => links.cancel(id));
   }
 
   /** Whether this device has ever been in the room as a secret one. A server cannot take that back. */
@@ -146,7 +251,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return (await this.#records().get(`secret/${room}`)) !== undefined;
   }
 
-  /** Deletes the user's keys and messages from the storage. The next connect makes a new device. */
+  /** Deletes the user's keys and messages from the storage, also after a logout. The next connect makes a new device. */
   erase(): Promise<void> {
     this.#stop(erased());
     return erase(this.#records());
@@ -163,18 +268,37 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return new Records(this.#storage, this.#client.lastUser);
   }
 
+  #decide(room: string, work: (room: SecretRoom) => Promise<void>): Promise<void> {
+    return this.#in(room, async (each) => {
+      await work(each);
+      await this.#device?.trustChanged();
+    });
+  }
+
+  /** After a change of the person key: replaces the device by one that this key has signed. */
+  #rekey(): Promise<void> {
+    this.#device?.stop(erased());
+    this.#device = undefined;
+    this.#renew();
+    return this.ready();
+  }
+
   /** The sender keeps what receivers will read. */
   #send(room: string, checked: Payload): Promise<Sent> {
     const payload = parsePayload(JSON.stringify(checked)) ?? checked;
     return this.#in(room, (each) => each.send(payload));
   }
 
+  #in<Result>(room: string, work: (room: SecretRoom) => Promise<Result>): Promise<Result> {
+    return this.#onDevice((device) => work(device.room(room)));
+  }
+
   /** Work that a change of the device has cut short is done again by the new one. */
-  async #in<Result>(room: string, work: (room: SecretRoom) => Promise<Result>): Promise<Result> {
+  async #onDevice<Result>(work: (device: RunningDevice) => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
       const device = await (this.#device ?? this.#opened.promise);
       try {
-        return await unlessAborted(device.signal, () => work(device.room(room)));
+        return await unlessAborted(device.signal, () => work(device));
       } catch (thrown) {
         if (errorOf(thrown).name !== 'erased' || tries === DEVICE_TRIES) throw thrown;
       }
@@ -191,14 +315,19 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     if (state.state !== 'closed') return;
     this.#stop(state.error);
     // If that fails, the next login finds a device that is not its own, and erases it.
-    eraseIfEnded(this.#records(), state.error, this.#server?.session).catch(() => {});
+    const records = this.#records();
+    eraseIfEnded(records, state.error, this.#server?.session).catch(() => {});
+    isWiped(this.#client, state.error)
+      .then((wipes) => (wipes ? wipe(records) : undefined))
+      .catch(() => {});
     this.#server = undefined;
   }
 
   /** Makes a new device unless the server knows the stored one. */
   #renew(): void {
     const server = this.#server;
-    if (server !== undefined) void this.#open(() => openDevice(this.#client, this.#records(), server));
+    const onLost = () => this.emit('keys_lost', { user: this.#client.lastUser });
+    if (server !== undefined) void this.#open(() => openDevice(this.#client, this.#records(), server, onLost));
   }
 
   /** Takes the device that another tab has made. To make one would erase that of a tab with another session, in turns. */
@@ -206,7 +335,12 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     this.#device?.stop(erased());
     this.#device = undefined;
     // This instance may be the one that is making it.
-    if (!this.#isOpening) void this.#open(() => knownDevice(this.#client, this.#records()));
+    if (this.#isOpening) return;
+    void this.#open(async () => {
+      const me = await knownDevice(this.#client, this.#records());
+      if (!me && !(await this.#records().get('trust/key'))) this.emit('keys_lost', { user: this.#client.lastUser });
+      return me;
+    });
   }
 
   async #open(find: () => Promise<Identity | undefined>): Promise<void> {
@@ -217,6 +351,9 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     for (let attempt = 0; !signal.aborted; attempt++) {
       try {
         const me = await find();
+        // The server may call these rooms plain by now.
+        for (const [key] of this.#device ? [] : await this.#records().list('secret/'))
+          this.#client.markSecret(key.slice('secret/'.length));
         if (signal.aborted) return;
         return me === undefined ? this.#stop(erased()) : this.#run(me, signal);
       } catch (thrown) {
@@ -234,7 +371,9 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
       this.#device?.stop(erased());
       const device: RunningDevice = new RunningDevice(this.#client, this.#storage, me, {
         emit: (name, value) => this.emit(name, value),
+        whenHeld: this.#whenHeld,
         onNoDevice: () => this.#renew(),
+        onPersonKey: () => void this.#rekey().catch(() => {}),
         onLost: () => device === this.#device && this.#follow(),
       });
       this.#device = device;

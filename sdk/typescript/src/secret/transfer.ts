@@ -2,10 +2,11 @@
 
 import type { BaseClient } from '../base-client.js';
 import { request } from '../connection/http.js';
-import { MadangError } from '../errors.js';
+import { MadangError, offline } from '../errors.js';
 import { errorOf } from './errors.js';
 import { checkFile } from './fields.js';
-import { decryptFile, encryptFile } from './files.js';
+import { decryptFile, encryptFile, FILE_BYTES_MAX, hashOfFile } from './files.js';
+import { withoutLocation } from './location.js';
 import type { SecretFile, SecretUploadOptions } from './types.js';
 
 const BYTES = 'application/octet-stream';
@@ -17,10 +18,12 @@ const DOWNLOAD_MS = 1_800_000;
 export async function upload(
   client: BaseClient,
   room: string,
-  plain: Blob,
+  given: Blob,
   options: SecretUploadOptions,
 ): Promise<SecretFile> {
-  const { name = (plain as { name?: string }).name ?? 'file', type = plain.type, signal, onProgress } = options;
+  const { name = (given as { name?: string }).name ?? 'file', type = given.type, signal, onProgress } = options;
+  const cleaned = options.removeLocation && given.size <= FILE_BYTES_MAX ? await withoutLocation(given, type) : given;
+  const plain = cleaned ?? given;
   const { blob, key } = await encryptFile(plain);
   const { file } = await client.upload(room, blob, {
     name: 'secret',
@@ -28,20 +31,27 @@ export async function upload(
     ...(signal && { signal }),
     ...(onProgress && { onProgress: (bytes) => onProgress(Math.min(bytes, plain.size)) }),
   });
-  return { file, key, type: PICTURE.test(type) ? 'image' : 'file', name, mime: type || BYTES, bytes: plain.size };
+  return {
+    ...{ file, key, sha256: await hashOfFile(plain), name, mime: type || BYTES, bytes: plain.size },
+    type: PICTURE.test(type) ? 'image' : 'file',
+    ...(cleaned === null && { may_have_location: true }),
+  };
 }
 
 /** The blob has the sender's type only if a browser runs no script in it. */
 export async function download(client: BaseClient, room: string, secret: SecretFile): Promise<Blob> {
   checkFile(secret);
-  const { file, key, mime } = secret;
+  const { file, key, sha256, mime } = secret;
   const { addresses } = await client
     .call('file_addresses', { room, files: [file] })
     .catch((thrown: unknown) => Promise.reject(errorOf(thrown).name === 'not_found' ? gone(errorOf(thrown)) : thrown));
   const path = addresses[file];
   if (typeof path !== 'string') throw gone();
   const response = await request({ method: 'GET', url: client.url + path, timeoutMs: DOWNLOAD_MS });
-  const plain = await decryptFile(await response.blob(), key);
+  // The connection may break in the middle of the body.
+  const plain = await decryptFile(await response.blob().catch(() => Promise.reject(offline())), key);
+  if (typeof sha256 === 'string' && sha256 !== (await hashOfFile(plain)))
+    throw new MadangError({ name: 'bad_file', message: 'this is not the file that was sent: ask for it again' });
   return new Blob([plain], { type: PICTURE.test(mime) || SOUND.test(mime) ? mime : BYTES });
 }
 

@@ -9,10 +9,11 @@ import { findOriginals, type Originals } from './copies.js';
 import { followDelivery, forgetDelivery, reportAgain } from './delivery.js';
 import { beyond } from './devices.js';
 import { checkTargets, describe, HISTORY_PAGE } from './kept-check.js';
-import { checkedKey, keepHistory, makeWay } from './kept-room.js';
+import { checkedKey, dropBefore, keepHistory, makeWay } from './kept-room.js';
 import { notAChat } from './link-store.js';
 import { deleteMessage, open, takeChange, takeMessage } from './messages.js';
 import { dropDiscarded } from './outbox.js';
+import { messageSent } from './recipients.js';
 import type { DeviceContext } from './records.js';
 import { current, getCommit } from './requests.js';
 import { reveal } from './reveal.js';
@@ -159,14 +160,14 @@ export class Walk {
     followAudience(state, event, leaver);
     if (event.kind === 'message' || event.kind === 'secret_change') {
       const opened = await open(change, event, me);
-      await (event.kind === 'message'
-        ? takeMessage(change, event, opened)
-        : takeChange(change, event, opened, originals));
+      if (event.kind === 'secret_change') await takeChange(change, event, opened, originals);
+      else if ((await takeMessage(change, event, opened)) && event.user === me.user)
+        await messageSent(change, event.seq, opened?.absent);
       await followDelivery(change, event, opened, me);
     }
     if (event.kind === 'deleted') await deleteMessage(change, event.target, { user: event.user, at_ms: event.at_ms });
     if (event.kind === 'deleted') await forgetDelivery(change, event.target);
-    if (event.kind === 'expired') await change.dropBefore(event.before);
+    if (event.kind === 'expired') await dropBefore(change, event.before);
     if (event.kind === 'changed' && event.features?.reactions !== undefined)
       state.reactionsOffSeq = event.features.reactions ? null : event.seq;
     if (event.kind !== 'commit') return true;

@@ -27,6 +27,9 @@ export class FakeSecretServer {
   lastSeq = 0;
   /** User → key → `first_seq`. */
   members = new Map();
+  invited = new Set();
+  /** User → read marker. */
+  markers = new Map();
   /** Session → its device. */
   devices = new Map();
   clients = new Set();
@@ -44,11 +47,18 @@ export class FakeSecretServer {
   append(user, fields) {
     const event = { room: ROOM, seq: ++this.lastSeq, at_ms: this.lastSeq, user, ...fields };
     this.log.push(event);
+    if (event.kind === 'message' || event.kind === 'joined') this.markers.set(user, event.seq);
     for (const client of this.clients) if (this.members.has(client.user)) client.push('event', event);
     return { seq: event.seq, at_ms: event.at_ms, dup: false };
   }
 
+  invite(target) {
+    this.invited.add(target);
+    this.append('_server', { kind: 'invited', target });
+  }
+
   join(user) {
+    this.invited.delete(user);
     this.members.set(user, new Map());
     this.append(user, { kind: 'joined' });
     this.#devicesChanged(user);
@@ -57,6 +67,7 @@ export class FakeSecretServer {
   leave(user) {
     this.append(user, { kind: 'left' });
     this.members.delete(user);
+    this.invited.delete(user);
     this.isCommitNeeded ||= Object.hasOwn(this.roster, user);
     for (const client of this.clients) if (client.user === user) client.push('room_removed', { room: ROOM });
   }
@@ -93,6 +104,8 @@ export class FakeSecretServer {
     return structuredClone(
       await this.intercept(asked, () => {
         if (request.room !== undefined && !this.members.has(user)) throw refusal('forbidden');
+        if (operation === 'members')
+          return { members: [...this.members.keys(), ...this.invited].map((user) => ({ user })) };
         return this[operation](asked.request, { session, user, key: this.devices.get(session)?.key });
       }),
     );
@@ -122,7 +135,25 @@ export class FakeSecretServer {
   room(_, { user }) {
     const { kind, features, lastSeq: last_seq } = this;
     const peer = { user: this.log.find((event) => event.user !== user)?.user };
-    return { kind, peer, features, last_seq, secret: true, rights: { mention_room: 'admin' }, my: { role: 'member' } };
+    return {
+      kind,
+      peer,
+      features,
+      last_seq,
+      secret: true,
+      rights: { mention_room: 'admin' },
+      my: { role: 'member', read_seq: this.markers.get(user) },
+    };
+  }
+
+  mark_read({ seq }, { user }) {
+    this.markers.set(user, Math.max(seq, this.markers.get(user)));
+    return { read_seq: this.markers.get(user) };
+  }
+
+  receipts() {
+    if (this.features.receipts === false) throw refusal('feature_off');
+    return { receipts: [...this.markers].map(([user, read_seq]) => ({ user, read_seq })) };
   }
 
   create_room({ kind, with: peer }, { user }) {
@@ -243,6 +274,12 @@ export class FakeClient extends Emitter {
 
   get lastUser() {
     return this.user;
+  }
+
+  secretRooms = new Set();
+
+  markSecret(room) {
+    this.secretRooms.add(room);
   }
 
   atLogOut() {

@@ -1,10 +1,12 @@
-// Files and safety numbers, against docs/protocol.md worked out with node:crypto.
+// Files and safety numbers, against docs/secret-protocol.md worked out with node:crypto.
 
 import assert from 'node:assert/strict';
 import { createDecipheriv, createHash, randomBytes } from 'node:crypto';
 import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { decryptFile, encryptFile, FILE_BYTES_MAX } from '../../dist/esm/secret/files.js';
 import { safetyNumber } from '../../dist/esm/secret/safety-number.js';
+import { upload } from '../../dist/esm/secret/transfer.js';
 
 const MIB = 2 ** 20;
 const SEALED = MIB + 16;
@@ -44,6 +46,86 @@ test('a file that is cut, extended or reordered, or has another key, is refused'
     await assert.rejects(decryptFile(new Blob(parts), key), { name: 'bad_file' });
   for (const wrong of [other.key, '', '%', randomBytes(16).toString('base64')])
     await assert.rejects(decryptFile(blob, wrong), { name: 'bad_file' });
+});
+
+const PLACE = 'at 37.57N 126.97E ';
+/** Exif data of a turned picture: little-endian with a pointer to its location, and with the orientation alone. */
+const EXIF = `II*\0\x08\0\0\0\x02\0\x25\x88\x04\0\x01\0\0\0\x26\0\0\0\x12\x01\x03\0\x01\0\0\0\x06\0\0\0\0\0\0\0${PLACE}`;
+const TURNED = 'MM\0*\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0';
+const size = (body, more = 0) => String.fromCharCode(body.length + more);
+const segment = (marker, body) => `\xff${marker}\0${size(body, 2)}${body}`;
+const crc = (text) => gzipSync(Buffer.from(text, 'latin1')).subarray(-8, -4).reverse().toString('latin1');
+const chunk = (name, body) => `\0\0\0${size(body)}${name}${body}${crc(name + body)}`;
+const riff = (name, body) => `${name}${size(body)}\0\0\0${body}`;
+/** `also` returns its argument in the picture as it was taken, and nothing in the clean one. */
+const PICTURES = {
+  jpeg: (exif, also) => [
+    '\xff\xd8',
+    segment('\xe1', `Exif\0\0${exif}`),
+    also(segment('\xe1', `http://ns.adobe.com/xap/1.0/\0${PLACE}`)),
+    segment('\xe2', 'ICC_PROFILE\0'),
+    segment('\xda', 'scan'),
+    'a\xff\0b\xff\xd0c',
+    also(segment('\xfe', PLACE)),
+    '\xff\xd9',
+  ],
+  png: (exif, also) => [
+    '\x89PNG\r\n\x1a\n',
+    chunk('IHDR', 'head'),
+    chunk('eXIf', exif),
+    chunk('tRNS', 'a'),
+    chunk('IDAT', 'b'),
+    also(chunk('iTXt', PLACE)),
+    chunk('IEND', ''),
+  ],
+  webp: (exif, also) => [
+    riff(
+      'RIFF',
+      [
+        'WEBP',
+        riff('VP8X', `${also('\x1c') || '\x18'}123456789`),
+        riff('VP8L', 'odd'),
+        '\0',
+        riff('EXIF', exif),
+        also(riff('XMP ', PLACE)),
+      ].join(''),
+    ),
+  ],
+  gif: (_, also) => [
+    'GIF89a\x01\0\x01\0\x80\0\0rgbrgb!\xff\x0bNETSCAPE2.0\x03\x01\0\0\0',
+    also(`!\xff\x0bXMP DataXMP${size(PLACE)}${PLACE}\0!\xfe${size(PLACE)}${PLACE}\0`),
+    ',\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;',
+  ],
+};
+
+/** What a receiver gets, and whether the sender is warned. */
+async function sent(text, options) {
+  const client = { upload: async (_, blob) => ({ file: blob }) };
+  const {
+    file,
+    key,
+    may_have_location = false,
+  } = await upload(client, 'room', new Blob([Buffer.from(text, 'latin1')]), { removeLocation: true, ...options });
+  return [(await bytesOf(await decryptFile(file, key))).toString('latin1'), may_have_location];
+}
+
+test('a photo loses its location and keeps its orientation, or else its sender is warned', async () => {
+  for (const [format, partsOf] of Object.entries(PICTURES)) {
+    const taken = partsOf(EXIF, (part) => part).join('') + PLACE;
+    assert.deepEqual(await sent(taken), [partsOf(TURNED, () => '').join(''), false], format);
+    assert.deepEqual(await sent(taken, { removeLocation: false }), [taken, false]);
+    for (let end = 0; end < taken.length; end += 7) {
+      const [text, isWarned] = await sent(taken.slice(0, end));
+      assert.ok(isWarned || !text.includes('37.57N'), `${format}, cut at ${end}`);
+    }
+  }
+  for (const [text, type, isWarned] of [
+    ['\0\0\0\x18ftypheic', '', true],
+    ['G', 'video/mp2t', true],
+    ['\0\0\0\x18ftypiso5', 'audio/mp4', false],
+    ['<svg/>', 'image/svg+xml', false],
+  ])
+    assert.deepEqual(await sent(text, { type }), [text, isWarned]);
 });
 
 test('a file above the limit is refused before it is read', async () => {

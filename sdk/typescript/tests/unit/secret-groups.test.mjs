@@ -5,11 +5,11 @@ import { test } from 'node:test';
 import { Mender } from '../../dist/esm/secret/mend.js';
 import { decrypt, InvalidMls, loadGroup } from '../../dist/esm/secret/mls.js';
 import { FakeSecretServer, lost, ROOM, refusal } from './fake-secret-server.mjs';
-import { commits, device, next, requests, skipTime, talking, until } from './secret-people.mjs';
+import { commits, device, next, requests, skipTime, talking, unlinked, until } from './secret-people.mjs';
 
 const isIn = async ({ status }) => (await status()).state === 'in';
 
-test('a member who is online adds a new device, which reads from then on, and members see it', async (t) => {
+test('a member who is online adds a signed device, which reads from then on, and members see it', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   const before = await minji.status();
   assert.deepEqual([before.changed, before.safetyNumber], [[], (await jun.status()).safetyNumber]);
@@ -19,11 +19,10 @@ test('a member who is online adds a new device, which reads from then on, and me
   await until(() => isIn(phone));
   await jun.send('again');
   assert.deepEqual(await phone.texts(), ['(earlier)', 'again']);
-  await until(() => statuses.at(-1)?.changed.includes('jun'));
-  assert.notEqual(statuses.at(-1).safetyNumber, before.safetyNumber);
+  await until(() => statuses.at(-1)?.roster.jun.includes(phone.key));
+  assert.equal(statuses.at(-1).safetyNumber, before.safetyNumber);
   const { added, removed } = minji.heard.findLast(({ kind }) => kind === 'commit');
   assert.deepEqual([added, removed, commits(server).length], [{ jun: [phone.key] }, {}, 2]);
-  await minji.secrets.acknowledge(ROOM);
   server.join('ara');
   await until(() => statuses.at(-1).withoutDevice.includes('ara'));
   assert.deepEqual(statuses.at(-1).changed, []);
@@ -159,15 +158,15 @@ test('an offline device reads all of its time, across commits and restarts', asy
   assert.deepEqual(await jun.texts(), ['hello', 'one', 'two']);
 });
 
-test('a device whose commits have expired restarts by itself', async (t) => {
+test('a device whose commits have expired restarts by itself, and gets again what it has missed', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun', 'ara');
   jun.offline();
   server.leave('ara');
   server.expire((await minji.send('missed')).seq);
   jun.client.connect();
-  await until(() => commits(server).length === 1);
+  await until(async () => (await jun.texts()).includes('missed'));
   await minji.send('read');
-  assert.deepEqual(await jun.texts(), ['(failed)', 'read']);
+  assert.deepEqual([await jun.texts(), commits(server).map(({ user }) => user)], [['missed', 'read'], ['jun']]);
   assert.doesNotMatch(await jun.stored(), /"hello"/);
 });
 
@@ -178,7 +177,7 @@ test('after a restore all are new devices, and the first sender restarts at once
   for (const { client } of [jun, minji]) client.connect();
   await jun.secrets.ready();
   await minji.send('anew');
-  assert.deepEqual(await jun.texts(), ['(earlier)', 'anew']);
+  assert.deepEqual(await jun.texts(), ['hello', 'anew']);
   assert.notEqual(server.devices.get('minji').key, minji.key);
 });
 
@@ -202,7 +201,7 @@ test('a new device that nobody adds restarts for its message', async (t) => {
   for (const { offline } of [minji, jun]) offline();
   await (await device(t, server, 'jun2')).send('alone');
   minji.client.connect();
-  assert.deepEqual([await minji.texts(), (await minji.status()).changed], [['hello', 'alone'], ['jun']]);
+  assert.deepEqual([await minji.texts(), (await minji.status()).changed], [['hello', 'alone'], []]);
 });
 
 test('who has closed a direct room gets the next message, although offline and without the old keys', async (t) => {
@@ -213,10 +212,10 @@ test('who has closed a direct room gets the next message, although offline and w
   jun.offline();
   await minji.send('come back');
   jun.client.connect();
-  assert.deepEqual(await jun.texts(), ['(earlier)', 'come back']);
+  assert.deepEqual(await jun.texts(), ['hello', 'come back']);
 });
 
-test('a member who was away while offline loses the old messages, and reads the new ones', async (t) => {
+test('a member who was away while offline keeps the old messages, and reads the new ones', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   jun.offline();
   server.leave('jun');
@@ -225,7 +224,7 @@ test('a member who was away while offline loses the old messages, and reads the 
   await minji.send('with');
   jun.client.connect();
   await until(() => jun.heard.at(-1).text === 'with');
-  assert.deepEqual(await jun.texts(), ['(earlier)', '(earlier)', 'with']);
+  assert.deepEqual(await jun.texts(), ['hello', '(earlier)', 'with']);
 });
 
 test('a device with a bad package, or on a shard that is down, holds no message back', async (t) => {
@@ -240,6 +239,8 @@ test('a device with a bad package, or on a shard that is down, holds no message 
   await minji.send('two');
   await minji.send('three');
   assert.deepEqual([commits(server).length, await isIn(ara)], [1, false]);
+  const { unreached, undelivered } = await minji.status();
+  assert.deepEqual([unreached, undelivered.flatMap(({ waiting }) => waiting)], [['ara'], ['ara', 'ara', 'ara']]);
   assert.ok(server.devices.get('ara').packages.length >= 30, 'each member asks once');
 });
 
@@ -304,9 +305,9 @@ for (const [what, pretend] of Object.entries(PRETENCES))
     jun.offline();
     server.members.get('jun').set(server.devices.get('jun').key, 0);
     server.roster = {};
-    await (await device(t, server, 'minji2')).send('it is me');
+    await (await unlinked(t, server, 'minji2')).send('it is me');
     jun.client.connect();
-    await until(() => jun.heard.at(-1).text === 'it is me');
+    await until(() => jun.heard.some(({ unreadable }) => unreadable === 'unaccepted'));
     assert.ok((await jun.status()).changed.includes('minji'));
   });
 
@@ -315,6 +316,7 @@ test('a welcome that the server ascribes to another member is refused', async (t
   jun.offline();
   server.at.epoch += 1;
   await minji.send('restarted');
+  minji.offline();
   commits(server).at(-1).user = 'ara';
   jun.client.connect();
   assert.deepEqual(await jun.texts(), ['hello', '(failed)']);

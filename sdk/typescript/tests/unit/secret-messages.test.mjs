@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyToMessage, BaseClient, MadangError } from '../../dist/esm/index.js';
+import { encryptFile } from '../../dist/esm/secret/files.js';
 import { parsePayload } from '../../dist/esm/secret/payload.js';
 import { memorySecrets, SecretRooms } from '../../dist/esm/secret.js';
 import { FakeSecretServer, lost, ROOM, refusal } from './fake-secret-server.mjs';
@@ -87,7 +88,7 @@ test('only its sender edits a message', async (t) => {
   assert.deepEqual(await minji.texts(), ['hello']);
 });
 
-test('a file leaves without its name and type, and comes back without a type that runs scripts', async (t) => {
+test('a file leaves without its name and type, and comes back unchanged, without a type that runs scripts', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   let uploaded;
   minji.client.upload = async (_, blob, options) => {
@@ -103,11 +104,19 @@ test('a file leaves without its name and type, and comes back without a type tha
   const { secret_file } = (await jun.messages())[1];
   const blob = await jun.secrets.download(ROOM, secret_file);
   assert.deepEqual([secret_file.name, blob.type, await blob.text()], ['a.svg', 'application/octet-stream', '<svg/>']);
+
+  // Other bytes of the same length, under the file's key.
+  t.mock.method(crypto, 'getRandomValues', () => new Uint8Array(Buffer.from(file.key, 'base64')), { times: 1 });
+  uploaded = await encryptFile(new Blob(['<gvs/>']));
+  await assert.rejects(jun.secrets.download(ROOM, secret_file), { name: 'bad_file' });
+  const { sha256: _, ...ofProfile1 } = secret_file;
+  assert.equal(await (await jun.secrets.download(ROOM, ofProfile1)).text(), '<gvs/>');
 });
 
 test('a payload is taken only with fields of the right types', () => {
   const bad = ['', 'null', '7', '{"type":"poll","cid":"c"}', '{"type":"message","cid":"c","text":7}'];
   bad.push('{"type":"edit","cid":"c","text":""}', '{"type":"reaction","cid":"c","target":1,"emoji":"","on":true}');
+  bad.push('{"type":"copy","cid":"c","target":1,"text":"a"}', '{"type":"missed","cid":"c","target":1,"events":[7]}');
   for (const plain of bad) assert.equal(parsePayload(plain), null, plain);
   const odd = { type: 'message', cid: 'c', text: 'a', reply: '1', mentions: { users: [1, 'jun'] }, user: 'ara' };
   assert.deepEqual(parsePayload(JSON.stringify(odd)), {
@@ -118,7 +127,7 @@ test('a payload is taken only with fields of the right types', () => {
   });
 });
 
-test('what was decrypted follows deletion, retention and removal', async (t) => {
+test('what was decrypted follows deletion and retention, and a removal takes the keys', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   const { seq } = await minji.send('a tiger');
   await minji.secrets.react(ROOM, seq, '👍');
@@ -127,7 +136,7 @@ test('what was decrypted follows deletion, retention and removal', async (t) => 
   for (const [word, remove] of [
     [/a tiger|👍/, () => server.delete(seq)],
     [/"hello"/, () => server.expire(kept.seq)],
-    [/a zebra|jun\/group/, () => server.leave('jun')],
+    [/jun\/group/, () => server.leave('jun')],
   ]) {
     assert.match(await jun.stored(), word);
     remove();
@@ -229,21 +238,22 @@ test('a refused message rejects its send, or is reported, and the next one goes'
   assert.deepEqual(await jun.texts(), ['hello', 'yes']);
 });
 
-test('the end of a session erases the device, but a token that expires or a close does not', async (t) => {
+test('the end of a session erases the keys, but a token that expires or a close does not', async (t) => {
   const [, minji] = await talking(t, 'minji', 'jun');
+  minji.client.request = () => Promise.reject(refusal('unauthenticated'));
   const end = async (name, code) => {
     minji.client.enter({ state: 'closed', error: new MadangError({ name, code, message: name }) });
     await minji.storage.lock('minji/device', async () => {});
     return minji.stored();
   };
-  assert.match(await end('closed'), /hello/);
+  assert.match(await end('closed'), /identity/);
   minji.client.connect();
   await minji.secrets.ready();
-  assert.equal(await end('logged_out', 3500), '[]');
+  assert.doesNotMatch(await end('logged_out', 3500), /minji\/(identity|group|package)/);
   minji.client.connect({ token_ms: 1_000 });
   await minji.secrets.ready();
   assert.match(await end('logged_out', 3500), /identity/);
-  assert.equal(await end('logged_out', 3502), '[]');
+  assert.doesNotMatch(await end('logged_out', 3502), /minji\/(identity|group|package)/);
 });
 
 test('after an erase no other tab writes', async (t) => {
@@ -267,7 +277,7 @@ test('a storage that fails rejects ready, and nothing is published', async (t) =
   assert.equal(server.devices.size, 0);
 });
 
-test('logOut erases', async (t) => {
+test('logOut erases the keys, and erase after it the history', async (t) => {
   t.mock.method(globalThis, 'fetch', async () => new Response('{}'));
   class Silent extends EventTarget {
     close() {}
@@ -276,10 +286,14 @@ test('logOut erases', async (t) => {
   const storage = memorySecrets();
   await storage.write([
     ['minji/identity', {}],
+    [`minji/log/${ROOM}/event/1`, 'hello'],
     ['jun/identity', {}],
   ]);
-  new SecretRooms(client, { storage });
+  const secrets = new SecretRooms(client, { storage });
   client.connect({ user: 'minji', token: 't' }).catch(() => {});
   await client.logOut();
+  assert.deepEqual([await storage.get('minji/identity'), (await storage.list('minji/log/')).length], [undefined, 1]);
+  await assert.rejects(secrets.kept.rooms(), { name: 'closed' });
+  await secrets.erase();
   assert.deepEqual(await storage.list(''), [['jun/identity', {}]]);
 });
