@@ -4,9 +4,11 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { createClient, PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
-import { checkView } from './layout-checks.mjs';
+import { accessible, checkView, fits, sound, usable } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
 import { picture } from './samples.mjs';
+import { deliveryStory } from './secret-delivery.mjs';
+import { chooseHistory, historyStory } from './secret-history.mjs';
 import { startTwoPeople } from './setup.mjs';
 
 const run = Date.now().toString(36);
@@ -54,6 +56,36 @@ async function safetyNumber(person) {
   return number.trim();
 }
 
+const press = ({ page }, what) => page.locator('dialog[open]').last().locator(`[data-do=${what}]`).click();
+const note = ({ page }, name) => page.locator(`#app [data-note=${name}]`);
+const held = ({ page }, text) => page.locator('.message:has(.held)').filter({ hasText: text });
+const step = ({ page }, state) => page.locator(`.link-step[data-state=${state}]`);
+
+/** As `checkView`, in one colour scheme. */
+async function look(person, name) {
+  await fits(person);
+  await usable(person, person.page.viewportSize().width < 720);
+  await sound(person);
+  await accessible(person);
+  await person.shot(`secret-${name}`);
+}
+
+async function logInOn(user, device, how) {
+  const { token } = await createClient(people.url).post('login', { user: id(user), password: PASSWORD, device });
+  return recorded(await personAt(people.browser, people.url, { token, ...how }));
+}
+
+/** Both have the dialog open. */
+async function compare(...both) {
+  const [one, other] = await Promise.all(both.map(({ page }) => page.locator('.safety-number').textContent()));
+  assert.equal(one, other);
+  for (const person of both) {
+    await press(person, 'matches');
+    await person.page.locator('.compared').waitFor();
+    await person.closeDialogs();
+  }
+}
+
 async function sendFile(person, file) {
   await person.page.locator('.composer input[type=file]').setInputFiles(file);
   await person.page.locator('.attachment').waitFor();
@@ -85,7 +117,7 @@ test('"New secret chat" says what is different, and the room has a lock', async 
   await page.locator('[data-do=new-room]').click();
   await page.locator('[data-do=new-secret]').click();
   const dialog = page.getByRole('dialog', { name: 'New secret chat' });
-  await dialog.getByText('A new device doesn’t get earlier messages.').waitFor();
+  await dialog.getByText('A new device gets them when you link it.').waitFor();
   assert.equal(await dialog.locator('input[name=kind][value=open]').count(), 0);
   await dialog.locator('input[name=title]').fill(TITLE);
   await dialog.locator('input[name=members]').fill(id('haru'));
@@ -212,35 +244,78 @@ test('a deleted message leaves the device, and the stored page never has one', a
 });
 
 let phone;
+let compared;
 
-test('a new device reads from then on, and the others are warned', async () => {
-  const warning = minji.page.locator('.secret-note.changed');
-  const before = await safetyNumber(minji);
-  if (await warning.isVisible()) await warning.locator('[data-do=acknowledge]').click();
-  await warning.waitFor({ state: 'hidden' });
+test('friends compare their number, and a new login reads nothing', async () => {
+  assert.equal(await minji.page.locator('.secret-note.changed').count(), 0, 'a first join is no warning');
+  compared = await safetyNumber(minji);
+  for (const { page } of [minji, haru]) await page.locator('[data-do=safety]').click();
+  await minji.shot('secret-compare');
+  await compare(minji, haru);
 
-  const { token } = await createClient(people.url).post('login', {
-    user: id('haru'),
-    password: PASSWORD,
-  });
-  phone = await recorded(await personAt(people.browser, people.url, { token, phone: true, locale: 'ko-KR' }));
-  await warning.getByText('The devices of Haru have changed').waitFor();
-  await checkView(minji, 'secret-room');
-  assert.notEqual(await safetyNumber(minji), before);
-  await phone.openRoom(TITLE);
-  await phone.page.locator('.bubble').getByText('기기 추가 전에 보낸 메시지').first().waitFor();
+  phone = await logInOn('haru', 'Pixel 9', { phone: true, locale: 'ko-KR' });
+  await note(minji, 'warning').getByText('Haru has a new device that isn’t linked.').waitFor();
   await minji.say(`${WORD} for the phone`);
-  await phone.hears(`${WORD} for the phone`);
-  assert.equal((await phone.bubbles()).filter((text) => text.includes(WORD)).length, 1);
+  await minji.say(`${WORD} taken back`);
+  const isStored = async () => (await stored(minji, 'madang.secret')).includes('taken back');
+  await until('it waits on the device', isStored);
+  await held(minji, 'taken back').locator('[data-do=discard]').click();
+  await until('it has left the device', async () => !(await isStored()));
+  await minji.page.reload();
+  await held(minji, 'for the phone').waitFor();
+  await look(minji, 'held');
 
-  await warning.locator('[data-do=compare]').click();
-  await minji.page
-    .locator(`.safety-devices [data-user="${id('haru')}"]`)
-    .getByText('2 devices')
-    .waitFor();
-  await minji.closeDialogs();
-  await warning.locator('[data-do=acknowledge]').click();
-  await warning.waitFor({ state: 'hidden' });
+  await note(haru, 'own').getByText('Pixel 9').waitFor();
+  assert.notEqual(await safetyNumber(minji), await safetyNumber(haru));
+  await note(haru, 'own').getByRole('button').click();
+  await haru.page.locator('.own-devices li', { hasText: 'Pixel 9' }).getByText('Not linked').waitFor();
+  await haru.page.locator('.own-devices').getByText('This device').waitFor();
+  await haru.shot('secret-devices');
+  await haru.closeDialogs();
+
+  await note(phone, 'new').waitFor();
+  await look(phone, 'list-phone');
+  await phone.openRoom(TITLE);
+  await phone.page.locator('.absent').first().waitFor();
+  await phone.shot('secret-unlinked-phone');
+  assert.ok(!(await stored(phone, 'madang.secret')).includes(WORD));
+});
+
+test('a device is linked by a code and gets the history, and the friend has nothing to accept', async () => {
+  async function showCodes() {
+    await note(phone, 'new').locator('[data-do=link]').click();
+    await note(haru, 'request').getByText('Pixel 9').waitFor();
+    await Promise.all([phone.shot('secret-link-asked-phone'), haru.shot('secret-link-request')]);
+    await note(haru, 'request').locator('[data-do=answer-link]').click();
+    const [one, other] = await Promise.all([haru, phone].map(({ page }) => page.locator('.link-code').textContent()));
+    assert.match(one, /^\d{3} \d{3}$/);
+    assert.equal(other, one);
+  }
+  await showCodes();
+  await press(phone, 'matches');
+  await press(haru, 'differs');
+  await step(haru, 'failed').getByText('Nothing was linked.').waitFor();
+  await step(phone, 'failed').waitFor();
+  assert.ok(!(await stored(phone, 'madang.secret')).includes(WORD));
+  for (const person of [haru, phone]) await press(person, 'done');
+
+  await showCodes();
+  assert.equal(await haru.page.locator('.room-item').count(), 2, 'the room of the link is not listed');
+  await Promise.all([haru.shot('secret-link-code'), look(phone, 'link-code-phone')]);
+  for (const person of [haru, phone]) await press(person, 'matches');
+  await step(phone, 'done').getByText(/메시지 \d+개/).waitFor();
+  await phone.shot('secret-link-done-phone');
+  for (const person of [haru, phone]) await press(person, 'done');
+
+  await phone.hears(`${WORD} jam`);
+  await phone.rowOf('jam').locator('.reaction').waitFor();
+  for (const person of [minji, haru, phone]) {
+    await person.hears(`${WORD} for the phone`);
+    await person.page.locator('[data-do=safety].is-compared').waitFor();
+    assert.equal(await safetyNumber(person), compared);
+    assert.equal(await person.page.locator('.secret-note.changed').count(), 0);
+    assert.doesNotMatch((await person.bubbles()).join(), /taken back/);
+  }
 });
 
 test('the views fit on a phone', async () => {
@@ -262,6 +337,7 @@ test('a logout erases the device, and the next message removes it from the room'
   assert.ok((await stored(phone, 'madang.secret')).includes('for the phone'));
   await phone.page.locator('[data-do=account]').click();
   await phone.page.locator('[data-do=log-out]').click();
+  await chooseHistory(phone, 'erase');
   await until('nothing is stored', async () => [null, '[[]]'].includes(await stored(phone, 'madang.secret')));
   const devices = async () => (await people.host.get(`rooms/${room}/secret`)).devices[id('haru')];
   await until('the room knows it', async () => (await devices()).length === 1);
@@ -290,6 +366,12 @@ test('a new login loads the code for secret rooms with its first one, and reads 
   await untilDevice(sora);
   const loaded = await sora.page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
   assert.doesNotMatch(loaded.join(' '), /sdk-secret/);
+  const tablet = await logInOn('sora', 'Tablet');
+  await tablet.openAccount('security');
+  await tablet.page.locator('.sessions').waitFor();
+  for (const { page } of [sora, tablet])
+    assert.equal(await page.locator('[data-note]:visible, [data-section=linked]:visible').count(), 0);
+  await tablet.context.close();
   const { room: direct } = await people.host.post('rooms', { kind: 'direct', with: id('sora'), secret: true });
   const before = minji.page.url();
   await minji.page.goto(`${people.url}/#${direct}`);
@@ -297,8 +379,20 @@ test('a new login loads the code for secret rooms with its first one, and reads 
   await minji.say(`${WORD} to begin with`);
   await sora.page.locator(`.room-item[data-room="${direct}"]`).click();
   await sora.hears(`${WORD} to begin with`);
+  // Only now is she asked about her other login.
+  await sora.say(`${WORD} in return`);
+  await held(sora, 'in return').waitFor();
+  await note(sora, 'own').getByRole('button').click();
+  await press(sora, 'accept-own');
+  await sora.page.getByRole('button', { name: 'Accept' }).click();
+  await minji.hears(`${WORD} in return`);
   await minji.page.goto(before);
 });
+
+test('the history outlives sessions and memberships, until its user deletes it', (t) =>
+  historyStory(t, { browser: people.browser, url: people.url, id, stored }));
+
+test('no message is lost in silence', (t) => deliveryStory(t, { browser: people.browser, url: people.url, id }));
 
 test('no request has had a word of a secret chat', async () => {
   assert.notDeepEqual(leaks('said in the open'), [], 'the recording has what a plain room sends');
@@ -329,4 +423,45 @@ test('a report has the words only if they are handed over, and the staff sees th
   const unverified = minji.page.locator('.report:has(.unverified)');
   await unverified.locator('.reported').getByText(`${WORD} after the phone`).waitFor();
   assert.equal(await minji.page.locator('.report').filter({ hasText: WORD }).count(), 1);
+});
+
+test('somebody loses all devices and comes back, and nothing passes until the friend accepts', async () => {
+  sent.length = 0;
+  await Promise.all([haru.context.close(), phone.context.close(), minji.page.goto(`${people.url}/#${room}`)]);
+  const found = await logInOn('haru', 'iPhone', { phone: true });
+  await found.openRoom(TITLE);
+  await note(found, 'new').locator('[data-do=own-devices]').click();
+  await found.page.locator('.own-devices').getByText('Not linked').first().waitFor();
+  await look(found, 'devices-phone');
+  await note(minji, 'warning').waitFor();
+  await minji.page.locator('[data-do=safety]').click();
+  await press(found, 'lost');
+  await found.shot('secret-lost-phone');
+  await chooseHistory(found, 'keep');
+  await until('it has started over', async () => (await found.page.locator('dialog').count()) === 0);
+  await assert.rejects(people.guest.get('me'), /unauthenticated/);
+  await minji.page.getByText('The number has just changed.').waitFor();
+  await minji.closeDialogs();
+
+  await found.say(`${WORD} it is me`);
+  await minji.rowOf('Hidden until you accept').waitFor();
+  await note(minji, 'warning').getByText('Haru has new keys.').waitFor();
+  await minji.say(`${WORD} welcome back`);
+  await held(minji, 'welcome back').waitFor();
+  await minji.openRoom(PLAIN);
+  await note(minji, 'held').getByRole('button').click();
+  await note(minji, 'warning').getByRole('button').click();
+  await minji.page.getByText('Your earlier comparison no longer counts.').waitFor();
+  await look(minji, 'review');
+  assert.ok(!(await stored(found, 'madang.secret')).includes('welcome back'));
+  await press(minji, 'accept-change');
+  await found.hears(`${WORD} welcome back`);
+  await minji.hears(`${WORD} it is me`);
+  assert.equal((await found.bubbles()).filter((text) => text.includes(WORD)).length, 2);
+
+  assert.notEqual(await safetyNumber(minji), compared);
+  for (const { page } of [minji, found]) await page.locator('[data-do=safety]:not(.is-compared)').click();
+  await look(found, 'compare-phone');
+  await compare(minji, found);
+  assert.deepEqual(leaks(WORD), []);
 });

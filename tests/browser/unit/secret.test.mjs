@@ -7,11 +7,13 @@ import { MadangError } from '../../../node/web/js/sdk.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { toSave } from '../../../node/web/js/state/restored.js';
 import { mentionedInPlain, shownAs } from '../../../node/web/js/state/secret.js';
+import { isNewDevice, ownDevices } from '../../../node/web/js/state/secret-trust.js';
 import { makesRow } from '../../../node/web/js/state/timeline.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { createSecret } from '../../../node/web/js/sync/secret.js';
 import { withSecretFiles } from '../../../node/web/js/sync/secret-files.js';
 import { HELD_MAX } from '../../../node/web/js/sync/secret-pushes.js';
+import { rowsOf } from '../../../node/web/js/views/messages/rows.js';
 import { advance, until } from './clock.mjs';
 
 globalThis.document ??= { hidden: true };
@@ -63,12 +65,25 @@ test('words for a secret room go to the device or nowhere, also once the server 
   assert.deepEqual(plain, []);
   assert.deepEqual(asked, [
     ['send', 's', { cid: 'a', text: 'hi' }],
-    ['upload', 's', 'bytes', { name: 'a.png' }],
+    ['upload', 's', 'bytes', { name: 'a.png', removeLocation: true }],
     ['edit', 's', 2, 'ho'],
     ['react', 's', 2, '👍', true],
   ]);
   await secret.outgoing.send('p', { cid: 'b', text: 'hi' });
   assert.equal(plain.length, 1);
+});
+
+test('a marker that has passed a message does not make it read for somebody who lacks it', () => {
+  const events = [decrypted({ ...opaque('s', 5, 'hi'), user: 'minji' })];
+  store.dispatch({ type: 'receipts_loaded', room: 's', receipts: [{ user: 'haru', read_seq: 6, received_seq: 6 }] });
+  for (const [status, isRead] of [
+    [{ undelivered: [{ seq: 5, waiting: [], missed: ['haru'] }] }, false],
+    [{ lastCopy: { target: 5, seq: 7, users: ['haru'] } }, false],
+    [{ lastCopy: { target: 5, seq: 6, users: ['haru'] } }, true],
+  ]) {
+    store.dispatch({ type: 'secret_status_heard', room: 's', status });
+    assert.equal(rowsOf(store.state, { room: 's', events, waiting: [], divider: null }).at(-1).reached !== '', isRead);
+  }
 });
 
 test('a discarded message also leaves the outbox of the device', async () => {
@@ -188,4 +203,45 @@ test('the page asks for no name that a secret message mentions', () => {
   const message = { mentions: { users: ['jun'] } };
   const named = ['p', 's', 'unknown'].map((room) => mentionedInPlain(store.state, room, message));
   assert.deepEqual(named, [['jun'], [], []]);
+});
+
+test('nothing is sent in a direct room that the server now shows with another user', async () => {
+  store.dispatch({ type: 'room_loaded', room: roomOf('d', { kind: 'direct', secret: true, peer: { user: 'sora' } }) });
+  device.expectDirect = (room, peer) => Promise.reject(new Error(`${room} is not with ${peer}`));
+  await assert.rejects(secret.outgoing.send('d', { cid: 'a', text: 'hi' }), /d is not with sora/);
+  await assert.rejects(secret.around(() => {})('edit', { room: 'd', seq: 2, text: 'ho' }), /d is not with sora/);
+  assert.deepEqual([asked, plain], [[], []]);
+});
+
+test('an edit or a reaction is refused while messages are on hold', async () => {
+  store.dispatch({ type: 'secret_status_heard', room: 's', status: { isHeld: true } });
+  for (const operation of ['edit', 'react'])
+    await assert.rejects(secret.around(() => {})(operation, { room: 's', seq: 2 }), { name: 'not_accepted' });
+  assert.deepEqual(asked, []);
+});
+
+test('the room of a link is in no response and no push', async () => {
+  const mark = { secret: true, title: 'madang:link', topic: `${'A'.repeat(43)}=`, members: 1, my: { role: 'owner' } };
+  const [link, namesake] = [roomOf('l', mark), roomOf('n', { ...mark, members: 2 })];
+  assert.deepEqual(await secret.around(async () => ({ rooms: [link, namesake] }))('rooms'), { rooms: [namesake] });
+  await assert.rejects(secret.around(async () => link)('room', { room: 'l' }), { name: 'not_found' });
+  const heard = [];
+  const push = secret.pushesTo((_, { room }) => heard.push(room));
+  push('room_added', { ...link, room: 'm' });
+  for (const room of ['l', 'm', 'n']) push('head', { room });
+  assert.deepEqual(heard, ['n']);
+});
+
+test('an own device that the server does not name is listed, and only the later login is led to link', () => {
+  const devices = ['hidden', 'old', 'new'].map((key) => ({ key }));
+  const stateOn = (own, unlinked) => ({
+    me: { user: 'minji' },
+    secrets: new Map([['s', { people: { minji: { devices } }, unlinked }]]),
+    ownSessions: ['old', 'new'].map((secret_key, created_ms) => ({ secret_key, created_ms, current: secret_key === own })),
+  });
+  const listed = ownDevices(stateOn('new', ['hidden'])).map(({ key, isLinked }) => `${key} ${isLinked}`);
+  assert.deepEqual(listed, ['new true', 'old true', 'hidden false']);
+  assert.equal(isNewDevice(stateOn('new', ['hidden', 'old'])), true);
+  assert.equal(isNewDevice(stateOn('old', ['hidden', 'new'])), false);
+  assert.equal(isNewDevice(stateOn('new', ['hidden'])), false);
 });

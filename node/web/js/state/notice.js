@@ -5,7 +5,7 @@ import { applyToRows } from '../sdk.js';
 import { messageAt } from './thread.js';
 
 /** Only these change which message it is, or its words. */
-const KINDS = new Set(['pinned', 'edited', 'deleted', 'expired']);
+const KINDS = new Set(['pinned', 'edited', 'secret_change', 'deleted', 'expired']);
 
 const put = (state, room, entry) => ({ ...state, notices: new Map(state.notices).set(room, entry) });
 const askAgain = (state, room, message = state.notices.get(room)?.message ?? null) =>
@@ -22,7 +22,7 @@ function heard(state, { event }) {
     const pinned = outdated === null ? messageAt(state, room, target) : undefined;
     return pinned === undefined ? askAgain(state, room) : put(state, room, { message: pinned, outdated });
   }
-  if (isHit && kind !== 'edited') return askAgain(state, room, null);
+  if (isHit && kind !== 'edited' && kind !== 'secret_change') return askAgain(state, room, null);
   // The answer that is on its way may be older than this event.
   if (outdated !== null) return askAgain(state, room);
   return isHit ? put(state, room, { message: applyToRows([message], event)[0], outdated }) : state;

@@ -97,9 +97,12 @@ export function ownStatus(state, now_ms) {
 export const typingIn = (state, room) =>
   [...(state.typing.get(room)?.keys() ?? [])].filter((user) => user !== state.me?.user);
 
-/** Other users who have read a message, and those who have only received it. Who came later is neither. */
-export function receiptsAt(state, room, seq) {
-  const wasThere = ([user, { since = 0 }]) => user !== state.me?.user && since < seq;
+/**
+ * Other users who have read a message, and those who have only received it. Who came later is neither.
+ * @param {string[]} [lacking] They could not decrypt it, wherever their markers are.
+ */
+export function receiptsAt(state, room, seq, lacking = []) {
+  const wasThere = ([user, { since = 0 }]) => user !== state.me?.user && since < seq && !lacking.includes(user);
   const others = [...(state.receipts.get(room) ?? [])].filter(wasThere);
   const read = others.filter(([, mark]) => mark.read_seq >= seq).map(([user]) => user);
   const received = others.filter(([, mark]) => mark.read_seq < seq && mark.received_seq >= seq).map(([user]) => user);

@@ -4,9 +4,11 @@
 import { typeOf } from './files.js';
 
 /** @import { Event, Mentions, Room } from '../sdk.js' */
-/** @import { SecretEvent, SecretFile, SecretStatus } from '../sdk-secret.js' */
+/** @import { SecretEvent, SecretFile, SecretLink, SecretStatus } from '../sdk-secret.js' */
 /** @import { State } from '../types.js' */
 
+/** More than a user has devices. */
+const LINKS_MAX = 32;
 const SOUND = /^audio\/(?:webm|ogg|mp4|mpeg|aac|wav|x-wav|flac)(?=;|$)/;
 /** What only the ciphertext of a message has. */
 const HIDDEN = new Set(['reply', 'mentions', 'reactions', 'edited', 'secret_file']);
@@ -28,6 +30,10 @@ export const mentionedInPlain = (state, room, message) =>
  * @returns {Event}
  */
 export function sealed(event) {
+  if (event.kind === 'secret_change') {
+    const { room, seq, at_ms, user, kind, cid, target } = event;
+    return { room, seq, at_ms, user, kind, cid, target, data: '' };
+  }
   if (event.kind !== 'message' || event.deleted) return event;
   const open = /** @type {typeof event} */ (
     Object.fromEntries(Object.entries(event).filter(([name]) => !HIDDEN.has(name)))
@@ -59,6 +65,8 @@ export function shownAs({ type, mime = '' }) {
  * @returns {Event}
  */
 export function withFile(event) {
+  if (event.kind === 'secret_change' && event.message)
+    return /** @type {Event} */ ({ ...event, message: withFile(event.message) });
   const file = 'secret_file' in event && event.secret_file;
   if (!file) return /** @type {Event} */ (event);
   const content = { ...event.content, type: shownAs(file).type, encrypted: { room: event.room, seq: event.seq, file } };
@@ -80,17 +88,37 @@ export function changesDevices(event) {
   return added.length + removed.length > 0;
 }
 
+/** @type {(state: State, input: { room: string, last: Event | null }) => State} `last` is its decrypted last message. */
+function withLast(state, { room: id, last }) {
+  const room = state.rooms.get(id);
+  if (room === undefined) return state;
+  const isCurrent = last !== null && room.last?.seq === last.seq && !('deleted' in room.last);
+  return { ...state, rooms: new Map(state.rooms).set(id, { ...room, secret: true, ...(isCurrent && { last }) }) };
+}
+
 export const secrets = {
-  /** @type {(state: State, input: { room: string, last: Event | null }) => State} `last` is its decrypted last message. */
-  secret_room_known(state, { room: id, last }) {
-    const room = state.rooms.get(id);
-    if (room === undefined) return state;
-    const isCurrent = last !== null && room.last?.seq === last.seq && !('deleted' in room.last);
-    return { ...state, rooms: new Map(state.rooms).set(id, { ...room, secret: true, ...(isCurrent && { last }) }) };
-  },
+  /** @type {(state: State, input: { event: SecretEvent }) => State} A copy may be that of the room's last message. */
+  event_heard: (state, { event }) =>
+    event.kind === 'secret_change' && event.message
+      ? withLast(state, { room: event.room, last: event.message })
+      : state,
+
+  secret_room_known: withLast,
 
   /** @type {(state: State, input: { room: string, status: SecretStatus }) => State} */
   secret_status_heard: (state, { room, status }) => ({ ...state, secrets: new Map(state.secrets).set(room, status) }),
+
+  /** @type {(state: State, input: { link: SecretLink }) => State} */
+  secret_link_heard: (state, { link }) => ({
+    ...state,
+    secretLinks: new Map([...state.secretLinks].slice(-LINKS_MAX)).set(link.id, link),
+  }),
+
+  /** @type {(state: State, input: { links: SecretLink[] }) => State} */
+  secret_links_listed: (state, { links }) => ({ ...state, secretLinks: new Map(links.map((link) => [link.id, link])) }),
+
+  /** @type {(state: State, input: { sessions: State['ownSessions'] }) => State} */
+  own_sessions_loaded: (state, { sessions }) => ({ ...state, ownSessions: sessions }),
 
   /** @type {(state: State, input: { room: string }) => State} */
   room_removed(state, { room }) {

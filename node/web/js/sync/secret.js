@@ -6,6 +6,8 @@ import { secretRoomIds } from '../browser-storage.js';
 import { MadangError } from '../sdk.js';
 import { typeOf } from '../state/files.js';
 import { isSecretRoom, sealed, withFile } from '../state/secret.js';
+import { createLinkRooms } from './link-rooms.js';
+import { createSecretHistory } from './secret-history.js';
 import { createOrderedPushes } from './secret-pushes.js';
 import { shownMeanwhile } from './waiting.js';
 
@@ -56,8 +58,11 @@ export function createSecret(store, client, device) {
    */
   async function reveal(room, events) {
     try {
-      return (await (await device.open()).reveal(room, events)).map(withFile);
+      const shown = await (await device.open()).reveal(room, events);
+      history.noteStorage(room, events, null);
+      return shown.map(withFile);
     } catch (error) {
+      history.noteStorage(room, events, error);
       if (error instanceof MadangError && error.temporary) throw error;
       return events.map(sealed);
     }
@@ -89,6 +94,18 @@ export function createSecret(store, client, device) {
     await Promise.all([...byRoom].map(replace));
   }
 
+  const history = createSecretHistory(store, device, reveal);
+
+  const linkRooms = createLinkRooms(() => device.open().catch(() => {}));
+
+  /** @param {string} room What the page shows as the chat with one user is never encrypted for another. */
+  async function openFor(room = '') {
+    const rooms = await device.open();
+    const { kind, peer } = store.state.rooms.get(room) ?? {};
+    if (kind === 'direct' && peer) await rooms.expectDirect(room, peer.user);
+    return rooms;
+  }
+
   /** What the device does in the server's place. */
   const OWN = {
     /** @type {(rooms: SecretRooms, request: RequestOf<'edit'>) => Promise<unknown>} */
@@ -108,6 +125,15 @@ export function createSecret(store, client, device) {
   };
 
   /**
+   * What could not be decrypted is not read by looking at it. "Mark as read", which has no `scope`, passes it.
+   * @param {RequestOf<'mark_read'>} request
+   */
+  async function withoutUnreadable(request) {
+    const seq = await (await device.open()).readThrough(request.room, request.seq);
+    return request.scope ? { ...request, seq } : request;
+  }
+
+  /**
    * Returns `call` for all rooms. For a plain room it adds no wait.
    * @param {Call} call
    * @returns {Call}
@@ -121,10 +147,14 @@ export function createSecret(store, client, device) {
         // The composer searches the members for what is typed after an @.
         if (REFUSED.has(operation) || (operation === 'members' && search !== undefined))
           throw new MadangError({ name: 'secret_room', message: `a secret room has no ${operation}` });
+        if (operation === 'mark_read') return send(operation, await withoutUnreadable(/** @type {never} */ (request)));
+        // Unlike a message, these would wait unseen, and could not be taken back.
+        if ((operation === 'edit' || operation === 'react') && store.state.secrets.get(room ?? '')?.isHeld)
+          throw new MadangError({ name: 'not_accepted', message: 'a change of devices is not accepted' });
         if (Object.hasOwn(OWN, operation))
-          return OWN[/** @type {keyof typeof OWN} */ (operation)](await device.open(), /** @type {never} */ (request));
+          return OWN[/** @type {keyof typeof OWN} */ (operation)](await openFor(room), /** @type {never} */ (request));
       }
-      const response = await send(operation, request);
+      const response = linkRooms.without(operation, await send(operation, request));
       const where = EVENTS_IN[operation];
       if (where !== undefined) await revealIn(response, where, room);
       return response;
@@ -146,14 +176,14 @@ export function createSecret(store, client, device) {
       const file = store.state.outbox.get(room)?.find((entry) => entry.cid === cid)?.file;
       const more = { ...(reply && { reply }), ...(mentions && { mentions }), ...(file && { file: described(file) }) };
       client.typing(room, false);
-      return (await device.open()).send(room, { cid, text, ...more });
+      return (await openFor(room)).send(room, { cid, text, ...more });
     },
     /** @type {(...asked: Parameters<BaseClient['upload']>) => Promise<unknown>} */
     async upload(room, blob, options = {}) {
       if (!isSecret(room)) return client.upload(room, blob, options);
       // Each try has a new key, so it cannot go on with the bytes of an earlier one.
       const { upload: _, ...fresh } = options;
-      return (await device.open()).upload(room, blob, fresh);
+      return (await device.open()).upload(room, blob, { ...fresh, removeLocation: true });
     },
   };
 
@@ -179,14 +209,14 @@ export function createSecret(store, client, device) {
   /** @param {string} room */
   function loadStatus(room) {
     const load = async () => {
-      const status = await (await device.open()).status(room);
+      const status = await (await openFor(room)).status(room);
       if (isSecretRoom(store.state, room)) store.dispatch({ type: 'secret_status_heard', room, status });
     };
     if (store.state.connection.state === 'online') load().catch(() => {});
   }
 
   /** @type {(room: string, cid: string) => Promise<void>} */
-  const discard = async (room, cid) => (await device.open()).discard(room, cid);
+  const discard = async (room, cid) => (await openFor(room)).discard(room, cid);
 
   let { rooms: known } = store.state;
   store.subscribe((state, { type, room, rooms, cid }) => {
@@ -203,15 +233,16 @@ export function createSecret(store, client, device) {
   return {
     around,
     outgoing,
+    kept: history.kept,
+    stored: history.stored,
     /** @param {(name: string, body: unknown) => void} deliver */
-    pushesTo: (deliver) => createOrderedPushes(store, { isEncrypted, reveal, deliver }),
+    pushesTo: (deliver) => linkRooms.before(createOrderedPushes(store, { isEncrypted, reveal, deliver })),
     /** @type {(room: string, file: SecretFile) => Promise<Blob>} */
     download: async (room, file) => (await device.open()).download(room, file),
-    /** The user has seen whose devices have changed. @param {string} room */
-    async acknowledge(room) {
-      await (await device.open()).acknowledge(room);
-      loadStatus(room);
-    },
+    /** @type {SecretRooms['resend']} */
+    resend: async (room, seq) => (await openFor(room)).resend(room, seq),
+    open: device.open,
+    loadStatus,
   };
 }
 
@@ -222,7 +253,17 @@ export function createSecret(store, client, device) {
  */
 function described(file) {
   const all = /** @type {SecretFile} */ ({ .../** @type {SecretFile} */ (file.stored), ...file });
-  const { key, name, mime, bytes, width, height, duration_ms, waveform } = all;
+  const { key, sha256, name, mime, bytes, width, height, duration_ms, waveform } = all;
   const measured = { ...(width && height && { width, height }), ...(duration_ms !== undefined && { duration_ms }) };
-  return { file: all.file, key, type: typeOf(file), name, mime, bytes, ...measured, ...(waveform && { waveform }) };
+  return {
+    file: all.file,
+    key,
+    ...(sha256 && { sha256 }),
+    type: typeOf(file),
+    name,
+    mime,
+    bytes,
+    ...measured,
+    ...(waveform && { waveform }),
+  };
 }

@@ -8,6 +8,7 @@ import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { vPersonAvatar } from '../people/person-avatar.js';
 import { personDialog } from '../people/person-card.js';
+import { undeliveredNote } from '../secret/undelivered.js';
 import { blockedBubble, bubble } from './bubble.js';
 import { messageButtons, pressedNote } from './buttons.js';
 import { endNote, stopButton } from './live.js';
@@ -42,7 +43,9 @@ export function messageRow(app, place, row, state) {
       reactions(app, room, message),
       place.thread === undefined && threadLink(app, room, message),
       receipts(row),
+      undeliveredNote({ app, room, rows: [row], state }),
       row.status === 'failed' && failedNote(app, row, room),
+      row.isHeld && heldNote(app, row, room),
     ),
   );
 }
@@ -71,6 +74,7 @@ export function albumRow(app, place, row, state) {
       ),
       event.text !== '' && v('div', { class: 'bubble album-caption', dir: 'auto' }, richText(app, event, state)),
       receipts(row),
+      undeliveredNote({ app, room: place.room, rows: row.parts, state }),
     ),
   );
 }
@@ -177,6 +181,12 @@ function statusMark({ status }) {
   return null;
 }
 
+const discardButton = (app, row, room) =>
+  v('button', { type: 'button', 'data-do': 'discard', onclick: () => app.sender.discard(room, row.key) }, t('send.discard'));
+
+const heldNote = (app, row, room) =>
+  v('div', { class: 'failed-note held', role: 'alert' }, v('span', {}, t('trust.held')), discardButton(app, row, room));
+
 function failedNote(app, row, room) {
   const asks = row.error === HAS_LOCATION;
   return v(
@@ -192,10 +202,6 @@ function failedNote(app, row, room) {
       { type: 'button', 'data-do': 'retry', onclick: () => app.sender.retry(room, row.key) },
       t(asks ? 'files.sendAnyway' : 'send.retry'),
     ),
-    v(
-      'button',
-      { type: 'button', 'data-do': 'discard', onclick: () => app.sender.discard(room, row.key) },
-      t('send.discard'),
-    ),
+    discardButton(app, row, room),
   );
 }

@@ -152,7 +152,10 @@ function addReceipts(rows, state, room, later, withCounts) {
 
 /** @type {(state: State, room: string, seq: number, lacking: string[]) => string} */
 function receiptText(state, room, seq, lacking) {
-  const { read, received } = receiptsAt(state, room, seq, lacking);
+  const copy = state.secrets.get(room)?.lastCopy;
+  const past = copy ? receiptsAt(state, room, copy.seq).read : [];
+  const behind = copy?.target === seq ? copy.users.filter((user) => !past.includes(user)) : [];
+  const { read, received } = receiptsAt(state, room, seq, [...lacking, ...behind]);
   if (read.length === 0) return received.length > 0 ? t('receipt.received', { n: received.length }) : '';
   if (state.rooms.get(room)?.kind === 'direct') return t('receipt.read');
   const names = read
