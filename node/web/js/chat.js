@@ -1,6 +1,13 @@
 // @ts-check
-// The views of a logged-in user, which load while the login form is shown. Whatever main.js imports in another way delays
-// that form.
+// The views and services of a logged-in user, which load while the login form is shown. Whatever main.js imports in another
+// way delays that form.
 
+export { createFileAddresses } from './sync/file-addresses.js';
+export { createSearcher } from './sync/searcher.js';
+export { withSecretFiles } from './sync/secret-files.js';
+export { createUploader } from './sync/uploader.js';
+export { createWebPreviews } from './sync/web-previews.js';
 export { accountDialog } from './views/accounts/account.js';
+export { createVoicePlayer } from './views/files/voice-player.js';
+export { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 export { shellView } from './views/shell.js';

@@ -22,7 +22,7 @@ import type {
   Receipt,
   Room,
 } from './sdk.js';
-import type { SecretStatus } from './sdk-secret.js';
+import type { SecretLink, SecretStatus } from './sdk-secret.js';
 import type { OwnSections } from './state/sections.js';
 import type { createActivity } from './sync/activity.js';
 import type { createFileAddresses } from './sync/file-addresses.js';
@@ -179,7 +179,11 @@ export interface State {
   offersWebPreviews: boolean;
   pushOffered: boolean;
   offersSecretRooms: boolean;
+  secretStorage: 'failed' | 'lost' | null;
+  lostMessages: ReadonlyMap<string, number>;
   secrets: ReadonlyMap<string, SecretStatus>;
+  secretLinks: ReadonlyMap<string, SecretLink>;
+  ownSessions: Readonly<ResponseOf<'sessions'>['sessions']>;
 }
 
 /** A fact in the past tense, with the fields that its reducers read. */
@@ -234,6 +238,7 @@ export interface App {
   showNewest(room: string): void;
   startSession(token: string, code?: string | null): void;
   logOut(): void;
+  hasUnsent(): boolean;
   endSession(message: string | null): void;
   invitation: string | null;
   setLanguage(tag: string): void;

@@ -3,6 +3,7 @@
 import accounts from './en/accounts.js';
 import cluster from './en/cluster.js';
 import files from './en/files.js';
+import history from './en/history.js';
 import list from './en/list.js';
 import messages from './en/messages.js';
 import notifications from './en/notifications.js';
@@ -18,12 +19,14 @@ import shared from './en/shared.js';
 import staff from './en/staff.js';
 import staffPage from './en/staff-page.js';
 import start from './en/start.js';
+import trust from './en/trust.js';
 import writing from './en/writing.js';
 
 export default {
   ...accounts,
   ...cluster,
   ...files,
+  ...history,
   ...list,
   ...messages,
   ...notifications,
@@ -39,5 +42,6 @@ export default {
   ...staff,
   ...staffPage,
   ...start,
+  ...trust,
   ...writing,
 };

@@ -3,6 +3,7 @@
 import accounts from './ko/accounts.js';
 import cluster from './ko/cluster.js';
 import files from './ko/files.js';
+import history from './ko/history.js';
 import list from './ko/list.js';
 import messages from './ko/messages.js';
 import notifications from './ko/notifications.js';
@@ -18,12 +19,14 @@ import shared from './ko/shared.js';
 import staff from './ko/staff.js';
 import staffPage from './ko/staff-page.js';
 import start from './ko/start.js';
+import trust from './ko/trust.js';
 import writing from './ko/writing.js';
 
 export default {
   ...accounts,
   ...cluster,
   ...files,
+  ...history,
   ...list,
   ...messages,
   ...notifications,
@@ -39,5 +42,6 @@ export default {
   ...staff,
   ...staffPage,
   ...start,
+  ...trust,
   ...writing,
 };

@@ -4,6 +4,7 @@ import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { buildPanel } from '../routing/panels.js';
 import { isSecretRoom } from '../state/secret.js';
+import { watchTrust } from '../sync/secret-trust.js';
 import { listenForKeys } from './keys.js';
 import { noRoomView } from './rooms/first-steps.js';
 import { roomView } from './rooms/room.js';
@@ -36,6 +37,7 @@ export function shellView(app) {
   // It comes first, because Escape alone means something else in many places.
   const unreadKeys = (key) => unreadKeyPressed(app, key);
   document.addEventListener('keydown', unreadKeys, { capture: true });
+  const stopTrust = watchTrust(app);
   const stopKeys = listenForKeys(list.step);
   for (const width of WIDTHS) width.addEventListener('change', fit);
 
@@ -100,6 +102,7 @@ export function shellView(app) {
     status.destroy();
     list.destroy();
     stopKeys();
+    stopTrust();
   }
 
   return { el, update, reveal: (seq) => room?.reveal(seq), seek: (seq) => room?.seek(seq), destroy };

@@ -8,7 +8,7 @@ import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
-import { secretDifferences } from './secret-room.js';
+import { secretDifferences } from '../secret/safety.js';
 import { selfChatButton } from './self-chat.js';
 
 /** A group comes first: it needs nobody to choose. */
