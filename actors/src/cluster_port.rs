@@ -1,6 +1,7 @@
 //! What the actors need of the cluster, as traits. [`Cluster`] implements them; tests use an in-memory fake.
 
 mod observers;
+mod secrecy;
 mod typing_permission;
 
 use std::collections::BTreeSet;
@@ -25,6 +26,7 @@ use tokio::sync::{broadcast, watch};
 use tokio::time::Instant;
 
 pub use observers::Observers;
+pub use secrecy::RoomSecrecy;
 pub use typing_permission::TypingPermission;
 
 /// The future of a read, which may go to another node.
@@ -95,6 +97,11 @@ pub trait ShardLog: Send + Sync + 'static {
     fn circle<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Observers>;
     /// The user's bots.
     fn bots<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Vec<UserId>>;
+
+    /// Whether a room is secret; `None`: there is no such room. Ready at once where this node has a replica.
+    fn secrecy<'a>(&'a self, _room: &'a RoomId, _user: &'a UserId) -> ReadFuture<'a, Option<RoomSecrecy>> {
+        Box::pin(std::future::ready(Ok(Some(RoomSecrecy::Plain))))
+    }
 
     /// Whether a user may send typing notices to a room now.
     fn typist<'a>(
@@ -375,6 +382,10 @@ impl ShardLog for ShardReader {
 
     fn bots<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Vec<UserId>> {
         Box::pin(Self::bots(self, user))
+    }
+
+    fn secrecy<'a>(&'a self, room: &'a RoomId, user: &'a UserId) -> ReadFuture<'a, Option<RoomSecrecy>> {
+        Box::pin(secrecy::read_secrecy(self, room, user))
     }
 
     fn typist<'a>(

@@ -14,6 +14,7 @@ use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
 use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
+use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
 use super::waiting_commands::WaitingCommandGuard;
@@ -62,6 +63,7 @@ pub(crate) struct OwnerState {
     machine: RoomMachine<PageReader>,
     in_flight: Arc<AtomicUsize>,
     large_sends: LargeSends,
+    plain_words: PlainWordsCheck,
     heat: HeatReport,
     _active: ActiveRoom,
 }
@@ -86,6 +88,7 @@ impl Actor for Owner {
             machine,
             in_flight: Arc::default(),
             large_sends: LargeSends::default(),
+            plain_words: PlainWordsCheck::default(),
             heat: warmth,
             _active: active,
         })
@@ -159,6 +162,9 @@ impl OwnerState {
             });
         if let Err(refused) = admitted {
             return answer.send(Err(refused));
+        }
+        if let Some(refusal) = self.plain_words.refusal(&self.around, (&self.room, &user), &op) {
+            return answer.send(Ok(Err(refusal)));
         }
         let op = Op::Room { room: self.room, user, op };
         let Some(answer) = self.large_sends.enter(&op, answer) else { return };

@@ -17,6 +17,7 @@ import { test } from '../../../tests/browser/harness.mjs';
 import { OWN_NODE } from '../../../tests/browser/node.mjs';
 import { needs } from '../../../tests/browser/skip.mjs';
 import { clientFor, newUser, nodeFor, until } from './people.mjs';
+import { link } from './secret-link.mjs';
 
 const KINDS = ['text', 'reply', 'edit', 'emoji', 'file', 'name'];
 const ZSTD_MAGIC = Buffer.from('28b52ffd', 'hex');
@@ -150,9 +151,9 @@ test('no word of a secret room is in a request, data folder, index, log, backup,
   await haru.post('me/push', { type: 'webhook', address: 'phone' });
 
   const { requests, RecordedSocket } = recordRequests(t);
-  async function device(user) {
+  async function device(user, enter = 'signUp') {
     const client = clientFor(t, node.url, { WebSocket: RecordedSocket });
-    await client.signUp(newUser(user));
+    await client[enter](newUser(user));
     const secrets = new SecretRooms(client, { storage: memorySecrets() });
     t.after(() => secrets.close());
     await secrets.ready();
@@ -167,10 +168,12 @@ test('no word of a secret room is in a request, data folder, index, log, backup,
   const room = await converse(minji.secrets, readers, secret, [webhook, push]);
   await converse(plainRooms(minji.client), readers, plain, [webhook, push]);
 
-  // The words did travel: the other device has them all.
-  const { events } = await jun.secrets.history({ room, after: 0 });
+  // The words did travel: to Jun, and from there to a device that he links afterwards.
+  const phone = await device('jun', 'logIn');
+  await link(jun.secrets, phone.secrets);
+  const { events } = await phone.secrets.history({ room, after: 0 });
   const file = events.find((event) => event.secret_file).secret_file;
-  const downloaded = await (await jun.secrets.download(room, file)).text();
+  const downloaded = await (await phone.secrets.download(room, file)).text();
   assert.deepEqual(found(secret, [JSON.stringify(events), downloaded]), KINDS);
   const hidden = { ...secret, key: Buffer.from(file.key, 'base64'), keyAsText: file.key };
   function check(place, parts, control) {
@@ -190,10 +193,23 @@ test('no word of a secret room is in a request, data folder, index, log, backup,
   // Nothing that users write is logged, in plain rooms either.
   assert.match(node.said(), /DEBUG/);
   check('the log', [node.said()], []);
+  // Clients without the SDK send plain words. They are refused before the raft log, and an outsider learns nothing.
+  const [refused, messages] = [newWords(), `rooms/${room}/messages`];
+  const message = `${messages}/${events.find((event) => event.secret_file).seq}`;
+  for (const [person, error] of [
+    [haru, /409 .*secret_room/],
+    [await signedUp(node.url, 'sora'), /404 .*not_found/],
+  ]) {
+    await assert.rejects(person.post(messages, { cid: 'plain', text: twice(refused.text) }), error);
+    await assert.rejects(person.patch(message, { text: twice(refused.edit) }), error);
+    await assert.rejects(person.post(`${message}/reactions`, { emoji: twice(refused.emoji) }), error);
+  }
   // No file changes while it is read.
   const thaw = await node.freeze();
-  check('the data folder', await contents(node.folder), KINDS);
+  const stored = await contents(node.folder);
   thaw();
+  check('the data folder', stored, KINDS);
+  assert.deepEqual(found(refused, stored), [], 'refused words in the data folder');
 
   // The index stores its words in an automaton, so only a search finds them. That sends them to the server, and comes last.
   const hits = async (text) => (await jun.client.call('search', { text })).found.length;

@@ -39,7 +39,13 @@ impl Service {
     async fn import_into(&self, room: RoomId, by: UserId, op: ImportOp) -> Result<u64, ServiceError> {
         self.check_import_format()?;
         let op = match op {
-            ImportOp::Add(messages) => ImportOp::Add(self.fitting(messages)?),
+            ImportOp::Add(messages) => {
+                // The room refuses them too, but only when their words are in the raft log.
+                if self.readers().of_room(&room).await?.room(&room).await?.is_some_and(|row| row.is_secret) {
+                    return Err(Refusal::SecretRoom.into());
+                }
+                ImportOp::Add(self.fitting(messages)?)
+            }
             ImportOp::Admit { members, kind, life, .. } => {
                 let title = self.readers().of_room(&room).await?.room(&room).await?.map(|row| row.title);
                 let sort_title = self.folding().sort_title(&title.unwrap_or_default());

@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BaseClient } from '../../dist/esm/index.js';
+import { ROOM } from './fake-secret-server.mjs';
 import { fakeSockets, turns } from './fake-socket.mjs';
+import { device, talking } from './secret-people.mjs';
 
 const room = 'hidden';
 const SECRET = { room, secret: true };
@@ -60,4 +62,10 @@ test('a message that waits in the outbox stays on the device once its room is kn
   await new Promise(setImmediate);
   assert.doesNotMatch(JSON.stringify(socket.sent), /1234/);
   assert.equal((await outcome)[0].reason.name, 'secret_room');
+});
+
+test('a client learns the secret rooms in the storage of its device, whatever the server says', async (t) => {
+  const [server, minji] = await talking(t, 'minji');
+  const { client } = await device(t, server, 'minji', minji.storage);
+  assert.deepEqual([...client.secretRooms], [ROOM]);
 });
