@@ -123,13 +123,10 @@ fn change(
                 return Ok(None);
             }
         }
-        AccountOp::CloseSession(session) => {
-            let before = row.sessions.len();
-            row.sessions.retain(|open| open != session);
-            if row.sessions.len() == before {
-                return Ok(None);
-            }
-            end(scope, user, &[*session], SessionEnd::Revoked)?;
+        AccountOp::CloseSession(session) => return close(scope, (user, row), session).map(|()| None),
+        AccountOp::WipeSession(session) => {
+            displaced::mark_wiped(scope, user, session)?;
+            return close(scope, (user, row), session).map(|()| None);
         }
         AccountOp::EndSession { session, by } => by_staff::end_session(scope, (user, &mut row), session, by)?,
         AccountOp::GivePassword { new_hash, by } => {
@@ -182,6 +179,20 @@ fn change(
     }
     save(scope, user, &row)?;
     Ok(None)
+}
+
+/// Ends a session, if it is open.
+fn close(
+    scope: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    session: &SessionId,
+) -> Result<(), CommandStop> {
+    if row.sessions.contains(session) {
+        row.sessions.retain(|open| open != session);
+        end(scope, user, &[*session], SessionEnd::Revoked)?;
+        save(scope, user, &row)?;
+    }
+    Ok(())
 }
 
 /// What may still happen to a deleted account: the same deletion again, the end of what waited for its devices, and a

@@ -280,6 +280,8 @@ pub struct Revoke {
     /// The session to end.
     #[schema(value_type = String)]
     pub session: SessionId,
+    /// Whether its device is to delete what it has stored, such as the history of secret rooms.
+    pub wipe: Option<bool>,
 }
 
 /// Asks for a user's profile.

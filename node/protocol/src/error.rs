@@ -202,7 +202,8 @@ pub struct Problem {
     /// With `wrong_offset`: the bytes that the live message has. Send again from there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub length: Option<u64>,
-    /// With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session.
+    /// With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session, and `wiped` if the
+    /// device is to delete its data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<&'static str>,
 }

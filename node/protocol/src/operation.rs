@@ -208,6 +208,9 @@ macro_rules! for_each_operation {
                     Service::sessions { closed: Nothing, way_in: No };
                 /// Ends one of the caller's sessions.
                 ///
+                /// With `wipe`, its token is then refused with the `reason` `wiped`, and the chat page and the TypeScript
+                /// SDK delete their data. A device that never connects again, or runs another client, keeps them.
+                ///
                 /// Errors: `not_found`.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
                     Service::revoke { closed: Nothing, way_in: WithSession };

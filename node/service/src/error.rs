@@ -27,6 +27,9 @@ pub enum ServiceError {
          one was unused longest: log in again"
     )]
     SessionDisplaced,
+    /// The token's session has ended, and its device is to delete its data.
+    #[error("{0}")]
+    SessionWiped(&'static str),
     /// The settings let nobody sign up, or only people with an invitation.
     #[error("{0}")]
     SignUpClosed(&'static str),

@@ -12,14 +12,17 @@ use crate::identity::IdentityError;
 const RETRY_AFTER_MS: u64 = 500;
 
 const TOO_MANY_SESSIONS: &str = "too_many_sessions";
+const WIPED: &str = "wiped";
 /// All values of [`ApiError::reason`].
-pub(crate) const ERROR_REASONS: [&str; 1] = [TOO_MANY_SESSIONS];
+pub(crate) const ERROR_REASONS: [&str; 2] = [TOO_MANY_SESSIONS, WIPED];
 
 /// The error that the client of `operation` gets.
 pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError {
     let kind = match error {
         ServiceError::BadRequest { .. } => ErrorKind::BadRequest,
-        ServiceError::Unauthenticated(_) | ServiceError::SessionDisplaced => ErrorKind::Unauthenticated,
+        ServiceError::Unauthenticated(_) | ServiceError::SessionDisplaced | ServiceError::SessionWiped(_) => {
+            ErrorKind::Unauthenticated
+        }
         ServiceError::SignUpClosed(_) => ErrorKind::SignUpClosed,
         ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => refused(refusal),
         ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
@@ -67,6 +70,7 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
             ApiError { length: Some(*length), ..api_error }
         }
         ServiceError::SessionDisplaced => ApiError { reason: Some(TOO_MANY_SESSIONS), ..api_error },
+        ServiceError::SessionWiped(_) => ApiError { reason: Some(WIPED), ..api_error },
         _ => api_error,
     }
 }

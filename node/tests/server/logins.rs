@@ -48,6 +48,16 @@ async fn one_login_too_many_ends_the_session_that_was_unused_longest_and_its_dev
     phone.ask("revoke", json!({ "session": windows[1]["session"] })).await;
     let refusal = me(&nodes[1], &windows[1]).await;
     assert_eq!((&refusal["title"], refusal.get("reason")), (&json!("unauthenticated"), None));
+
+    // A wiped device learns of that whenever it comes back, and so do all devices of a deleted account.
+    let path = format!("/v1/me/sessions/{}?wipe=true", windows[2]["session"].as_str().unwrap());
+    let wiped = Http::new().delete(nodes[0].url(&path)).bearer_auth(&phone.token).send().await.unwrap();
+    assert!(wiped.status().is_success());
+    phone.ask("change_password", json!({ "old_password": PASSWORD, "new_password": "another horse" })).await;
+    assert_eq!(me(&nodes[2], &windows[2]).await["reason"], "wiped");
+    assert_eq!(me(&nodes[2], &windows[1]).await.get("reason"), None);
+    phone.ask("delete_account", json!({ "password": "another horse" })).await;
+    assert_eq!(me(&nodes[2], &windows[1]).await["reason"], "wiped");
 }
 
 #[tokio::test(flavor = "multi_thread")]

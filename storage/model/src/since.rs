@@ -166,7 +166,9 @@ features! {
         /// Admins choose the layout of the chat page.
         PageLayouts,
         /// A user's memberships in many rooms are one query.
-        BatchedMemberships;
+        BatchedMemberships,
+        /// A session can end with the request that its device deletes its data.
+        WipedSessions;
 }
 
 impl Since {

@@ -1,4 +1,5 @@
-//! Which sessions end when a user has too many. They are remembered, so that their devices can learn why.
+//! Which sessions end when a user has too many. They are remembered, like those that the user has wiped, so that their
+//! devices can learn why.
 
 use madang_model::StorageError;
 use madang_model::id::{SessionId, UserId};
@@ -6,7 +7,7 @@ use madang_model::row::table;
 
 use crate::command_scope::CommandScope;
 
-/// How many such sessions of a user are remembered.
+/// How many sessions of a user, of each of the two kinds, are remembered.
 const DISPLACED_MAX: usize = 64;
 
 /// Chooses the `excess` sessions among `open` that were unused longest, to make room for `new`.
@@ -29,6 +30,7 @@ pub(super) fn choose(
     let mut row = before.clone();
     // The tokens of another issuer open the same session again.
     row.sessions.retain(|session| session != new);
+    row.wiped.retain(|session| session != new);
     row.sessions.extend(&ended);
     let forgotten = row.sessions.len().saturating_sub(DISPLACED_MAX);
     row.sessions.drain(..forgotten);
@@ -36,6 +38,22 @@ pub(super) fn choose(
         scope.rows.save(table::DISPLACED_SESSIONS, user, &row)?;
     }
     Ok(ended)
+}
+
+/// Remembers that the device of a session is to delete its data.
+pub(super) fn mark_wiped(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    session: &SessionId,
+) -> Result<(), StorageError> {
+    let mut row = scope.rows.load(table::DISPLACED_SESSIONS, user)?.unwrap_or_default();
+    if row.wiped.contains(session) {
+        return Ok(());
+    }
+    row.wiped.push(*session);
+    let forgotten = row.wiped.len().saturating_sub(DISPLACED_MAX);
+    row.wiped.drain(..forgotten);
+    scope.rows.save(table::DISPLACED_SESSIONS, user, &row)
 }
 
 /// Removes the row of a deleted account.

@@ -162,6 +162,19 @@ fn a_login_ends_the_session_that_was_unused_longest() {
 }
 
 #[test]
+fn the_newest_wiped_sessions_are_remembered_until_they_are_opened_again() {
+    let mut shard = minji();
+    let wiped = |shard: &TestShard| shard.load(table::DISPLACED_SESSIONS, &user("minji")).unwrap().wiped;
+    for n in (1..=65).chain([2]) {
+        run(&mut shard, AccountOp::WipeSession(id(n))).unwrap();
+    }
+    assert!(sessions(&shard).is_empty());
+    assert_eq!(wiped(&shard), (2..=65).map(id).collect::<Vec<_>>());
+    run(&mut shard, AccountOp::LogIn { open: Box::new(open(2)), in_use: vec![] }).unwrap();
+    assert_eq!(wiped(&shard), (3..=65).map(id).collect::<Vec<_>>());
+}
+
+#[test]
 fn logins_take_no_place_of_other_entries_and_are_not_counted() {
     let mut shard = minji();
     let others = (0..INBOX_MAX).map(|n| NotificationSubject::ContactRequest(user(&format!("user{n}"))));

@@ -54,6 +54,7 @@ pub fn may_change(op: &AccountOp) -> bool {
         | Op::OpenIdentitySession { .. }
         | Op::LogIn { .. }
         | Op::CloseSession(_)
+        | Op::WipeSession(_)
         | Op::SessionSeen(_)
         | Op::RenewPassword { .. }
         | Op::SetProfile { .. }
@@ -199,10 +200,11 @@ fn changes(
     };
     let other = match op {
         AccountOp::Link(AccountLinkOp::SetMail { .. }) => Some(Change::MailSet),
-        AccountOp::CloseSession(ended) | AccountOp::EndSession { session: ended, .. } => {
-            (Some(*ended) != session && before.account.sessions.contains(ended))
-                .then_some(Change::SessionEnded)
-        }
+        AccountOp::CloseSession(ended)
+        | AccountOp::WipeSession(ended)
+        | AccountOp::EndSession { session: ended, .. } => (Some(*ended) != session
+            && before.account.sessions.contains(ended))
+        .then_some(Change::SessionEnded),
         AccountOp::Guard(GuardOp::WrongPassword(from)) => guard::wrong_passwords(&after.guard, *from)
             .is_some_and(|wrong| wrong.count == guard::WRONG_PASSWORDS_FREE)
             .then_some(Change::WrongPasswords),

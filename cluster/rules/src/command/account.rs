@@ -53,6 +53,9 @@ pub enum AccountOp {
     /// Log a device out.
     #[serde(rename = "3")]
     CloseSession(SessionId),
+    /// The same, and remember that the device is to delete its data. From format 13 on.
+    #[serde(rename = "184")]
+    WipeSession(SessionId),
     /// Change the password, if the old hash is still the one that was checked.
     #[serde(rename = "4")]
     SetPassword {

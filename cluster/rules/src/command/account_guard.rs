@@ -57,6 +57,7 @@ mod tests {
         check(GuardOp::Announce { change, by: user("ab") }, "81a13592a132a26162");
         let op = Box::new(AccountOp::Guard(GuardOp::HandOut));
         check(AccountOp::Guarded { session: None, op }, "81a331383392c081a3313832a134");
+        check(AccountOp::WipeSession(session), &format!("81a3313834{id}"));
         let announced = Announcement { changes: vec![change], address: Some("a".into()), outbox: vec![1] };
         check(Reply::Announced(Box::new(announced)), "81a33138319391a132a1619101");
         check((NotificationSubject::Account(change), NotificationReason::Account), "9281a138a132a23132");

@@ -103,6 +103,7 @@ kinds! {
     "leave for good": Op::Room { op: RoomOp::LeaveForGood { .. }, .. },
     "sweep an account": Op::Sweep(SweepOp::Account { .. }),
     "open a session": Op::User { op: AccountOp::OpenSession { .. }, .. },
+    "wipe a session": Op::User { op: AccountOp::WipeSession(_), .. },
     "close a session": Op::User { op: AccountOp::CloseSession(_), .. },
     "end a session of another": Op::User { op: AccountOp::EndSession { .. }, .. },
     "give a password": Op::User { op: AccountOp::GivePassword { .. }, .. },

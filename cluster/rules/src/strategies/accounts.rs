@@ -201,7 +201,10 @@ fn unguarded() -> impl Strategy<Value = AccountOp> {
         2 => guard().prop_map(AccountOp::Guard).boxed(),
         2 => log_in().boxed(),
         4 => link().prop_map(AccountOp::Link).boxed(),
-        1 => session().prop_map(AccountOp::CloseSession),
+        1 => session().prop_map(|session| match session.0[0] {
+            1 | 3 | 5 => AccountOp::WipeSession(session),
+            _ => AccountOp::CloseSession(session),
+        }),
         1 => (session(), user()).prop_map(|(session, by)| AccountOp::EndSession { session, by }),
         1 => (hash(), user()).prop_map(|(new_hash, by)| AccountOp::GivePassword { new_hash, by }),
         1 => session().prop_map(AccountOp::SessionSeen),

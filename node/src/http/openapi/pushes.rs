@@ -84,7 +84,10 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("retry_after_ms?", number("How long to wait before trying again, if waiting helps.")),
         (
             "reason?",
-            text("With `unauthenticated`: `too_many_sessions` if a newer login has ended the session."),
+            text(
+                "With `unauthenticated`: `too_many_sessions` if a newer login has ended the session, and `wiped` if the \
+                 device is to delete its data.",
+            ),
         ),
         ("length?", number("With `wrong_offset`: the bytes that the live message has.")),
     ];

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Row;
 use super::account::hash_bytes;
 use crate::id::{SessionId, UserId};
+use crate::serialize_row;
 
 /// A link that works once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,10 +78,19 @@ pub struct MailRow {
 
 impl Row for MailRow {}
 
-/// The sessions that ended because their user had too many, oldest first; bounded.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// The ended sessions whose devices are told why. Each list has the oldest first, and is bounded.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct DisplacedSessionsRow {
+    /// Their user had too many.
     pub sessions: Vec<SessionId>,
+    /// Their devices are to delete their data. From format 13 on.
+    #[serde(default)]
+    pub wiped: Vec<SessionId>,
 }
+
+serialize_row! { DisplacedSessionsRow {
+    sessions;
+    wiped if !wiped.is_empty(),
+} }
 
 impl Row for DisplacedSessionsRow {}

@@ -109,7 +109,8 @@ fn rows_of_reset_links_keep_their_bytes() {
         MailRow { address: "a".into(), is_confirmed: false, link: Some(link) },
         &format!("93a161c2{bytes}"),
     );
-    check(DisplacedSessionsRow { sessions: vec![session] }, &format!("9191{id}"));
+    check(DisplacedSessionsRow { sessions: vec![session], wiped: vec![] }, &format!("9191{id}"));
+    check(DisplacedSessionsRow { sessions: vec![], wiped: vec![session] }, &format!("929091{id}"));
     let made = AuditRow { by: user(), act: AuditAction::ResetLinkMade { user: user() } };
     check(made, &format!("92{by}81a331343091{by}"));
     let (subject, reason) = (NotificationSubject::Login(session, "d".into()), NotificationReason::Login);

@@ -146,7 +146,8 @@ impl Service {
         if let Err(
             refusal @ (ServiceError::Refused(_)
             | ServiceError::Unauthenticated(_)
-            | ServiceError::SessionDisplaced),
+            | ServiceError::SessionDisplaced
+            | ServiceError::SessionWiped(_)),
         ) = &opened
         {
             known.refused.insert((session, token.issued_ms), refusal.clone());
@@ -230,8 +231,7 @@ impl Service {
                     self.name_identity(identity, Some(user), None).await?;
                 }
                 Err(outdated @ ServiceError::Refused(Refusal::TokenOutdated)) => {
-                    let is_displaced = self.is_displaced(&user, &wanted.session).await;
-                    return Err(if is_displaced { ServiceError::SessionDisplaced } else { outdated });
+                    return Err(self.why_ended(&user, &wanted.session).await?.unwrap_or(outdated));
                 }
                 Err(error) => return Err(error),
             }

@@ -6,6 +6,7 @@ use madang_model::row::{NotificationReason, NotificationSubject};
 use madang_protocol::accounts::LoggedIn;
 use madang_rules::command::AccountOp;
 
+use super::sessions::WRONG_TOKEN;
 use crate::service::{Service, ServiceError};
 
 impl Service {
@@ -30,13 +31,21 @@ impl Service {
         Ok(AccountOp::LogIn { open: Box::new(open), in_use })
     }
 
-    /// Whether a session has ended because its user had too many. False if that cannot be read.
-    pub(super) async fn is_displaced(&self, user: &UserId, session: &SessionId) -> bool {
+    /// The refusal of an ended session, if its device is told why. A device asks only once, so a failed read is an error.
+    pub(super) async fn why_ended(
+        &self,
+        user: &UserId,
+        session: &SessionId,
+    ) -> Result<Option<ServiceError>, ServiceError> {
         if !self.0.cluster.supports(Since::ResetLinks) {
-            return false;
+            return Ok(None);
         }
-        let Ok(reader) = self.0.cluster.reader_of_user(user).await else { return false };
-        matches!(reader.displaced_sessions(user).await, Ok(Some(row)) if row.sessions.contains(session))
+        let reader = self.0.cluster.reader_of_user(user).await?;
+        let ended = reader.displaced_sessions(user).await?.unwrap_or_default();
+        if ended.wiped.contains(session) || reader.user(user).await?.is_some_and(|row| row.is_deleted()) {
+            return Ok(Some(ServiceError::SessionWiped(WRONG_TOKEN)));
+        }
+        Ok(ended.sessions.contains(session).then_some(ServiceError::SessionDisplaced))
     }
 
     /// Tells the user's other devices of a login. A failure does not prevent the login.

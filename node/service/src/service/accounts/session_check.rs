@@ -24,6 +24,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
     matches!(
         op.bare(),
         AccountOp::CloseSession(_)
+            | AccountOp::WipeSession(_)
             | AccountOp::EndSession { .. }
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }

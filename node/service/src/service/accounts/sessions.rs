@@ -170,8 +170,7 @@ impl Service {
         const WRONG: ServiceError = ServiceError::Unauthenticated(WRONG_TOKEN);
         let token = SessionToken::parse(token).map_err(|_| WRONG)?;
         let Some(row) = self.session_row(&token.user, &token.session).await? else {
-            let is_displaced = Box::pin(self.is_displaced(&token.user, &token.session)).await;
-            return Err(if is_displaced { ServiceError::SessionDisplaced } else { WRONG });
+            return Err(Box::pin(self.why_ended(&token.user, &token.session)).await?.unwrap_or(WRONG));
         };
         if !token.fits(&row.token_hash) {
             return Err(WRONG);
@@ -315,12 +314,22 @@ impl Service {
     }
 
     /// Ends one of the caller's sessions.
-    pub async fn revoke(&self, caller: &Caller, Revoke { session }: Revoke) -> Result<(), ServiceError> {
+    pub async fn revoke(
+        &self,
+        caller: &Caller,
+        Revoke { session, wipe }: Revoke,
+    ) -> Result<(), ServiceError> {
         let readers = self.readers();
         if readers.of_user(&caller.user).await?.session(&caller.user, &session).await?.is_none() {
             return Err(ServiceError::NoSession(session));
         }
-        self.change_user(&caller.user, self.own_change(caller, AccountOp::CloseSession(session))).await
+        let op = if wipe == Some(true) {
+            self.check_format(Since::WipedSessions)?;
+            AccountOp::WipeSession(session)
+        } else {
+            AccountOp::CloseSession(session)
+        };
+        self.change_user(&caller.user, self.own_change(caller, op)).await
     }
 
     async fn open_session(
