@@ -1,7 +1,8 @@
 //! The framing of MLS (RFC 9420), as far as the server needs it to order the commits and messages of a secret room.
 //!
-//! Each function takes a whole `MLSMessage` and refuses what is outside the profile in `docs/protocol.md`. An error is the
-//! sentence for `bad_request`. Absent on purpose: cryptography. Clients check all signatures, and the proposals of a commit.
+//! Each function takes a whole `MLSMessage` and refuses what is outside the profile in `docs/secret-protocol.md`. An error
+//! is the sentence for `bad_request`. Absent on purpose: cryptography. Clients check all signatures, and the proposals of a
+//! commit.
 
 #[doc(hidden)]
 pub mod fuzz;
