@@ -10,8 +10,10 @@ use openmls_rust_crypto::OpenMlsRustCrypto;
 use serde_json::{Value, json};
 
 use crate::http::Http;
+use crate::person::PersonKey;
 
 pub const SUITE: Ciphersuite = Ciphersuite::MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519;
+const PROFILE_2: ExtensionType = ExtensionType::Unknown(0xf002);
 
 /// A user, and the key of one of that user's devices in base64.
 pub type DeviceId = (String, String);
@@ -21,12 +23,17 @@ pub struct Device {
     pub user: String,
     pub provider: OpenMlsRustCrypto,
     pub signer: SignatureKeyPair,
+    pub person: PersonKey,
 }
 
 impl Device {
-    pub fn new(http: Http, user: &str) -> Result<Self> {
-        let signer = SignatureKeyPair::new(SUITE.signature_algorithm())?;
-        Ok(Self { http, user: user.to_owned(), provider: OpenMlsRustCrypto::default(), signer })
+    /// Without `person` it is a first device.
+    pub fn new(http: Http, user: &str, person: Option<PersonKey>) -> Result<Self> {
+        let provider = OpenMlsRustCrypto::default();
+        let (private, public) = provider.crypto().signature_key_gen(SUITE.signature_algorithm())?;
+        let person = person.unwrap_or_else(|| PersonKey::new(&private, &public));
+        let signer = SignatureKeyPair::from_raw(SUITE.signature_algorithm(), private, public);
+        Ok(Self { http, user: user.to_owned(), provider, signer, person })
     }
 
     pub fn key(&self) -> String {
@@ -42,6 +49,18 @@ impl Device {
             credential: BasicCredential::new(self.user.clone().into_bytes()).into(),
             signature_key: self.signer.public().into(),
         }
+    }
+
+    pub fn capabilities(&self) -> Result<Capabilities> {
+        let is_signed = self.person.key != self.key();
+        let certificate =
+            is_signed.then(|| self.person.certify(self.provider.crypto(), &self.id())).transpose()?;
+        let extensions = [ExtensionType::LastResort, PROFILE_2];
+        Ok(Capabilities::new(None, Some(&[SUITE]), Some(&extensions), certificate.as_deref(), None))
+    }
+
+    pub fn sha256(&self, bytes: &[u8]) -> Result<Vec<u8>> {
+        Ok(self.provider.crypto().hash(HashType::Sha2_256, bytes)?)
     }
 
     pub fn publish(&self, count: usize) -> Result<()> {
@@ -72,22 +91,16 @@ impl Device {
     }
 
     fn package(&self, builder: KeyPackageBuilder) -> Result<String> {
-        let bundle = builder.key_package_lifetime(lifetime()).leaf_node_capabilities(capabilities()).build(
-            SUITE,
-            &self.provider,
-            &self.signer,
-            self.credential(),
-        )?;
+        let bundle = builder
+            .key_package_lifetime(lifetime())
+            .leaf_node_capabilities(self.capabilities()?)
+            .build(SUITE, &self.provider, &self.signer, self.credential())?;
         encode(&bundle.into_key_package().into())
     }
 }
 
 pub fn lifetime() -> Lifetime {
     Lifetime::init(0, i64::MAX.unsigned_abs())
-}
-
-pub fn capabilities() -> Capabilities {
-    Capabilities::new(None, Some(&[SUITE]), Some(&[ExtensionType::LastResort]), None, None)
 }
 
 /// Returns the device of a leaf that is within the profile.
@@ -100,6 +113,7 @@ pub fn check_leaf(leaf: &LeafNode) -> Result<DeviceId> {
             && offered.extensions().contains(&ExtensionType::LastResort),
         "a leaf lacks a capability: {offered:?}"
     );
+    // A receiver may meet unknown ones, but no client of this profile sends any.
     ensure!(leaf.extensions().iter().count() == 0, "a leaf has an extension");
     if let openmls::treesync::LeafNodeSource::KeyPackage(its) = leaf.leaf_node_source() {
         ensure!(*its == lifetime(), "a leaf has another lifetime: {its:?}");

@@ -8,7 +8,8 @@ use base64::prelude::BASE64_STANDARD as BASE64;
 use openmls::prelude::*;
 use serde_json::{Value, json};
 
-use crate::device::{Device, DeviceId, SUITE, capabilities, check_leaf, decode, encode, lifetime, user_of};
+use crate::device::{Device, DeviceId, SUITE, check_leaf, decode, encode, lifetime, user_of};
+use crate::person::{People, person_of, safety_number};
 
 pub type Roster = BTreeSet<DeviceId>;
 
@@ -29,7 +30,7 @@ impl<'a> Group<'a> {
         let mut mls = MlsGroup::builder()
             .with_group_id(GroupId::from_slice(&id))
             .ciphersuite(SUITE)
-            .with_capabilities(capabilities())
+            .with_capabilities(device.capabilities()?)
             .lifetime(lifetime())
             .build(&device.provider, &device.signer, device.credential())?;
         mls.set_configuration(device.provider.storage(), &configuration())?;
@@ -126,13 +127,20 @@ impl<'a> Group<'a> {
         }
     }
 
-    /// Twelve groups of five digits.
-    pub fn safety_number(&self) -> Result<Vec<String>> {
-        let mut lines: Vec<_> = self.roster()?.iter().map(|(user, key)| format!("{user} {key}\n")).collect();
-        lines.sort();
-        let hash = self.device.provider.crypto().hash(HashType::Sha2_512, lines.concat().as_bytes())?;
-        let number = |bytes: &[u8]| bytes.iter().fold(0, |sum, &byte| sum << 8 | u64::from(byte));
-        Ok(hash.chunks(5).take(12).map(|bytes| format!("{:05}", number(bytes) % 100_000)).collect())
+    pub fn people(&self) -> Result<People> {
+        let mut people = People::new();
+        for leaf in self.mls.export_ratchet_tree().leaves() {
+            let id = check_leaf(leaf)?;
+            let person = person_of(self.device.provider.crypto(), leaf, &id)?;
+            people.entry(id.0).or_default().insert(person);
+        }
+        Ok(people)
+    }
+
+    pub fn safety_number(&self) -> Result<String> {
+        let mut people = self.people()?;
+        people.insert(self.device.user.clone(), BTreeSet::from([self.device.person.key.clone()]));
+        safety_number(self.device.provider.crypto(), &people)
     }
 
     pub fn delete(mut self) -> Result<()> {

@@ -9,8 +9,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-const PATIENCE: Duration = Duration::from_secs(30);
-const PAUSE_MS: u64 = 50;
+pub const PATIENCE: Duration = Duration::from_secs(30);
+pub const PAUSE_MS: u64 = 50;
 
 /// An error of the server.
 #[derive(Debug, Deserialize)]
@@ -55,10 +55,17 @@ impl Http {
     }
 
     pub fn post<T: DeserializeOwned>(&self, path: &str, body: &Value) -> Result<T> {
-        let request = minreq::post(format!("{}{path}", self.url))
-            .with_header("content-type", "application/json")
-            .with_body(body.to_string());
+        self.post_bytes(path, "application/json", body.to_string().into_bytes())
+    }
+
+    pub fn post_bytes<T: DeserializeOwned>(&self, path: &str, mime: &str, body: Vec<u8>) -> Result<T> {
+        let request =
+            minreq::post(format!("{}{path}", self.url)).with_header("content-type", mime).with_body(body);
         Ok(serde_json::from_slice(&self.send(request)?)?)
+    }
+
+    pub fn delete(&self, path: &str) -> Result<()> {
+        self.send(minreq::delete(format!("{}{path}", self.url))).map(drop)
     }
 
     fn send(&self, request: minreq::Request) -> Result<Vec<u8>> {

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use crate::device::Device;
 use crate::group::{Group, Roster, Staged};
 use crate::http::Problem;
+use crate::person::People;
 
 const ATTEMPTS_MAX: usize = 10;
 const PENDING_POLLS_MAX: usize = 100;
@@ -96,6 +97,10 @@ pub struct Room<'a> {
     /// The `seq` of each own message, which MLS cannot decrypt.
     sent: Vec<u64>,
     unread: Vec<Value>,
+    /// What `about` says for each message that was read or sent.
+    names: BTreeMap<u64, String>,
+    /// The accepted person keys.
+    pub people: People,
 }
 
 impl<'a> Room<'a> {
@@ -111,6 +116,8 @@ impl<'a> Room<'a> {
             accepted: None,
             sent: vec![],
             unread: vec![],
+            names: BTreeMap::new(),
+            people: People::from([(device.user.clone(), [device.person.key.clone()].into())]),
         })
     }
 
@@ -128,7 +135,15 @@ impl<'a> Room<'a> {
             if view.commit_needed || view.commit_seq == 0 || flatten(&view.devices) != flatten(&view.roster) {
                 room.commit_changes(view)?;
             }
-            let mut request = json!({ "cid": plaintext["cid"], "data": room.group()?.encrypt(plaintext)? });
+            for (user, keys) in room.group()?.people()? {
+                ensure!(keys.is_subset(&room.people[&user]), "a device of {user} is not accepted");
+            }
+            let mut plaintext = plaintext.clone();
+            plaintext["v"] = json!(2);
+            if let Some(name) = room.named_in(&plaintext) {
+                plaintext["about"] = json!(name);
+            }
+            let mut request = json!({ "cid": plaintext["cid"], "data": room.group()?.encrypt(&plaintext)? });
             if let Some(target) = plaintext.get("target") {
                 request["target"] = target.clone();
             }
@@ -136,6 +151,13 @@ impl<'a> Room<'a> {
             room.sent.push(seq);
             Ok(seq)
         })
+    }
+
+    /// Accepts the person keys in the tree.
+    pub fn accept(&mut self) -> Result<()> {
+        let people = self.group()?.people()?;
+        self.people.extend(people);
+        Ok(())
     }
 
     pub fn commit(&mut self) -> Result<u64> {
@@ -257,6 +279,9 @@ impl<'a> Room<'a> {
             None => self.on_foreign_commit(event)?,
         }
         self.commit_seq = event.seq;
+        for (user, keys) in self.group.as_ref().map(Group::people).transpose()?.unwrap_or_default() {
+            self.people.entry(user).or_insert(keys);
+        }
         Ok(())
     }
 
@@ -280,14 +305,24 @@ impl<'a> Room<'a> {
     fn on_message(&mut self, event: &Event, data: &Value) -> Result<()> {
         // A deleted message has no data.
         let (Some(group), Some(data)) = (&mut self.group, data.as_str()) else { return Ok(()) };
+        self.names.insert(event.seq, format!("{} {}", event.user, event.cid));
         if self.sent.contains(&event.seq) {
             return Ok(());
         }
         let plaintext = group.decrypt(data, &event.user)?;
         ensure!(plaintext["cid"] == event.cid, "another cid in {plaintext}");
         ensure!(plaintext["target"] == event.target, "another target in {plaintext}");
+        if let Some((about, name)) = plaintext.get("about").zip(self.named_in(&plaintext)) {
+            ensure!(about == name, "{plaintext} is not about {name}");
+        }
         self.unread.push(json!({ "seq": event.seq, "user": event.user, "plaintext": plaintext }));
         Ok(())
+    }
+
+    /// The message that a reply, an edit or a reaction refers to.
+    fn named_in(&self, plaintext: &Value) -> Option<&String> {
+        let is_message = plaintext["type"] == "message" || plaintext["type"] == "copy";
+        self.names.get(&plaintext[if is_message { "reply" } else { "target" }].as_u64()?)
     }
 
     fn replace_group(&mut self, next: Option<Group<'a>>) -> Result<()> {

@@ -1,8 +1,9 @@
-// The SDK and a client on the crate openmls (tests/openmls) share secret rooms. That client knows only docs/protocol.md.
+// The SDK and a client on the crate openmls (tests/openmls) share secret rooms. That client knows only
+// docs/secret-protocol.md.
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { BaseClient } from 'madang';
@@ -10,22 +11,32 @@ import { test } from '../../../../tests/browser/harness.mjs';
 import { needs } from '../../../../tests/browser/skip.mjs';
 import { newUser, nodeFor, numbered, onNode20, until } from '../people.mjs';
 import { Device, keysOf, logOf, MANY_LOGINS, rosterIs, textOf } from '../secret-devices.mjs';
+import { linkReaches } from '../secret-link.mjs';
 
 const { MADANG_OPENMLS = '' } = process.env;
 const CHUNK_BYTES = 1 << 20;
+
+function newPersonKey() {
+  const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+  return {
+    key: publicKey.export({ format: 'der', type: 'spki' }).subarray(-32).toString('base64'),
+    privateKey: privateKey.export({ format: 'der', type: 'pkcs8' }).toString('base64'),
+  };
+}
 
 /** A device that is a process of the other client. `client` is its session, for operations that need no MLS. */
 class OpenMlsDevice {
   #process;
   #lines;
 
-  /** `enter` is `signUp` or `logIn`. Without `packages` it has only its last resort. */
-  static async open(t, url, user, enter, packages = 4) {
+  /** `enter` is `signUp` or `logIn`. Without `packages` it has only its last resort, and without `person` no certificate. */
+  static async open(t, url, user, enter, { packages = 4, person } = {}) {
     const client = new BaseClient(url, onNode20);
     t.after(() => client.close());
     const { token } = await client[enter](newUser(user));
-    const device = Object.assign(new OpenMlsDevice(), { client, user });
-    device.#process = spawn(MADANG_OPENMLS, [url, user, token], { stdio: ['pipe', 'pipe', 'inherit'] });
+    const device = Object.assign(new OpenMlsDevice(), { client, user, person });
+    const given = [url, user, token, ...(person ? [JSON.stringify(person)] : [])];
+    device.#process = spawn(MADANG_OPENMLS, given, { stdio: ['pipe', 'pipe', 'inherit'] });
     t.after(() => device.#process.kill());
     device.#lines = createInterface({ input: device.#process.stdout })[Symbol.asyncIterator]();
     device.key = await device.run('publish', { packages });
@@ -44,9 +55,11 @@ class OpenMlsDevice {
     return this.run('send', { plaintext: { type: 'message', cid, text: textOf(cid) } });
   }
 
-  /** The plaintexts of others since the last call. */
+  /** The plaintexts of others since the last call, without what only serves the delivery. */
   async read() {
-    return (await this.run('read')).map(({ plaintext }) => plaintext);
+    return (await this.run('read'))
+      .map(({ plaintext }) => plaintext)
+      .filter(({ type }) => !['missed', 'copy'].includes(type));
   }
 }
 
@@ -55,7 +68,7 @@ async function mixedRoom(t, others = []) {
   needs(existsSync(MADANG_OPENMLS), 'MADANG_OPENMLS, the path of the program in tests/openmls');
   const { url } = await nodeFor(t, { settings: MANY_LOGINS });
   const [minji, ...rest] = await Promise.all(['minji', ...others].map((user) => Device.open(t, url, user, 'signUp')));
-  const ara = await OpenMlsDevice.open(t, url, 'ara', 'signUp');
+  const ara = await OpenMlsDevice.open(t, url, 'ara', 'signUp', { person: newPersonKey() });
   const { room } = await minji.secrets.create({ kind: 'group', title: 'madang', members: ['ara', ...others] });
   for (const { client } of [ara, ...rest]) await client.call('join', { room });
   await ara.run('open', { room });
@@ -99,12 +112,12 @@ test('openmls joins a room of the SDK, and both read messages, replies, edits an
   await minji.secrets.edit(room, seq, '안녕!');
   await minji.secrets.react(room, seq, '👍');
   const [message, ...changes] = await ara.read();
-  assert.deepEqual(message, { type: 'message', cid: 'hello', text: '안녕' });
+  assert.deepEqual(message, { v: 2, type: 'message', cid: 'hello', text: '안녕' });
   assert.deepEqual(
     changes.map(({ cid, ...fields }) => fields),
     [
-      { type: 'edit', target: seq, text: '안녕!' },
-      { type: 'reaction', target: seq, emoji: '👍', on: true },
+      { v: 2, type: 'edit', target: seq, about: 'minji hello', text: '안녕!' },
+      { v: 2, type: 'reaction', target: seq, about: 'minji hello', emoji: '👍', on: true },
     ],
   );
 
@@ -115,7 +128,8 @@ test('openmls joins a room of the SDK, and both read messages, replies, edits an
   assert.deepEqual([shown.user, shown.text, shown.reply], ['ara', '네!', seq]);
   assert.match(JSON.stringify(shown.reactions), /🎉/u);
 
-  assert.equal((await minji.secrets.status(room)).safetyNumber, (await ara.run('safety_number')).join(' '));
+  const { safetyNumber, people, outdated } = await minji.secrets.status(room);
+  assert.deepEqual([safetyNumber, people.ara.keys, outdated], [await ara.run('safety_number'), [ara.person.key], []]);
   assert.deepEqual(await restarters(), ['minji']);
 });
 
@@ -127,7 +141,8 @@ test('openmls decrypts the files of the SDK, also at the end of a chunk', async 
     await minji.secrets.send(room, { text: '', file });
     const [{ file: got }] = await ara.read();
     assert.deepEqual([got.type, got.name, got.bytes], ['file', 'a.bin', size]);
-    assert.ok(bytes.equals(Buffer.from(await ara.run('download', { file: got.file, key: got.key }), 'base64')));
+    assert.ok(bytes.equals(Buffer.from(await ara.run('download', { file: got }), 'base64')));
+    await assert.rejects(ara.run('download', { file: { ...got, sha256: got.key } }), /another hash/);
   }
 });
 
@@ -147,9 +162,9 @@ test('openmls removes a member and adds devices, and each side follows the commi
 
   // Nobody else is online to add the new devices: one of the SDK, and one that has only a last resort.
   for (const device of [minji, haru, sora]) device.goOffline();
-  const tablet = await Device.open(t, url, 'haru', 'logIn');
+  const tablet = await Device.open(t, url, 'haru', 'logIn', await haru.linkedStorage());
   tablet.goOffline();
-  const phone = await OpenMlsDevice.open(t, url, 'ara', 'logIn', 0);
+  const phone = await OpenMlsDevice.open(t, url, 'ara', 'logIn', { packages: 0, person: ara.person });
   await Promise.all([tablet, phone].map(arrival));
   await phone.run('open', { room });
   const added = await ara.run('commit');
@@ -167,7 +182,8 @@ test('openmls removes a member and adds devices, and each side follows the commi
   await ara.run('commit');
 
   // The SDK's welcome carries that tree to a device with a last resort.
-  const laptop = await OpenMlsDevice.open(t, url, 'minji', 'logIn', 0);
+  const person = await (await minji.linkedStorage()).get('minji/trust/key');
+  const laptop = await OpenMlsDevice.open(t, url, 'minji', 'logIn', { packages: 0, person });
   await arrival(laptop);
   await laptop.run('open', { room });
   await rosterIs([minji, ara, haru, tablet, phone, laptop], room);
@@ -175,11 +191,60 @@ test('openmls removes a member and adds devices, and each side follows the commi
   assert.deepEqual(await restarters(), ['minji']);
 });
 
+test('a device without a certificate holds the sends of both sides until it is accepted, and then gets a copy', async (t) => {
+  const { url, room, minji, ara, arrival } = await mixedRoom(t);
+  const target = await minji.send(room, 'earlier');
+  const other = await OpenMlsDevice.open(t, url, 'ara', 'logIn');
+  await arrival(other);
+  await other.run('open', { room });
+  await assert.rejects(minji.secrets.send(room, { cid: 'held', text: textOf('held') }), { name: 'not_accepted' });
+  await assert.rejects(ara.send(room, 'held'), /a device of ara is not accepted/);
+  assert.deepEqual(await other.read(), []);
+  const { warnings, safetyNumber } = await minji.secrets.status(room);
+  assert.notEqual(safetyNumber, await ara.run('safety_number'));
+
+  await minji.secrets.accept(room, warnings);
+  await minji.send(room, 'held');
+  for (const device of [ara, other]) await device.run('accept');
+  await ara.send(room, 'held');
+  assert.deepEqual(
+    (await other.read()).map(({ cid }) => cid),
+    ['held', 'held'],
+  );
+
+  await other.run('send', { plaintext: { type: 'missed', cid: 'missed', target, events: [[target, target]] } });
+  await until(async () => (await minji.secrets.status(room)).undelivered.some(({ seq }) => seq === target));
+  await minji.secrets.resend(room, target);
+  const { cid: _, ...copy } = (await other.run('read')).at(-1).plaintext;
+  assert.deepEqual(copy, { v: 2, type: 'copy', target, of: 'earlier', text: textOf('earlier'), notice: true });
+});
+
+test('openmls links a device of the SDK, which gets the history and causes no warning', async (t) => {
+  const { url, room, minji, ara, allTalk } = await mixedRoom(t);
+  const seq = await minji.send(room, 'earlier');
+  const number = await ara.run('safety_number');
+  const phone = await Device.open(t, url, 'ara', 'logIn');
+  const { id } = await phone.secrets.requestLink();
+  const code = await ara.run('accept_link', { room: id });
+  assert.equal((await linkReaches(phone.secrets, id, 'compare')).code, code);
+  await phone.secrets.confirmLink(id);
+  const messages = [{ seq, user: 'minji', cid: 'earlier', words: { text: textOf('earlier') } }];
+  await ara.run('confirm_link', { archive: { v: 1, rooms: [{ room, title: 'madang', messages }] } });
+  assert.equal((await linkReaches(phone.secrets, id, 'done')).messages, 1);
+  assert.equal((await phone.messages(room)).at(-1).text, textOf('earlier'));
+
+  await allTalk([minji, ara, phone]);
+  for (const { secrets } of [minji, phone]) {
+    const { warnings, safetyNumber } = await secrets.status(room);
+    assert.deepEqual([warnings, safetyNumber], [[], number]);
+  }
+});
+
 test('each side follows a restart by the other', async (t) => {
   const { url, room, minji, ara, restarters, arrival, allTalk } = await mixedRoom(t);
   // Nobody adds the new device, so its message restarts the room.
   minji.goOffline();
-  const tablet = await Device.open(t, url, 'minji', 'logIn');
+  const tablet = await Device.open(t, url, 'minji', 'logIn', await minji.linkedStorage());
   await arrival(tablet);
   await allTalk([tablet, ara]);
 
