@@ -10,10 +10,16 @@ const PLACE = '37.57N 126.97E';
 
 /** A JPEG of 40 by 20 pixels that its Exif data turn upright. */
 async function photo({ page }) {
-  const address = await page.evaluate(() => Object.assign(document.createElement('canvas'), { width: 40, height: 20 }).toDataURL('image/jpeg'));
+  const address = await page.evaluate(() =>
+    Object.assign(document.createElement('canvas'), { width: 40, height: 20 }).toDataURL('image/jpeg'),
+  );
   const exif = `Exif\0\0MM\0*\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0${PLACE}`;
   const head = Buffer.from(`\xff\xd8\xff\xe1\0${String.fromCharCode(exif.length + 2)}${exif}`, 'latin1');
-  return { name: 'lake.jpg', mimeType: 'image/jpeg', buffer: Buffer.concat([head, Buffer.from(address.split(',')[1], 'base64').subarray(2)]) };
+  return {
+    name: 'lake.jpg',
+    mimeType: 'image/jpeg',
+    buffer: Buffer.concat([head, Buffer.from(address.split(',')[1], 'base64').subarray(2)]),
+  };
 }
 
 async function sendFile({ page }, file) {
@@ -27,29 +33,42 @@ export async function deliveryStory(t, { browser, url, id }) {
   t.after(() => Promise.all([ann.context.close(), bob.context.close()]));
   await Promise.all([ann.signUp(id('ann'), 'Ann'), bob.signUp(id('bob'), 'Bob')]);
   await Promise.all([ann, bob].map(untilDevice));
-  const apiOf = async (name) => createClient(url, (await createClient(url).post('login', { user: id(name), password: PASSWORD })).token);
-  const { room } = await (await apiOf('ann')).post('rooms', { kind: 'group', title: TITLE, secret: true, members: [id('bob')] });
+  const apiOf = async (name) =>
+    createClient(url, (await createClient(url).post('login', { user: id(name), password: PASSWORD })).token);
+  const { room } = await (await apiOf('ann')).post('rooms', {
+    kind: 'group',
+    title: TITLE,
+    secret: true,
+    members: [id('bob')],
+  });
   await ann.openRoom(TITLE);
 
-  await t.test('what is written to invited people waits for them, and a photo arrives without its location', async () => {
-    await ann.page.locator('.secret-note').getByText('Invited: Bob.').waitFor();
-    await ann.say('we meet at nine');
-    await sendFile(ann, await photo(ann));
-    await ann.page.locator('.message:has(.picture)').getByText('Waiting for Bob').waitFor();
-    await bob.page.evaluate(() => {
-      const create = URL.createObjectURL;
-      URL.createObjectURL = (blob) => create(Object.assign(window, { blob }).blob);
-    });
-    await bob.openRoom(TITLE);
-    await bob.page.locator('[data-do=accept]').click();
-    await bob.hears('we meet at nine');
-    await bob.page.waitForFunction(() => document.querySelector('.picture img')?.naturalHeight === 40);
-    assert.ok(!(await bob.page.evaluate(() => window.blob.text())).includes(PLACE));
-    await ann.page.locator('.awaited').waitFor({ state: 'detached' });
-    await sendFile(ann, { name: 'lake.heic', mimeType: 'image/heic', buffer: Buffer.from(`\0\0\0\x18ftypheic${PLACE}`) });
-    await ann.page.getByText('may show where it was taken').waitFor();
-    await ann.page.locator('[data-do=discard]').click();
-  });
+  await t.test(
+    'what is written to invited people waits for them, and a photo arrives without its location',
+    async () => {
+      await ann.page.locator('.secret-note').getByText('Invited: Bob.').waitFor();
+      await ann.say('we meet at nine');
+      await sendFile(ann, await photo(ann));
+      await ann.page.locator('.message:has(.picture)').getByText('Waiting for Bob').waitFor();
+      await bob.page.evaluate(() => {
+        const create = URL.createObjectURL;
+        URL.createObjectURL = (blob) => create(Object.assign(window, { blob }).blob);
+      });
+      await bob.openRoom(TITLE);
+      await bob.page.locator('[data-do=accept]').click();
+      await bob.hears('we meet at nine');
+      await bob.page.waitForFunction(() => document.querySelector('.picture img')?.naturalHeight === 40);
+      assert.ok(!(await bob.page.evaluate(() => window.blob.text())).includes(PLACE));
+      await ann.page.locator('.awaited').waitFor({ state: 'detached' });
+      await sendFile(ann, {
+        name: 'lake.heic',
+        mimeType: 'image/heic',
+        buffer: Buffer.from(`\0\0\0\x18ftypheic${PLACE}`),
+      });
+      await ann.page.getByText('may show where it was taken').waitFor();
+      await ann.page.locator('[data-do=discard]').click();
+    },
+  );
 
   await t.test('what no device has decrypted is not read, and its sender sends it again', async () => {
     await bob.say('fine');
@@ -63,7 +82,12 @@ export async function deliveryStory(t, { browser, url, id }) {
     await api.delete(`me/sessions/${session}`);
     await ann.rowOf('tea').getByText('May not have reached Bob.').waitFor();
     const marks = [];
-    bob.page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => /mark_read/.test(payload) && marks.push(Number(/"seq":(\d+)/.exec(payload)[1]))));
+    bob.page.on('websocket', (socket) =>
+      socket.on(
+        'framesent',
+        ({ payload }) => /mark_read/.test(payload) && marks.push(Number(/"seq":(\d+)/.exec(payload)[1])),
+      ),
+    );
     await bob.page.goto(url);
     await bob.logIn(id('bob'));
     await bob.openRoom(TITLE);

@@ -303,7 +303,9 @@ test('a device is linked by a code and gets the history, and the friend has noth
   assert.equal(await haru.page.locator('.room-item').count(), 2, 'the room of the link is not listed');
   await Promise.all([haru.shot('secret-link-code'), look(phone, 'link-code-phone')]);
   for (const person of [haru, phone]) await press(person, 'matches');
-  await step(phone, 'done').getByText(/메시지 \d+개/).waitFor();
+  await step(phone, 'done')
+    .getByText(/메시지 \d+개/)
+    .waitFor();
   await phone.shot('secret-link-done-phone');
   for (const person of [haru, phone]) await press(person, 'done');
 

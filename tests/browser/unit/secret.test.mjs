@@ -237,7 +237,11 @@ test('an own device that the server does not name is listed, and only the later 
   const stateOn = (own, unlinked) => ({
     me: { user: 'minji' },
     secrets: new Map([['s', { people: { minji: { devices } }, unlinked }]]),
-    ownSessions: ['old', 'new'].map((secret_key, created_ms) => ({ secret_key, created_ms, current: secret_key === own })),
+    ownSessions: ['old', 'new'].map((secret_key, created_ms) => ({
+      secret_key,
+      created_ms,
+      current: secret_key === own,
+    })),
   });
   const listed = ownDevices(stateOn('new', ['hidden'])).map(({ key, isLinked }) => `${key} ${isLinked}`);
   assert.deepEqual(listed, ['new true', 'old true', 'hidden false']);

@@ -112,7 +112,9 @@ export class Delivery {
     if ((await this.#store.change((change) => stillMissed(change, isPassed))).length === 0) return;
     const marker = await this.#marker();
     await this.#store.change((change) =>
-      changeMissed(change, (each) => (each.is !== 'unread' || each.seq > seq ? each : each.seq <= marker ? [] : { ...each, is: 'due' })),
+      changeMissed(change, (each) =>
+        each.is !== 'unread' || each.seq > seq ? each : each.seq <= marker ? [] : { ...each, is: 'due' },
+      ),
     );
   }
 

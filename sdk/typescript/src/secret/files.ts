@@ -35,7 +35,12 @@ export const hashOfFile = async (plain: Blob): Promise<string> =>
   toBase64(new Uint8Array(await crypto.subtle.digest('SHA-256', await plain.arrayBuffer())));
 
 /** An IV has the chunk's number and whether it is the last, so that chunks cannot be moved or left out. */
-export async function eachChunk(use: 'encrypt' | 'decrypt', rawKey: BufferSource, blob: Blob, bytes: number): Promise<Blob[]> {
+export async function eachChunk(
+  use: 'encrypt' | 'decrypt',
+  rawKey: BufferSource,
+  blob: Blob,
+  bytes: number,
+): Promise<Blob[]> {
   const key = await crypto.subtle.importKey('raw', rawKey, 'AES-GCM', false, [use]);
   const count = Math.max(1, Math.ceil(blob.size / bytes));
   const chunks: Blob[] = [];

@@ -94,7 +94,8 @@ export class RunningDevice {
     if (this.links.hear(push)) return;
     if (push.name === 'event') {
       const event = push.body;
-      if (event.kind === 'room_deleted' || event.kind === 'changed') void this.#persist(this.signal, () => this.#roomChanged(event));
+      if (event.kind === 'room_deleted' || event.kind === 'changed')
+        void this.#persist(this.signal, () => this.#roomChanged(event));
       if (this.#rooms.has(event.room) || SECRET_KINDS.has(event.kind)) this.room(event.room).hear(event);
     }
     if (push.name === 'head') this.#rooms.get(push.body.room)?.reach(push.body.last_seq);
@@ -123,7 +124,9 @@ export class RunningDevice {
       await this.links.resume();
       const pages = [];
       for await (const page of client.pages('rooms', { limit: ROOMS_PAGE })) pages.push(page);
-      const joined = pages.flatMap(({ rooms }) => rooms).filter((room) => room.secret && room.my?.state === 'joined' && !this.links.take(room));
+      const joined = pages
+        .flatMap(({ rooms }) => rooms)
+        .filter((room) => room.secret && room.my?.state === 'joined' && !this.links.take(room));
       for (const { room, kind, peer } of joined) if (kind === 'direct' && peer) await pinPeer(records, room, peer.user);
       await this.#resumeRooms(
         seen,

@@ -182,7 +182,11 @@ function statusMark({ status }) {
 }
 
 const discardButton = (app, row, room) =>
-  v('button', { type: 'button', 'data-do': 'discard', onclick: () => app.sender.discard(room, row.key) }, t('send.discard'));
+  v(
+    'button',
+    { type: 'button', 'data-do': 'discard', onclick: () => app.sender.discard(room, row.key) },
+    t('send.discard'),
+  );
 
 const heldNote = (app, row, room) =>
   v('div', { class: 'failed-note held', role: 'alert' }, v('span', {}, t('trust.held')), discardButton(app, row, room));

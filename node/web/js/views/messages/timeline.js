@@ -122,7 +122,18 @@ export function timelineView(app, room, thread) {
   function sharedOf(state) {
     const { receipts, webPreviews, saved, quoted, pictures, uploads, waiting } = state;
     const shown = state.rooms.get(room);
-    return [shown, isMuted(shown), state.secrets.get(room), receipts.get(room), webPreviews, saved, quoted, pictures, uploads, waiting];
+    return [
+      shown,
+      isMuted(shown),
+      state.secrets.get(room),
+      receipts.get(room),
+      webPreviews,
+      saved,
+      quoted,
+      pictures,
+      uploads,
+      waiting,
+    ];
   }
 
   /** @param {State} state */
