@@ -12,6 +12,7 @@ import {
   isExpired,
   isHistory,
   isSameMessage,
+  isWalked,
   makeWay,
   setAside,
 } from './kept-room.js';
@@ -76,7 +77,7 @@ export async function expireHistory({ client, records }: DeviceContext, joined: 
     const room = key.slice(descriptionKey('').length);
     const place = joined.some((each) => each.room === room) ? 'aside' : undefined;
     if (!(await historyOf(records, room, place)).some(([, record]) => isExpired(record, days, Date.now()))) continue;
-    serverMs ??= Math.max(...(await client.call('sessions', {})).sessions.flatMap((at) => [at.created_ms, at.seen_ms]));
+    serverMs ??= await serverTime(client);
     const nowMs = Math.min(serverMs, Date.now());
     await new RoomStore(records, room).change(async (change) => {
       for (const [old, record] of await historyOf(change, room, place))
@@ -88,7 +89,7 @@ export async function expireHistory({ client, records }: DeviceContext, joined: 
 async function pass(device: DeviceContext, store: RoomStore, { id, through }: Exclude<Progress, true>): Promise<void> {
   const { room, records } = store;
   const [oldest] = await readLog(device, room, 0, 1);
-  if (oldest && oldest.seq > 1) await store.change((change) => change.dropBefore(oldest.seq));
+  if (oldest && oldest.seq > 1) await compareExpired(device, store, oldest.seq);
   const due = (await historyOf(records, room)).flatMap(([key, { seq }]) => (seq > through ? { key, seq } : []));
   due.sort((one, other) => one.seq - other.seq);
   for (let isOver = false; !isOver; ) {
@@ -107,6 +108,29 @@ async function pass(device: DeviceContext, store: RoomStore, { id, through }: Ex
   }
 }
 
+/** The log begins at this seq. An earlier message that the room's retention would have kept was lost by a restore. */
+async function compareExpired({ client }: DeviceContext, store: RoomStore, oldestSeq: number): Promise<void> {
+  const { room, records } = store;
+  if (!(await historyOf(records, room, 'event')).some(([, { seq }]) => seq < oldestSeq)) return;
+  const { retention: { days, messages } = {}, last_seq } = current(await client.call('room', { room }));
+  const nowMs = days ? Math.max(Date.now(), await serverTime(client)) : 0;
+  await store.change(async (change) => {
+    for (const [key, record] of await historyOf(change, room, 'event')) {
+      const { seq, at_ms } = record;
+      if (seq >= oldestSeq) break;
+      const isYoung = days && at_ms && !isExpired(record, days, nowMs) && last_seq - seq < (messages || Infinity);
+      if (isYoung && !isWalked(change, seq)) setAside(change, record);
+      else change.put(key, null);
+    }
+  });
+}
+
+/** The server's clock shows at least this. */
+async function serverTime(client: DeviceContext['client']): Promise<number> {
+  const { sessions } = await client.call('sessions', {});
+  return Math.max(...sessions.flatMap(({ created_ms, seen_ms }) => [created_ms, seen_ms]));
+}
+
 /** `event` is what the log has at the seq of this record. */
 async function compare(change: RoomChange, key: string, event: Event | undefined): Promise<void> {
   const record = await change.get<MessageRecord>(key);
@@ -115,8 +139,7 @@ async function compare(change: RoomChange, key: string, event: Event | undefined
   const place = eventKey(change.room, seq);
   if (event === undefined) {
     // The walk may have got there since the page was read.
-    const isWalked = seq > (change.state.start ?? seq) && seq <= change.state.through;
-    if (key === place && !isWalked) setAside(change, record);
+    if (key === place && !isWalked(change, seq)) setAside(change, record);
     return;
   }
   await makeWay(change, event);

@@ -70,6 +70,27 @@ export function setAside(change: RoomChange, record: MessageRecord): void {
   change.put(asideKey(change.room, record), record);
 }
 
+export const isWalked = ({ state }: RoomChange, seq: number) => seq > (state.start ?? seq) && seq <= state.through;
+
+/**
+ * Retention has removed the events before this seq. History that may never have been in this log is left to the comparison,
+ * and what was set aside goes with the first message that is newer.
+ */
+export async function dropBefore(change: RoomChange, seq: number): Promise<void> {
+  const { room } = change;
+  const isChecked = (await change.get(checkedKey(room))) === true;
+  const aside = new Map(await historyOf(change, room, 'aside'));
+  let newestMs = 0;
+  for (const [key, record] of await change.list<MessageRecord>(`log/${room}/`)) {
+    if (!(record.seq < seq) || aside.has(key)) continue;
+    if (isChecked || isWalked(change, record.seq) || !isHistory(record)) {
+      newestMs = Math.max(newestMs, record.at_ms ?? 0);
+      change.put(key, null);
+    } else change.put(checkedKey(room), null);
+  }
+  for (const [key, { at_ms = 0 }] of aside) if (at_ms < newestMs) change.put(key, null);
+}
+
 export function forgetHistory(store: RoomStore): Promise<void> {
   return store.change(async (change) => {
     const { room } = change;

@@ -128,6 +128,25 @@ test('what a restore has lost stays on the device, whatever happens at its seqs'
   assert.deepEqual(textsOf(await third.secrets.kept.lost(ROOM)), ['new']);
 });
 
+test('retention takes what a restore has lost by its age, and not by its seq', async (t) => {
+  const [server, minji] = await talking(t, 'minji');
+  const restore = backUp(server);
+  const { at_ms } = await minji.send('young');
+  await endSession(server, minji);
+  restore();
+  for (const _ of [1, 2]) server.expire(server.lastSeq + 1);
+  server.intercept = ({ operation }, carryOut) =>
+    operation === 'room' ? { ...carryOut(), retention: { days: 30_000 } } : carryOut();
+  server.sessions = () => ({ sessions: [{ created_ms: 0, seen_ms: at_ms - 1 + 30_000 * DAY_MS }] });
+  const again = await device(t, server, 'minji2', minji.storage);
+  await checked(again);
+  const { seq } = await again.send('new');
+  server.expire(seq);
+  assert.deepEqual([await again.texts(), textsOf(await again.secrets.kept.lost(ROOM))], [['new'], ['young']]);
+  server.expire(seq + 1);
+  await gone(again, /"young"/);
+});
+
 test('a room that was left keeps its history until its retention ends, by the clock of the server', async (t) => {
   const [server, , jun] = await talking(t, 'minji', 'jun');
   server.intercept = ({ operation }, carryOut) =>
