@@ -56,12 +56,12 @@ export async function startNode({ settings = [] } = {}) {
     },
     /**
      * Kills the node. Returns a function that starts it again with the same data and port. `changed` are settings that it
-     * gets besides those from before.
+     * gets besides those from before, and `env` further environment variables.
      */
-    async kill({ settings: changed = [] } = {}) {
+    async kill({ settings: changed = [], env } = {}) {
       await end(running.child, 'SIGKILL');
       return async () => {
-        running = await spawnNode(bin, dir, listen, [...more, ...changed.flatMap((pair) => ['--set', pair])]);
+        running = await spawnNode(bin, dir, listen, [...more, ...changed.flatMap((pair) => ['--set', pair])], env);
       };
     },
     /** Stops the process without closing its connections, like a pulled cable. Resolves with a function that continues it. */
@@ -171,7 +171,7 @@ async function standsStill(pid) {
 
 const freeAddresses = async (count) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
 
-async function spawnNode(bin, dir, listen, more) {
+async function spawnNode(bin, dir, listen, more, env) {
   await mkdir(dir, { recursive: true });
   const ready = path.join(dir, 'ready.json');
   await rm(ready, { force: true });
@@ -188,7 +188,7 @@ async function spawnNode(bin, dir, listen, more) {
       ...(more.includes('--peer-listen') ? [] : ['--peer-listen', '127.0.0.1:0']),
       ...more,
     ],
-    { stdio: ['ignore', 'pipe', 'pipe'] },
+    { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } },
   );
   children.add(child);
   const said = recordOutput(child, `node-${listen.split(':')[1]}`);

@@ -6,6 +6,7 @@ import { newUser, onNode20, until } from './people.mjs';
 
 /** All users of a test come from one address. */
 export const MANY_LOGINS = ['limits.sign_ups_per_minute=0', 'limits.logins_per_minute=0'];
+export const MANY_COMMITS = 'limits.commits_per_second=0';
 
 const NEVER = new Promise(() => {});
 /** A message may wait for an election, and for the turn of a device that has crashed. */
@@ -46,6 +47,13 @@ export class Device {
     this.session = session;
     this.user = session.user;
     this.#start();
+  }
+
+  /** The storage for a further device of the user, as a link leaves it, but without history. */
+  async linkedStorage() {
+    const storage = memorySecrets();
+    await storage.write(await this.#records.list(`${this.user}/trust/key`));
+    return storage;
   }
 
   /** Its process dies `before` or `after` the write that follows so many others, and a new one starts. Null: it does not. */

@@ -11,7 +11,7 @@ import { test } from '../../../tests/browser/harness.mjs';
 import { binary, OWN_NODE } from '../../../tests/browser/node.mjs';
 import { needs } from '../../../tests/browser/skip.mjs';
 import { loadGroup, makeCommit, rosterOf } from '../dist/esm/secret/mls.js';
-import { nodeFor } from './people.mjs';
+import { nodeFor, until } from './people.mjs';
 import { Device, MANY_LOGINS, rosterIs, secretGroup, textOf } from './secret-devices.mjs';
 import { runSchedule } from './secret-schedule.mjs';
 
@@ -25,8 +25,8 @@ async function roomOf(t, node, users, storages = []) {
 }
 
 /** Each device sends, and all read that. */
-async function allTalk(devices, room) {
-  const cids = devices.map((_, at) => `again-${at}`);
+async function allTalk(devices, room, word = 'again') {
+  const cids = devices.map((_, at) => `${word}-${at}`);
   for (const [at, device] of devices.entries()) await device.send(room, cids[at]);
   for (const device of devices) {
     const texts = (await device.messages(room)).map(({ text }) => text);
@@ -72,7 +72,7 @@ test('a room whose devices are all lost goes on with new ones', async (t) => {
   assert.equal((await others[0].messages(room))[0].unreadable, 'earlier');
 });
 
-test('after a restore the storages that were ahead of the backup become new devices, and the room goes on', async (t) => {
+test('after a restore the storages that were ahead of the backup become new devices, keep their history, and go on', async (t) => {
   const backups = await mkdtemp(path.join(tmpdir(), 'madang-secret-'));
   t.after(() => rm(backups, { recursive: true }));
   const node = await nodeFor(t, { settings: MANY_LOGINS });
@@ -80,7 +80,7 @@ test('after a restore the storages that were ahead of the backup become new devi
   const storages = [memorySecrets(), memorySecrets()];
   const { room, devices } = await roomOf(t, node, ['minji', 'jun'], storages);
   await node.operate('backup', backups);
-  await allTalk(devices, room);
+  await allTalk(devices, room, 'lost');
   for (const device of devices) device.end();
   const start = await node.kill();
   await promisify(execFile)(binary(), ['restore', backups, '--set-aside', '--data-dir', node.folder]);
@@ -88,5 +88,10 @@ test('after a restore the storages that were ahead of the backup become new devi
   const again = await Promise.all(devices.map(({ user }, at) => Device.open(t, node.url, user, 'logIn', storages[at])));
   for (const [at, { key }] of again.entries()) assert.notEqual(key, devices[at].key);
   await allTalk(again, room);
-  assert.equal((await again[0].messages(room)).length, 3);
+  const texts = (messages) => messages.map(({ text }) => text);
+  for (const device of again) {
+    assert.deepEqual(texts(await device.messages(room)), ['first', 'again-0', 'again-1'].map(textOf));
+    await until(async () => (await device.secrets.kept.lost(room)).length === 2);
+    assert.deepEqual(texts(await device.secrets.kept.lost(room)), ['lost-0', 'lost-1'].map(textOf));
+  }
 });

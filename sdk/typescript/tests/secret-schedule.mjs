@@ -152,7 +152,10 @@ class Schedule {
       if (event.kind === 'commit')
         roster = keysOf((await owner.call('secret_commit', { room, seq: event.seq })).roster);
       if (event.kind === 'kicked') kicked = [...kicked, event.target];
-      if (event.kind === 'message') messages.push({ ...event, roster, kicked });
+      if (event.kind === 'message') messages.push({ ...event, roster, readers: [...roster], kicked });
+      // Nobody edits or reacts here, so a change by the author is a copy for somebody who had no device in the group.
+      if (event.kind === 'secret_change')
+        messages.find(({ seq, user }) => seq === event.target && user === event.user)?.readers.push(...roster);
     }
     return messages;
   }
@@ -164,7 +167,10 @@ class Schedule {
   async #open(user, enter) {
     // Its place is kept, so that the order does not depend on which login is faster.
     const at = this.devices.length++;
-    this.devices[at] = await persist(() => Device.open(this.t, this.cluster.urls, user, enter));
+    const first = this.devices.find((device) => device?.user === user);
+    this.devices[at] = await persist(async () =>
+      Device.open(this.t, this.cluster.urls, user, enter, await first?.linkedStorage()),
+    );
   }
 
   async #connect(session) {
@@ -205,7 +211,7 @@ async function checkReading({ devices, remaining, sends, last, room }, log) {
   for (const cid of last) assert.deepEqual(logged.get(cid).roster, remaining.map(({ key }) => key).sort());
   for (const device of remaining) {
     const shown = (await device.messages(room)).map(({ seq, text, unreadable }) => [seq, unreadable ?? text]);
-    const due = log.map(({ seq, cid, roster }) => [seq, roster.includes(device.key) ? textOf(cid) : 'earlier']);
+    const due = log.map(({ seq, cid, readers }) => [seq, readers.includes(device.key) ? textOf(cid) : 'earlier']);
     assert.deepEqual(shown, due, `${device.user} ${device.key}`);
   }
   for (const device of devices) {

@@ -20,7 +20,8 @@ test('a secret room of 100 people with two devices each is created, joined and u
   const devices = [];
   for (const enter of ['signUp', 'logIn']) {
     for (const user of USERS) {
-      const device = await Device.open(t, node.url, user, enter);
+      const first = devices.find((device) => device.user === user);
+      const device = await Device.open(t, node.url, user, enter, await first?.linkedStorage());
       await until(async () => (await device.client.call('secret_device', {})).packages > 0);
       device.secrets.close();
       devices.push(device);
