@@ -21,10 +21,10 @@ const PART_BYTES = 4 * 2 ** 20;
 export class KeptHistory {
   readonly #client: BaseClient;
   readonly #storage: SecretStorage;
-  readonly #onChange: (rooms: string[]) => void;
+  readonly #onChange: (rooms: string[]) => Promise<void>;
 
   /** @internal */
-  constructor(client: BaseClient, storage: SecretStorage, onChange: (rooms: string[]) => void) {
+  constructor(client: BaseClient, storage: SecretStorage, onChange: (rooms: string[]) => Promise<void>) {
     this.#client = client;
     this.#storage = storage;
     this.#onChange = onChange;
@@ -65,7 +65,7 @@ export class KeptHistory {
   /** Deletes a room's messages from this device. They cannot be decrypted again. */
   async forget(room: string): Promise<void> {
     await forgetHistory(new RoomStore(this.#records(), room));
-    this.#onChange([room]);
+    await this.#onChange([room]);
   }
 
   /** All messages as a file, under a passphrase of at least 12 characters. Of attached files it has only the keys. */
@@ -89,7 +89,7 @@ export class KeptHistory {
     try {
       for (const part of parts) messages += (await importPart(records, part)).messages;
     } finally {
-      this.#onChange(rooms);
+      await this.#onChange(rooms);
     }
     return { rooms, messages };
   }

@@ -105,6 +105,14 @@ export class RunningDevice {
       this.room(push.body.room).check();
   }
 
+  /** One try, if there is a connection. `historyAdded` goes on trying. */
+  async checkHistoryNow(rooms: string[]): Promise<void> {
+    const { client, records } = this.#context;
+    for (const room of rooms)
+      if (client.state.state === 'online')
+        await checkHistory(this.#context, new RoomStore(records, room)).catch(() => {});
+  }
+
   /** These rooms have got messages that the walk has not met. */
   historyAdded(rooms: string[]): void {
     for (const room of rooms) {

@@ -65,7 +65,8 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     this.#whenHeld = whenHeld;
     this.#client = client;
     this.#storage = storage;
-    this.kept = new KeptHistory(client, storage, (rooms) => {
+    this.kept = new KeptHistory(client, storage, async (rooms) => {
+      await this.#device?.checkHistoryNow(rooms);
       if (this.#device) this.#device.historyAdded(rooms);
       else for (const room of rooms) this.emit('history', { room });
     });

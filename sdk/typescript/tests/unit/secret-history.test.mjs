@@ -248,7 +248,6 @@ test('a saved file brings the history to a new device, with what has happened si
     await assert.rejects(secrets.kept.load(blob, passphrase), { name });
   assert.deepEqual(await phone.secrets.kept.rooms(), []);
   assert.deepEqual(await phone.secrets.kept.load(file, PASSPHRASE.normalize('NFD')), { rooms: [ROOM], messages: 3 });
-  await checked(phone);
   assert.deepEqual(await kept(phone), ['hello', 'a horse', '(deleted)']);
   assert.deepEqual(await phone.messages(), await jun.messages());
   await importPart(new Records(phone.storage, 'jun'), plain.split('\n')[1]);
