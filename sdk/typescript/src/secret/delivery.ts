@@ -13,7 +13,7 @@ import { errorOf } from './errors.js';
 import { HISTORY_PAGE } from './kept-check.js';
 import { makeWay } from './kept-room.js';
 import type { MessageRecord, Opened } from './messages.js';
-import { changeMissed, type Missed, noteMissed, readLimit, stillMissed } from './missed.js';
+import { changeMissed, type Missed, missedOf, noteMissed, readLimit, stillMissed } from './missed.js';
 import { encrypt, type Identity } from './mls.js';
 import type { Unsent } from './outbox.js';
 import { type Payload, REPORTED_MAX } from './payload.js';
@@ -64,6 +64,7 @@ export class Delivery {
   async look(view: SecretRoomState): Promise<void> {
     await this.#listMembers(view);
     await this.#search();
+    await this.#store.change((change) => stillMissed(change, ({ is }) => is === 'told'));
     await this.#judge(view);
   }
 
@@ -135,14 +136,22 @@ export class Delivery {
     const { me } = this.#device;
     const { state } = change;
     if (state.revision === null) return undefined;
-    const due = this.#isRefused ? [] : await stillMissed(change, ({ is }) => is === 'due');
     const isHere = (user: string) => Object.hasOwn(state.roster, user) && !state.gone.includes(user);
+    const missing = await stillMissed(change, ({ is }) => is === 'due');
+    const found = (await missedOf(change)).filter(({ is, user }) => is === 'found' && isHere(user));
+    const due = this.#isRefused ? [] : missing.length > 0 ? missing : found;
     const awaited =
       errands === 'all' ? (await undeliveredOf(change)).filter(({ waiting }) => waiting.some(isHere)) : [];
     if (due.length + awaited.length === 0 || !(await maySeal(change, me))) return undefined;
     if (due.length > 0) {
       const events = due.slice(0, REPORTED_MAX).map(({ target, seq }): [number, number] => [target, seq]);
-      return { type: 'missed', cid: newId(), target: Math.min(...events.map(([target]) => target)), events };
+      return {
+        type: 'missed',
+        cid: newId(),
+        target: Math.min(...events.map(([target]) => target)),
+        events,
+        ...(due === found && { found: true }),
+      };
     }
     for (const { seq } of awaited) {
       const record = await change.get<MessageRecord>(eventKey(change.room, seq));
@@ -258,13 +267,18 @@ export async function followDelivery(
   if (user !== me.user) {
     if (kind === 'message' || opened === null) await noteMissed(change, event);
     if (kind === 'message' && payload?.type === 'message') audience.readableSeq = seq;
-    if (payload?.type === 'missed' && key !== undefined) await missedHeard(change, payload, { user, key }, me.user);
+    if (payload?.type === 'missed' && key !== undefined && !(payload.found && from))
+      await missedHeard(change, payload, { user, key }, me.user);
   } else if (payload?.type === 'copy' && kind === 'secret_change' && !from) {
     const record = await change.get<MessageRecord>(eventKey(change.room, payload.target));
     if (record?.cid === payload.of && record.recipients) await copySent(change, payload, seq);
   } else if (payload?.type === 'missed' && key === undefined) {
     const told = new Set(payload.events.map(([, each]) => each));
-    await changeMissed(change, (each) => (told.has(each.seq) ? { ...each, is: 'told' } : each));
+    await changeMissed(change, (each) => {
+      if (!told.has(each.seq)) return each;
+      if (payload.found) return [];
+      return each.is === 'due' ? { ...each, is: 'told' } : each;
+    });
   }
 }
 

@@ -11,8 +11,12 @@ export interface Missed {
   seq: number;
   target: number;
   user: string;
-  /** `unread`: another device of the user may yet read it. `unheard`: the message is here, but this may have been a report. */
-  is: 'unread' | 'due' | 'told' | 'unheard';
+  /**
+   * - `unread`: another device of the user may yet read it
+   * - `found`: an archive has brought it, so the report has to be taken back
+   * - `unheard`: the message is here, but this may have been a report
+   */
+  is: 'unread' | 'due' | 'told' | 'found' | 'unheard';
 }
 
 /** The newest are kept. */
@@ -45,14 +49,21 @@ export async function noteMissed(change: RoomChange, event: OfKind<'message' | '
 
 /** Those that pass the test, and are still missing. The others have arrived since, are gone, or have no sender to tell. */
 export async function stillMissed(change: RoomChange, isWanted: (missed: Missed) => boolean): Promise<Missed[]> {
-  const wanted = (await missedOf(change)).filter((each) => each.is !== 'unheard' && isWanted(each));
+  const wanted = (await missedOf(change)).filter(
+    (each) => each.is !== 'unheard' && each.is !== 'found' && isWanted(each),
+  );
   const over = new Set<number>();
-  for (const { seq, target, user } of wanted) {
+  const found = new Set<number>();
+  for (const { seq, target, user, is } of wanted) {
     const { members, isListed, oldestSeq } = audienceOf(change.state);
     const record = await change.get<MessageRecord>(eventKey(change.room, target));
     if (record?.words || record?.deleted || target < oldestSeq || (isListed && !members.includes(user))) over.add(seq);
+    if (is !== 'unread' && record?.words && !record.copy) found.add(seq);
   }
-  if (over.size > 0) await changeMissed(change, (each) => (over.has(each.seq) ? [] : each));
+  if (over.size > 0)
+    await changeMissed(change, (each) =>
+      found.has(each.seq) ? { ...each, is: 'found' } : over.has(each.seq) ? [] : each,
+    );
   return wanted.filter(({ seq }) => !over.has(seq));
 }
 

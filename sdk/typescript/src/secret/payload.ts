@@ -16,8 +16,8 @@ export type Payload = { cid: string } & (
   | { type: 'reaction'; target: number; emoji: string; on: boolean }
   /** `of` is the cid of the message. `notice`: its sender has asked for this copy. */
   | ({ type: 'copy'; target: number; of: string; edited?: true; notice?: true } & Words)
-  /** The events that a device could not read, each with the message that it is, or is about. */
-  | { type: 'missed'; target: number; events: [target: number, seq: number][] }
+  /** The events that a device could not read, each with the message that it is, or is about. `found` takes that back. */
+  | { type: 'missed'; target: number; events: [target: number, seq: number][]; found?: true }
 );
 
 type Fields<Name extends string> = { [Each in Name]?: unknown };
@@ -49,13 +49,14 @@ export function parsePayload(plain: string): Payload | null {
     | 'edited'
     | 'notice'
     | 'events'
+    | 'found'
   >;
   try {
     fields = JSON.parse(plain) ?? {};
   } catch {
     return null;
   }
-  const { type, cid, text, reply, target, emoji, on, of, edited, notice, events } = fields;
+  const { type, cid, text, reply, target, emoji, on, of, edited, notice, events, found } = fields;
   if (!isText(cid)) return null;
   if (type === 'edit') return isCount(target) && isText(text) ? { type, cid, target, text } : null;
   if (type === 'reaction') {
@@ -64,7 +65,7 @@ export function parsePayload(plain: string): Payload | null {
   if (type === 'missed') {
     const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && each.every(isCount);
     const isList = Array.isArray(events) && events.length <= REPORTED_MAX && events.every(isPair);
-    return isCount(target) && isList ? { type, cid, target, events } : null;
+    return isCount(target) && isList ? { type, cid, target, events, ...(found === true && { found }) } : null;
   }
   if ((type !== 'message' && type !== 'copy') || !isText(text)) return null;
   const file = fields.file ? fileOf(fields.file) : undefined;

@@ -99,7 +99,7 @@ export function copySent(
 /** Any leaf may say so, since it gets a copy unasked only if the message was encrypted for that very device. */
 export async function missedHeard(
   change: RoomChange,
-  { events }: Payload & { type: 'missed' },
+  { events, found }: Payload & { type: 'missed' },
   by: Omit<Leaf, 'person'>,
   me: string,
 ) {
@@ -113,7 +113,7 @@ export async function missedHeard(
     const after = (known: Recipient): Recipient =>
       known.user !== by.user || known.seq !== seq || known.is === 'waiting'
         ? known
-        : { ...known, is: known.devices.includes(tagOf(by.key)) ? 'waiting' : 'missed' };
+        : { ...known, is: found ? 'read' : known.devices.includes(tagOf(by.key)) ? 'waiting' : 'missed' };
     await revise(change, target, () => all.map(after));
   }
 }

@@ -172,6 +172,18 @@ test('what a new device cannot decrypt stays unread, and its sender can send it 
   assert.deepEqual([(await minji.status()).undelivered, changes(server, 'jun').length], [[], 1]);
 });
 
+test('a report is taken back when the history of another device brings the message', async (t) => {
+  const { server, minji, jun, seq } = await asked(t);
+  const laptop = await device(t, server, 'jun2');
+  await laptop.send('what?');
+  await told(minji, { seq, missed: ['jun'] });
+  jun.client.connect();
+  await reads(jun, 'lunch?');
+  const passphrase = 'six cats under a tree';
+  await laptop.secrets.kept.load(await jun.secrets.kept.save(passphrase), passphrase);
+  await told(minji);
+});
+
 test('a device that may not report keeps its marker, until another one has read the message', async (t) => {
   const { server, minji, jun, seq } = await asked(t);
   const [laptop, tablet] = [await device(t, server, 'jun2'), await device(t, server, 'jun3')];
