@@ -13,6 +13,7 @@ import { createStore } from '../../../node/web/js/store.js';
 import { createSecret } from '../../../node/web/js/sync/secret.js';
 import { withSecretFiles } from '../../../node/web/js/sync/secret-files.js';
 import { HELD_MAX } from '../../../node/web/js/sync/secret-pushes.js';
+import { eventText } from '../../../node/web/js/views/messages/event-text.js';
 import { rowsOf } from '../../../node/web/js/views/messages/rows.js';
 import { advance, until } from './clock.mjs';
 
@@ -248,4 +249,10 @@ test('an own device that the server does not name is listed, and only the later 
   assert.equal(isNewDevice(stateOn('new', ['hidden', 'old'])), true);
   assert.equal(isNewDevice(stateOn('old', ['hidden', 'new'])), false);
   assert.equal(isNewDevice(stateOn('new', ['hidden'])), false);
+});
+
+test('a key that takes the place of another reads as one change', () => {
+  const state = { ...store.state, names: new Map(['a', 'b', 'c'].map((user) => [user, user])) };
+  const commit = { kind: 'commit', added: { a: ['1'], b: ['2'] }, removed: { b: ['3'], c: ['4'] } };
+  assert.equal(eventText(commit, state), 'New device: a · Device linked or replaced: b · Device removed: c');
 });

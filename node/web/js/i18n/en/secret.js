@@ -27,9 +27,11 @@ export default {
   'secret.resend': 'Send again',
   'secret.resendToAll': 'Send again to all members',
   'secret.resent': '{name} has sent an earlier message again. Show it',
-  'secret.waiting': 'This device doesn’t have the keys yet. It gets them when a member is online, or when you write.',
+  'secret.waiting':
+    'This device is joining the chat. If that takes long, open this page on your other device, or write a message.',
   'secret.off': 'Secret chats are turned off on this server. You can’t send messages here.',
   'secret.added': 'New device: {names}',
+  'secret.replaced': 'Device linked or replaced: {names}',
   'secret.removed': 'Device removed: {names}',
   'secret.earlier': 'Not on this device',
   'secret.failed': 'This message couldn’t be decrypted',

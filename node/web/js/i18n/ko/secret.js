@@ -27,9 +27,11 @@ export default {
   'secret.resend': '다시 보내기',
   'secret.resendToAll': '모든 멤버에게 다시 보내기',
   'secret.resent': '{name}님이 다시 보낸 이전 메시지 보기',
-  'secret.waiting': '이 기기에는 아직 암호 키가 없어요. 다른 멤버가 접속하거나 메시지를 보내면 받게 돼요.',
+  'secret.waiting':
+    '이 기기가 대화에 들어가는 중이에요. 오래 걸리면 쓰던 기기에서 이 페이지를 열거나 메시지를 보내 보세요.',
   'secret.off': '이 서버에서는 비밀 대화가 꺼져 있어 메시지를 보낼 수 없어요.',
   'secret.added': '새 기기: {names}',
+  'secret.replaced': '기기 연결 또는 교체: {names}',
   'secret.removed': '빠진 기기: {names}',
   'secret.earlier': '이 기기에 없는 메시지',
   'secret.failed': '복호화할 수 없는 메시지',

@@ -86,7 +86,11 @@ export function revokeButton(app, session, done, key) {
   async function ask() {
     // That device may have chats that the user has left.
     if (key === undefined && !hasSecretRoom(app)) return revoke(false);
-    const texts = { text: hasSecretRoom(app) && t('trust.ifLost'), keep: t('history.keepThere'), erase: t('history.eraseThere') };
+    const texts = {
+      text: hasSecretRoom(app) && t('trust.ifLost'),
+      keep: t('history.keepThere'),
+      erase: t('history.eraseThere'),
+    };
     keepOrEraseDialog(t('account.revoke'), texts, revoke);
   }
   return actionButton(t('account.revoke'), ask, { class: 'danger', data: { do: 'revoke' } }, toast);

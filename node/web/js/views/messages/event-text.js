@@ -34,12 +34,13 @@ export function joinsText(events, state) {
 
 /** Names everybody, since nobody's new device may go unseen. */
 function devicesText(event, state) {
-  const names = (users) => ({ names: users.map((user) => authorName(state, { user })).join(', ') });
+  const part = (key, users) =>
+    users.length > 0 && t(key, { names: users.map((user) => authorName(state, { user })).join(', ') });
   const { added, removed } = deviceChanges(event);
-  return [
-    added.length > 0 && t('secret.added', names(added)),
-    removed.length > 0 && t('secret.removed', names(removed)),
-  ]
+  // A device gets another key when it is linked.
+  const both = added.filter((user) => removed.includes(user));
+  const only = (users) => users.filter((user) => !both.includes(user));
+  return [part('secret.added', only(added)), part('secret.replaced', both), part('secret.removed', only(removed))]
     .filter(Boolean)
     .join(' · ');
 }

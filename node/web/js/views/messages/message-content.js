@@ -28,7 +28,10 @@ function plainOf(message) {
 
 /** In a secret room the device knows why it cannot read a message. */
 export const opaqueText = (message) =>
-  t({ earlier: 'secret.earlier', failed: 'secret.failed', unaccepted: 'trust.withheld' }[message.unreadable] ?? 'content.opaque');
+  t(
+    { earlier: 'secret.earlier', failed: 'secret.failed', unaccepted: 'trust.withheld' }[message.unreadable] ??
+      'content.opaque',
+  );
 
 /** A message as plain text, for lists and screen readers. `state` has the names of those whom it mentions. */
 export function previewText(message, state) {

@@ -5,10 +5,10 @@ import { t } from '../../i18n/index.js';
 import { allows, directRoomWith } from '../../state/permissions.js';
 import { supportsSecretRooms } from '../../sync/secret-device.js';
 import { peoplePicker } from '../people/people-picker.js';
+import { secretDifferences } from '../secret/safety.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
-import { secretDifferences } from '../secret/safety.js';
 import { selfChatButton } from './self-chat.js';
 
 /** A group comes first: it needs nobody to choose. */
