@@ -38,6 +38,8 @@ for (const release of ['FORMAT_5', 'FORMAT_11']) {
     const first = await minji.send(room, 'first');
     await minji.secrets.edit(room, first, 'edited');
     await Device.open(t, url, 'jun', 'logIn');
+    // Jun's first device gets a copy of the message, which is one more event.
+    await until(async () => (await minji.secrets.status(room)).undelivered.length === 0);
     const file = await minji.secrets.upload(room, new Blob(['1234']), { name: 'pin.txt' });
     await reach((await minji.secrets.send(room, { text: '', file })).seq);
     await line.cut();
