@@ -9,6 +9,7 @@ import type { Payload, Words } from './payload.js';
 import type { DeviceContext } from './records.js';
 import { current } from './requests.js';
 import { eventKey, type RoomStore, sentKey } from './room-store.js';
+import { fitted, stamped } from './stamp.js';
 import type { Walk } from './walk.js';
 
 const ROLES: Role[] = ['member', 'moderator', 'admin', 'owner'];
@@ -17,7 +18,9 @@ const refusal = (name: string, message: string) => new MadangError({ name, messa
 
 export async function admit(device: DeviceContext, store: RoomStore, walk: Walk, payload: Payload): Promise<void> {
   const { client, me, records } = device;
-  if (client.limits) checkSize(payload, client.limits.text_bytes_max);
+  const log = { room: store.room, get: records.get.bind(records) };
+  const bytesMax = client.limits?.text_bytes_max;
+  if (bytesMax !== undefined) checkSize(fitted(await stamped(log, payload), bytesMax), bytesMax);
   if (payload.type === 'message') {
     if (!(await records.get(sentKey(store.room, payload.cid)))) await admitMessage(device, store, payload);
     return;

@@ -10,7 +10,7 @@ import type { MessageRecord } from './messages.js';
 import { encrypt, type Identity } from './mls.js';
 import type { Payload } from './payload.js';
 import { eventKey, outboxKey, type RoomChange, type RoomStore, sentKey } from './room-store.js';
-import { stamped } from './stamp.js';
+import { fitted, stamped } from './stamp.js';
 import { maySeal } from './warnings.js';
 
 export interface Sealed {
@@ -106,7 +106,7 @@ export class Outbox {
       if (!(await maySeal(change, me))) return 'held';
       if (unsent.sealed?.commitSeq === commitSeq) return unsent.sealed;
       const plain = withAbsent(change.state, await stamped(change, unsent.payload, unsent.about), dataBytesMax);
-      const { group, data } = await encrypt(before, JSON.stringify(plain));
+      const { group, data } = await encrypt(before, JSON.stringify(fitted(plain, dataBytesMax)));
       const sealed = { data, commitSeq };
       change.setGroup(group);
       change.state.encrypted += 1;

@@ -1,6 +1,7 @@
 // What profile 2 adds to every plaintext: its version, and the name of the message that it refers to. A seq alone is the
 // server's word, which could move a reply, an edit or a reaction to another message.
 
+import { freeBytes } from './fields.js';
 import type { MessageRecord } from './messages.js';
 import type { Payload } from './payload.js';
 import { eventKey, type RoomChange } from './room-store.js';
@@ -22,6 +23,10 @@ export async function stamped(
   const about = meant ?? (record?.cid && aboutOf(record));
   return { v: PROFILE, ...payload, ...(about && { about }) };
 }
+
+/** The version gives way to the longest text of profile 1. No check depends on it. */
+export const fitted = <Plain extends object>(plain: Plain, dataBytesMax = Infinity): Plain =>
+  freeBytes(plain, dataBytesMax) >= 0 ? plain : { ...plain, v: undefined };
 
 /** Whether `about` allows this message. A sender of profile 1 names none, and neither does one who lacks the message. */
 export const isAbout = (about: string | undefined, record: MessageRecord | undefined): boolean =>
