@@ -1,4 +1,4 @@
-// The story of messages that somebody cannot decrypt at first, on the node of secret.test.mjs.
+// The story of messages that somebody cannot decrypt at first, on the node of secret-losses.test.mjs.
 
 import assert from 'node:assert/strict';
 import { createClient, PASSWORD } from './api.mjs';

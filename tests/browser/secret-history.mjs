@@ -1,4 +1,4 @@
-// The story of one person's history of secret chats, on the node of secret.test.mjs.
+// The story of one person's history of secret chats, on the node of secret-losses.test.mjs.
 
 import { checkView } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
@@ -20,8 +20,27 @@ export async function chooseHistory(person, choice) {
   await submit(person);
 }
 
-/** `stored(person, database)` gives all records of a database as one text. */
-export async function historyStory(t, { browser, url, id, stored }) {
+/** All records of a database of the browser, as one text. Null if there is no such database. */
+export const stored = ({ page }, wanted) =>
+  page.evaluate(async (name) => {
+    const database = await new Promise((done, failed) => {
+      const request = indexedDB.open(name);
+      // A missing one would be made, without tables. `databases()` cannot tell: it lists one that is being deleted.
+      request.onupgradeneeded = () => request.transaction.abort();
+      request.onerror = () => (request.error.name === 'AbortError' ? done(null) : failed(request.error));
+      request.onsuccess = () => done(request.result);
+    });
+    if (database === null) return null;
+    const result = (request) => new Promise((done) => request.addEventListener('success', () => done(request.result)));
+    const tables = [...database.objectStoreNames];
+    const all = await Promise.all(
+      tables.map((table) => result(database.transaction(table).objectStore(table).getAll())),
+    );
+    database.close();
+    return JSON.stringify(all, (_, value) => (value instanceof Map ? [...value] : value));
+  }, wanted);
+
+export async function historyStory(t, { browser, url, id }) {
   const yuna = await personAt(browser, url, { phone: true });
   t.after(() => yuna.context.close());
   const { page, context } = yuna;

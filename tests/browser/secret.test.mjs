@@ -7,8 +7,7 @@ import { after, before, test } from './harness.mjs';
 import { accessible, checkView, fits, sound, usable } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
 import { picture } from './samples.mjs';
-import { deliveryStory } from './secret-delivery.mjs';
-import { chooseHistory, historyStory } from './secret-history.mjs';
+import { chooseHistory, stored } from './secret-history.mjs';
 import { startTwoPeople } from './setup.mjs';
 
 const run = Date.now().toString(36);
@@ -91,26 +90,6 @@ async function sendFile(person, file) {
   await person.page.locator('.attachment').waitFor();
   await person.page.locator('[data-do=send]').click();
 }
-
-/** All records of a database of the browser, as one text. Null if there is no such database. */
-const stored = ({ page }, wanted) =>
-  page.evaluate(async (name) => {
-    const database = await new Promise((done, failed) => {
-      const request = indexedDB.open(name);
-      // A missing one would be made, without tables. `databases()` cannot tell: it lists one that is being deleted.
-      request.onupgradeneeded = () => request.transaction.abort();
-      request.onerror = () => (request.error.name === 'AbortError' ? done(null) : failed(request.error));
-      request.onsuccess = () => done(request.result);
-    });
-    if (database === null) return null;
-    const result = (request) => new Promise((done) => request.addEventListener('success', () => done(request.result)));
-    const tables = [...database.objectStoreNames];
-    const all = await Promise.all(
-      tables.map((table) => result(database.transaction(table).objectStore(table).getAll())),
-    );
-    database.close();
-    return JSON.stringify(all, (_, value) => (value instanceof Map ? [...value] : value));
-  }, wanted);
 
 test('"New secret chat" says what is different, and the room has a lock', async () => {
   const { page } = minji;
@@ -390,11 +369,6 @@ test('a new login loads the code for secret rooms with its first one, and reads 
   await minji.hears(`${WORD} in return`);
   await minji.page.goto(before);
 });
-
-test('the history outlives sessions and memberships, until its user deletes it', (t) =>
-  historyStory(t, { browser: people.browser, url: people.url, id, stored }));
-
-test('no message is lost in silence', (t) => deliveryStory(t, { browser: people.browser, url: people.url, id }));
 
 test('no request has had a word of a secret chat', async () => {
   assert.notDeepEqual(leaks('said in the open'), [], 'the recording has what a plain room sends');
