@@ -547,7 +547,7 @@ export interface CommandError {
   message: string;
   /** Its name there. */
   name: string;
-  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the session. */
+  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the session, and `wiped` if the device is to delete its data. */
   reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
@@ -2209,7 +2209,7 @@ export interface Problem {
   detail: string;
   /** With `wrong_offset`: the bytes that the live message has. Send again from there. */
   length?: number;
-  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session. */
+  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session, and `wiped` if the device is to delete its data. */
   reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
@@ -4553,6 +4553,8 @@ export interface Operations {
     request: {
       /** The session to end. */
       session: string;
+      /** Whether its device is to delete what it has stored, such as the history of secret rooms. */
+      wipe?: boolean;
     };
     answer: Empty;
   };

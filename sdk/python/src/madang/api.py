@@ -713,7 +713,7 @@ class Calls(ABC):
         """Turns a webhook on again."""
         return await self._call("resume_webhook", "POST", "/v1/rooms/{room}/webhooks/{webhook}/resume", locals())
 
-    async def revoke(self, session: str) -> Empty:
+    async def revoke(self, session: str, *, wipe: bool | None = None) -> Empty:
         """Ends one of the caller's sessions."""
         return await self._call("revoke", "DELETE", "/v1/me/sessions/{session}", locals())
 
@@ -1432,7 +1432,7 @@ class SyncCalls(ABC):
         """Turns a webhook on again."""
         return self._call("resume_webhook", "POST", "/v1/rooms/{room}/webhooks/{webhook}/resume", locals())
 
-    def revoke(self, session: str) -> Empty:
+    def revoke(self, session: str, *, wipe: bool | None = None) -> Empty:
         """Ends one of the caller's sessions."""
         return self._call("revoke", "DELETE", "/v1/me/sessions/{session}", locals())
 
