@@ -7,6 +7,7 @@ import { areEqual, beyond, type Devices, devicesOf, has } from './devices.js';
 import { applyCommit, type Group, type Identity, InvalidMls, join, rosterOf, saveGroup } from './mls.js';
 import { eventKey, type RoomChange, type RoomState } from './room-store.js';
 import type { OfKind } from './types.js';
+import { meet } from './warnings.js';
 
 export interface CommitRecord {
   seq: number;
@@ -16,15 +17,13 @@ export interface CommitRecord {
 
 type Commit = OfKind<'commit'>;
 
-const CHANGED_MAX = 200;
-
 export const isPending = ({ pending }: RoomState, event: Commit, me: Identity) =>
   event.user === me.user && event.cid === pending?.request.cid;
 
 export async function adoptCommit(change: RoomChange, event: Commit, me: Identity): Promise<void> {
   if (change.state.pending?.hasPath) change.state.pathMs = Date.now();
   if (event.restart) change.state.restartMs = Date.now();
-  enter(change, event, await change.nextGroup(), me);
+  await enter(change, event, await change.nextGroup(), me);
 }
 
 /** `body` is null if the commit has expired. */
@@ -32,7 +31,7 @@ export async function takeCommit(change: RoomChange, event: Commit, body: Logged
   if (body === null || !has(body.roster, me)) return leave(change, event.seq, 'dropped');
   try {
     const group = await (body.welcome ? joined(change, event, body.welcome, me) : processed(change, event, body));
-    if (group !== null && areEqual(rosterOf(group), body.roster)) return enter(change, event, group, me);
+    if (group !== null && areEqual(rosterOf(group), body.roster)) return await enter(change, event, group, me);
   } catch (thrown) {
     if (!(thrown instanceof InvalidMls)) throw thrown;
   }
@@ -46,6 +45,17 @@ export function leave(change: RoomChange, commitSeq: number, why: 'dropped' | 'f
 }
 
 async function joined(change: RoomChange, event: Commit, welcome: string, me: Identity): Promise<Group | null> {
+  const { group, by } = await joinOnce(change, welcome, me);
+  change.state.pathMs = Date.now();
+  return by === event.user ? group : null;
+}
+
+/** Joins, and uses the welcome up. */
+export async function joinOnce(
+  change: Pick<RoomChange, 'room' | 'get' | 'list' | 'put'>,
+  welcome: string,
+  me: Identity,
+) {
   const own = (await change.list<StoredPackage>('package/')).map(([, each]) => each);
   const { group, used, by } = await join(me, change.room, welcome, own);
   if (own.find(({ ref }) => ref === used)?.kind === 'once') change.put(`package/${used}`, null);
@@ -53,11 +63,10 @@ async function joined(change: RoomChange, event: Commit, welcome: string, me: Id
     // A last resort opens the same welcome again, and the device would then use the keys of its messages twice.
     const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(saveGroup(group)));
     const key = `joined/${used}/${toBase64(new Uint8Array(hash))}`;
-    if (await change.get(key)) return null;
+    if (await change.get(key)) throw new InvalidMls('the welcome was used before');
     change.put(key, true);
   }
-  change.state.pathMs = Date.now();
-  return by === event.user ? group : null;
+  return { group, by };
 }
 
 async function processed(change: RoomChange, event: Commit, { commit }: LoggedCommit): Promise<Group | null> {
@@ -67,7 +76,7 @@ async function processed(change: RoomChange, event: Commit, { commit }: LoggedCo
   return by === event.user ? group : null;
 }
 
-function enter(change: RoomChange, { seq, restart }: Commit, group: Group, me: Identity): void {
+async function enter(change: RoomChange, { seq, restart }: Commit, group: Group, me: Identity): Promise<void> {
   const { state } = change;
   const roster = rosterOf(group);
   const isFirst = Object.keys(state.roster).length === 0;
@@ -77,10 +86,8 @@ function enter(change: RoomChange, { seq, restart }: Commit, group: Group, me: I
   const removed = beyond(state.roster, roster);
   const record: CommitRecord = { seq, added: devicesOf(added), removed: devicesOf(removed) };
   change.put(eventKey(change.room, seq), record);
-  // Somebody who has left is no warning.
-  const changed = isFirst ? [] : [...gained, ...removed.filter(({ user }) => Object.hasOwn(roster, user))];
-  state.changed = [...new Set([...state.changed, ...changed.map(({ user }) => user)])].slice(-CHANGED_MAX);
   state.roster = roster;
+  await meet(change, group, me);
   const keys = new Set(Object.values(roster).flat());
   state.lastCids = Object.fromEntries(Object.entries(state.lastCids).filter(([key]) => keys.has(key)));
   state.isFailed = false;
