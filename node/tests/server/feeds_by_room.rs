@@ -8,7 +8,7 @@ use crate::client::Client;
 use crate::http::metric;
 use crate::node::{LIMIT, TestNode};
 
-const UNHEARD: u32 = 100;
+const UNHEARD: u32 = 10;
 
 /// The node that holds the shard, and the other one.
 async fn holder_and_other() -> [TestNode; 2] {
@@ -50,18 +50,19 @@ async fn a_node_receives_only_the_rooms_of_its_people_and_their_own_events() {
     }
     jun_there.ask("leave", json!({ "room": left })).await;
     jun.push("room_removed").await;
-    // The source learns of it with one of the next requests.
-    for text in ["second", "third"] {
-        is_heard(&mut minji, &mut jun, &shared, text).await;
-    }
 
-    let before = metric(&other, "madang_feed_events_total").await;
-    for number in 0..UNHEARD {
-        minji.send(&left, &format!("unheard{number}"), "for nobody there").await;
-    }
-    is_heard(&mut minji, &mut jun, &shared, "last").await;
-    let received = metric(&other, "madang_feed_events_total").await - before;
-    assert!((1.0..f64::from(UNHEARD)).contains(&received), "{received} events");
+    // The source learns of it with the feed's next confirmation, however many messages come before that.
+    let mut round = 0;
+    ask_until("the feed to have only the message of the shared room", LIMIT, async || {
+        round += 1;
+        let before = metric(&other, "madang_feed_events_total").await;
+        for number in 0..UNHEARD {
+            minji.send(&left, &format!("unheard{round}-{number}"), "for nobody there").await;
+        }
+        is_heard(&mut minji, &mut jun, &shared, &format!("heard{round}")).await;
+        (1.0..2.0).contains(&(metric(&other, "madang_feed_events_total").await - before))
+    })
+    .await;
 
     let seq = minji.send(&shared, "read", "to be read").await["seq"].clone();
     jun_there.ask("mark_read", json!({ "room": shared, "seq": seq })).await;
