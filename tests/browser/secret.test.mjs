@@ -403,7 +403,8 @@ test('a report has the words only if they are handed over, and the staff sees th
 
 test('somebody loses all devices and comes back, and nothing passes until the friend accepts', async () => {
   sent.length = 0;
-  await Promise.all([haru.context.close(), phone.context.close(), minji.page.goto(`${people.url}/#${room}`)]);
+  assert.ok((await stored(haru, 'madang.secret')).includes(WORD));
+  await Promise.all([haru.page.goto('about:blank'), phone.context.close(), minji.page.goto(`${people.url}/#${room}`)]);
   const found = await logInOn('haru', 'iPhone', { phone: true });
   await found.openRoom(TITLE);
   await note(found, 'new').locator('[data-do=own-devices]').click();
@@ -413,7 +414,7 @@ test('somebody loses all devices and comes back, and nothing passes until the fr
   await minji.page.locator('[data-do=safety]').click();
   await press(found, 'lost');
   await found.shot('secret-lost-phone');
-  await chooseHistory(found, 'keep');
+  await chooseHistory(found, 'erase');
   await until('it has started over', async () => (await found.page.locator('dialog').count()) === 0);
   await assert.rejects(people.guest.get('me'), /unauthenticated/);
   await minji.page.getByText('The number has just changed.').waitFor();
@@ -439,5 +440,13 @@ test('somebody loses all devices and comes back, and nothing passes until the fr
   for (const { page } of [minji, found]) await page.locator('[data-do=safety]:not(.is-compared)').click();
   await look(found, 'compare-phone');
   await compare(minji, found);
+
+  // Somebody opens the lost device.
+  await haru.page.goto(people.url);
+  await haru.page.locator('input[name=user]').waitFor();
+  const secrets = new RegExp(`${WORD}|privateKey`);
+  await until('it is wiped', async () => !secrets.test(await stored(haru, 'madang.secret')));
+  await found.page.reload();
+  await found.hears(`${WORD} welcome back`);
   assert.deepEqual(leaks(WORD), []);
 });
