@@ -5,7 +5,8 @@ import { createClient, fill } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { DEFAULT_SHARDS, OWN_NODE, startNode } from './node.mjs';
-import { personAt, until } from './person.mjs';
+import { personAt, until, untilDevice } from './person.mjs';
+import { chooseHistory } from './secret-history.mjs';
 import { needs } from './skip.mjs';
 
 // Names are unique to a run, so that a running node can be used again.
@@ -318,10 +319,12 @@ test('a device that another one logs out shows the login form', async () => {
   const other = await personAt(browser, node.url, { locale: 'en-US' });
   await other.logIn(id('haru'));
   await other.page.locator('.shell').waitFor();
+  await untilDevice(other);
   await haru.openAccount('security');
   await haru.page.locator('.sessions').getByRole('button', { name: 'Log out' }).first().click();
+  await chooseHistory(haru, 'keep');
   await other.page.locator('.auth').waitFor();
-  await haru.page.keyboard.press('Escape');
+  await haru.closeDialogs();
   await other.context.close();
 });
 
