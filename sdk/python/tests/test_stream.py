@@ -6,7 +6,7 @@ import pytest
 from aiohttp import web
 from fake_node import connected, parts, problem, push, serving
 
-from madang import Madang, MadangError
+from madang import Assistant, Madang, MadangError
 
 pytestmark = pytest.mark.anyio
 
@@ -27,6 +27,8 @@ class Room:
     async def handle(self, request: web.Request) -> web.StreamResponse:
         if request.path == "/v1/ws":
             return (await push(request, connected()))[0]
+        if request.path == "/v1/me":
+            return web.json_response({"user": "bot"})
         fields = await request.json() if request.can_read_body else {}
         if request.path.endswith("/messages"):
             dup = fields["cid"] in self.messages
@@ -93,6 +95,46 @@ async def test_a_failed_text_ends_at_once_and_its_cid_can_be_used_again(room: Ro
     for text in ("whole", "not written"):
         assert (await room.bot.stream("r", parts(text), cid="c")).text == "whole"
     assert room.shown() == [("half", "failed"), ("whole", "finished")]
+
+
+QUESTION: Any = {"type": "room.events", "data": {"events": [{"room": "r", "seq": 7, "kind": "message", "user": "jun"}]}}
+
+
+@pytest.mark.parametrize("when", ["before", "at_once", "at_a_new_leader"])
+async def test_an_answer_that_another_worker_writes_is_left_to_it(
+    room: Room, when: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    async def model(_: object) -> AsyncIterator[str]:
+        if when == "at_a_new_leader":
+            yield "my long "
+            await room.appended.wait()
+        room.messages["answer-7"]["text"] = "its"
+        yield "answer"
+
+    room.messages["answer-7"] = {"text": "its" if when == "before" else "", "live": "writing"}
+    assistant = Assistant(room.bot, model)
+    await assistant.receive(QUESTION)
+    await assistant.close()
+    assert (room.shown(), caplog.text) == ([("its", "writing")], "")
+
+
+@pytest.mark.parametrize(("patience_s", "end"), [(20, ("so on", "finished")), (0, ("so", "failed"))])
+async def test_a_worker_that_stops_ends_its_answers(room: Room, patience_s: int, end: tuple[str, str]) -> None:
+    stopping = asyncio.Event()
+
+    async def model(_: object) -> AsyncIterator[str]:
+        yield "so"
+        await stopping.wait()
+        yield " on"
+
+    assistant = Assistant(room.bot, model)
+    await assistant.receive(QUESTION | {"type": "room.unread", "data": {}})
+    await assistant.receive(QUESTION)
+    await room.appended.wait()
+    if patience_s:
+        stopping.set()
+    await assistant.close(patience_s)
+    assert room.shown() == [end]
 
 
 @pytest.mark.parametrize("how", ["asked", "cancelled"])

@@ -9,8 +9,10 @@ const accept = ({ room, my }) => {
   if (my?.state === 'invited') client.call('join', { room });
 };
 client.on('room_added', accept);
-client.on('message', async ({ room, user: from, text }) => {
-  if (from !== client.user && text.startsWith('!echo ')) await client.send(room, text.slice(6));
+client.on('message', async ({ room, seq, user: from, text }) => {
+  if (from === client.user || !text.startsWith('!echo ')) return;
+  // With this cid, two copies of the bot send one message.
+  await client.send(room, { text: text.slice(6), cid: `re-${seq}` });
 });
 
 await client.logIn({ user, password });

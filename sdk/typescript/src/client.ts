@@ -68,6 +68,11 @@ export class Client extends BaseClient<ClientEvents> {
     return this.#sync.open(room);
   }
 
+  /** @internal Whether it hears the events again that an earlier process has not finished. */
+  get keepsPositions(): boolean {
+    return this.settings.storage.readDelivered !== undefined;
+  }
+
   /** @internal The timeline that `open` resolves with. */
   timeline(room: string): Timeline {
     return this.#sync.timeline(room);

@@ -1,7 +1,7 @@
 // The package `madang`. Start with `Client`.
 
 export type * from './api.js';
-export { type Answer, type AnswerOptions, answerMessages } from './assistant.js';
+export { type Answer, type Answerer, type AnswerOptions, answerMessages } from './assistant.js';
 export { BaseClient } from './base-client.js';
 export type { BaseClientEvents, PagedOperation, RequestOptions, Sendable, Session } from './base-types.js';
 export { Client, type ClientEvents } from './client.js';
@@ -29,3 +29,5 @@ export { indexedDbEvents } from './store/indexed-db.js';
 export type { EventStorage, EventTable } from './store/storage.js';
 export type { Streamed, StreamOptions } from './stream.js';
 export type { UploadOptions } from './upload.js';
+export { verifyPost, type WebhookPost } from './webhook.js';
+export { Assistant, type AssistantOptions } from './webhook-assistant.js';

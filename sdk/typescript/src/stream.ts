@@ -21,6 +21,8 @@ export interface StreamOptions
   atEnd?(written: { text: string; stopped: boolean }): Ending | undefined | Promise<Ending | undefined>;
   /** If an earlier try with this `cid` broke off, it is ended as failed, and the text goes to a new message. */
   replace?: boolean;
+  /** With `replace`: other processes may write the same `cid`. A message that one of them is writing is left to it. */
+  shared?: boolean;
   /** How many messages one `cid` may take, those that were replaced included. Default: 16. */
   messagesMax?: number;
 }
@@ -56,6 +58,7 @@ interface Span {
   from: number;
   bytesMax: number;
   isLast: boolean;
+  shared: boolean;
 }
 
 /** What comes faster is joined: nobody sees more than 50 parts a second. */
@@ -73,7 +76,7 @@ const CID_LENGTH_MAX = 64;
 
 /** @internal */
 export async function stream(target: Target, texts: AsyncIterable<string>, options: StreamOptions): Promise<Streamed> {
-  const { cid = newId(), buttons, atEnd, replace = false, messagesMax = MESSAGES_MAX, ...first } = options;
+  const { cid = newId(), buttons, atEnd, replace, shared = false, messagesMax = MESSAGES_MAX, ...first } = options;
   // A reply to the root of its thread also stands in the room, and so must the rest of it.
   const { mentions: _, reply, ...always } = first;
   const later = { ...always, ...(reply !== undefined && reply === first.thread && { reply }) };
@@ -90,7 +93,7 @@ export async function stream(target: Target, texts: AsyncIterable<string>, optio
     for (let number = 1; number <= messagesMax; number++) {
       const fields = all.length === 0 ? first : later;
       const { seq, dup, bytesMax } = await target.open({ ...fields, cid: cidOf(cid, number), text: '', live: true });
-      const span = { seq, from, bytesMax, isLast: number === messagesMax };
+      const span = { seq, from, bytesMax, isLast: number === messagesMax, shared };
       let written = dup && replace && from === 0 ? await earlier(target, span) : ('unused' as const);
       if (written === 'unused') {
         if (from === 0) {
@@ -98,7 +101,7 @@ export async function stream(target: Target, texts: AsyncIterable<string>, optio
           // More than fits, so that the last message shows it to be too long.
           void source.read((bytesMax + 4) * messagesMax);
         }
-        written = await write(target, span, source, ending).catch((error: unknown) => ended(target, seq, error));
+        written = await write(target, span, source, ending).catch((error: unknown) => ended(target, span, error));
         from += toBytes(written.text).length;
       }
       all = written === 'broken' ? [] : [...all, written];
@@ -110,20 +113,25 @@ export async function stream(target: Target, texts: AsyncIterable<string>, optio
   }
 }
 
-/** What an earlier try has left of a message. One that it was still writing is ended. */
-async function earlier({ call, room }: Target, { seq, bytesMax }: Span): Promise<Written | 'unused' | 'broken'> {
+/** What an earlier try has left of a message. One that it was still writing is ended, unless it is `shared`. */
+async function earlier(
+  { call, room }: Target,
+  { seq, bytesMax, shared }: Span,
+): Promise<Written | 'unused' | 'broken'> {
   const { text, length, live } = await call('live_text', { room, seq });
-  if (live === 'finished' || live === 'stopped')
-    return { seq, text, stopped: live === 'stopped', goesOn: live === 'finished' && length >= surelyFits(bytesMax) };
+  const goesOn = !shared && live === 'finished' && length >= surelyFits(bytesMax);
+  if (live === 'finished' || live === 'stopped' || (shared && live === 'writing' && length > 0))
+    return { seq, text, stopped: live === 'stopped', goesOn };
   if (live !== 'writing') return 'broken';
   if (length === 0) return 'unused';
   await call('finish', { room, seq, offset: length, failed: true }).catch(() => {});
   return 'broken';
 }
 
-/** The server has stopped the message, or an earlier process with the same `cid` has finished it. */
-async function ended({ call, room }: Target, seq: number, error: unknown): Promise<Written> {
-  if (!(error instanceof MadangError) || error.name !== 'live_ended') throw error;
+/** The server has stopped the message, or another process with the same `cid` was quicker. */
+async function ended({ call, room }: Target, { seq, shared }: Span, error: unknown): Promise<Written> {
+  const { name } = asMadangError(error);
+  if (name !== 'live_ended' && !(shared && name === 'wrong_offset')) throw error;
   const { text, live } = await call('live_text', { room, seq });
   if (live === 'abandoned' || live === 'failed') throw error;
   return { seq, text, stopped: live === 'stopped', goesOn: false };
@@ -131,7 +139,7 @@ async function ended({ call, room }: Target, seq: number, error: unknown): Promi
 
 async function write(
   { call, room }: Target,
-  { seq, from, bytesMax, isLast }: Span,
+  { seq, from, bytesMax, isLast, shared }: Span,
   source: Source,
   ending: (length: number, stopped: boolean) => Promise<Ending>,
 ): Promise<Written> {
@@ -169,7 +177,8 @@ async function write(
       }
       // If the server is not behind, it has another text, which no repeat changes.
       if (length === undefined || length >= offset) throw thrown;
-      offset = characterStart(bytes, length);
+      // What a new leader has may be the text of another process, so all is compared.
+      offset = shared ? 0 : characterStart(bytes, length);
     }
     const waitMs = Math.min(PART_GAP_MS, nextAt - Date.now());
     if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));

@@ -41,7 +41,7 @@ test('each example has at most 30 lines, the assistant 60', async () => {
   }
 });
 
-test('first-bot.mjs joins where it is invited and answers', async (t) => {
+test('first-bot.mjs joins where it is invited, and two copies answer once', async (t) => {
   const { room, clients } = await together(t, node.url, ['minji', 'echo']);
   const [minji, echo] = clients;
   echo.close();
@@ -49,14 +49,16 @@ test('first-bot.mjs joins where it is invited and answers', async (t) => {
   const texts = [];
   minji.on('message', ({ user, text }) => user === 'echo' && texts.push(text));
   const bot = run(t, 'first-bot.mjs', 'echo');
-  await until(() => bot.said().includes('echo is in 1 rooms'), bot.said);
+  const copies = [bot, run(t, 'first-bot.mjs', 'echo')];
+  for (const { said } of copies) await until(() => said().includes('echo is in 1 rooms'), said);
   await minji.send(room, '!echo one');
-  await until(() => texts.length === 1, bot.said);
+  await until(() => texts.includes('one'), bot.said);
   await minji.call('invite', { room: second, user: 'echo' });
   await until(async () => (await minji.call('room', { room: second })).members === 2, bot.said);
   await minji.send(second, '!echo two');
-  await until(() => texts.length === 2, bot.said);
+  await until(() => texts.includes('two'), bot.said);
   assert.deepEqual(texts, ['one', 'two']);
+  for (const { child, said } of copies) assert.equal(child.exitCode, null, said());
 });
 
 test('terminal-room.mjs shows the room and sends each line', async (t) => {

@@ -2,25 +2,23 @@
 
 import asyncio
 import copy
-import logging
 import uuid
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import aclosing
 from typing import Any, ParamSpec, Self, TypeVar, Unpack
 
 from . import requests
-from .api import Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
+from .api import Calls, Event, LoggedIn, UploadedFile
+from .assistant import Answerer as Answerer
+from .assistant import Assistant, OnPress
 from .errors import MadangError
 from .events import Listener, Position, frames
 from .paging import turn_page
 from .stream import Streamed, StreamOptions, Writer
 from .transport import Transport, parse
 
-log = logging.getLogger("madang")
-
 P = ParamSpec("P")
 PageT = TypeVar("PageT", bound=Mapping[str, object])
-Answerer = Callable[[EventMessage], AsyncIterable[str] | Awaitable[AsyncIterable[str] | str | None]]
 
 DEFAULT_TEXT_BYTES_MAX = 16_384
 PATIENCE_S = 30
@@ -131,63 +129,22 @@ class Madang(Calls):
         self,
         answerer: Answerer,
         *,
-        on_press: Callable[[EventPressed], Awaitable[object]] | None = None,
+        on_press: OnPress | None = None,
         at_once_max: int = 100,
         **options: Unpack[StreamOptions],
     ) -> None:
-        """Streams what `answerer` gives for each message of a person, until it is cancelled or the token ends.
-
-        An error in one answer is logged, and the others go on. Events wait while `at_once_max` are being handled.
-        """
-        me = (await self.me())["user"]
-        places = asyncio.Semaphore(at_once_max)
-        running: set[asyncio.Task[None]] = set()
-
-        async def handle(event: Event) -> None:
-            try:
-                if event["kind"] == "pressed" and on_press is not None:
-                    await on_press(event)
-                elif message := await self._question_in(event):
-                    await self._answer(message, answerer, options)
-            except Exception:
-                log.exception("no answer to event %d of room %s", event["seq"], event["room"])
-            finally:
-                places.release()
-
+        """Runs an `Assistant` with the events of a connection, until it is cancelled or the token ends."""
+        assistant = Assistant(self, answerer, on_press=on_press, at_once_max=at_once_max, **options)
+        await assistant._me()
         try:
             async with aclosing(self.events()) as events:
                 async for event in events:
-                    if event["user"] not in (me, "_server"):
-                        await places.acquire()
-                        running.add(task := asyncio.create_task(handle(event)))
-                        task.add_done_callback(running.discard)
+                    await assistant._start(event)
         finally:
-            for task in running:
-                task.cancel()
-            await asyncio.gather(*running, return_exceptions=True)
-
-    async def _question_in(self, event: Event) -> EventMessage | None:
-        """The message of a person that is complete with this event. Programs would answer each other without end."""
-        if event["kind"] == "edited" and event.get("live") == "finished":
-            page = await self.history(event["room"], after=event["target"] - 1, limit=1)
-            event = next((each for each in page["events"] if each["seq"] == event["target"]), event)
-        elif "live" in event:
-            return None
-        if event["kind"] != "message" or any(event.get(mark) for mark in ("bot", "webhook", "imported", "deleted")):
-            return None
-        return event
-
-    async def _answer(self, message: EventMessage, answerer: Answerer, options: StreamOptions) -> None:
-        given = answerer(message)
-        if texts := given if isinstance(given, AsyncIterable) else await given:
-            usual: StreamOptions = {"stop_by": [message["user"]]}
-            if "thread" in message:
-                usual["thread"] = message["thread"]
-            parts = _only(texts) if isinstance(texts, str) else texts
-            await self.stream(message["room"], parts, cid=f"answer-{message['seq']}", **(usual | options))
+            await assistant.close(0)
 
     async def _text_bytes_max(self) -> int:
-        """Only a connection is told the limits, and a bot without the scope `read` cannot connect."""
+        """Only a connection is told the limits. A bot without the scope `read`, or with too many rooms, has none."""
 
         async def connect(url: str) -> None:
             async with frames(self._transport, url, None) as received:
@@ -198,7 +155,7 @@ class Madang(Calls):
             try:
                 await self._transport.retry(connect, repeatable=True)
             except MadangError as error:
-                if error.name not in ("forbidden", "bad_response"):
+                if error.name not in ("forbidden", "too_large", "bad_response"):
                     raise
                 self._transport.text_bytes_max = DEFAULT_TEXT_BYTES_MAX
         return self._transport.text_bytes_max or DEFAULT_TEXT_BYTES_MAX
@@ -208,7 +165,3 @@ class Madang(Calls):
         response = parse(await self._transport.request(request, self._headers))
         self._transport.plain_words.learn(response)
         return response
-
-
-async def _only(text: str) -> AsyncIterator[str]:
-    yield text

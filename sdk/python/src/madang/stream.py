@@ -39,6 +39,8 @@ class StreamOptions(Ending, total=False):
     """Gives what is known only after the last part, such as sources."""
     messages_max: int
     """How many messages the text may take. Default: 16."""
+    shared: bool
+    """Other processes may write the same `cid`. A message that one of them is writing is left to it."""
 
 
 @dataclass(frozen=True)
@@ -100,6 +102,7 @@ class Writer:
     ) -> None:
         self._calls, self._send, self._room, self._bytes_max, self._options = calls, send, room, bytes_max, options
         self._messages_max = options.get("messages_max", 16)
+        self._shared = options.get("shared", False)
         self._stopped = False
         self._start = 0
         """Where in the text the current message begins."""
@@ -115,7 +118,8 @@ class Writer:
                 seq = sent["seq"]
                 if sent["dup"] and not seqs:
                     earlier = await self._calls.live_text(self._room, seq)
-                    if earlier["live"] in ("finished", "stopped"):
+                    is_taken = self._shared and earlier["live"] == "writing" and earlier["length"] > 0
+                    if is_taken or earlier["live"] in ("finished", "stopped"):
                         return Streamed([seq], earlier["text"], earlier["live"] == "stopped")
                     if earlier["live"] != "writing" or earlier["length"] > 0:
                         await self._fail(seq, earlier["length"], b"")
@@ -123,8 +127,14 @@ class Writer:
                 seqs.append(seq)
                 source.start()
                 if not await self._write_message(source, seq, is_last=number == self._messages_max):
-                    return Streamed(seqs, source.bytes[: self._start].decode(), self._stopped)
+                    return Streamed(seqs, source.bytes[: self._start].decode(errors="ignore"), self._stopped)
             raise too_large()
+        except MadangError as error:
+            if self._shared and seqs and error.name in ("wrong_offset", "live_ended"):
+                other = await self._calls.live_text(self._room, seqs[-1])
+                if other["live"] not in ("failed", "abandoned"):
+                    return Streamed(seqs, source.bytes[: self._start].decode() + other["text"], False)
+            raise
         finally:
             await source.close()
 
@@ -149,13 +159,14 @@ class Writer:
                 await asyncio.sleep(PART_GAP_S)
             return goes_on
         except BaseException as error:
-            if isinstance(error, MadangError) and error.name == "live_ended":
+            name = error.name if isinstance(error, MadangError) else None
+            if name == "live_ended":
                 ended = await self._calls.live_text(self._room, seq)
                 if ended["live"] == "stopped":
                     self._stopped = True
                     self._start += ended["length"]
                     return False
-            else:
+            elif name != "wrong_offset" or not self._shared:
                 await self._fail(seq, self._offset, self._next_part(self._message(source)[0]))
             raise
 
@@ -192,7 +203,8 @@ class Writer:
             # If the server is not behind, it has another text, which no repeat changes.
             if error.name != "wrong_offset" or error.length is None or error.length >= self._offset:
                 raise
-            self._offset = character_start(text, error.length)
+            # What a new leader has may be the text of another process, so all is compared.
+            self._offset = 0 if self._shared else character_start(text, error.length)
         return None
 
     def _ending(self) -> Ending:

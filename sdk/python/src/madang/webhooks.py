@@ -1,20 +1,28 @@
 """Checks the requests of outgoing webhooks."""
 
 from collections.abc import Mapping
+from typing import cast
 
 from standardwebhooks.webhooks import Webhook, WebhookVerificationError
 
 from .api import RoomEventsPost, RoomEventsPostData
 from .errors import MadangError
 
+WebhookPost = RoomEventsPost
 
-def verify_webhook(secret: str, body: bytes, headers: Mapping[str, str]) -> RoomEventsPostData:
-    """Returns the room and its events. `body` is exactly what was received.
+
+def verify_post(secret: str, body: bytes, headers: Mapping[str, str]) -> WebhookPost:
+    """Returns the `type` and the `data` of a request. `body` is exactly what was received.
 
     Raises `bad_signature` if the request was not signed with `secret` within the last five minutes.
     """
     try:
-        post: RoomEventsPost = Webhook(secret).verify(body, dict(headers))
+        post: WebhookPost = Webhook(secret).verify(body, dict(headers))
     except WebhookVerificationError as error:
         raise MadangError("bad_signature", str(error)) from error
-    return post["data"]
+    return post
+
+
+def verify_webhook(secret: str, body: bytes, headers: Mapping[str, str]) -> RoomEventsPostData:
+    """The `data` of `verify_post`, for a webhook that gets only the events of rooms."""
+    return cast(RoomEventsPostData, verify_post(secret, body, headers)["data"])

@@ -1,8 +1,9 @@
 // Answers that are long, that fail or that a restart breaks off, and what their readers see.
 
 import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { answerMessages, applyToMessage } from '../../dist/esm/index.js';
+import { Assistant, answerMessages, applyToMessage, verifyPost } from '../../dist/esm/index.js';
 import { fakeNode, texts, until } from './fake-node.mjs';
 
 const BUTTONS = [{ id: 'ok', label: 'OK' }];
@@ -129,6 +130,83 @@ test('an answer that a restart broke off is ended as failed and written again, a
     node.written().map(({ text, live, reply }) => `${text} ${live} ${reply}`),
     ['half failed 2', 'quick finished 3', 'whole finished 2'],
   );
+});
+
+test('a second copy of an assistant leaves the answer to the first', async (t) => {
+  for (const isLate of [true, false]) {
+    const node = fakeNode();
+    const errors = [];
+    const [first, second] = [await node.connect(node.client(t)), await node.connect(node.client(t))];
+    const streams = t.mock.method(second, 'stream');
+    const begun = () => until(() => node.written()[0]?.text);
+    async function* quick() {
+      if (!isLate) await until(() => node.named('live_text').length > 0);
+      yield 'one ';
+      await until(() => streams.mock.callCount() > 0);
+      await streams.mock.calls[0].result.catch(() => {});
+      yield 'answer';
+    }
+    async function* slow() {
+      await begun();
+      yield 'another';
+    }
+    const onError = (error) => errors.push(error);
+    answerMessages(first, quick, { onError });
+    answerMessages(second, () => (isLate ? begun().then(slow) : slow()), { onError });
+    node.log({ text: '?' });
+    await until(() => node.written().some(({ live }) => live === 'finished'));
+    assert.deepEqual([node.written().map(({ text }) => text), errors], [['one answer'], []]);
+  }
+});
+
+test('a shared text is not joined to what another process has given a new leader', async (t) => {
+  const { node, client } = await online(t);
+  async function* model() {
+    yield 'my long ';
+    await until(() => node.written()[0].text);
+    node.written()[0].text = 'its';
+    yield 'answer';
+  }
+  await client.stream('r', model(), { replace: true, shared: true });
+  assert.deepEqual([node.written()[0].text, node.written()[0].live], ['its', 'writing']);
+});
+
+test('an assistant with a webhook goes on to the next node, and answers so many at once', async (t) => {
+  const node = fakeNode();
+  t.mock.method(globalThis, 'fetch', async (url, { body = '{}' }) => {
+    if (url.startsWith('http://127.0.0.1:1/')) throw new TypeError('refused');
+    const [, , what, room, , seq, action = 'send'] = new URL(url).pathname.split('/');
+    if (what === 'me') return Response.json({ user: 'minji' });
+    const operation = node.operations[action === 'parts' ? 'append' : action];
+    return Response.json(operation({ room, ...(seq && { seq: Number(seq) }), ...JSON.parse(body) }));
+  });
+  const options = { token: 't', answer: ({ text }) => `re ${text}`, atOnceMax: 1 };
+  const assistant = new Assistant(['http://127.0.0.1:1', 'http://127.0.0.1:2'], options);
+  const events = [node.log({ text: 'a' }), node.log({ text: 'b' }), node.log({ text: 'own', user: 'minji' })];
+  await assistant.receive({ type: 'room.unread', data: { messages: events } });
+  await assistant.receive({ type: 'room.events', data: { events } });
+  await assistant.finished();
+  assert.deepEqual(
+    node.logs.r.slice(4).map(({ kind, text }) => `${kind} ${text}`),
+    ['message re a', 'edited re a', 'message re b', 'edited re b'],
+  );
+});
+
+test('a changed, old, unsigned or endless request of a webhook is refused', async () => {
+  const [secret, body] = [`whsec_${btoa('secret')}`, '{"type":"방"}'];
+  const signed = (agoS, key = 'secret') => {
+    const time = Math.round(Date.now() / 1000) - agoS;
+    const signature = createHmac('sha256', key).update(`1.${time}.${body}`).digest('base64');
+    return { 'Webhook-Id': '1', 'Webhook-Timestamp': `${time}`, 'Webhook-Signature': `v1,? v1,${signature}` };
+  };
+  const bytes = Buffer.from(body);
+  for (const given of [body, bytes, texts(bytes.subarray(0, 10), bytes.subarray(10))])
+    assert.deepEqual(await verifyPost(secret, given, signed(0)), { type: '방' });
+  await verifyPost(secret, body, new Headers(signed(0)));
+  const refused = (...given) => assert.rejects(verifyPost(secret, ...given), { name: 'bad_signature' });
+  for (const headers of [signed(600), signed(-600), signed(0, 'other'), { ...signed(0), 'Webhook-Id': '2' }, {}])
+    await refused(body, headers);
+  for (const other of [`${body} `, endless(Buffer.alloc(9 << 20))]) await refused(other, signed(0));
 });
 
 test('a handler that finishes after the log-out writes no position', async (t) => {
