@@ -225,6 +225,40 @@ function compressed(bytes, before) {
   return brotliCompressSync(bytes);
 }
 
+const anyNode = {
+  name: 'any-node',
+  setup(plugin) {
+    const file = { path: path.join(SOURCES, 'js/embed/any-node.js') };
+    plugin.onResolve({ filter: /\/(address-check|nearest-node|node-check)\.js$/ }, () => file);
+  },
+};
+
+/** The files of `<madang-chat>` by name. Its frame loads the chat `page`'s own. The node knows them by "embed". */
+async function embedded(page) {
+  const contents = `import { defineMadangChat } from './element.js';
+defineMadangChat(document.currentScript ? new URL('.', document.currentScript.src).href : '');`;
+  const element = await build({ ...OPTIONS, stdin: { contents, resolveDir: SDK }, format: 'iife', outdir: DIST });
+  const files = { 'embed.js': element.outputFiles[0].text };
+  const add = async (name, source, ending) => {
+    const [{ text }] = await scripts(source);
+    files[keptName(name, text, ending)] = text;
+    return keptName(name, text, ending);
+  };
+  const own = {
+    embed: await add('embed-chat', 'js/embed/chat.js', 'js'),
+    look: await add('embed', 'style/embed.css', 'css'),
+  };
+  const data = Object.entries({ ...page, ...own }).map(([name, file]) => `data-${name}="${file}"`);
+  // It stands in the page, which saves a closed button a request. The node's policy allows it by its hash.
+  const [{ text: start }] = await scripts('js/embed/start.js', { plugins: [anyNode] });
+  files['embed.hash'] = `'sha256-${createHash('sha256').update(start).digest('base64')}'`;
+  files['embed.html'] = (await read('embed.html'))
+    .toString()
+    .replace(' src="js/embed/start.js">', () => `>${start}`)
+    .replace('<body>', `<body ${data.join(' ')}>`);
+  return files;
+}
+
 async function bundle(found) {
   const files = new Map();
   for (const name of COPIED) files.set(name, await read(name));
@@ -257,8 +291,10 @@ async function bundle(found) {
   // The worker names the other files by their content.
   const unnamed = [Buffer.from(files.get('index.html')), files.get('start.js'), await worker(kept, '')];
   files.set('sw.js', await worker(kept, hashOf(Buffer.concat(unnamed))));
+  const embed = await embedded({ ...modules, style: kept.first[0] });
+  for (const [name, text] of Object.entries(embed)) files.set(name, text);
   for (const [name, bytes] of files) files.set(name, Buffer.from(bytes));
-  for (const name of [...Object.values(kept).flatMap(Object.values), 'sw.js'])
+  for (const name of [...Object.values(kept).flatMap(Object.values), 'embed.js', 'embed.html', 'sw.js'])
     files.set(`${name}.br`, compressed(files.get(name), found.get(`${name}.br`)));
   return files;
 }

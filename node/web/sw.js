@@ -14,7 +14,8 @@ const REQUESTS = {
   /** A newer version waits. It takes over when nobody looks at a page of the older one. */
   take_over: async () => {
     const pages = await self.clients.matchAll({ type: 'window', includeUncontrolled: true });
-    if (pages.every((page) => page.visibilityState === 'hidden')) await self.skipWaiting();
+    if (pages.every((page) => page.visibilityState === 'hidden' || page.frameType === 'nested'))
+      await self.skipWaiting();
   },
 };
 

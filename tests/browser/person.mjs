@@ -219,11 +219,11 @@ function actions(page) {
         return { moved: Math.abs(row.getBoundingClientRect().top - top), still: row.isConnected };
       }),
     applyLanguage: (tag) => page.locator(`[data-language=${tag}]`).last().click(),
-    async shot(name) {
+    async shot(name, tab = page) {
       const dir = process.env.MADANG_SCREENSHOTS;
       if (!dir) return;
       await mkdir(dir, { recursive: true });
-      await page.screenshot({ path: path.join(dir, `${name}.png`), animations: 'disabled' });
+      await tab.screenshot({ path: path.join(dir, `${name}.png`), animations: 'disabled' });
     },
   };
 }

@@ -1,10 +1,13 @@
 // Access to the browser's database (IndexedDB), for the page and its worker. Where the browser has none, and on a
 // shared computer, every call returns its fallback.
 
+import { host } from './host.js';
+
 /** The key in `sessionStorage` of the choice that nothing outlives the tab. */
 export const SHARED_COMPUTER = 'madang-shared';
 
 export function isSharedComputer() {
+  if (host) return true;
   try {
     return sessionStorage.getItem(SHARED_COMPUTER) === 'true';
   } catch {

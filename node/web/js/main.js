@@ -4,6 +4,7 @@ import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
 import { displacedUser, emojiMemory, foldedNotices, knownUrls, token, webPreviewsShown } from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
+import { host } from './host.js';
 import { chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
 import { createNotificationTarget } from './notification-target.js';
@@ -49,6 +50,10 @@ import { clearToasts, toast } from './views/shared/toast.js';
 import { reportUnsent } from './views/shared/unsent.js';
 import { finishFirstRun } from './views/staff/first-run.js';
 
+if (host) {
+  token.write(host.token);
+  token.belongsTo(host.token, host.user);
+}
 const loadChat = onDemand(() => import('./chat.js'));
 /** Null until the first session starts. */
 let chat = token.read() === null ? null : await loadOrUpgrade(loadChat);
@@ -64,8 +69,9 @@ const client = createClient({
 const secret = createSecret(store, client, createSecretDevice(store, client));
 const receivePush = secret.pushesTo((name, body) => {
   if (name === 'part') receivePart(body);
+  if (name === 'profile_changed') void receiveProfile(body);
   app.sync.receivePush(name, body);
-  app.notifications.receivePush(name, body);
+  if (!host) app.notifications.receivePush(name, body);
 });
 const device = createDevice(store, client, secret);
 const call = secret.around(createCall(client));
@@ -88,7 +94,7 @@ reportUnsent(store);
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
 keepNotice(store, call);
-keepWriterNames(store, call);
+const receiveProfile = keepWriterNames(store, call);
 keepSections(store, call, (error) => toast(t('sections.refused', { why: errorText(error) })));
 const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
@@ -289,7 +295,8 @@ function connectionChanged(link) {
   app.webPreviews.flush();
   void app.activity.connected();
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
-  void app.notifications.connected();
+  // A product notifies its users itself.
+  if (!host) void app.notifications.connected();
   void loadTeam(call('sign_up_policy', {}));
   void finishFirstRun(userCall);
   openJoinLink();
@@ -409,5 +416,6 @@ if (storedToken === null) {
 } else startSession(storedToken);
 if (storedToken !== null && handBackProof()) toast(t('proof.goBack'));
 router.start();
+host?.started(app, client);
 void target.followStored();
 void worker.start();

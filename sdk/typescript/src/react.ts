@@ -1,4 +1,4 @@
-// React hooks: `import { useTimeline } from 'madang/react'`. No other file of the package imports React.
+// React hooks: `import { useTimeline } from 'madang/react'`. No other entry of the package imports React.
 // Each hook takes the client, which need not be connected yet. A `room` of null is no room.
 
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
@@ -14,6 +14,8 @@ import type { MessageEvent } from './rooms/messages.js';
 import { countNotRead } from './rooms/not-read.js';
 import type { RoomListStatus } from './rooms/room-list.js';
 import type { Timeline } from './rooms/timeline.js';
+
+export { MadangChat, type MadangChatProps } from './react/chat.js';
 
 type RoomId = string | null | undefined;
 

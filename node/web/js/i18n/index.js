@@ -1,6 +1,7 @@
 // Texts, dates and times in the language of the user.
 
 import { language } from '../browser-storage.js';
+import { host } from '../host.js';
 import { loadOrUpgrade, onDemand } from '../on-demand.js';
 
 const DICTIONARIES = { en: onDemand(() => import('./en.js')), ko: onDemand(() => import('./ko.js')) };
@@ -14,7 +15,7 @@ let texts = {};
 let formats = {};
 
 // The language that the user chose, or else the first one of the browser's languages that has a dictionary.
-const wanted = [language.read(), ...(globalThis.window?.navigator?.languages ?? [])];
+const wanted = [host?.language ?? language.read(), ...(globalThis.window?.navigator?.languages ?? [])];
 const first = wanted.map((tag) => tag?.slice(0, 2)).find((tag) => tag in DICTIONARIES) ?? 'en';
 const load = async (tag) => [tag, await DICTIONARIES[tag]()];
 // After a first visit the worker may have only another language.
@@ -57,7 +58,7 @@ export const currentLanguage = () => current;
  * @returns {string}
  */
 export function t(key, values = {}) {
-  const text = texts[key];
+  const text = host?.texts[key] ?? texts[key];
   if (text === undefined) {
     console.error(`no text for ${key}`);
     return key;

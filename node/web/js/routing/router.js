@@ -6,6 +6,7 @@
 
 import { fragmentOf, LIST, parseAddress } from '../address.js';
 import { peopleShown } from '../browser-storage.js';
+import { host } from '../host.js';
 import { isOfRoom } from '../state/place.js';
 import { lacksFirstPage } from '../state/timeline.js';
 import { PHONE, THREE_COLUMNS } from '../views/shared/screen.js';
@@ -112,6 +113,7 @@ export function createRouter(store, { loadRoom, loadThread, showMessage, onAddre
    * @param {{ seq?: number | null, unasked?: boolean }} [how] `unasked`: the page opens it by itself.
    */
   async function go(room, how = {}) {
+    if (host?.room && room !== host.room) return;
     if (room === null) return place.room === null ? undefined : leaveRoom();
     if (room === place.room) return store.dispatch({ type: 'room_chosen', room });
     const isStep = !isForResult && !how.unasked;
@@ -184,7 +186,7 @@ export function createRouter(store, { loadRoom, loadThread, showMessage, onAddre
    * @param {boolean} isRefused The server has not let the user open it. Its address stays, and the page says so.
    */
   function roomRemoved(room, isRefused) {
-    if (!isRefused) return void enter(placeOf(null), false);
+    if (!isRefused && !host?.room) return void enter(placeOf(null), false);
     store.dispatch({ type: 'room_opened', room });
     store.dispatch({ type: 'room_refused', room });
   }

@@ -2,6 +2,8 @@
 // The browser's history, for the router. The browser goes back some time after it is asked to, and would undo what is
 // written meanwhile. So later changes wait for it.
 
+import { host } from '../host.js';
+
 /** A step remembers the addresses of so many steps before it. */
 const BEFORE_MAX = 8;
 /** A browser that has dropped the step does not go back, and does not say so. */
@@ -17,8 +19,8 @@ export function createSteps(onArrival) {
   const before = () => history.state?.before ?? [];
   /** @param {string} fragment */
   const urlOf = (fragment) => fragment || location.pathname;
-  /** @param {() => void} change */
-  const inTurn = (change) => void (waiting === null ? change() : waiting.push(change));
+  /** A frame leaves the history to the product. @param {() => void} change */
+  const inTurn = (change) => void (host || (waiting === null ? change() : waiting.push(change)));
 
   /** @param {string} fragment */
   const push = (fragment) =>

@@ -1,6 +1,8 @@
 // Whether somebody attends the page. Only then is anything read, and only then does the server hold notifications back.
 // An open page before an empty chair looks like reading otherwise.
 
+import { host } from '../host.js';
+
 const INPUTS = ['pointerdown', 'pointermove', 'click', 'keydown', 'input', 'wheel', 'touchmove'];
 /** Until the server has named its own time. */
 const FOCUS_MS = 30_000;
@@ -20,8 +22,10 @@ export function createAttention(
 
   function isAttended() {
     const focus_ms = store.state.limits?.focus_ms ?? FOCUS_MS;
-    if (document.hidden) return false;
-    return isTouch() ? now() - input_ms < focus_ms * TOUCH_FACTOR : document.hasFocus() && now() - input_ms < focus_ms;
+    if (document.hidden || host?.isInSight === false) return false;
+    // People read a frame without clicking into it.
+    const hasFocus = () => host !== undefined || document.hasFocus();
+    return isTouch() ? now() - input_ms < focus_ms * TOUCH_FACTOR : hasFocus() && now() - input_ms < focus_ms;
   }
 
   return {
@@ -37,6 +41,7 @@ export function createAttention(
       for (const name of INPUTS) document.addEventListener(name, used, { passive: true, capture: true });
       document.addEventListener('visibilitychange', (change) => (document.hidden ? onChange() : used(change)));
       addEventListener('focus', used);
+      addEventListener('sight-changed', () => used({ isTrusted: true }));
       addEventListener('blur', onChange);
       // A dialog no longer covers the room.
       document.addEventListener('close', onChange, { capture: true });

@@ -1,5 +1,6 @@
 // The page's client: that of the SDK, with one connection for all tabs of the browser.
 
+import { host } from '../host.js';
 import { BaseClient, MadangError, READS } from '../sdk.js';
 import { wipeIfAsked } from '../secret-storage.js';
 
@@ -9,6 +10,8 @@ const CALL_TIMEOUT_MS = 15_000;
 /** After these the user must log in again. */
 const LOGGED_OUT = new Set(['logged_out', 'unauthenticated', 'suspended']);
 const HELD = 'second_factor_required';
+/** A frame stores no keys. */
+const NOT_OFFERED = host && { secret_rooms: false };
 /** Client → what to do if the demand for a second factor comes while it is connected. */
 const holds = new WeakMap();
 
@@ -27,11 +30,12 @@ export function createClient({ knownUrls = [], onLink, onPush }) {
     knownUrls,
     shareConnection: true,
     timeoutMs: CALL_TIMEOUT_MS,
+    ...host?.clientOptions,
   });
   client.on('push', ({ name, body }) => onPush(name, body));
   client.on('state', (now) => {
     if (now.state === 'closed' && LOGGED_OUT.has(now.error.name)) void wipeIfAsked(client, now.error);
-    if (now.state === 'online') onLink({ ...now.server, state: 'online', resume: now.resume });
+    if (now.state === 'online') onLink({ ...now.server, ...NOT_OFFERED, state: 'online', resume: now.resume });
     else if (now.state !== 'closed') onLink(now);
     else if (LOGGED_OUT.has(now.error.name)) onLink({ state: 'ended', isDisplaced: isDisplaced(now.error) });
     else if (now.error.name === HELD) onLink({ state: 'held' });

@@ -6,6 +6,7 @@
 // marker on. Who goes to the end reads all, unless the page has taken them there (`skipped`).
 
 import { unreadMarks } from '../browser-storage.js';
+import { host } from '../host.js';
 import { UnreadCounter } from '../sdk.js';
 import { markerOf, openPlaces, placeKey, unreadAt, windowOf } from '../state/reading.js';
 import { isOnlyInThread } from '../state/thread.js';
@@ -113,7 +114,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     if (!log.events.some(isNews) || isSeen(place)) return;
     // A page in sight follows the end, as on a second screen. A hidden one waits at the first new message.
     const divider = log.unseen ? log.divider : readSeq(place);
-    store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden });
+    store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden || host?.isInSight === false });
   }
 
   /** @type {(event: Event) => boolean} */

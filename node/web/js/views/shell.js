@@ -1,6 +1,7 @@
 // The page of a logged-in user: the room list, the open room and a panel, or as many of them as the screen has room for.
 
 import { h } from '../dom.js';
+import { host } from '../host.js';
 import { t } from '../i18n/index.js';
 import { buildPanel } from '../routing/panels.js';
 import { isSecretRoom } from '../state/secret.js';
@@ -35,7 +36,7 @@ export function shellView(app) {
   });
   document.addEventListener('keydown', pressed);
   // It comes first, because Escape alone means something else in many places.
-  const unreadKeys = (key) => unreadKeyPressed(app, key);
+  const unreadKeys = (key) => host?.room || unreadKeyPressed(app, key);
   document.addEventListener('keydown', unreadKeys, { capture: true });
   const stopTrust = watchTrust(app);
   const stopKeys = listenForKeys(list.step);
@@ -53,7 +54,7 @@ export function shellView(app) {
     el.classList.toggle('without-list', withoutList);
     sidebar.inert = main.inert = hasPanel && PHONE.matches;
     sidebar.setAttribute('role', PHONE.matches ? 'main' : 'navigation');
-    const isAbove = PHONE.matches || withoutList;
+    const isAbove = PHONE.matches || withoutList || host?.room;
     if (status.el.parentElement === (isAbove ? el : sidebar)) return;
     if (isAbove) el.prepend(status.el);
     else list.head.after(status.el);
@@ -64,7 +65,7 @@ export function shellView(app) {
    * search, as it always is in a secret room.
    */
   function pressed(key) {
-    if (hasOpenDialog()) return;
+    if (hasOpenDialog() || host?.room) return;
     const isSearchable = shown !== null && !isSecretRoom(app.store.state, shown);
     if (isShortcut(key, 'k')) switcherDialog(app);
     else if (isShortcut(key, 'f') && isSearchable && !key.target.closest('.search-panel')) searchPanel(app, shown);

@@ -1,7 +1,9 @@
 import madang = require('madang');
+import element = require('madang/element');
 import node = require('madang/node');
 import secret = require('madang/secret');
 
+element.defineMadangChat();
 const storage: madang.OutboxStorage = node.fileStorage('unsent');
 void secret.memorySecrets().get('key');
 const none: madang.ClientOptions = { storage };

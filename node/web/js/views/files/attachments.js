@@ -1,6 +1,7 @@
 // The files that the user has chosen for a message: small previews above the composer, until they are sent or removed.
 
 import { h, icon, iconButton } from '../../dom.js';
+import { host } from '../../host.js';
 import { sizeText, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
 import { draftFiles } from '../../state/drafts.js';
@@ -77,7 +78,7 @@ export function attachmentsView(app, id, key) {
     const files = editing ? NONE : draftFiles(state, key);
     const off = !mayUpload(state);
     button.hidden = off || editing;
-    const words = state.keepsFiles ? '' : t('files.notKept');
+    const words = state.keepsFiles || host ? '' : t('files.notKept');
     if (note.textContent !== words) note.textContent = words;
     if (files === drawn) return;
     const focused = list.contains(document.activeElement);

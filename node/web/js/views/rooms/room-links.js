@@ -1,6 +1,7 @@
 // @ts-check
 // `#room` as a link. The room is looked up at the click, so a message causes no request of those who only read it.
 
+import { host } from '../../host.js';
 import { errorText } from '../../i18n/index.js';
 import { sortedRooms } from '../../state/rooms.js';
 import { ROOM_TAG, roomsTagged } from '../../text/room-tags.js';
@@ -14,7 +15,7 @@ import { openRoomFinder } from './find-rooms.js';
 
 /** @param {App} app @param {string} text */
 export function withRoomLinks(app, text) {
-  if (!text.includes('#')) return [text];
+  if (!text.includes('#') || host?.room) return [text];
   return text.split(ROOM_TAG).map((part, at) => {
     const onclick = (/** @type {Event} */ click) => {
       click.preventDefault();

@@ -1,6 +1,7 @@
 // A room: header, timeline and composer, with the member panel or a thread beside them.
 
 import { h, icon, iconButton, plainButton } from '../../dom.js';
+import { host } from '../../host.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
@@ -233,6 +234,8 @@ export function roomView(app, id) {
     if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
+    // A frame does not take the focus from the product's page.
+    if (host && !document.hasFocus()) return;
     if (mode === 'joined' && matchMedia('(hover: hover)').matches) composer.focus();
   }
 

@@ -2,6 +2,7 @@
 // WAI-ARIA's menu pattern. It stands in a <dialog>, which keeps it above the page and closes on Escape.
 
 import { h, icon, plainButton } from '../../dom.js';
+import { host } from '../../host.js';
 import { errorText } from '../../i18n/index.js';
 import { closesBeside, openModal } from './dialog.js';
 import { PHONE } from './screen.js';
@@ -23,7 +24,7 @@ export function openMenu(anchor, items, { label = anchor.getAttribute('aria-labe
   const menu = h(
     'div',
     { role: 'menu', 'aria-label': label, onkeydown: (key) => pressed(key, menu, close) },
-    withoutEmptyGroups(items.filter(Boolean)).map((item) => itemElement(item, close)),
+    withoutEmptyGroups(items.filter((item) => item && !host?.hides(item.name))).map((item) => itemElement(item, close)),
   );
   const el = h('dialog', { class: 'menu', 'aria-label': label }, about, menu);
   const all = [...menu.querySelectorAll(ITEMS)];

@@ -1,0 +1,155 @@
+// @ts-check
+// Makes the chat page the frame of `<madang-chat>`: it follows the element's settings, and reports to it. This runs before
+// the page's own script, which finds it as `host` (host.js). It is bundled alone, so it imports nothing of the page.
+
+/** @import { ElementLink, Host } from './types.js' */
+/** @import { App, State, TextKey } from '../types.js' */
+
+/** The names that products use, which stay when a key changes. @type {Record<string, TextKey>} */
+const TEXT_KEYS = {
+  title: 'app.name',
+  connecting: 'connection.connecting',
+  placeholder: 'composer.placeholder',
+  start: 'room.start',
+  noRooms: 'start.waitText',
+  pickRoom: 'room.pick',
+};
+/** Items of menus that need the page's own address, its storage or its notifications. */
+const NOT_IN_FRAME = ['copyLink', 'save', 'unsave', 'hide', 'my-room', 'listeners'];
+const NOT_IN_ONE_ROOM = ['forward', 'move-room'];
+const FONT_FILE = 'product';
+
+/** @type {(link: ElementLink, user: string, token: string, knownUrls: readonly string[]) => void} */
+export function prepare(link, user, token, knownUrls) {
+  isolate();
+  /** @type {Host} */
+  const host = {
+    user,
+    token,
+    clientOptions: { knownUrls, renewToken: link.renewToken, shareConnection: false },
+    ...wordsOf(link),
+    room: null,
+    isInSight: false,
+    hides: (name) => NOT_IN_FRAME.includes(name) || (host.room !== null && NOT_IN_ONE_ROOM.includes(name)),
+    started(app, client) {
+      client.on('state', (state) => link.report(state, client.urls));
+      report(link, host, app);
+      follow(link, host, app);
+    },
+  };
+  Object.assign(globalThis, { MADANG_HOST: host });
+}
+
+/**
+ * Takes away all that this frame could share with the ordinary page, with another frame or with the next user. The page
+ * works without these, as in a browser that blocks them.
+ */
+function isolate() {
+  /** @type {(owner: object, name: string, value?: unknown) => void} */
+  const replace = (owner, name, value) => void Object.defineProperty(owner, name, { value });
+  for (const name of ['localStorage', 'sessionStorage', 'indexedDB', 'caches', 'Notification']) replace(window, name);
+  for (const name of ['locks', 'serviceWorker', 'storage', 'setAppBadge', 'clearAppBadge']) replace(navigator, name);
+  class Unheard extends EventTarget {
+    postMessage() {}
+    close() {}
+  }
+  replace(window, 'BroadcastChannel', Unheard);
+  // It would scroll the product's page too.
+  const { scrollIntoView } = Element.prototype;
+  Element.prototype.scrollIntoView = function (how) {
+    scrollIntoView.call(this, Object.assign({ container: 'nearest' }, how));
+  };
+}
+
+/** @param {ElementLink} link */
+const wordsOf = ({ settings: { language, texts } }) => ({
+  language,
+  texts: Object.fromEntries(Object.entries(TEXT_KEYS).map(([name, key]) => [key, Reflect.get(texts, name)])),
+});
+
+/** @type {(link: ElementLink, host: Host, app: App) => void} */
+function follow(link, host, app) {
+  const root = document.documentElement;
+  const ownFonts = getComputedStyle(root).fontFamily;
+  let isOnScreen = false;
+
+  function apply() {
+    const { room, isShown, scheme, font, colors } = link.settings;
+    root.style.colorScheme = scheme;
+    root.style.fontFamily = ['emoji', FONT_FILE, font, ownFonts].filter(Boolean).join();
+    for (const [name, value] of Object.entries(colors)) root.style.setProperty(`--product-${name}`, value);
+    root.classList.toggle('one-room', room !== null);
+    const words = wordsOf(link);
+    if (words.language !== host.language || JSON.stringify(words.texts) !== JSON.stringify(host.texts))
+      app.setLanguage(Object.assign(host, words).language);
+    if (room !== host.room) {
+      host.room = room;
+      show(room);
+    }
+    if (host.isInSight === (isShown && isOnScreen)) return;
+    host.isInSight = !host.isInSight;
+    dispatchEvent(new Event('sight-changed'));
+    if (isShown) return;
+    app.player.stop();
+    // Nobody would see that the microphone is still on.
+    for (const cancel of document.querySelectorAll('.recorder:not([hidden]) [data-do=cancel-voice]'))
+      if (cancel instanceof HTMLElement) cancel.click();
+  }
+
+  /** @param {string | null} room */
+  function show(room) {
+    void app.go(room);
+    dispatchEvent(new Event('sight-changed'));
+  }
+
+  link.hear = ({ settings, fontFile, show: room }) => {
+    if (settings) apply();
+    if (room) show(room);
+    if (fontFile)
+      new FontFace(FONT_FILE, fontFile).load().then(
+        (face) => document.fonts.add(face),
+        () => link.tell({ error: { name: 'no_font', message: 'font-src is not the address of a font file' } }),
+      );
+  };
+  new IntersectionObserver((entries) => {
+    isOnScreen = entries.at(-1)?.isIntersecting ?? false;
+    apply();
+  }).observe(root);
+  apply();
+}
+
+/** @type {(link: ElementLink, host: Host, app: App) => void} */
+function report({ tell }, host, app) {
+  /** @type {{ count: number, room: string | null } | undefined} */
+  let told;
+  app.store.subscribe((_, { type }) => (type === 'session_ended' ? tell({ wants: 'end' }) : tellChanges()));
+  addEventListener('sight-changed', tellChanges);
+  function tellChanges() {
+    const { state } = app.store;
+    // Before that the page does not know what the server allows.
+    if (state.me === null) return;
+    const [count, room] = [unreadIn(state, host.room), state.open];
+    if (told === undefined) tell({ isDrawn: true });
+    if (count !== told?.count) tell({ unread: { count } });
+    if (room !== (told?.room ?? null)) tell({ room: { room } });
+    told = { count, room };
+  }
+  const { press } = app;
+  app.press = async (room, seq, button) => {
+    const pressed = await press(room, seq, button);
+    tell({ press: { room, seq, button } });
+    return pressed;
+  };
+  addEventListener('keydown', ({ key, target, defaultPrevented, isComposing }) => {
+    const isFree = target instanceof Element && target.matches('body, .room-item, .room-column .composer-input');
+    if (key === 'Escape' && isFree && !defaultPrevented && !isComposing) tell({ toggle: { open: false } });
+  });
+}
+
+/** The same number that start.js gets from the server. @type {(state: State, only: string | null) => number} */
+function unreadIn({ rooms }, only) {
+  let count = 0;
+  for (const { room, my } of rooms.values())
+    if (my?.state === 'joined' && (only ?? room) === room) count += my.unread - (my.unread_in_threads ?? 0);
+  return count;
+}

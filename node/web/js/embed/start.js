@@ -1,0 +1,163 @@
+// @ts-check
+// The first script of the frame of `<madang-chat>`. It connects and counts unread messages, and loads the chat page only
+// when that is to be shown: a closed button may cost 10 KB in all. So it has only the connection of the SDK.
+
+import { Connection } from '../../../../sdk/typescript/src/connection/connection.js';
+
+/** @import { ElementLink, RenewToken, ToFrame } from './types.js' */
+/** @import { Room, Unread } from '../sdk.js' */
+
+/** The server adds up all rooms for a count, so it is asked at most this often. */
+const COUNT_EVERY_MS = 1_000;
+const WAIT_MAX_MS = 30_000;
+const CHANGES_COUNT = ['event', 'head', 'shed', 'read', 'room_added', 'room_removed', 'block'];
+/** The addresses of the chat's files. */
+const files = /** @type {Record<'embed' | 'page' | 'chat' | 'en' | 'ko' | 'style' | 'look', string>} */ (
+  document.body.dataset
+);
+
+const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+// The browser lets only the origins in `frame-ancestors` be the parent. A window that another page has opened has none.
+addEventListener('message', function greeted({ source, data, ports: [port] }) {
+  if (source !== parent || parent === window || data !== 'madang' || !port) return;
+  removeEventListener('message', greeted);
+  port.onmessage = (first) => void run(linkTo(port, first.data.settings));
+});
+
+/** @type {(port: MessagePort, settings: ElementLink['settings']) => ElementLink} */
+function linkTo(port, settings) {
+  /** @type {(response: Awaited<ReturnType<RenewToken>>) => void} */
+  let tokenCame = () => {};
+  let user = '';
+  /** Whether no connection has accepted a token since the last request for one. */
+  let isUnproven = false;
+  /** @type {ElementLink['tell']} */
+  const tell = (message) => port.postMessage(message);
+  /** @type {ElementLink} */
+  const link = {
+    settings,
+    urls: [],
+    tell,
+    hear() {},
+    renewToken: ({ name, message }) =>
+      new Promise((resolve) => {
+        tell({ wants: 'token', ...(isUnproven && name && name !== 'expires' && { error: { name, message } }) });
+        isUnproven = name !== 'expires';
+        tokenCame = resolve;
+        setTimeout(resolve, WAIT_MAX_MS, 'later');
+      }),
+    report(now, urls) {
+      if (now.state === 'online') {
+        if (user && user !== now.server.user) return tell({ wants: 'restart' });
+        tell({ urls, ...(!user && { ready: { user: now.server.user } }) });
+        [user, isUnproven] = [now.server.user, false];
+      } else if (now.state === 'closed') {
+        const { name, message } = now.error;
+        if (name === 'wrong_user') tell({ wants: 'restart' });
+        else if (name !== 'closed') tell({ wants: 'end', error: { name, message } });
+      }
+    },
+  };
+  port.onmessage = (/** @type {MessageEvent<ToFrame>} */ { data }) => {
+    link.settings = data.settings ?? link.settings;
+    link.urls = data.urls ?? link.urls;
+    if (data.token === 'logged_out') tell({ wants: 'end' });
+    else if (data.token) tokenCame(data.token);
+    else link.hear(data);
+  };
+  return link;
+}
+
+/** @param {ElementLink} link */
+async function run(link) {
+  const { connection, user, recount } = countUnread(link);
+  while (!link.settings.isShown) {
+    const { room } = link.settings;
+    await new Promise((resolve) => {
+      link.hear = resolve;
+    });
+    if (room !== link.settings.room) void recount();
+  }
+  /** @type {(rel: string, href: string) => Promise<unknown>} */
+  const load = (rel, href) =>
+    new Promise((onload, onerror) => {
+      document.head.append(Object.assign(document.createElement('link'), { rel, href, onload, onerror }));
+    });
+  const evaluate = (/** @type {string} */ file) => import(new URL(file, location.href).href);
+  try {
+    for (const file of [files.page, files.chat, files[link.settings.language]])
+      load('modulepreload', file).catch(() => {});
+    const styles = [files.style, files.look].map((file) => load('stylesheet', file));
+    const [{ prepare }] = await Promise.all([evaluate(files.embed), user, ...styles]);
+    connection.stop();
+    prepare(link, await user, connection.token, connection.addresses.all);
+    await evaluate(files.page);
+  } catch {
+    // The node has gone, or has another release by now.
+    link.tell({ wants: 'reload' });
+  }
+}
+
+/** @param {ElementLink} link */
+function countUnread(link) {
+  let isDue = false;
+  let isCounting = false;
+  /** @type {(user: string) => void} */
+  let userKnown;
+  const user = new Promise((resolve) => {
+    userKnown = resolve;
+  });
+  const connection = new Connection({
+    urls: [new URL('.', location.href).href],
+    WebSocket,
+    renewToken: link.renewToken,
+    onState(now) {
+      link.report(now, connection.addresses.all);
+      if (now.state === 'online') userKnown(now.server.user);
+      void recount();
+    },
+    onPush: (name) => void (CHANGES_COUNT.includes(name) && recount()),
+  });
+
+  /** Resolves with whether the count is current. */
+  async function count() {
+    const { room } = link.settings;
+    const response = /** @type {Partial<Room & Unread>} */ (
+      await connection
+        .command(room ? 'room' : 'unread', room ? { room } : {}, WAIT_MAX_MS)
+        .catch((error) => (error.temporary ? null : {}))
+    );
+    if (!response) return false;
+    const { unread = 0, unread_in_threads = 0 } = response.my ?? response;
+    link.tell({ unread: { count: unread - unread_in_threads } });
+    return !response.stale;
+  }
+
+  async function recount() {
+    isDue = true;
+    if (isCounting) return;
+    isCounting = true;
+    for (let waitMs = COUNT_EVERY_MS; isDue && connection.state.state === 'online' && !link.settings.isShown; ) {
+      isDue = false;
+      const isCurrent = await count();
+      isDue ||= !isCurrent;
+      waitMs = isCurrent ? COUNT_EVERY_MS : Math.min(WAIT_MAX_MS, waitMs * 2);
+      await pause(waitMs);
+    }
+    isCounting = false;
+  }
+
+  async function connect() {
+    for (let waitMs = 500; ; waitMs = Math.min(WAIT_MAX_MS, waitMs * 2)) {
+      const response = await link.renewToken(/** @type {never} */ ({}));
+      connection.addresses.recommend(link.urls);
+      if (typeof response === 'object') return connection.start('', response.token);
+      await pause(waitMs);
+    }
+  }
+
+  void connect();
+  addEventListener('online', () => connection.check());
+  return { connection, user, recount };
+}

@@ -1,0 +1,264 @@
+// `<madang-chat>`: a conversation in a product's page (docs/embed.md). The chat itself is a node's own page, in a frame.
+// Nodes serve this module as /embed.js, and it counts towards the 10 KB of a closed button.
+
+import { ChatFrame } from './element/frame.js';
+import type { ChatColors, ChatEvents, ChatTexts, ChatToken, FromFrame, MadangChatElement } from './element/types.js';
+import { chatView, SMALL_SCREEN } from './element/view.js';
+
+export type { ChatColors, ChatEvents, ChatTexts, ChatToken, MadangChatElement };
+
+type ChatEventMap = { [Name in keyof ChatEvents as `madang-${Name}`]: CustomEvent<ChatEvents[Name]> };
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'madang-chat': MadangChatElement;
+  }
+  interface GlobalEventHandlersEventMap extends ChatEventMap {}
+}
+
+const TEXTS = {
+  en: { title: 'Chat', close: 'Close', connecting: 'Connecting…', unread: ' unread' },
+  ko: { title: '채팅', close: '닫기', connecting: '연결하는 중…', unread: '개 안 읽음' },
+};
+const COLORS = {
+  accent: '#286f5e',
+  onAccent: '#fff',
+  background: 'light-dark(#fff,#1b1d1f)',
+  text: 'light-dark(#1b1d1f,#eee)',
+  badge: '#c33',
+};
+
+/** Registers the element, once. `server` is for elements without that attribute. Outside a browser it does nothing. */
+export function defineMadangChat(server = ''): void {
+  if (globalThis.customElements && !customElements.get('madang-chat'))
+    customElements.define('madang-chat', elementClass(server));
+}
+
+const withDefaults = <All extends object>(defaults: All, own: object | undefined): All => ({
+  ...defaults,
+  ...Object.fromEntries(Object.entries(own ?? {}).filter(([, value]) => typeof value === 'string')),
+});
+
+const elementClass = (server: string): CustomElementConstructor =>
+  class extends HTMLElement implements MadangChatElement {
+    static observedAttributes = ['server', 'button', 'room', 'open', 'lang', 'theme', 'font', 'font-src'];
+    readonly #view = chatView(this);
+    #frame: ChatFrame | undefined;
+    #token: ChatToken | null = null;
+    #colors: ChatColors = {};
+    #texts: ChatTexts = {};
+    #unread = 0;
+    #knownUrls: readonly string[] = [];
+    /** What `show` has asked for, until the frame has drawn the chat. */
+    #sought: string | undefined;
+    #isDue = false;
+
+    constructor() {
+      super();
+      const { button, close, panel } = this.#view;
+      button.onclick = close.onclick = () => this.toggleAttribute('open');
+      // A phone's Back button closes it.
+      panel.oncancel = () => this.removeAttribute('open');
+      panel.onkeydown = ({ key }) => void (key === 'Escape' && this.removeAttribute('open'));
+    }
+
+    get token() {
+      return this.#token;
+    }
+    set token(token) {
+      if (token && typeof token !== 'function') throw new TypeError('token must be a function that returns a token');
+      this.#token = token;
+      this.#sought = undefined;
+      this.#restart();
+    }
+
+    get colors() {
+      return this.#colors;
+    }
+    set colors(colors) {
+      this.#colors = colors;
+      this.#drawSoon();
+    }
+
+    get texts() {
+      return this.#texts;
+    }
+    set texts(texts) {
+      this.#texts = texts;
+      this.#drawSoon();
+    }
+
+    get open() {
+      return this.hasAttribute('open');
+    }
+    set open(open) {
+      this.toggleAttribute('open', Boolean(open));
+    }
+
+    get unread() {
+      return this.#unread;
+    }
+
+    show(room: string) {
+      this.#sought = room;
+      this.open = true;
+      this.#drawSoon();
+    }
+
+    connectedCallback() {
+      // What a page has set before this script arrived hides the accessors.
+      for (const name of ['token', 'colors', 'texts', 'open'] as const) {
+        const value = this[name];
+        if (Object.hasOwn(this, name) && Reflect.deleteProperty(this, name)) Reflect.set(this, name, value);
+      }
+      addEventListener('pageshow', this.#returned);
+      this.#drawSoon();
+    }
+
+    disconnectedCallback() {
+      removeEventListener('pageshow', this.#returned);
+      this.#restart();
+    }
+
+    attributeChangedCallback(name: string, before: string | null, now: string | null) {
+      if (before === now) return;
+      if (name === 'server') this.#knownUrls = [];
+      if (name === 'server' || name === 'button') this.#restart();
+      if (name === 'font-src') this.#sendFont();
+      if (name === 'open') this.#emit('toggle', { open: this.open });
+      this.#drawSoon();
+    }
+
+    /** The user may have logged out while this page slept in the browser's history. */
+    readonly #returned = ({ persisted }: PageTransitionEvent) => persisted && this.#restart();
+
+    #restart() {
+      this.#frame?.remove();
+      this.#frame = undefined;
+      this.#count(0);
+      this.#drawSoon();
+    }
+
+    #drawSoon() {
+      if (!this.#isDue) queueMicrotask(() => this.#draw());
+      this.#isDue = true;
+    }
+
+    #draw() {
+      this.#isDue = false;
+      const { all, button, badge, panel, title, close, status, body } = this.#view;
+      const language = /^ko\b/i.test(this.closest<HTMLElement>('[lang]')?.lang || navigator.language) ? 'ko' : 'en';
+      const texts = withDefaults(TEXTS[language], this.#texts);
+      const colors = withDefaults(COLORS, this.#colors);
+      const theme = this.getAttribute('theme') ?? 'light';
+      const scheme = theme === 'auto' ? 'light dark' : theme;
+      const font = this.getAttribute('font') ?? '';
+      const isInline = !this.hasAttribute('button');
+      const count = this.#unread > 99 ? '99+' : this.#unread;
+
+      all.hidden = !this.#token || !this.isConnected;
+      all.style.colorScheme = scheme;
+      all.style.fontFamily = font || 'system-ui';
+      for (const [name, value] of Object.entries(colors)) all.style.setProperty(`--${name}`, value);
+      button.hidden = panel.hidden = isInline;
+      button.ariaLabel = count ? `${texts.title}, ${count}${texts.unread}` : texts.title;
+      button.ariaExpanded = `${this.open}`;
+      badge.hidden = !count || this.open;
+      badge.textContent = `${count}`;
+      title.textContent = panel.ariaLabel = texts.title;
+      close.ariaLabel = texts.close;
+      status.textContent = texts.connecting;
+      const holder = isInline ? all : panel;
+      if (body.parentNode !== holder) holder.append(body);
+
+      if (!all.hidden && !this.#frame) this.#start();
+      const frame = this.#frame;
+      frame?.el?.setAttribute('title', texts.title);
+      this.#showPanel(this.open && !isInline && !all.hidden);
+      const room = this.getAttribute('room') || null;
+      frame?.tell({ settings: { room, isShown: isInline || this.open, language, scheme, font, colors, texts } });
+      if (!status.hidden || !this.#sought) return;
+      frame?.tell({ show: this.#sought });
+      this.#sought = undefined;
+    }
+
+    #showPanel(isOpen: boolean) {
+      const { panel } = this.#view;
+      if (isOpen === panel.open) return;
+      if (!isOpen) return panel.close();
+      if (matchMedia(SMALL_SCREEN).matches) panel.showModal();
+      else panel.show();
+      this.#frame?.el?.focus();
+    }
+
+    #start() {
+      const own = (this.getAttribute('server') ?? server).match(/https?:\S*[^\s/]/g);
+      if (!own) return this.#emit('error', { name: 'no_server', message: 'set server to the http(s) URL of a node' });
+      const { body, status } = this.#view;
+      this.#frame = new ChatFrame({
+        // The first of the known ones was connected last.
+        urls: () => [...new Set([...this.#knownUrls.slice(0, 1), ...own, ...this.#knownUrls])],
+        place: (el) => {
+          // It may show the browser's own error page.
+          el.style.opacity = '0';
+          status.hidden = false;
+          body.append(el);
+          this.#drawSoon();
+        },
+        loaded: () => this.#draw(),
+        hear: (message) => this.#hear(message),
+      });
+      this.#frame.load();
+    }
+
+    #hear(message: FromFrame) {
+      const { wants, urls, isDrawn, unread, toggle } = message;
+      if (wants === 'token') void this.#sendToken();
+      if (wants === 'restart') this.#restart();
+      if (wants === 'end') this.token = null;
+      if (urls) this.#knownUrls = urls;
+      if (unread) this.#count(unread.count);
+      if (toggle) this.open = toggle.open;
+      if (isDrawn) {
+        this.#frame?.el?.style.removeProperty('opacity');
+        this.#view.status.hidden = true;
+        this.#sendFont();
+        this.#drawSoon();
+      }
+      for (const name of ['ready', 'press', 'room', 'error'] as const)
+        if (message[name]) this.#emit(name, message[name]);
+    }
+
+    async #sendToken() {
+      // A token that comes late must not reach the next user's frame.
+      const frame = this.#frame;
+      try {
+        const token = await this.#token?.();
+        if (token !== null && typeof token !== 'string') throw new TypeError('token() must return a string or null');
+        frame?.tell({ token: token === null ? 'logged_out' : { token } });
+      } catch (error) {
+        frame?.tell({ token: 'later' });
+        this.#emit('error', { name: 'no_token', message: `${error}` });
+      }
+    }
+
+    /** A frame does not see the fonts of the page, and may not load any from there. */
+    #sendFont() {
+      const url = this.getAttribute('font-src');
+      if (!url || !this.#view.status.hidden) return;
+      fetch(url)
+        .then(async (response) => this.#frame?.tell({ fontFile: await response.arrayBuffer() }))
+        .catch((error) => this.#emit('error', { name: 'no_font', message: `${error}` }));
+    }
+
+    #count(count: number) {
+      if (count === this.#unread) return;
+      this.#unread = count;
+      this.#drawSoon();
+      this.#emit('unread', { count });
+    }
+
+    #emit<Name extends keyof ChatEvents>(name: Name, detail: ChatEvents[Name]) {
+      this.dispatchEvent(new CustomEvent(`madang-${name}`, { detail, bubbles: true }));
+    }
+  };
