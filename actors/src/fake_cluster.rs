@@ -16,8 +16,8 @@ use madang_cluster::{
 };
 use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
-    EventBody, EventRow, Features, MemberRow, MemberState, PresenceRow, Role, RoomKind, RoomNotifications,
-    RoomRow, Until, UserRoomRow,
+    ArchiveMark, EventBody, EventRow, Features, MemberRow, MemberState, PresenceRow, Role, RoomKind,
+    RoomNotifications, RoomRow, Until, UserRoomRow,
 };
 use madang_rules::command::{
     AccountOp, Op, PresenceOp, Refusal, Repeat, Reply, RoomOp, StandsIn, StatusChange,
@@ -299,6 +299,7 @@ impl ShardLog for FakeCluster {
             pinned_ms: 0,
             notify: RoomNotifications::All,
             subscription: None,
+            archive: ArchiveMark::default(),
         };
         let list =
             lists.get(user).into_iter().flatten().map(|(room, state)| (*room, row(room, *state))).collect();

@@ -17,7 +17,7 @@ use madang_cluster::{
     ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
-use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
+use madang_model::row::{ArchiveMark, Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
 use madang_rules::command::{Op, Refusal, Reply};
 use madang_rules::event::FeedBatch;
 use madang_rules::meta::Tunables;
@@ -146,6 +146,7 @@ impl ShardLog for BenchCluster {
             pinned_ms: 0,
             notify: Default::default(),
             subscription: None,
+            archive: ArchiveMark::default(),
         };
         let rooms = self.rooms_of[user].iter().map(|room| (*room, row.clone())).collect();
         ready(Ok(rooms)).boxed()

@@ -38,13 +38,13 @@ impl UserEventParts {
         let shard = self.cluster.slots().of_room(&room);
         let log = self.cluster.reader_now(shard).map_err(unreadable)?;
         let end = log.tails(vec![room]).await.map_err(unreadable)?.rooms.pop();
-        let end = end.filter(|end| end.seq >= entry.room_seq);
+        let end = end.filter(|end| end.seq >= entry.heard_after());
         let end = end.ok_or_else(|| Unreadable("this node does not have the entering yet".to_owned()))?;
 
-        let count = usize::try_from(end.seq - entry.room_seq).unwrap_or(usize::MAX);
+        let count = usize::try_from(end.seq - entry.heard_after()).unwrap_or(usize::MAX);
         let mut events = Vec::new();
         if (1..=EVENTS_MAX).contains(&count) && !self.hubs.levels().sheds(&room, ShedClass::Heads) {
-            let page = log.page(&room, LogPage::After(entry.room_seq), count, BYTES_MAX).await;
+            let page = log.page(&room, LogPage::After(entry.heard_after()), count, BYTES_MAX).await;
             events = page.map_err(unreadable)?.events;
             // Retention may have removed the first ones, so that later ones took their place.
             events.retain(|event| event.seq <= end.seq);

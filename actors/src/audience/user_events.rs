@@ -293,8 +293,12 @@ impl UserEventParts {
     /// hear, and of invitations and removals behind `news_after`.
     async fn follow(&self, user: &UserId, rows: Vec<(RoomId, UserRoomRow)>, news_after: u64) {
         let entries = rows.iter().map(|(room, row)| {
-            let seat = if row.state == Some(MemberState::Joined) { RoomSeat::In } else { RoomSeat::Out };
-            RoomListEntry { room: *room, seat, seq: row.room_seq, pos: row.pos }
+            let (seat, seq) = match row.state {
+                _ if row.is_shelved() => (RoomSeat::Out, row.archive.seq),
+                Some(MemberState::Joined) => (RoomSeat::In, row.heard_after()),
+                _ => (RoomSeat::Out, row.room_seq),
+            };
+            RoomListEntry { room: *room, seat, seq, pos: row.pos }
         });
         let changed = self.hubs.set_rooms(user, &entries.collect::<Vec<_>>()).await;
         for (room, row) in rows {
@@ -320,6 +324,7 @@ impl UserEventParts {
                     self.hubs.deliver_user(user, at, &self.encoder.room_added(view));
                 }
             }
+            Some(MemberState::Joined) if row.is_shelved() => {}
             Some(MemberState::Joined) => {
                 let slots = self.cluster.slots();
                 let admission = match self.admission(user, room, row).await {
@@ -327,7 +332,7 @@ impl UserEventParts {
                     Err(_) if self.cluster.slots() != slots => self.admission(user, room, row).await,
                     admission => admission,
                 }?;
-                self.hubs.admit(&Admit { user: user.clone(), room, seq: row.room_seq, admission });
+                self.hubs.admit(&Admit { user: user.clone(), room, seq: row.heard_after(), admission });
             }
         }
         Ok(())

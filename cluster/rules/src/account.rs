@@ -24,6 +24,7 @@ mod left_rooms;
 pub mod links;
 #[cfg(test)]
 mod links_tests;
+mod list_entry;
 pub(super) mod mentions;
 #[cfg(test)]
 mod mentions_tests;
@@ -44,6 +45,7 @@ mod sections;
 mod server;
 #[cfg(test)]
 mod server_tests;
+pub(super) mod shelf;
 pub(super) mod suspension;
 #[cfg(test)]
 mod suspension_tests;

@@ -78,6 +78,8 @@ pub(crate) struct CommandScope<'t, 'b> {
     pub(super) outbox: Vec<u64>,
     /// The name of the server key that runs an ordinary operation. The audit log then names the key, and not the sender.
     pub(super) key: Option<String>,
+    /// Whether that key stands as the owner whoever has made the room.
+    pub(super) is_key_owner: bool,
 }
 
 impl CommandScope<'_, '_> {

@@ -3,7 +3,7 @@
 
 use madang_model::row::Effect;
 
-use super::account::{bots, contacts, files, key_packages, mentions, room_list, suspension};
+use super::account::{bots, contacts, files, key_packages, mentions, room_list, shelf, suspension};
 use super::command_scope::{CommandScope, CommandStop};
 use super::{direct_room, room};
 
@@ -14,6 +14,9 @@ pub(super) fn apply_effect(scope: &mut CommandScope<'_, '_>, effect: &Effect) ->
             let (room_seq, at_ms) = (*room_seq, *at_ms);
             let new_entry = room_list::NewListEntry { room, state: *state, room_seq, by: by.as_ref(), at_ms };
             Ok(room_list::apply_state(scope, user, &new_entry)?)
+        }
+        Effect::Archived { user, room, now, room_seq } => {
+            Ok(shelf::apply(scope, (user, room), *now, *room_seq)?)
         }
         Effect::Contact { from, to, side } => Ok(contacts::apply_side(scope, from, to, *side)?),
         Effect::PairBlock { room, by, other, blocked, version } => {

@@ -60,6 +60,7 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
         Op::Sweep(op) => match op {
             SweepOp::Members { room, .. }
             | SweepOp::Files { room, .. }
+            | SweepOp::FreePlaces { room, .. }
             | SweepOp::Expire { room, .. }
             | SweepOp::ReportedFile { room, .. } => Some(Slot::of_room(room)),
             SweepOp::Account { user, .. } => Some(Slot::of_user(user)),

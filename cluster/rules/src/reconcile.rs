@@ -93,11 +93,14 @@ pub fn reconcile<S: OfflineShard>(
     if losses.has_table(table::id::SHARD) {
         slots.all().try_for_each(|shard| all.renew_counters(shard))?;
     }
+    rooms::unshelve(&mut all)?;
     damaged_accounts::rebuild(&mut all, losses)?;
     // Until all that names a lost event is gone, no room may log an event: it would take the lost one's seq.
     all.deliver(|effect| {
         !matches!(effect, Effect::Accepted { .. } | Effect::Declined { .. } | Effect::SecretDevices { .. })
     })?;
+    // Again, for what those effects have archived.
+    rooms::unshelve(&mut all)?;
     damaged_rooms::rebuild(&mut all, losses)?;
     damaged_accounts::keep_restrictions(&mut all, losses)?;
     accounts::reconcile(&mut all)?;
@@ -107,6 +110,8 @@ pub fn reconcile<S: OfflineShard>(
     secret::reconcile(&mut all)?;
     all.deliver(|_| true)?;
     rooms::copy_subscribers(&mut all)?;
+    rooms::free_places(&mut all)?;
+    all.deliver(|_| true)?;
     Ok(all.repairs)
 }
 
@@ -196,6 +201,7 @@ impl Reconciler<'_> {
             events: &mut Vec::new(),
             outbox: Vec::new(),
             key: None,
+            is_key_owner: false,
         };
         match run(&mut scope) {
             Ok(()) => rows.save(table::shard_rows(), COUNTERS_KEY, &counters)?,

@@ -83,7 +83,7 @@ use self::threads::ReplyCount;
 use super::command_scope::{CommandScope, CommandStop};
 use crate::command::{BotEntry, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
 
-pub(super) use archive::bury;
+pub(super) use archive::{bury, free_places};
 pub use edits::EDITS_MAX;
 pub(super) use expiry::expire;
 pub use files::{WAITING_FILE_MS, evidence_room};
@@ -117,6 +117,10 @@ pub(super) fn decide(
         }
         RoomOp::ByServer { key, op } => return server::decide(scope, (room, user), key, op).map(|()| None),
         RoomOp::ByKey { key, op } => return by_key::decide(scope, (room, user), key, op),
+        RoomOp::ByOwningKey { key, op } => {
+            scope.is_key_owner = true;
+            return by_key::decide(scope, (room, user), key, op);
+        }
         RoomOp::Live(op) => return live::decide(scope, room, user, op),
         RoomOp::CreateSelfChat => return self_chat::create(scope, room, user).map(|()| None),
         RoomOp::Webhook(op) => return webhooks::decide(scope, room, user, op),
@@ -176,6 +180,7 @@ fn by_member(
         | RoomOp::Newcomer(_)
         | RoomOp::ByServer { .. }
         | RoomOp::ByKey { .. }
+        | RoomOp::ByOwningKey { .. }
         | RoomOp::UnlessMuted(_)
         | RoomOp::Live(_)
         | RoomOp::Secret(_)

@@ -30,7 +30,16 @@ pub fn apply(
         // Wakes the leader's sweeper, which corrects the timestamps written while the clock was ahead.
         events.push(ShardEvent::Sweep);
     }
-    let mut scope = CommandScope { rows, at_ms, by, counters, events, outbox: Vec::new(), key: None };
+    let mut scope = CommandScope {
+        rows,
+        at_ms,
+        by,
+        counters,
+        events,
+        outbox: Vec::new(),
+        key: None,
+        is_key_owner: false,
+    };
     let done = match &command.op {
         Op::Room { room, user, op } => room::decide(&mut scope, room, user, op),
         Op::User { user, op } => account::decide(&mut scope, user, op),

@@ -83,6 +83,10 @@ fn rank(scope: &CommandScope<'_, '_>, by: &UserId, authority: Authority) -> Resu
     if authority == Authority::Named {
         return Ok(StaffRole::Admin);
     }
+    // A key takes no report from the staff. Before format 13 all its commands were `Named`.
+    if scope.key.is_some() {
+        return Ok(StaffRole::Moderator);
+    }
     let row = scope.rows.load(table::STAFF, by)?;
     Ok(row.ok_or(Refusal::NotStaff)?.role)
 }

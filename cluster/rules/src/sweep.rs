@@ -16,6 +16,7 @@ use crate::command::{Refusal, SweepOp};
 pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(), CommandStop> {
     match op {
         SweepOp::Members { room, users } => room::sweep_members(scope, room, users),
+        SweepOp::FreePlaces { room, users } => Ok(room::free_places(scope, room, users)?),
         SweepOp::Rows { under, table, keys } => rows(scope, under, *table, keys),
         SweepOp::Done { under } => done(scope, under),
         SweepOp::CorrectTimes { table, keys } => time::correct_rows(scope, *table, keys),

@@ -12,6 +12,7 @@ mod account;
 mod account_guard;
 mod account_link;
 mod annotations;
+mod archive;
 mod bot;
 mod button;
 mod cached;
@@ -71,6 +72,7 @@ pub use annotations::{
     AnnotationsRow, DeletedReply, EditMark, MentionNumberRow, MentionRow, MyReactionsRow, Pin, PinsRow,
     ReactionCount, ReactionRow, ThreadMark, VersionRow,
 };
+pub use archive::{ArchiveMark, ArchiveStage, ArchivedForRow, RecentArchiveRow};
 pub use bot::{BotCommand, BotCommandsRow, BotScope, BotScopes, BotsRow};
 pub use button::{Button, ButtonStyle};
 pub use cached::CachedRow;
@@ -96,7 +98,8 @@ pub use notification::{
 };
 pub use outbox::{Effect, EffectTarget, OutboxRow};
 pub use own_webhook::{
-    ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, RefusedReply, WebhookVersion,
+    ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, RefusedReply, UnreadPostedRow, UnreadPosts,
+    WebhookVersion,
 };
 pub use poll::{Ballot, ChosenAnswers, Poll, PollChoice, PollTally, VoteRow};
 pub use presence::{PresenceRow, Status, Visibility};
@@ -141,6 +144,7 @@ pub trait Row: Serialize + DeserializeOwned + Clone + Send + Sync + 'static {
     }
 
     /// Replaces the content of `bytes`.
+    #[inline(never)]
     fn encode_into(&self, bytes: &mut Vec<u8>) -> Result<(), StorageError> {
         bytes.clear();
         bytes.reserve(ROW_BYTES);
@@ -149,7 +153,7 @@ pub trait Row: Serialize + DeserializeOwned + Clone + Send + Sync + 'static {
 
     /// Errors: [`StorageError::Corrupt`], with the name of the row's type.
     fn decode(bytes: &[u8]) -> Result<Self, StorageError> {
-        rmp_serde::from_slice(bytes).map_err(|error| corrupt(type_name::<Self>(), &error))
+        crate::msgpack::from_slice(bytes).map_err(|error| corrupt(type_name::<Self>(), &error))
     }
 }
 

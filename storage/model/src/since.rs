@@ -167,6 +167,16 @@ features! {
         PageLayouts,
         /// A user's memberships in many rooms are one query.
         BatchedMemberships,
+        /// A link outlives the secret with which it began.
+        RolledSecret,
+        /// An import brings files, the subjects of users and the keys of rooms.
+        BulkImports,
+        /// Server keys govern rooms that they have not made, handle reports, and delete a user with the messages.
+        GoverningKeys,
+        /// A user's list knows which rooms are archived, and keeps the older ones apart.
+        ShelvedRooms,
+        /// An account-wide webhook keeps its secret, and that of the product is told of unread messages and of reports.
+        ProductPosts,
         /// A session can end with the request that its device deletes its data.
         WipedSessions;
 }

@@ -45,6 +45,9 @@ pub(super) fn delete(
     super::links::remove_mail(scope, user)?;
     super::links::end_links(scope, user)?;
     super::identity::set_subject(scope, user, None)?;
+    if scope.rows.has(table::RECENT_ARCHIVE, user)? {
+        scope.rows.remove(table::RECENT_ARCHIVE, user);
+    }
     for table in ROWS {
         scope.rows.write((table, user.key_bytes()), None);
     }

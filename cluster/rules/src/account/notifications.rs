@@ -11,6 +11,7 @@ use madang_model::row::{
     QueuedPushRow, RoomClass, RoomNotifications, SubscriberRow, Switch, Until, UserRoomRow, UserRow, table,
 };
 
+use super::list_entry;
 use crate::command::{
     NotificationCall, NotificationDelivery, NotificationOp, QuietHoursChange, ReadNotifications, Refusal,
     Reply, Ring,
@@ -162,13 +163,13 @@ fn set_room(
     notify: RoomNotifications,
 ) -> Result<(), CommandStop> {
     let key = (user, room);
-    let known = scope.rows.load(table::USER_ROOM, key)?;
+    let known = list_entry::load(scope, key)?;
     let mut row = known.filter(|row| row.state.is_some()).ok_or(Refusal::NoRoom)?;
     if row.notify == notify {
         return Ok(());
     }
     row.notify = notify;
-    scope.rows.save(table::USER_ROOM, key, &row)?;
+    list_entry::save(scope, key, &row)?;
     let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
     scope.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify });
     Ok(update_subscription(scope, key, row)?)
@@ -205,7 +206,7 @@ pub(super) fn update_subscription(
     }
     let version = row.subscription.map_or(1, |told| told.version + 1);
     let now = SubscriberRow { room_seq: row.room_seq, version, is_on };
-    scope.rows.save(table::USER_ROOM, (user, room), &UserRoomRow { subscription: Some(now), ..row })?;
+    list_entry::save(scope, (user, room), &UserRoomRow { subscription: Some(now), ..row })?;
     scope.effect(Effect::Subscriber { room: *room, user: user.clone(), now })
 }
 

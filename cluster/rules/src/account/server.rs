@@ -3,7 +3,7 @@
 
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    AccountIdentityRow, AccountState, CustomData, ServerAct, SessionRow, UserPermit, UserRow, table,
+    AccountIdentityRow, AccountState, CustomData, ServerAct, SessionRow, SweepRow, UserPermit, UserRow, table,
 };
 
 use super::account_row::{end, save};
@@ -53,21 +53,15 @@ pub(super) fn decide(
             known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
             Ok(identity::set_subject(scope, user, Some(subject.as_str()))?)
         }
-        ServerAccountOp::DeleteUser { key } => {
+        ServerAccountOp::DeleteUser { key } => delete_user(scope, (user, known.ok_or(Refusal::NoUser)?), key),
+        ServerAccountOp::EraseUser { key } => {
             let row = known.ok_or(Refusal::NoUser)?;
-            if row.is_deleted() {
-                return Ok(());
+            if !row.is_deleted() {
+                scope.rows.save(table::ERASED_ACCOUNT, user, &SweepRow { since_ms: scope.at_ms })?;
+            } else if !scope.rows.has(table::ERASED_ACCOUNT, user)? {
+                return Err(Refusal::Forbidden.into());
             }
-            deletion::delete(scope, (user, row), None, None)?;
-            // There may have been no session whose end outdates the tokens issued so far. This does.
-            if let Some(link) = scope.rows.load(table::ACCOUNT_IDENTITY, user)? {
-                scope.rows.save(
-                    table::ACCOUNT_IDENTITY,
-                    user,
-                    &AccountIdentityRow { is_readmitted: true, ..link },
-                )?;
-            }
-            Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserDeleted, Some(user)))?)
+            delete_user(scope, (user, row), key)
         }
         ServerAccountOp::SetPermits { key, permits } => {
             known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
@@ -88,6 +82,26 @@ pub(super) fn decide(
             Ok(save(scope, user, &UserRow { display_name: name.clone(), ..row })?)
         }
     }
+}
+
+fn delete_user(
+    scope: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, UserRow),
+    key: &str,
+) -> Result<(), CommandStop> {
+    if row.is_deleted() {
+        return Ok(());
+    }
+    deletion::delete(scope, (user, row), None, None)?;
+    // There may have been no session whose end outdates the tokens issued so far. This does.
+    if let Some(link) = scope.rows.load(table::ACCOUNT_IDENTITY, user)? {
+        scope.rows.save(
+            table::ACCOUNT_IDENTITY,
+            user,
+            &AccountIdentityRow { is_readmitted: true, ..link },
+        )?;
+    }
+    Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserDeleted, Some(user)))?)
 }
 
 /// Returns whether that changed them.

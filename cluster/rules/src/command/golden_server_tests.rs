@@ -107,6 +107,10 @@ fn commands_on_rooms_keep_their_bytes() {
 fn what_keys_do_as_members_keeps_its_bytes() {
     let (key, text) = (|| "k".to_owned(), String::new);
     check(RoomOp::ByKey { key: key(), op: Box::new(RoomOp::Join) }, "81a331363292a16ba133");
+    check(RoomOp::ByOwningKey { key: key(), op: Box::new(RoomOp::Join) }, "81a331373092a16ba133");
+    check(ServerAccountOp::EraseUser { key: key() }, "81a2323091a16b");
+    let free = SweepOp::FreePlaces { room: RoomId([1; 16]), users: Vec::new() };
+    check(free, &format!("81a331373092c410{}90", "01".repeat(16)));
     check(RoomOp::UnlessMuted(Box::new(RoomOp::Join)), "81a3313635a133");
     let invitation = StaffOp::ReturnInvitation(madang_model::id::LinkId([1; 16]));
     check(

@@ -143,6 +143,15 @@ pub enum RoomOp {
         /// The operation.
         op: Box<RoomOp>,
     },
+    /// The same as the owner of any room that is not secret. The node that accepts it checks that the key governs the room,
+    /// or the message. From format 13 on.
+    #[serde(rename = "170")]
+    ByOwningKey {
+        /// The name of the key, for the audit log.
+        key: String,
+        /// The operation.
+        op: Box<RoomOp>,
+    },
     /// An operation that shows something to the others, and that by itself is accepted from a muted member. This refuses
     /// it first. From format 12 on.
     #[serde(rename = "165")]
@@ -286,7 +295,7 @@ impl RoomOp {
     /// The operation itself, without a key or a condition around it.
     pub fn without_key(&self) -> &Self {
         match self {
-            Self::ByKey { op, .. } | Self::UnlessMuted(op) => op.without_key(),
+            Self::ByKey { op, .. } | Self::ByOwningKey { op, .. } | Self::UnlessMuted(op) => op.without_key(),
             op => op,
         }
     }
@@ -306,7 +315,7 @@ impl RoomOp {
             Self::Secret(op) => op.approx_bytes(),
             Self::Live(op) => op.approx_bytes(),
             Self::ByServer { op, .. } => op.approx_bytes(),
-            Self::ByKey { key, op } => key.len() + op.approx_bytes(),
+            Self::ByKey { key, op } | Self::ByOwningKey { key, op } => key.len() + op.approx_bytes(),
             Self::UnlessMuted(op) => op.approx_bytes(),
             _ => 0,
         }

@@ -64,6 +64,12 @@ pub enum ServerAccountOp {
         /// The name of the key.
         key: String,
     },
+    /// The same, and have the user's messages deleted. Refused if the user was deleted without them. From format 13 on.
+    #[serde(rename = "20")]
+    EraseUser {
+        /// The name of the key.
+        key: String,
+    },
     /// Set the display name of [`UserId::of_server`]. From format 12 on.
     #[serde(rename = "7")]
     NameSystem(String),

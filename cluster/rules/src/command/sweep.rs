@@ -107,6 +107,14 @@ pub enum SweepOp {
     /// Store how far retention is. Only from format 13 on.
     #[serde(rename = "142")]
     RetentionAt(RetentionPass),
+    /// Have an archived room give up its place in the lists of members. Only from format 13 on.
+    #[serde(rename = "170")]
+    FreePlaces {
+        /// The room. Nothing happens if it is not archived.
+        room: RoomId,
+        /// The members; at most [`Self::MEMBERS_MAX`].
+        users: Vec<UserId>,
+    },
 }
 
 /// One step of the deletion of an account.
@@ -148,7 +156,7 @@ impl SweepOp {
     /// Approximate size in bytes.
     pub(super) fn approx_bytes(&self) -> usize {
         match self {
-            Self::Members { users, .. } => users.len() * 34,
+            Self::Members { users, .. } | Self::FreePlaces { users, .. } => users.len() * 34,
             Self::Rows { keys, .. } => keys.iter().map(|key| key.len() + 2).sum(),
             Self::Done { under } => under.len(),
             Self::CorrectTimes { keys, .. } => keys.iter().map(|key| key.len() + 2).sum(),

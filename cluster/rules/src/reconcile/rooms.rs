@@ -3,8 +3,8 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Effect, FileTotalRow, MemberRow, MemberState, RoomLife, RoomRow, Row, SubscriberRow, SweepRow, Switch,
-    UserRoomRow, table,
+    ArchiveMark, ArchivedForRow, Effect, FileTotalRow, MemberRow, MemberState, RoomLife, RoomRow, Row,
+    SubscriberRow, SweepRow, Switch, UserRoomRow, table,
 };
 
 use super::{Reconciler, Repair, split_room, split_user};
@@ -39,6 +39,29 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
     all.each(table::id::FILE_TOTAL, |all, key, _| {
         let (room, user) = split_room(key)?;
         copy_file_total(all, &room, &split_user(user)?.0)
+    })
+}
+
+/// Makes the lists forget which rooms are archived, so that all entries are in one table while they are checked.
+pub(super) fn unshelve(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
+    for from in [table::id::USER_ROOM, table::id::SHELVED_ROOM] {
+        all.each(from, |all, key, row| {
+            let (entry, archive) = (UserRoomRow::decode(row)?, ArchiveMark::default());
+            if entry.archive == archive {
+                return Ok(());
+            }
+            all.remove(table::SHELVED_ROOM.by_bytes(), key)?;
+            all.save(table::USER_ROOM.by_bytes(), key, &UserRoomRow { archive, ..entry })
+        })?;
+    }
+    all.each(table::id::RECENT_ARCHIVE, |all, key, _| all.remove(table::RECENT_ARCHIVE.by_bytes(), key))
+}
+
+/// The rooms tell them again.
+pub(super) fn free_places(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
+    all.each(table::id::ARCHIVED_FOR, |all, key, row| {
+        let (room, users) = (split_room(key)?.0, ArchivedForRow::decode(row)?.users);
+        all.change(all.slots.of_room(&room), |scope| Ok(room::free_places(scope, &room, &users)?))
     })
 }
 

@@ -61,6 +61,11 @@ impl<'a> Before<'a> {
             assert!(self.member(user).is_none_or(|row| !row.muted.holds(event.row.at_ms)), "{event:?}");
             return self.check(event, &Op::Room { room: *room, user: user.clone(), op: (**op).clone() });
         }
+        if matches!(op, Op::Room { op: RoomOp::ByOwningKey { .. }, .. }) {
+            // The node checks which rooms a key governs.
+            assert!(room_row.life != RoomLife::Deleted && !room_row.is_secret, "{event:?}");
+            return;
+        }
         if matches!(op, Op::Room { op: RoomOp::Import(_), .. }) {
             return; // Only operators import, and it is said by people who need not be here.
         }

@@ -57,6 +57,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::Sweep(SweepOp::Members { room, .. }) => {
             [table::id::ROOM, table::id::MEMBER].contains(&table) && key.starts_with(&room.0)
         }
+        Op::Sweep(SweepOp::FreePlaces { room, .. }) => table == table::id::ARCHIVED_FOR && key == room.0,
         Op::Sweep(SweepOp::Rows { under, table: swept, .. }) => table == *swept && key.starts_with(under),
         Op::Sweep(SweepOp::Files { room, .. } | SweepOp::ReportedFile { room, .. }) => {
             of_files(room, table, key)
@@ -81,8 +82,12 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::OwnWebhook { owner, op: OwnWebhookOp::Advance { room, .. } } => {
             table == table::id::OWN_DELIVERY && key == (room, owner).key_bytes()
         }
+        Op::OwnWebhook { op: OwnWebhookOp::AdvanceUnread { room, .. }, .. } => {
+            [table::id::UNREAD_DELIVERY, table::id::UNREAD_POSTED].contains(&table)
+                && key.starts_with(&room.0)
+        }
         Op::OwnWebhook { owner, .. } => {
-            [table::id::OWN_WEBHOOKS, table::id::AUDIT].contains(&table)
+            [table::id::OWN_WEBHOOKS, table::id::REPORT_POST, table::id::AUDIT].contains(&table)
                 || (table == table::id::OWN_WEBHOOK && key == owner.key_bytes())
         }
         Op::Sweep(SweepOp::Audit { .. } | SweepOp::IndexAudit { .. } | SweepOp::TrimAudit { .. }) => {
@@ -100,6 +105,7 @@ fn of_staff(table: u8, key: &[u8]) -> bool {
         table::id::STAFF
         | table::id::REPORT
         | table::id::REPORT_QUEUE
+        | table::id::REPORT_POST
         | table::id::AUDIT
         | table::id::SUSPENSION
         | table::id::SIGN_UP_LINKS
@@ -136,6 +142,8 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::USER
         | table::id::PICTURE
         | table::id::SAVED
+        | table::id::RECENT_ARCHIVE
+        | table::id::ERASED_ACCOUNT
         | table::id::SECOND_FACTOR
         | table::id::ACCOUNT_GUARD
         | table::id::SECTIONS
@@ -154,6 +162,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         table::id::SESSION
         | table::id::KEY_PACKAGES
         | table::id::USER_ROOM
+        | table::id::SHELVED_ROOM
         | table::id::LEFT_ROOM
         | table::id::CONTACT
         | table::id::BLOCK => key.starts_with(&user.key_prefix()),

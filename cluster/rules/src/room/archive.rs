@@ -1,9 +1,11 @@
 //! Archiving, restoring and deleting a room.
 
 use madang_model::StorageError;
-use madang_model::id::RoomId;
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::TableKey;
-use madang_model::row::{EventBody, RoomKind, RoomLife, RoomRow, SweepRow, table};
+use madang_model::row::{
+    Effect, EventBody, MemberState, RoomKind, RoomLife, RoomRow, SweepRow, Switch, table,
+};
 
 use super::MemberContext;
 use super::rights::RoomAction;
@@ -42,6 +44,14 @@ pub(super) fn set_life(
         RoomLife::Deleted => EventBody::RoomDeleted,
     };
     scope.log(context.room, &mut context.room_row, context.user, body)?;
+    if life == RoomLife::Live
+        && let Some(told) = scope.rows.load(table::ARCHIVED_FOR, context.room)?
+    {
+        scope.rows.remove(table::ARCHIVED_FOR, context.room);
+        for user in &told.users {
+            tell_member(scope, (context.room, &context.room_row), user)?;
+        }
+    }
     if life == RoomLife::Deleted {
         super::picture::forget(scope, context.room)?;
         for term in super::server::row_of(scope, context)?.terms {
@@ -51,6 +61,40 @@ pub(super) fn set_life(
         scope.tell(ShardEvent::Sweep);
     }
     Ok(())
+}
+
+/// Has an archived room give up its place in the lists of these members. A secret room keeps it, because each change of a
+/// user's devices is copied into all of them.
+pub(crate) fn free_places(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    users: &[UserId],
+) -> Result<(), StorageError> {
+    let room_row = scope.rows.load(table::ROOM, room)?;
+    let Some(room_row) = room_row.filter(|row| row.life == RoomLife::Archived && !row.is_secret) else {
+        return Ok(());
+    };
+    let mut told = scope.rows.load(table::ARCHIVED_FOR, room)?.unwrap_or_default();
+    for user in users {
+        if told.admits(user) && tell_member(scope, (room, &room_row), user)? && !told.users.contains(user) {
+            told.users.push(user.clone());
+        }
+    }
+    scope.rows.save(table::ARCHIVED_FOR, room, &told)
+}
+
+/// Tells a user's shard whether the room is archived. Returns false if the user is no joined member.
+fn tell_member(
+    scope: &mut CommandScope<'_, '_>,
+    (room, room_row): (&RoomId, &RoomRow),
+    user: &UserId,
+) -> Result<bool, StorageError> {
+    if scope.rows.load(table::MEMBER, (room, user))?.is_none_or(|row| row.state != MemberState::Joined) {
+        return Ok(false);
+    }
+    let now = if room_row.life == RoomLife::Archived { Switch::On } else { Switch::Off };
+    scope.effect(Effect::Archived { user: user.clone(), room: *room, now, room_seq: room_row.last_seq })?;
+    Ok(true)
 }
 
 /// Adds an open room to the directory.

@@ -1,7 +1,7 @@
 //! Ordinary operations that a server key runs. They take the same way as a member's, and differ only in this:
 //!
-//! - [`UserId::of_server`] stands as the owner of the rooms that keys have made. It has no row there, so it is not listed,
-//!   counted or notified.
+//! - [`UserId::of_server`] stands as the owner of the rooms that keys have made, and of others by
+//!   [`RoomOp::ByOwningKey`]. It has no row there, so it is not listed, counted or notified.
 //! - For a user, the key has `cid`s of its own, and its messages mark nothing as read.
 //! - A key edits only what a key has sent.
 //! - The audit log names the key.
@@ -24,7 +24,11 @@ pub(super) fn decide(
     scope.key = Some(key.to_owned());
     if user.is_server() {
         // Other rooms do not exist for it, not even open ones.
-        MemberContext::load(scope, room, user)?.me.ok_or(Refusal::NoRoom)?;
+        let context = MemberContext::load(scope, room, user)?;
+        context.me.as_ref().ok_or(Refusal::NoRoom)?;
+        if matches!(op, RoomOp::Moderation(_)) {
+            context.not_direct()?;
+        }
         check_owner_can(op)?;
         return super::decide(scope, room, user, op);
     }

@@ -2,7 +2,7 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BanRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, table};
+use madang_model::row::{BanRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, ServerRoomRow, table};
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
@@ -33,7 +33,9 @@ impl<'a> MemberContext<'a> {
         let room_row =
             room_row.filter(|room_row| room_row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
         let is_by_key = scope.key.is_some();
-        let me = if is_by_key && user.is_server() {
+        let me = if scope.is_key_owner && user.is_server() {
+            (!room_row.is_secret).then(|| ServerRoomRow::standing_of_owner(&room_row))
+        } else if is_by_key && user.is_server() {
             scope.rows.load(table::SERVER_ROOM, room)?.and_then(|row| row.standing_of_keys(&room_row))
         } else {
             scope.rows.load(table::MEMBER, (room, user))?

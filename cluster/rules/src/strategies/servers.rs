@@ -1,9 +1,9 @@
 //! Arbitrary commands of servers and bots: keys, rooms, live messages, presses and own webhooks.
 
-use madang_model::id::{IdentityId, LinkId, RoomId, UserId};
+use madang_model::id::{IdentityId, LinkId, ReportId, RoomId, UserId};
 use madang_model::row::{
-    BotCommand, BotScope, Button, CustomData, EditDetails, EditedTo, Extra, InThread, LiveEnd, LiveState,
-    OwnDeliveryRow, ServerAct, SigningSecret, UserPermit, WebhookVersion,
+    BotCommand, BotScope, Button, CustomData, EditDetails, EditedTo, Effect, Extra, InThread, LiveEnd,
+    LiveState, OwnDeliveryRow, ServerAct, SigningSecret, Switch, UserPermit, WebhookVersion,
 };
 use proptest::prelude::*;
 
@@ -11,7 +11,7 @@ use super::accounts::session;
 use super::commands::{SEQS, cid, mentions, role, text, user};
 use crate::command::{
     AccountOp, Authority, BotOp, LiveOp, MessageOp, ModerationOp, Op, OwnWebhookOp, ReindexOp, RoomOp,
-    RoomSetup, ServerAccountOp, ServerRoomOp, StaffOp, StandsIn,
+    RoomSetup, ServerAccountOp, ServerRoomOp, StaffOp, StandsIn, SweepOp, WantedWebhook,
 };
 
 /// The seq of the live message with which a sequence begins, behind its poll.
@@ -26,10 +26,14 @@ pub(super) fn op() -> impl Strategy<Value = Op> {
     });
     prop_oneof![
         3 => by_server.boxed(),
+        1 => (room(), super::imports::keyed_op())
+            .prop_map(|(room, op)| Op::Room { room, user: UserId::of_server(), op: RoomOp::Import(op) })
+            .boxed(),
         2 => (room(), sender(), send().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
         3 => (room(), sender(), follow_up().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
         2 => account_op().boxed(),
         2 => by_key().boxed(),
+        1 => archiving().boxed(),
         1 => (sender(), webhook_op().boxed()).prop_map(|(owner, op)| Op::OwnWebhook { owner, op }).boxed(),
     ]
 }
@@ -41,9 +45,14 @@ fn by_key() -> impl Strategy<Value = Op> {
         1 => SEQS.prop_map(|target| RoomOp::Message(MessageOp::Delete { target })),
         1 => user().prop_map(RoomOp::Kick),
         1 => Just(RoomOp::Moderation(ModerationOp::Archive)),
-    ];
+    ]
+    .boxed();
     let sender = prop_oneof![user(), Just(UserId::of_server())];
     prop_oneof![
+        1 => (room(), ordinary.clone()).prop_map(|(room, op)| {
+            let op = RoomOp::ByOwningKey { key: "k".into(), op: Box::new(op) };
+            Op::Room { room, user: UserId::of_server(), op }
+        }),
         4 => (room(), sender, ordinary).prop_map(|(room, user, op)| {
             Op::Room { room, user, op: RoomOp::ByKey { key: "k".into(), op: Box::new(op) } }
         }),
@@ -53,6 +62,16 @@ fn by_key() -> impl Strategy<Value = Op> {
         }),
         1 => (room(), custom(), terms())
             .prop_map(|(room, custom, terms)| Op::Reindex(ReindexOp::ServerRoom { room, custom, terms })),
+    ]
+}
+
+fn archiving() -> impl Strategy<Value = Op> {
+    prop_oneof![
+        (room(), user()).prop_map(|(room, user)| Op::Sweep(SweepOp::FreePlaces { room, users: vec![user] })),
+        (user(), room(), SEQS).prop_map(|(user, room, room_seq)| {
+            let now = if room_seq % 2 == 1 { Switch::On } else { Switch::Off };
+            Op::Effect(Effect::Archived { user, room, now, room_seq })
+        }),
     ]
 }
 
@@ -168,6 +187,7 @@ fn account_op() -> impl Strategy<Value = Op> {
         prop_oneof![
             Just(ServerAccountOp::KeepSubject("7".into())),
             Just(ServerAccountOp::DeleteUser { key: "k".into() }),
+            Just(ServerAccountOp::EraseUser { key: "k".into() }),
         ],
         prop_oneof![
             Just(ServerAccountOp::SetPermits { key: "k".into(), permits: vec![UserPermit::Rename] }),
@@ -202,5 +222,12 @@ fn webhook_op() -> impl Strategy<Value = OwnWebhookOp> {
         1 => (version(), 0..500_u64).prop_map(|(version, for_ms)| OwnWebhookOp::Pause { version, for_ms }),
         1 => (version(), room()).prop_map(|(version, room)| OwnWebhookOp::RefuseReply { version, room, why: "w".into() }),
         2 => (room(), prop::option::of(place()), place()).prop_map(|(room, from, to)| OwnWebhookOp::Advance { room, from, to }),
+        2 => (session(), 0..3_u8, key()).prop_map(move |(session, n, key)| OwnWebhookOp::Ensure(Box::new(WantedWebhook {
+            id, session, address: "a".into(), secret: SigningSecret([n; 32]), key, bot_owner: None,
+            keeps_secret: n < 2, unread_after_ms: (n > 0).then_some(n.into()), has_reports: n > 0,
+        }))),
+        2 => (room(), prop::option::of(place()), place(), user())
+            .prop_map(|(room, from, to, user)| OwnWebhookOp::AdvanceUnread { room, from, to, posted: vec![(user, 1)] }),
+        1 => (0..500_u64).prop_map(|at_ms| OwnWebhookOp::ReportPosted(at_ms, ReportId([1; 16]))),
     ]
 }

@@ -24,10 +24,10 @@ use super::votes::{VotesQuery, VotesResponse};
 use super::webhooks::{WebhooksQuery, WebhooksResponse};
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
-    let bytes = rmp_serde::to_vec(value).unwrap();
+    let bytes = madang_model::msgpack::to_vec(value).unwrap();
     let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     assert_eq!(hex, golden, "{value:?}");
-    assert_eq!(&rmp_serde::from_slice::<T>(&bytes).unwrap(), value);
+    assert_eq!(&madang_model::msgpack::from_slice::<T>(&bytes).unwrap(), value);
 }
 
 #[test]
@@ -141,6 +141,8 @@ fn queries_about_the_audit_log() {
     let user = UserId::parse("jun").unwrap();
     check(&StaffQuery::AuditOf { user, before: (1, 2), limit: 3 }, "81a332333193a36a756e92010203");
     check(&StaffResponse::AuditOf(Some(Vec::new())), "81a332333190");
+    check(&StaffQuery::ReportPost, "a3323035");
+    check(&StaffResponse::ReportPost(None), "81a3323035c0");
 }
 
 #[test]
@@ -266,4 +268,18 @@ fn the_reads_after_a_skip_never_change() {
         &QueryResponse::ChangedUsers(ChangedUsersResponse::Users(vec![jun()])),
         "81a331383881a13191a36a756e",
     );
+}
+
+#[test]
+fn the_reads_of_archived_rooms_never_change() {
+    let (jun, id) = (|| UserId::parse("jun").unwrap(), "01".repeat(16));
+    check(&RoomsQuery::Unshelved { user: jun(), after: None, limit: 5 }, "81a331373093a36a756ec005");
+    check(&RoomsQuery::Shelved { user: jun(), after: None, limit: 5 }, "81a331373193a36a756ec005");
+    check(&RoomsQuery::ArchivedFor(RoomId([1; 16])), &format!("81a3313732c410{id}"));
+    check(&RoomsQuery::Freeable(jun(), Vec::new()), "81a331373392a36a756e90");
+    check(&RoomsQuery::Erased(jun()), "81a3313734a36a756e");
+    check(&RoomsResponse::Entries(Vec::new()), "81a331373090");
+    check(&RoomsResponse::ArchivedFor(Vec::new()), "81a331373290");
+    check(&RoomsResponse::Freeable(Vec::new()), "81a331373390");
+    check(&RoomsResponse::Erased(true), "81a3313734c3");
 }

@@ -257,12 +257,10 @@ impl LocalReader {
         user: &UserId,
         limit: usize,
     ) -> Result<Vec<(RoomId, UserRoomRow)>, ClusterError> {
-        self.list(table::USER_ROOM, &user.key_prefix(), None, limit, |key, bytes| {
-            Ok((room_id(key)?, UserRoomRow::decode(bytes)?))
-        })
+        self.list_entries(table::USER_ROOM, user, None, limit)
     }
 
-    /// The ids of the first `limit` rooms in a user's list, from `from` on.
+    /// The ids of the first `limit` rooms in a user's list, from `from` on, shelved ones included.
     pub(super) fn user_room_ids(
         &self,
         user: &UserId,
@@ -271,13 +269,32 @@ impl LocalReader {
     ) -> Result<Vec<RoomId>, ClusterError> {
         let before = from.and_then(|from| u128::from_be_bytes(from.0).checked_sub(1)).map(u128::to_be_bytes);
         let after = before.as_ref().map(<[u8; 16]>::as_slice);
-        self.list(table::USER_ROOM, &user.key_prefix(), after, limit, |key, _| room_id(key))
+        let mut ids = self.list(table::USER_ROOM, &user.key_prefix(), after, limit, |key, _| room_id(key))?;
+        ids.extend(self.list(table::SHELVED_ROOM, &user.key_prefix(), after, limit, |key, _| room_id(key))?);
+        ids.sort_unstable();
+        ids.dedup();
+        ids.truncate(limit);
+        Ok(ids)
     }
 
-    /// How far back the user's tombstones reach: all after this position of the shard's feed exist.
+    /// The entries of a user in one of the two tables, by id, after `after`.
+    pub(super) fn list_entries(
+        &self,
+        table: Table<(&UserId, &RoomId), UserRoomRow>,
+        user: &UserId,
+        after: Option<&RoomId>,
+        limit: usize,
+    ) -> Result<Vec<(RoomId, UserRoomRow)>, ClusterError> {
+        self.list(table, &user.key_prefix(), after.map(|room| room.0.as_slice()), limit, |key, bytes| {
+            Ok((room_id(key)?, UserRoomRow::decode(bytes)?))
+        })
+    }
+
+    /// The user's list has every room that was left or archived after this position of the shard's feed.
     pub(crate) fn gone_before(&self, user: &UserId) -> Result<u64, ClusterError> {
         let gones = self.load(table::LEFT_ROOMS, user)?;
-        Ok(gones.map_or(0, |gones| gones.forgotten_pos))
+        let shelved_pos = self.load(table::RECENT_ARCHIVE, user)?.map_or(0, |recent| recent.shelved_pos);
+        Ok(gones.map_or(0, |gones| gones.forgotten_pos).max(shelved_pos))
     }
 
     /// One room in a user's list.
@@ -286,7 +303,10 @@ impl LocalReader {
         user: &UserId,
         room: &RoomId,
     ) -> Result<Option<UserRoomRow>, ClusterError> {
-        self.load(table::USER_ROOM, (user, room))
+        match self.load(table::USER_ROOM, (user, room))? {
+            None => self.load(table::SHELVED_ROOM, (user, room)),
+            listed => Ok(listed),
+        }
     }
 
     /// The oldest undelivered effects with an id above `after`.

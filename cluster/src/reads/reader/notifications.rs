@@ -94,7 +94,7 @@ fn callee(
     let (room, push) = match room {
         Some(room) => {
             let due = (user, &NotificationSubject::Room(*room));
-            let row = local.load(table::USER_ROOM, (user, room))?;
+            let row = local.user_room(user, room)?;
             (row, local.load(table::PUSH_DUE, due)?.unwrap_or_default())
         }
         None => (None, PushDueRow::default()),

@@ -176,13 +176,13 @@ reads! {
         scope: of_user(user), many_rows: false,
         read: |local| local.presence(user);
 
-    /// All rooms in a user's list, including tombstones of former rooms.
+    /// All rooms in a user's list, including tombstones of former rooms, but no shelved ones.
     pub fn user_rooms(user: &UserId) -> Vec<(RoomId, UserRoomRow)>,
         wire: "10" UserRooms(user: UserId) => "10" UserRooms,
         scope: of_user(user), many_rows: true,
         read: |local| local.user_rooms(user);
 
-    /// The ids of the first `limit` of them, from `from` on. Only from format 12 on.
+    /// The ids of the first `limit` of them and of the shelved ones, from `from` on. Only from format 12 on.
     pub fn user_room_ids(user: &UserId, from: Option<RoomId>, limit: usize) -> Vec<RoomId>,
         wire: "210" UserRoomIds { user: UserId, from: Option<RoomId>, limit: usize } => "210" UserRoomIds,
         scope: of_user(user), many_rows: true,

@@ -5,7 +5,8 @@ use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
-    BanRow, LinksRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow, table,
+    BanRow, LinksRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow,
+    UserRoomRow, table,
 };
 use madang_rules::time::Correction;
 use madang_storage::{Direction, KeyRange};
@@ -123,6 +124,36 @@ reads! {
         wire: "59" Left(user: UserId, rooms: Vec<(RoomId, u64)>) => "59" Left,
         scope: of_rooms_with_seqs(rooms), many_rows: rooms.len() > FEW_ROWS,
         read: |local| local.rooms_left(user, rooms);
+
+    /// A user's list without the shelved rooms, by id, after `after`. Only from format 13 on, like those below.
+    pub fn unshelved_rooms(user: &UserId, after: Option<RoomId>, limit: usize) -> Vec<(RoomId, UserRoomRow)>,
+        wire: "170" Unshelved { user: UserId, after: Option<RoomId>, limit: usize } => "170" Entries,
+        scope: of_user(user), many_rows: true,
+        read: |local| local.list_entries(table::USER_ROOM, user, after.as_ref(), *limit);
+
+    /// The shelved ones.
+    pub fn shelved_rooms(user: &UserId, after: Option<RoomId>, limit: usize) -> Vec<(RoomId, UserRoomRow)>,
+        wire: "171" Shelved { user: UserId, after: Option<RoomId>, limit: usize } => Entries,
+        scope: of_user(user), many_rows: *limit > ROWS_AT_ONCE,
+        read: |local| local.list_entries(table::SHELVED_ROOM, user, after.as_ref(), *limit);
+
+    /// The members in whose lists an archived room takes no place.
+    pub fn archived_for(room: &RoomId) -> Vec<UserId>,
+        wire: "172" ArchivedFor(room: RoomId) => "172" ArchivedFor,
+        scope: of_room(room), many_rows: false,
+        read: |local| Ok(local.load(table::ARCHIVED_FOR, room)?.unwrap_or_default().users);
+
+    /// Those of these rooms that are archived, and can give up their place in this user's list.
+    pub fn freeable_rooms(user: &UserId, rooms: Vec<RoomId>) -> Vec<RoomId>,
+        wire: "173" Freeable(user: UserId, rooms: Vec<RoomId>) => "173" Freeable,
+        scope: of_rooms(rooms), many_rows: rooms.len() > ROWS_AT_ONCE,
+        read: |local| freeable(local, user, rooms);
+
+    /// Whether a user was deleted with the messages.
+    pub fn is_erased(user: &UserId) -> bool,
+        wire: "174" Erased(user: UserId) => "174" Erased,
+        scope: of_user(user), many_rows: false,
+        read: |local| Ok(local.load(table::ERASED_ACCOUNT, user)?.is_some());
 }
 
 fn members(
@@ -136,6 +167,19 @@ fn members(
         return local.first_members(room, limit);
     }
     people(local, table::MEMBER, (room, prefix), after, limit)
+}
+
+fn freeable(local: &LocalReader, user: &UserId, rooms: &[RoomId]) -> Result<Vec<RoomId>, ClusterError> {
+    let mut found = Vec::new();
+    for (room, head) in rooms.iter().zip(local.activity(rooms)?) {
+        if head.is_some_and(|head| head.life == RoomLife::Archived)
+            && local.room(room)?.is_some_and(|row| !row.is_secret)
+            && local.load(table::ARCHIVED_FOR, room)?.is_none_or(|told| told.admits(user))
+        {
+            found.push(*room);
+        }
+    }
+    Ok(found)
 }
 
 fn sends(

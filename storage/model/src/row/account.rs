@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row, SubscriberRow, Until};
+use super::{
+    ArchiveMark, ArchiveStage, BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row,
+    SubscriberRow, Until,
+};
 use crate::id::{FileId, LinkId, RoomId, SessionId, UserId};
 use crate::serialize_row;
 
@@ -138,13 +141,34 @@ pub struct UserRoomRow {
     /// What the room was told last in this membership. From format 13 on.
     #[serde(default)]
     pub subscription: Option<SubscriberRow>,
+    /// Whether the room is archived. From format 13 on.
+    #[serde(default)]
+    pub archive: ArchiveMark,
 }
 
 serialize_row! { UserRoomRow {
     state, room_seq, pos, by, at_ms, quiet, pinned_ms;
     notify if !notify.is_all(),
     subscription if subscription.is_some(),
+    archive if *archive != ArchiveMark::default(),
 } }
+
+impl UserRoomRow {
+    /// Whether it counts towards a limit of the user.
+    pub fn takes_place(&self) -> bool {
+        self.state.is_some() && self.archive.stage == ArchiveStage::Counted
+    }
+
+    /// Whether it is kept apart from the rooms to which connections listen.
+    pub fn is_shelved(&self) -> bool {
+        self.archive.stage == ArchiveStage::Shelved
+    }
+
+    /// The seq behind which connections get the room's events. For them a return from the shelf is like an entering.
+    pub fn heard_after(&self) -> u64 {
+        self.room_seq.max(self.archive.unheard_seq)
+    }
+}
 
 impl Row for UserRoomRow {}
 

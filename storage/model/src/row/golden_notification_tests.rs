@@ -98,10 +98,18 @@ fn what_concerns_a_user_keeps_its_bytes() {
         pinned_ms: 4,
         notify,
         subscription: None,
+        archive: ArchiveMark::default(),
     };
     let now = SubscriberRow { room_seq: 1, version: 2, is_on: true };
     let chosen = UserRoomRow { notify: RoomNotifications::ChosenAll, subscription: Some(now), ..row.clone() };
     check(chosen, "99a1310102c0030004a134930102c3");
+    let archive = ArchiveMark { stage: ArchiveStage::Shelved, seq: 5, unheard_seq: 6 };
+    check(UserRoomRow { archive, ..row.clone() }, "9aa1310102c0030004a132c093a1330506");
+    let (room, id) = (RoomId([1; 16]), "01".repeat(16));
+    check(RecentArchiveRow { rooms: vec![(room, 2)], shelved_pos: 1 }, &format!("929192c410{id}0201"));
+    check(ArchivedForRow { users: vec![user()] }, "9191a56d696e6a69");
+    let effect = Effect::Archived { user: user(), room, now: Switch::On, room_seq: 5 };
+    check(OutboxRow { effect }, &format!("9181a331373094a56d696e6a69c410{id}a13105"));
     let effect = Effect::Subscriber { room: RoomId([1; 16]), user: user(), now };
     check(OutboxRow { effect }, "9181a2383493c41001010101010101010101010101010101a56d696e6a69930102c3");
     check(row, "98a1310102c0030004a132");

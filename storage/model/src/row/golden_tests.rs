@@ -128,6 +128,7 @@ fn account_and_outbox_rows_keep_their_bytes() {
         pinned_ms: 5,
         notify: RoomNotifications::All,
         subscription: None,
+        archive: ArchiveMark::default(),
     };
     check(row, "97a1310102a56d696e6a69030405");
     let room = RoomId([1; 16]);

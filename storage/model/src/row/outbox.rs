@@ -171,6 +171,18 @@ pub enum Effect {
         /// It is applied only if it is newer.
         now: SubscriberRow,
     },
+    /// Room's shard → user's shard: the room is archived, or no longer. From format 13 on.
+    #[serde(rename = "170")]
+    Archived {
+        /// A joined member.
+        user: UserId,
+        /// The room.
+        room: RoomId,
+        /// Whether it is archived.
+        now: Switch,
+        /// The room's newest seq.
+        room_seq: u64,
+    },
 }
 
 /// The shard that an effect is sent to.
@@ -188,6 +200,7 @@ impl Effect {
         match self {
             Self::UserRoom { user, .. }
             | Self::Mention { user, .. }
+            | Self::Archived { user, .. }
             | Self::Suspended { user, .. }
             | Self::SecretJoined { user, .. }
             | Self::Files { user, .. } => EffectTarget::User(user),

@@ -28,8 +28,12 @@ impl ServerRoomRow {
     /// The membership that [`crate::id::UserId::of_server`] has in effect: the owner's, if a key has made the room. It is
     /// never stored.
     pub fn standing_of_keys(&self, room: &RoomRow) -> Option<MemberRow> {
-        self.is_ownerless
-            .then(|| MemberRow::new(MemberState::Joined, Role::Owner, room.last_seq, room.messages))
+        self.is_ownerless.then(|| Self::standing_of_owner(room))
+    }
+
+    /// The same in any room that keys govern.
+    pub fn standing_of_owner(room: &RoomRow) -> MemberRow {
+        MemberRow::new(MemberState::Joined, Role::Owner, room.last_seq, room.messages)
     }
 }
 

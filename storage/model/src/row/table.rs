@@ -62,10 +62,14 @@ tables! {
     OPEN_LIVE = 161: (&RoomId, &UserId) => OpenLiveRow, slot: Room, deleted_with: Room;
     /// By room and the owner of the webhook.
     OWN_DELIVERY = 202: (&RoomId, &UserId) => OwnDeliveryRow, slot: Room, deleted_with: Room;
+    /// How far the product's webhook is in looking for unread messages.
+    UNREAD_DELIVERY = 203: &RoomId => OwnDeliveryRow, slot: Room, deleted_with: Room;
+    UNREAD_POSTED = 204: (&RoomId, &UserId) => UnreadPostedRow, slot: Room, deleted_with: Room;
     SECRET_ROOM = 250: &RoomId => SecretRoomRow, slot: Room, deleted_with: Room;
     SECRET_COMMIT = 251: (&RoomId, u64) => SecretCommitRow, slot: Room, deleted_with: Room;
     /// The members who have chosen to be notified of all messages. A copy of [`UserRoomRow::subscription`].
     SUBSCRIBER = 84: (&RoomId, &UserId) => SubscriberRow, slot: Room, deleted_with: Room;
+    ARCHIVED_FOR = 170: &RoomId => ArchivedForRow, slot: Room, deleted_with: Room;
     /// Which of the two users of a direct room blocks the other. It holds for their secret room too.
     DIRECT_BLOCKS = 42: &RoomId => DirectBlocksRow, slot: Room;
     FILE = 70: (&RoomId, &FileId) => FileRow, slot: Room;
@@ -82,6 +86,9 @@ tables! {
     USER = 7: &UserId => UserRow, slot: User;
     SESSION = 8: (&UserId, &SessionId) => SessionRow, slot: User;
     USER_ROOM = 9: (&UserId, &RoomId) => UserRoomRow, slot: User;
+    /// The entries of older archived rooms, which are not in [`USER_ROOM`].
+    SHELVED_ROOM = 171: (&UserId, &RoomId) => UserRoomRow, slot: User;
+    RECENT_ARCHIVE = 172: &UserId => RecentArchiveRow, slot: User;
     /// The rooms that a user left most recently, by number.
     LEFT_ROOM = 11: (&UserId, u64) => LeftRoomRow, slot: User, deleted_with: Account;
     LEFT_ROOMS = 12: &UserId => LeftRoomsRow, slot: User;
@@ -113,6 +120,8 @@ tables! {
     PUSH_DUE = 83: (&UserId, &NotificationSubject) => PushDueRow, slot: User;
     /// Deleted accounts that are still in rooms or in the lists of others.
     DELETED_ACCOUNT = 92: &UserId => SweepRow, slot: User;
+    /// Accounts that were deleted with their messages.
+    ERASED_ACCOUNT = 173: &UserId => SweepRow, slot: User;
     IDENTITY = 100: &IdentityId => IdentityRow, slot: Identity;
     ACCOUNT_IDENTITY = 101: &UserId => AccountIdentityRow, slot: User;
     /// By owner.
@@ -139,6 +148,8 @@ tables! {
     REPORT = 46: &ReportId => ReportRow, slot: Staff;
     /// By state, then oldest first.
     REPORT_QUEUE = 47: (ReportState, u64, &ReportId) => (), slot: Staff;
+    /// The reports that wait for the product's webhook, oldest first.
+    REPORT_POST = 205: (u64, &ReportId) => (), slot: Staff;
     SUSPENSION = 49: &UserId => SuspensionRow, slot: Staff;
     /// The invitations to sign up.
     SIGN_UP_LINKS = 90: () => LinksRow, slot: Staff, only_key: "links";

@@ -1,0 +1,62 @@
+//! Archived rooms in the lists of their members. From format 13 on.
+
+use serde::{Deserialize, Serialize};
+
+use super::Row;
+use crate::id::{RoomId, UserId};
+
+/// What a room costs its member. The serde name is the number on disk.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ArchiveStage {
+    /// It counts towards the user's limit.
+    #[default]
+    #[serde(rename = "1")]
+    Counted,
+    /// It was archived recently. It does not count, and connections still listen to it.
+    #[serde(rename = "2")]
+    Recent,
+    /// Its entry is in [`SHELVED_ROOM`](super::table::SHELVED_ROOM), and no connection listens to it.
+    #[serde(rename = "3")]
+    Shelved,
+}
+
+/// What an entry of a user's list knows of its room's archiving.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArchiveMark {
+    /// What the room costs.
+    pub stage: ArchiveStage,
+    /// The room's newest seq when it said so; older updates are dropped.
+    pub seq: u64,
+    /// The last seq before the room came back from the shelf.
+    pub unheard_seq: u64,
+}
+
+/// The rooms that were archived last in a user's list.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecentArchiveRow {
+    /// Oldest first, each with the next position of the shard's feed at that time.
+    pub rooms: Vec<(RoomId, u64)>,
+    /// That position of the room that was shelved last. An older cursor may lack its last events.
+    pub shelved_pos: u64,
+}
+
+impl Row for RecentArchiveRow {}
+
+/// The members whose lists know that a room is archived.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArchivedForRow {
+    /// Some may have left since.
+    pub users: Vec<UserId>,
+}
+
+impl ArchivedForRow {
+    /// One command tells all of them when the room is unarchived.
+    pub const ARCHIVED_FOR_MAX: usize = 200;
+
+    /// Whether it has this user, or a place for one more.
+    pub fn admits(&self, user: &UserId) -> bool {
+        self.users.len() < Self::ARCHIVED_FOR_MAX || self.users.contains(user)
+    }
+}
+
+impl Row for ArchivedForRow {}
