@@ -278,7 +278,8 @@ macro_rules! for_each_operation {
                 ///
                 /// The room that was pinned last comes first. Later pages keep the order that the rooms had when the
                 /// first page was requested, so no room is repeated or missed. To see rooms that were added since,
-                /// request the first page again.
+                /// request the first page again. Archived rooms beyond the caller's newest 50 are *shelved*: they follow
+                /// all others, by id, and one that is shelved between two pages can come twice.
                 Rooms "rooms" [GET "/v1/rooms" 200] (RoomsPage => Rooms)
                     Service::rooms { closed: Nothing, way_in: No, bots: Read, size: Pages(50) };
                 /// Lists the open rooms, which anybody may join, ordered by title.
@@ -442,14 +443,22 @@ macro_rules! for_each_operation {
                 /// roles and links can be managed, and messages can be deleted. Everything else, such as joining or
                 /// `set_room`, fails with `archived`.
                 ///
+                /// It no longer counts towards `limits.rooms_per_user_max`, for up to 200 members and unless it is secret.
+                /// Once 50 more of a member's rooms are archived, it is *shelved* for that member: its events are not pushed,
+                /// and `unread`, `threads` and the mentions of everybody leave it out. `search` covers 20,000 rooms in all,
+                /// and is `partial` with more.
+                ///
                 /// Who: Admins and the owner.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Archive "archive" [POST "/v1/rooms/{room}/archive" 200] (InRoom => Room)
                     Service::archive { closed: Nothing, way_in: No, bots: Rooms, in_room, repeatable };
                 /// Unarchives a room.
                 ///
+                /// Members for whom it was shelved receive `room_added` first.
+                ///
                 /// Who: Admins and the owner.
-                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if a member has too
+                /// many rooms.
                 Unarchive "unarchive" [POST "/v1/rooms/{room}/unarchive" 200] (InRoom => Room)
                     Service::unarchive { closed: Nothing, way_in: No, bots: Rooms, in_room, repeatable };
                 /// Deletes a room for everybody.
@@ -850,7 +859,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`.
                 Reports "reports" [GET "/v1/reports" 200] (ReportsPage => Reports)
-                    Service::reports { closed: Nothing, way_in: No, size: Pages(20) };
+                    Service::reports { closed: Nothing, way_in: No, bots: Never + KeyModerate, size: Pages(20) };
                 /// Changes the state of a report.
                 ///
                 /// A report moves from `open` to `taken`, and then to `resolved` or `dismissed`. The staff member who
@@ -859,7 +868,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found`; `conflict` for any other change of state.
                 MoveReport "move_report" [PATCH "/v1/reports/{report}" 200] (MoveReport => Report)
-                    Service::move_report { closed: Nothing, way_in: No };
+                    Service::move_report { closed: Nothing, way_in: No, bots: Never + KeyModerate };
                 /// Deletes the message that a report is about, and resolves the reports about it.
                 ///
                 /// A report that another moderator has taken stays with that moderator.
@@ -867,7 +876,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found`.
                 DeleteReported "delete_reported" [DELETE "/v1/reports/{report}/message" 200] (OfReport => Empty)
-                    Service::delete_reported { closed: Nothing, way_in: No, history: OfAnyRoom };
+                    Service::delete_reported { closed: Nothing, way_in: No, bots: Never + KeyModerate, history: OfAnyRoom };
                 /// Lists the staff of the cluster.
                 ///
                 /// Who: Staff.
@@ -939,20 +948,20 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`.
                 Accounts "accounts" [GET "/v1/accounts" 200] (FindAccounts => Accounts)
-                    Service::accounts { closed: Nothing, way_in: No, size: Pages(50) };
+                    Service::accounts { closed: Nothing, way_in: No, bots: Never + KeyAccounts, size: Pages(50) };
                 /// Returns an account with its sessions.
                 ///
                 /// Who: Staff.
-                /// Errors: `forbidden`; `not_found`.
+                /// Errors: `forbidden`; `not_found`; `conflict` if a server key names a staff member.
                 Account "account" [GET "/v1/accounts/{user}" 200] (OfUser => AccountWithSessions)
-                    Service::account { closed: Staff, way_in: No };
+                    Service::account { closed: Staff, way_in: No, bots: Never + KeyAccounts };
                 /// Ends one session of another user, which logs that device out.
                 ///
                 /// Who: Staff.
-                /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, or if a moderator names a staff
-                /// member.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, or if a moderator or a server
+                /// key names a staff member.
                 EndSession "end_session" [DELETE "/v1/accounts/{user}/sessions/{session}" 200] (EndSession => Empty)
-                    Service::end_session { closed: Staff, way_in: Fresh };
+                    Service::end_session { closed: Staff, way_in: Fresh, bots: Never + KeyAccounts };
                 /// Gives another user a generated password, and logs all of that user's devices out.
                 ///
                 /// The response is the only place that shows the new password. The user's mail address is removed. With
@@ -999,7 +1008,8 @@ macro_rules! for_each_operation {
                 /// Unarchives any group or open room.
                 ///
                 /// Who: Staff.
-                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
+                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room; `too_large` if a
+                /// member has too many rooms.
                 UnarchiveAnyRoom "unarchive_any_room" [POST "/v1/all-rooms/{room}/unarchive" 200] (InRoom => Empty)
                     Service::unarchive_any_room { closed: Nothing, way_in: No, in_room };
                 /// Deletes any group or open room.
@@ -1052,6 +1062,13 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`.
                 RemoveLogo "remove_logo" [DELETE "/v1/community/logo" 200] (Empty => ConfiguredSettings)
                     Service::remove_logo { closed: Nothing, way_in: No, place: Entry };
+                /// Sends a test mail from this node, and waits up to 8 seconds for the SMTP server's reply.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `switched_off` if this server sends no mail; `rate_limited` after
+                /// `mail.per_address_per_hour` tests.
+                TestMail "test_mail" [POST "/v1/community/test-mail" 200] (TestMail => MailTested)
+                    mail::test_mail { closed: Nothing, way_in: No, place: Entry };
             }
             "Bots and webhooks" {
                 /// Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100.
@@ -1073,10 +1090,13 @@ macro_rules! for_each_operation {
                 /// The token is shown only once. It is valid until it is revoked or the owner's password changes. A
                 /// change of the password keeps only the tokens that were created by the session that changes it.
                 ///
+                /// With a `secret`, the same request of the same session or key returns the same token, so every worker
+                /// of a program can call this at its start. Once that token is revoked, it returns a different one.
+                ///
                 /// Who: The bot's owner.
                 /// Errors: `not_found`; `too_large` if the bot has 20 tokens.
                 CreateBotToken "create_bot_token" [POST "/v1/me/bots/{bot}/tokens" 201] (CreateBotToken => NewBotToken)
-                    Service::create_bot_token { closed: Nothing, way_in: Fresh, bots: Never + KeyBots };
+                    Service::create_bot_token { closed: Nothing, way_in: Fresh, bots: Never + KeyBots, repeatable_with: secret };
                 /// Lists the tokens of one of the caller's bots, without their secrets.
                 ///
                 /// Who: The bot's owner.
@@ -1182,9 +1202,9 @@ macro_rules! for_each_operation {
                 /// It has the effects of `delete_account`. `server_user`, or a newer token, gives the same subject a new
                 /// account, unless a suspension by the staff still holds.
                 ///
-                /// Errors: `not_found`; `forbidden` if it is a bot or not a user of the product; `conflict` if the user
-                /// is a staff member, who must be dismissed first.
-                ServerDeleteUser "server_delete_user" [DELETE "/v1/server/users/{user}" 200] (OfUser => Empty)
+                /// Errors: `not_found`; `forbidden` if it is a bot or not a user of the product, or with `messages` if it
+                /// was deleted without them; `conflict` if the user is a staff member, who must be dismissed first.
+                ServerDeleteUser "server_delete_user" [DELETE "/v1/server/users/{user}" 200] (DeleteServerUser => Empty)
                     Service::server_delete_user { closed: Nothing, way_in: Fresh, bots: OnlyKeys + KeyAccounts, repeatable };
                 /// Lists the rooms that server keys have made, ordered by id.
                 ///
@@ -1269,12 +1289,15 @@ macro_rules! for_each_operation {
             "Account-wide webhook" {
                 /// Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key.
                 ///
-                /// The `secret` in the response is shown only once.
+                /// Every worker of a program can call this at its start. Without a `secret`, the same token or key and
+                /// the same `url` keep the secret that the webhook has, and others get a new one. An option that is left
+                /// out is switched off.
                 ///
                 /// Who: Only bots and server keys.
                 /// Errors: `forbidden`.
                 SetMyWebhook "set_my_webhook" [POST "/v1/me/webhook" 200] (SetMyWebhook => MyWebhook)
-                    Service::set_my_webhook { closed: Nothing, way_in: No, bots: Read + KeyWebhook + OwnToken, pace: Requests };
+                    Service::set_my_webhook
+                    { closed: Nothing, way_in: No, bots: Read + KeyWebhook + OwnToken, pace: Requests, repeatable };
                 /// Returns the account-wide webhook of the calling bot or of the product.
                 ///
                 /// Who: Only bots and server keys.

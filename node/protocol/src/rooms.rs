@@ -74,6 +74,8 @@ impl Check for CreateRoom {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RoomsPage {
+    /// `false` leaves out archived rooms. Give it for each page.
+    pub archived: Option<bool>,
     /// Rooms on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,

@@ -13,9 +13,9 @@ use super::messages::content::Mentions;
 use super::rooms::{INVITED_AT_CREATION_MAX, Role};
 
 /// The longest key of a room, in bytes.
-const ROOM_KEY_BYTES_MAX: usize = 128;
+pub const ROOM_KEY_BYTES_MAX: usize = 128;
 /// The longest subject, in bytes (OpenID Connect Core, section 2).
-const SUBJECT_BYTES_MAX: usize = 255;
+pub const SUBJECT_BYTES_MAX: usize = 255;
 
 /// Something that a server key may be allowed to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
@@ -296,6 +296,18 @@ impl ServerSend {
     }
 }
 
+/// Asks to delete a user of the product.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteServerUser {
+    /// The user.
+    #[schema(value_type = String)]
+    pub user: UserId,
+    /// `true` also deletes the user's messages and their files, in the background.
+    pub messages: Option<bool>,
+}
+
+impl Check for DeleteServerUser {}
 impl Check for OfServerKey {}
 impl Check for AddServerMember {}
 

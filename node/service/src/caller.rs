@@ -35,6 +35,9 @@ pub struct ActingKey {
     pub name: String,
     /// Whether that user is a bot.
     pub is_for_bot: bool,
+    /// Whether it stands as the owner of the request's room, whoever has made that. The node that runs the request decides.
+    #[serde(skip)]
+    pub is_owning: bool,
 }
 
 impl Caller {
@@ -51,6 +54,7 @@ impl Caller {
     /// The command by which this caller runs an operation on a room.
     pub(crate) fn command(&self, op: RoomOp) -> RoomOp {
         match &self.key {
+            Some(key) if key.is_owning => RoomOp::ByOwningKey { key: key.name.clone(), op: Box::new(op) },
             Some(key) => RoomOp::ByKey { key: key.name.clone(), op: Box::new(op) },
             None => op,
         }

@@ -93,7 +93,7 @@ pub enum ServiceError {
     },
     /// A user is in as many rooms as allowed.
     #[error(
-        "the list of rooms of {user} is at its limit of {limit} (`limits.rooms_per_user_max`): that user must leave one"
+        "the list of rooms of {user} is at its limit of {limit} (`limits.rooms_per_user_max`): that user must leave one, or one must be archived"
     )]
     TooManyRooms {
         /// The user.

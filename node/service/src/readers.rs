@@ -79,6 +79,8 @@ pub(crate) struct ShardReaders {
     pub(crate) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
     /// How many events were looked at to count unread messages.
     pub(crate) events_counted: AtomicUsize,
+    /// On a closed server, the admins whom the settings name.
+    pub(crate) closed_with_admins: Option<Vec<UserId>>,
 }
 
 impl ShardReaders {
@@ -91,6 +93,7 @@ impl ShardReaders {
             noted: Mutex::new(Completeness::Current),
             blocked: OnceCell::new(),
             events_counted: AtomicUsize::new(0),
+            closed_with_admins: None,
         }
     }
 

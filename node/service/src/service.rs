@@ -43,6 +43,7 @@ use madang_actors::connected_devices::Devices;
 pub use madang_actors::followed::CommandGuard;
 use madang_actors::followed::Followed;
 use madang_actors::presence::PresenceHandle;
+use madang_actors::profile_changes::ProfileChanges;
 use madang_actors::rooms::RoomActors;
 use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
@@ -129,6 +130,8 @@ pub struct ServiceOptions {
     pub room_places_max: u64,
     /// Users whom the settings make admins of the staff.
     pub admins: Vec<UserId>,
+    /// The issuer whose subjects an import names; empty without any.
+    pub import_issuer: String,
     /// How the last activity of devices is stored.
     pub seen: SeenOptions,
     /// How long the order of a room list is kept for its next page.
@@ -165,6 +168,8 @@ pub struct ServiceParts {
     pub devices: Devices,
     /// Carries out the ends of sessions on all nodes.
     pub session_ends: Arc<SessionEnds>,
+    /// Announces changed profiles.
+    pub profile_changes: Arc<ProfileChanges>,
     /// What a gateway's cache may rely on.
     pub followed: Followed,
     /// Hashes and checks passwords.
@@ -191,6 +196,7 @@ struct ServiceShared {
     presence: PresenceHandle,
     devices: Devices,
     session_ends: Arc<SessionEnds>,
+    profile_changes: Arc<ProfileChanges>,
     /// When a session was last let in by rows of this node that had no lease.
     unleased_check_at: Mutex<Option<Instant>>,
     cache: Option<GatewayCache>,
@@ -226,6 +232,7 @@ impl Service {
             presence,
             devices,
             session_ends,
+            profile_changes,
             followed,
             passwords,
             files,
@@ -249,6 +256,7 @@ impl Service {
             presence,
             devices,
             session_ends,
+            profile_changes,
             unleased_check_at: Mutex::default(),
             passwords,
             options: Replaceable::new(options),
@@ -324,7 +332,9 @@ impl Service {
 
     /// Readers that show everything acknowledged before this call.
     fn readers(&self) -> ShardReaders {
-        ShardReaders::new(&self.0.cluster)
+        let (mut readers, options) = (ShardReaders::new(&self.0.cluster), self.options());
+        readers.closed_with_admins = options.closed.as_ref().map(|_| options.admins.clone());
+        readers
     }
 
     /// Submits a command to a room, and waits until the shards of all users concerned have applied its
@@ -349,6 +359,19 @@ impl Service {
         } else {
             op
         }
+    }
+
+    /// Submits a command that may change what others see of a user, and has them told if it did.
+    async fn change_profile(&self, user: &UserId, op: AccountOp) -> Result<(), ServiceError> {
+        let before = self.0.cluster.reader_of_user(user).await?.user(user).await?;
+        self.change_user(user, op).await?;
+        let after = self.0.cluster.reader_of_user(user).await?.user(user).await?;
+        let [before, after] =
+            [before, after].map(|row| row.map(|row| (row.display_name, row.picture, row.custom)));
+        if before != after {
+            self.0.profile_changes.tell(user);
+        }
+        Ok(())
     }
 
     /// Submits a command to a user's account, and waits for its effects, so that secret rooms know which devices have ended.

@@ -181,7 +181,7 @@ mod tests {
             scopes: Some(Default::default()),
             token_until_ms: Some(9),
             token_issued_ms: None,
-            key: Some(Arc::new(ActingKey { name: "k".into(), is_for_bot: true })),
+            key: Some(Arc::new(ActingKey { name: "k".into(), is_for_bot: true, is_owning: false })),
         }
     }
 

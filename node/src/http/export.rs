@@ -1,4 +1,4 @@
-//! `GET /v1/me/export`: everything that the caller is and has said here, as JSON Lines.
+//! `GET /v1/me/export`: everything that the caller is and has said here, as JSON Lines. A server key names the user.
 //!
 //! It asks the same operations as any client, one page after the other, and only as fast as the client reads. So it
 //! shows nothing that the caller could not see, and each page counts towards the caller's rate limit.
@@ -99,7 +99,7 @@ async fn begin(request: &HttpRequest, state: &HttpState) -> Result<(Bytes, Runni
     })?;
     let missing = || ApiError::new(ErrorKind::NotFound, "this node exports nothing");
     let operations = state.files.clone().ok_or_else(missing)?;
-    let caller = operations.authenticate_for(&token, Operation::Sessions.bots()).await?;
+    let caller = operations.exported(&token, &asked_by).await?;
     let (dispatch, parts) = (Arc::clone(&state.dispatch), PARTS.into_iter().collect());
     let step = ExportStep::Parts { parts, next: None };
     let mut export = RunningExport { dispatch, operations, asked_by, caller, step };
@@ -177,8 +177,13 @@ impl RunningExport {
     async fn ask(&self, operation: Operation, next: Option<Value>) -> Result<WrittenFields, ApiError> {
         let fields = next.into_iter().map(|next| ("next".to_owned(), next)).collect();
         let request = Request::read(operation, Value::Object(fields))?;
-        let answer =
-            patiently(async || self.dispatch.dispatch(self.asked_by.clone(), request.clone()).await).await?;
+        let answer = patiently(async || match &self.asked_by.token {
+            Some(key) if self.caller.is_key() => {
+                self.operations.read_exported(key.expose(), &self.asked_by, request.clone()).await
+            }
+            _ => self.dispatch.dispatch(self.asked_by.clone(), request.clone()).await,
+        })
+        .await?;
         fields_of(&answer)
     }
 }

@@ -93,8 +93,14 @@ async fn session(
         true => operations.authenticate_for(token.expose(), Operations::ANY_TOKEN).await?,
         false => operations.authenticate_command(token.expose(), Operations::ANY_TOKEN).await?,
     };
-    let caller =
+    let mut caller =
         operations.acting((&caller, &client), &[needed], KeyRule::of(&[needed], route.path())).await?;
+    if caller.is_server()
+        && let Some(named) = request.match_info().get("room")
+    {
+        let reached = operations.service().reach_into(caller, room(named)?, None).await;
+        caller = reached.map_err(|error| file_error(&error))?;
+    }
     if let Some(permission) = route.closed_rule().permission() {
         let service = operations.service();
         let checked = service.read_across_splits(|| service.check_permission(&caller, permission)).await;

@@ -155,7 +155,19 @@ impl Operations {
         if !operation.works_without_factor() {
             self.check_demand(&caller).await?;
         }
-        let acting = self.acting((&caller, client), operation.bots(), operation.key_rule()).await?;
+        let mut acting = self.acting((&caller, client), operation.bots(), operation.key_rule()).await?;
+        if acting.is_server()
+            && !operation.only_reads()
+            && let Some(room) = request.room_in_path()
+        {
+            let changed_seq = match &request {
+                Request::Edit(edit) => Some(edit.seq),
+                Request::Delete(at) => Some(at.seq),
+                _ => None,
+            };
+            let reached = Box::pin(self.service.reach_into(acting, room, changed_seq)).await;
+            acting = reached.map_err(|error| errors::api_error(operation, &error))?;
+        }
         let user = acting.user.clone();
         let response = self.run(acting, request).await?;
         if operation.only_reads() {
@@ -237,6 +249,28 @@ impl Operations {
     ) -> Result<Caller, ApiError> {
         let caller = check_source(caller.clone(), client.source)?;
         acting_caller(&self.service, (&caller, client.as_user.clone()), (needed, rule)).await
+    }
+
+    /// The caller whose data is exported: the token's own user, or the one whom a server key names.
+    pub(crate) async fn exported(&self, token: &str, client: &ClientCaller) -> Result<Caller, ApiError> {
+        let Some(user) = client.as_user.clone() else {
+            return self.authenticate_for(token, Operation::Sessions.bots()).await;
+        };
+        let key = self.authenticate_for(token, &[BotAccess::OnlyKeys, BotAccess::KeyAccounts]).await?;
+        let exported = self.service.export_with_key(&check_source(key, client.source)?, user).await;
+        exported.map_err(|error| errors::api_error(Operation::Account, &error))
+    }
+
+    /// Reads a part of an export for a server key, which cannot run most of these operations by itself.
+    pub(crate) async fn read_exported(
+        &self,
+        token: &str,
+        client: &ClientCaller,
+        request: Request,
+    ) -> Result<Response, ApiError> {
+        let caller = self.exported(token, client).await?;
+        self.paces.check(&caller, &request)?;
+        self.begin_allowed(caller, request).await
     }
 
     /// The error for a request on an open connection whose session has no lease.

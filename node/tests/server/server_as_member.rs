@@ -1,19 +1,26 @@
 //! A server key runs the operations of members: as a user of the product, or as the owner of a room that a key has made.
 
+mod archive;
+mod customers;
+
+use std::sync::Arc;
+
 use jsonwebtoken::Algorithm;
 use madang_model::id::{IdentityId, RoomId, UserId};
 use madang_model::row::{BotScope, CustomData};
+use madang_node::config::Config;
 use madang_rules::command::{AccountOp, Op, RoomOp, ServerAccountOp, ServerRoomOp};
 use madang_test_support::ask_until;
 use madang_test_support::issuer::Issuer;
 use reqwest::Method;
 use serde_json::{Value, json};
+use tempfile::TempDir;
 
 use crate::checked_http::Http;
 use crate::client::Client;
 use crate::files::json_of;
 use crate::node::{LIMIT, TestNode};
-use crate::server_keys::{audit, connected, issue, node_with_issuer, refuses};
+use crate::server_keys::{audit, connected, issue, node_with_issuer, refuses, with_issuer};
 
 const NEWER: [BotScope; 4] = [BotScope::Read, BotScope::Write, BotScope::Moderate, BotScope::Accounts];
 
@@ -62,6 +69,15 @@ impl<'n> Backend<'n> {
         );
     }
 
+    /// The lines of one type in a user's export.
+    async fn exported(&self, user: &str, kind: &str) -> Value {
+        let request = Http::new().get(self.node.url("/v1/me/export")).bearer_auth(&self.key);
+        let response = request.header("madang-user", user).send().await.unwrap();
+        let text = response.error_for_status().unwrap().text().await.unwrap();
+        let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+        lines.filter(|line| line["type"] == kind).map(|mut line| line["data"].take()).collect()
+    }
+
     /// Makes a user, and connects a device of that user.
     async fn user(&mut self, name: &str) -> Client {
         self.socket.ask("server_user", json!({ "subject": name, "user": name })).await;
@@ -89,6 +105,23 @@ impl<'n> Backend<'n> {
         titles.sort();
         titles
     }
+}
+
+async fn node_with(change: impl FnOnce(&mut Config)) -> TestNode {
+    let folder = Arc::new(TempDir::new().unwrap());
+    let issuer = with_issuer(&folder);
+    TestNode::start_in(folder, |config| {
+        issuer(config);
+        (config.limits.commands_per_second, config.limits.bot_commands_per_second) = (0, 0);
+        config.limits.searches_per_minute = 0;
+        change(config);
+    })
+    .await
+}
+
+/// One field of each item of a list.
+fn each(list: &Value, field: &str) -> Vec<Value> {
+    list.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -101,6 +101,8 @@ pub enum BotAccess {
     KeyAccounts,
     /// A server key needs the scope `bots`.
     KeyBots,
+    /// A server key needs the scope `moderate`.
+    KeyModerate,
     /// It is about the caller's own session or account, so a server key cannot run it for another.
     OwnToken,
     /// It needs a real member, so a server key cannot run it as the room's owner.
@@ -114,7 +116,7 @@ pub enum KeyRule {
     Refused,
     /// As the user whom the request names in the header `Madang-User`.
     AsUser,
-    /// The same, or without the header as the owner of a room that a key has made.
+    /// The same, or without the header as the owner of a room that keys govern.
     AsUserOrOwner,
 }
 
@@ -151,6 +153,7 @@ impl BotAccess {
             Self::KeyWebhook => Some(BotScope::Webhook),
             Self::KeyRead => Some(BotScope::Read),
             Self::KeyAccounts => Some(BotScope::Accounts),
+            Self::KeyModerate => Some(BotScope::Moderate),
             Self::KeyBots => Some(BotScope::Bots),
             _ => None,
         }

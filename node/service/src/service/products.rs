@@ -5,6 +5,7 @@
 mod acting;
 mod closed;
 pub(crate) mod keys;
+mod reach;
 pub(crate) mod room_terms;
 pub(crate) mod rooms;
 mod send;

@@ -1,5 +1,6 @@
 //! Rooms: creating and finding them, joining and leaving, moderation, and each user's own room list.
 
+mod archive;
 pub(crate) mod bots;
 pub(crate) mod commands;
 pub(crate) mod default_rooms;

@@ -195,7 +195,7 @@ impl ShardReaders {
 
     /// A room's row, and the user's row in it. Errors: [`ServiceError::NoRoom`] if the user may not see the
     /// room. Users who are not members see only open rooms, banned users not even those, and nobody sees a
-    /// deleted room. Server keys stand as the owner of the rooms that keys have made, and see no others.
+    /// deleted room. Server keys stand as the owner of the rooms that they govern, and see no others.
     pub(super) async fn visible_room(
         &self,
         user: &UserId,
@@ -205,7 +205,7 @@ impl ShardReaders {
         let room_row = reader.room(room).await?.filter(|row| row.life != RoomLife::Deleted);
         let room_row = room_row.ok_or(ServiceError::NoRoom(*room))?;
         if user.is_server() {
-            let standing = reader.server_room(room).await?.and_then(|row| row.standing_of_keys(&room_row));
+            let standing = Box::pin(self.standing_of_keys(room, &room_row)).await?;
             return Ok((room_row, Some(standing.ok_or(ServiceError::NoRoom(*room))?)));
         }
         let member_row = reader.member(room, user).await?;

@@ -56,6 +56,7 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             .public()
             .returns_bytes(200, "the picture", "image/*"),
         Endpoint::plain(PlainRoute::Export)
+            .for_named_user()
             .about(ACCOUNTS, "Exports the caller's account and messages.")
             .returns_bytes(200, "one object with `type` and `data` on each line", "application/jsonl"),
     ];

@@ -5,14 +5,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{Role, RoomLife, RoomRow};
+use madang_model::row::{EventBody, Role, RoomLife, RoomRow};
 use madang_protocol::accounts::DeleteAccount;
 use madang_protocol::fields::Secret;
 use madang_rules::command::{
-    AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
+    AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, StaffRoomOp, SweepOp,
 };
 use madang_supervision::TaskGuard;
 use tokio::time::sleep;
@@ -30,6 +31,8 @@ use crate::validity::{self, AccountValidity};
 const TURN: Duration = Duration::from_secs(1);
 /// Accounts that are read at once.
 const ACCOUNTS_AT_ONCE: usize = 16;
+/// Messages that are deleted at the same time.
+const MESSAGES_AT_ONCE: usize = 32;
 
 impl Service {
     /// Deletes the caller's account. All sessions end; the rest follows within seconds.
@@ -151,6 +154,13 @@ impl Removal<'_> {
     async fn run(&self) -> Result<(), ServiceError> {
         // One page in each round, so that a long list does not hold up other accounts. What is done leaves the list.
         let (page, next) = ShardReaders::new(self.cluster).page_of_rooms(self.user, None).await?;
+        // The format is not checked: this node may hear of a switch later than of the deletion, and a leader reads its own rows.
+        let is_erased = self.reader().await?.is_erased(self.user).await?;
+        if is_erased {
+            for (room, _) in &page {
+                self.delete_messages(*room).await?;
+            }
+        }
         let mut former = Vec::new();
         for (room, row) in page {
             if row.state.is_some() || self.is_direct(&room).await? {
@@ -168,8 +178,8 @@ impl Removal<'_> {
         }
         self.end_contacts().await?;
         // A room whose shard could not be asked, or that has added the user meanwhile, is left in the next round.
-        let rooms = self.reader().await?.user_rooms(self.user).await?;
-        if rooms.iter().any(|(_, row)| row.state.is_some()) {
+        let (rooms, _) = ShardReaders::new(self.cluster).page_of_rooms(self.user, None).await?;
+        if rooms.iter().any(|(_, row)| is_erased || row.state.is_some()) {
             return Ok(());
         }
         let dismiss = StaffOp::Appoint { user: self.user.clone(), role: None };
@@ -180,6 +190,34 @@ impl Removal<'_> {
 
     async fn reader(&self) -> Result<ShardReader, ClusterError> {
         self.cluster.reader(self.shard).await
+    }
+
+    /// Deletes the user's messages in one room. After a failure it only reads what is done.
+    async fn delete_messages(&self, room: RoomId) -> Result<(), ServiceError> {
+        let mut after = None;
+        loop {
+            let shard = self.cluster.slots().of_room(&room);
+            let reader = validity::current(self.cluster, shard).await?;
+            let mut sent = reader.sends(&room, self.user, after, MESSAGES_AT_ONCE).await?;
+            let seqs = sent.iter().map(|(_, seq)| *seq).collect();
+            let Some((last, _)) = sent.pop() else { return Ok(()) };
+            let mut deletions = Vec::new();
+            for event in reader.events_at(&room, seqs, usize::MAX).await? {
+                if event.row.user == *self.user && matches!(event.row.body, EventBody::Message { .. }) {
+                    let op = RoomOp::ByStaff(StaffRoomOp::DeleteCounted(event.seq));
+                    deletions
+                        .push(self.cluster.propose(shard, Op::Room { room, user: UserId::of_server(), op }));
+                }
+            }
+            for outcome in try_join_all(deletions).await? {
+                match outcome {
+                    // The room or the message has gone meanwhile.
+                    Ok(_) | Err(Refusal::NoRoom | Refusal::NoMessage | Refusal::MessageGone) => {}
+                    Err(refusal) => return Err(refusal.into()),
+                }
+            }
+            after = Some(last);
+        }
     }
 
     /// Whether it is a room of two users, which a message would bring back after the user has left it.

@@ -31,7 +31,11 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::Link(AccountLinkOp::UseReset { .. })
             | AccountOp::Delete { .. }
             | AccountOp::SecondFactor(SecondFactorOp::Confirm { .. })
-            | AccountOp::Server(ServerAccountOp::RevokeKey { .. } | ServerAccountOp::DeleteUser { .. })
+            | AccountOp::Server(
+                ServerAccountOp::RevokeKey { .. }
+                    | ServerAccountOp::DeleteUser { .. }
+                    | ServerAccountOp::EraseUser { .. }
+            )
     )
 }
 

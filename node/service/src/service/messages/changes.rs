@@ -112,7 +112,9 @@ impl Service {
     ) -> Result<(), ServiceError> {
         if let Err(lacking) = caller.check_scope(scope) {
             let readers = self.readers();
-            readers.joined(&caller.user, &at.room).await?;
+            if caller.key.as_ref().is_none_or(|key| !key.is_owning) {
+                readers.joined(&caller.user, &at.room).await?;
+            }
             let event = readers.of_room(&at.room).await?.event(&at.room, at.seq).await?;
             if event.is_some_and(|event| event.row.user != caller.user) {
                 return Err(lacking);

@@ -53,7 +53,7 @@ impl CustomRetry {
 
 fn cid_and_custom(op: &mut RoomOp) -> Option<(&Cid, &mut CustomData)> {
     match op {
-        RoomOp::ByKey { op, .. } => cid_and_custom(op),
+        RoomOp::ByKey { op, .. } | RoomOp::ByOwningKey { op, .. } => cid_and_custom(op),
         RoomOp::Send { cid, extra: Some(extra), .. } => Some((&*cid, extra.custom.as_mut()?)),
         RoomOp::Message(MessageOp::Edit { cid: Some(cid), to, .. }) => {
             Some((&*cid, to.details.as_mut()?.custom.as_mut()?))

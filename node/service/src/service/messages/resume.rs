@@ -179,7 +179,7 @@ impl Search<'_> {
             return Err(SearchEnd::Answer(if is_ahead { Resumed::Reset } else { Resumed::Limited }));
         }
         told.advance(home, pos);
-        // Rooms may have been left since then whose rows are already removed.
+        // Rooms may have been left or archived since then whose rows are already removed.
         if self.since.of(home) < reader.gone_before(&self.caller.user).await? {
             return Err(SearchEnd::Answer(Resumed::Limited));
         }
@@ -198,12 +198,13 @@ impl Search<'_> {
         let mut by_shard: BTreeMap<ShardId, Vec<OwedRoom>> = BTreeMap::new();
         for (room, row, since_pos) in stayed.chain(entered) {
             if row.state == Some(MemberState::Joined) {
-                let owed = OwedRoom { room: *room, entered_seq: row.room_seq, since_pos };
+                let owed = OwedRoom { room: *room, entered_seq: row.heard_after(), since_pos };
                 by_shard.entry(slots.of_room(room)).or_default().push(owed);
             }
         }
         let behind = self.behind(by_shard, home, &mut told).await?;
-        let mut ended_stays: Vec<_> = ended.into_iter().map(|(room, row)| (*room, row.room_seq)).collect();
+        let mut ended_stays: Vec<_> =
+            ended.into_iter().map(|(room, row)| (*room, row.heard_after())).collect();
         let events = self.events(behind, &mut ended_stays).await?;
         added.retain(|view| ended_stays.iter().all(|(room, _)| *room != view.room));
         let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| room);

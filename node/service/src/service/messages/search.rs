@@ -46,12 +46,20 @@ impl Service {
             HasContent::Link => SearchedContent::Link,
         });
         let readers = self.readers();
+        let mut lacks_rooms = false;
         let rooms: Vec<RoomId> = if let Some(room) = room {
             let entry = readers.of_user(&caller.user).await?.user_room(&caller.user, &room).await?;
             entry.filter(|row| row.state == Some(MemberState::Joined)).map(|_| room).into_iter().collect()
         } else {
             self.check_list_is_short(caller).await?;
-            readers.joined_rooms(&caller.user).await?
+            let mut rooms = readers.joined_rooms(&caller.user).await?;
+            let shelved_max = madang_search::QUERY_ROOMS_MAX.saturating_sub(rooms.len());
+            let shelved = readers.shelved_rooms(&caller.user, None, shelved_max + 1).await?;
+            lacks_rooms = shelved.len() > shelved_max;
+            rooms.extend(shelved.into_iter().take(shelved_max));
+            rooms.sort_unstable();
+            rooms.dedup();
+            rooms
         };
         if let Some(room) = room.filter(|_| rooms.is_empty()) {
             readers.joined(&caller.user, &room).await?;
@@ -75,7 +83,7 @@ impl Service {
         let hits = self.hits_in_any_form(&mut search, &mut stage).await?;
         let words = matcher(&in_form(&search, &stage))?;
         let (events, completeness) = self.found_events(caller, &hits.hits).await?;
-        let partial = hits.partial || hits.stopped_at.is_some() || completeness.is_partial();
+        let partial = lacks_rooms || hits.partial || hits.stopped_at.is_some() || completeness.is_partial();
         let found = events.iter().filter_map(|event| matched(event, &words, has)).collect();
         if (stage.form, stage.last_form) == (SearchForm::Loose, SearchForm::Shorter)
             && let Some(message) = events.first().and_then(|event| indexed(event))

@@ -27,7 +27,11 @@ impl Service {
         let name = row.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.device;
         let Some(user) = user else {
             self.name_system().await;
-            return Ok(acting(key, key.user.clone(), ActingKey { name, is_for_bot: false }));
+            return Ok(acting(
+                key,
+                key.user.clone(),
+                ActingKey { name, is_for_bot: false, is_owning: false },
+            ));
         };
         self.check_may_act(&user).await?;
         let is_for_bot = self.check_of_product(&user).await?.is_some();
@@ -37,7 +41,15 @@ impl Service {
             let why = "that user is of the staff, as whom a key never acts";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
-        Ok(acting(key, user, ActingKey { name, is_for_bot }))
+        Ok(acting(key, user, ActingKey { name, is_for_bot, is_owning: false }))
+    }
+
+    /// The caller whose data a key exports. Unlike above, the user may be suspended.
+    pub async fn export_with_key(&self, key: &Caller, user: UserId) -> Result<Caller, ServiceError> {
+        key.check_scope(BotScope::Read)?;
+        let name = self.key_over_person(key, &user).await?;
+        self.readers().existing(&user).await?;
+        Ok(acting(key, user, ActingKey { name, is_for_bot: false, is_owning: false }))
     }
 
     /// Whether the settings or an admin have given the user a role in the staff.
@@ -50,14 +62,7 @@ impl Service {
     pub(super) async fn check_of_product(&self, user: &UserId) -> Result<Option<UserId>, ServiceError> {
         let readers = self.readers();
         let owner = readers.profile(user).await?.bot_owner;
-        let is_of_product = match &owner {
-            Some(owner) => owner.is_server(),
-            None => readers.of_user(user).await?.account_identity(user).await?.is_some_and(|link| {
-                // A deletion forgets the subject. One by a key readmits.
-                link.subject.is_some() || link.newest_issued_ms.is_some() || link.is_readmitted
-            }),
-        };
-        if is_of_product {
+        if readers.is_of_product(user).await? {
             return Ok(owner);
         }
         let why = "that is not a user of the product: a key acts only on those whom `server_user` or an issuer's token \

@@ -41,7 +41,11 @@ impl Service {
         }
         let is_for_bot = owner.is_some();
         let sending = if self.0.cluster.supports(Since::KeysAsMembers) {
-            self.submit_message(&acting(caller, user, ActingKey { name, is_for_bot }), room, message)
+            self.submit_message(
+                &acting(caller, user, ActingKey { name, is_for_bot, is_owning: false }),
+                room,
+                message,
+            )
         } else {
             message.extra.automatic = is_for_bot.then_some(AutomaticAuthor::Bot);
             self.submit_as(&user, room, message)

@@ -5,8 +5,7 @@ use madang_model::id::UserId;
 use madang_model::row::{BotScope, CustomData};
 use madang_protocol::accounts::Profile;
 use madang_protocol::custom::Custom;
-use madang_protocol::people::OfUser;
-use madang_protocol::server::Permission;
+use madang_protocol::server::{DeleteServerUser, Permission};
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 
 use crate::service::accounts::identities::TRIES;
@@ -49,7 +48,7 @@ impl Service {
             });
             if name.is_some() || custom.is_some() {
                 let describe = ServerAccountOp::DescribeUser { key, name, custom };
-                self.change_user(&user, AccountOp::Server(describe)).await?;
+                self.change_profile(&user, AccountOp::Server(describe)).await?;
             }
         }
         self.with_permissions(responses::profile(self.readers().profile(&user).await?)).await
@@ -59,17 +58,38 @@ impl Service {
     pub async fn server_delete_user(
         &self,
         caller: &Caller,
-        OfUser { user }: OfUser,
+        DeleteServerUser { user, messages }: DeleteServerUser,
     ) -> Result<(), ServiceError> {
-        let key = self.key_over_account(caller, &user).await?;
-        if self.readers().profile(&user).await?.bot_owner.is_some() {
-            let why = "that is a bot: delete it with `delete_bot`";
+        let key = self.key_over_person(caller, &user).await?;
+        if messages != Some(true) {
+            return self.change_user(&user, AccountOp::Server(ServerAccountOp::DeleteUser { key })).await;
+        }
+        self.check_format(Since::GoverningKeys)?;
+        match self.change_user(&user, AccountOp::Server(ServerAccountOp::EraseUser { key })).await {
+            Err(ServiceError::Refused(refusal @ Refusal::Forbidden)) => {
+                let why =
+                    "that user was deleted without the messages, and its rooms are forgotten: use `delete`";
+                Err(ServiceError::RefusedBecause { refusal, why })
+            }
+            erased => erased,
+        }
+    }
+
+    /// The name of the caller's key, if the account is its to read and to delete: of the product, and no bot or staff.
+    pub(in crate::service) async fn key_over_person(
+        &self,
+        caller: &Caller,
+        user: &UserId,
+    ) -> Result<String, ServiceError> {
+        let key = self.key_over_account(caller, user).await?;
+        if self.readers().profile(user).await?.bot_owner.is_some() {
+            let why = "that is a bot: delete it with `delete_bot`, and see its tokens with `bot_tokens`";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
-        if self.has_staff_role(&user).await? {
+        if self.has_staff_role(user).await? {
             return Err(Refusal::OfStaff.into());
         }
-        self.change_user(&user, AccountOp::Server(ServerAccountOp::DeleteUser { key })).await
+        Ok(key)
     }
 
     /// The name of the caller's key, if it may suspend and delete this user.

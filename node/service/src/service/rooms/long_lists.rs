@@ -14,24 +14,35 @@ use crate::service::{Service, ServiceError};
 const PAGE_ROOMS: usize = 256;
 
 impl Service {
-    /// Refuses a bot of the product that is in more rooms than a user may be.
+    /// Refuses a bot of the product that is in more rooms than a user may be. Archived ones do not count.
     pub(in crate::service) async fn check_list_is_short(&self, caller: &Caller) -> Result<(), ServiceError> {
         if caller.scopes.is_none() || !self.0.cluster.supports(Since::ClosedServers) {
             return Ok(());
         }
         let (readers, user, limit) = (self.readers(), &caller.user, self.0.options.rooms_per_user_max);
         let reader = readers.of_user(user).await?;
-        if !reader.user(user).await?.is_some_and(|row| row.bot_owner().is_some_and(UserId::is_server))
-            || reader.user_room_ids(user, None, limit + 1).await?.len() <= limit
-        {
+        if !reader.user(user).await?.is_some_and(|row| row.bot_owner().is_some_and(UserId::is_server)) {
             return Ok(());
         }
-        // Former rooms, of which a list keeps few, do not count.
-        let (mut count, mut from) = (0, None);
+        let (mut counted, mut from, mut was_long) = (Vec::new(), None, false);
+        // How many of the earlier rooms are known to keep their places.
+        let mut kept = 0;
         loop {
-            let (rooms, next) = readers.page_of_rooms(user, from).await?;
-            count += rooms.iter().filter(|(_, row)| row.state.is_some()).count();
-            if count > limit {
+            let (rooms, next) = if readers.supports(Since::ShelvedRooms) {
+                let rooms = reader.unshelved_rooms(user, from, PAGE_ROOMS).await?;
+                let last = rooms.get(PAGE_ROOMS - 1).map(|(room, _)| *room);
+                (rooms, last)
+            } else {
+                readers.page_of_rooms(user, from).await?
+            };
+            counted.extend(rooms.into_iter().filter(|(_, row)| row.takes_place()));
+            // Once the list was too long, all the rest is asked too.
+            was_long |= counted.len() > limit;
+            if was_long {
+                kept += counted.len().saturating_sub(Box::pin(self.free_places_in(user, &counted)).await?);
+                counted.clear();
+            }
+            if kept > limit {
                 return Err(ServiceError::LongRoomList { limit });
             }
             if next.is_none() {
@@ -43,7 +54,7 @@ impl Service {
 }
 
 impl ShardReaders {
-    /// The entries of a user's list from `from` on, former rooms included, and where the next page begins.
+    /// The entries of a user's list from `from` on, former and shelved rooms included, and where the next page begins.
     pub(in crate::service) async fn page_of_rooms(
         &self,
         user: &UserId,
@@ -56,7 +67,10 @@ impl ShardReaders {
         }
         let next = ids.get(PAGE_ROOMS).copied();
         if from.is_none() && next.is_none() {
-            return Ok((reader.user_rooms(user).await?, None));
+            let unshelved = reader.user_rooms(user).await?;
+            if ids.iter().all(|id| unshelved.iter().any(|(room, _)| room == id)) {
+                return Ok((unshelved, None));
+            }
         }
         ids.truncate(PAGE_ROOMS);
         let mut reads = Vec::new();

@@ -2,7 +2,7 @@
 
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberState, Right, RoomKind};
+use madang_model::row::{MemberState, Right, RoomKind, UserRow};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp, SecretOp};
@@ -179,15 +179,24 @@ impl Service {
         if row.bot_owner().is_some_and(UserId::is_server) {
             return Ok(());
         }
-        // A bot that is invited joins at once.
-        let is_bot = row.bot_owner().is_some();
-        let soon = |state| if is_bot { MemberState::Joined } else { state };
+        let soon = |state| state_soon(&row, state);
         let becomes = soon(becomes);
         let now = reader.user_room(user, room).await?.and_then(|row| row.state).map(soon);
         if now == Some(MemberState::Joined) || now == Some(becomes) {
             return Ok(());
         }
         self.check_former_bans(readers, row.bot_owner().unwrap_or(user), room).await?;
+        self.check_place(readers, (user, &row), becomes).await
+    }
+
+    /// Refuses if the user's list has no place for one more room, or invitation.
+    pub(super) async fn check_place(
+        &self,
+        readers: &ShardReaders,
+        (user, account): (&UserId, &UserRow),
+        becomes: MemberState,
+    ) -> Result<(), ServiceError> {
+        let reader = readers.of_user(user).await?;
         let limit = match becomes {
             MemberState::Joined => self.0.options.rooms_per_user_max,
             MemberState::Invited => self.0.options.invitations_per_user_max,
@@ -198,12 +207,15 @@ impl Service {
         if pos.and_then(|pos| counts.at_most(&list, slots, pos)).is_some_and(|rooms| rooms < limit) {
             return Ok(());
         }
-        let rooms = reader.user_rooms(user).await?;
-        let same = rooms.iter().filter(|(_, row)| row.state.map(soon) == Some(becomes)).count();
+        let mut rooms = reader.user_rooms(user).await?;
+        rooms.retain(|(_, row)| row.state.map(|state| state_soon(account, state)) == Some(becomes));
+        // With the recently archived rooms, which can come back without a position of the feed.
         if let Some(pos) = pos {
-            counts.keep(list, ListCount { rooms: same, slots, pos });
+            counts.keep(list, ListCount { rooms: rooms.len(), slots, pos });
         }
-        if same >= limit {
+        rooms.retain(|(_, row)| row.takes_place());
+        // Boxed, so that this rare path does not enlarge the future of every way into a room.
+        if rooms.len() >= limit && rooms.len() >= limit + Box::pin(self.free_places_in(user, &rooms)).await? {
             let (user, limit) = (user.clone(), limit as u64);
             return Err(match becomes {
                 MemberState::Joined => ServiceError::TooManyRooms { user, limit },
@@ -212,4 +224,9 @@ impl Service {
         }
         Ok(())
     }
+}
+
+/// A bot that is invited joins at once.
+fn state_soon(account: &UserRow, state: MemberState) -> MemberState {
+    if account.bot_owner().is_some() { MemberState::Joined } else { state }
 }

@@ -188,11 +188,18 @@ impl Service {
     /// Archives a room, which makes it read-only.
     pub async fn archive(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
         self.moderate(caller, room, ModerationOp::Archive).await?;
+        self.free_places_of(room).await;
         self.changed_room(caller, room).await
     }
 
     /// Takes a room out of the archive.
     pub async fn unarchive(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
+        // Others learn nothing about the members: the room refuses them.
+        match self.readers().allowed(&caller.user, &room, RoomAction::Archive).await {
+            Ok(()) => self.check_places_for(room).await?,
+            Err(ServiceError::Refused(_) | ServiceError::NoRoom(_)) => {}
+            Err(error) => return Err(error),
+        }
         self.moderate(caller, room, ModerationOp::Unarchive).await?;
         self.changed_room(caller, room).await
     }

@@ -7,7 +7,7 @@ use madang_actors::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{MemberState, UserRoomRow};
+use madang_model::row::{MemberState, RoomLife, UserRoomRow};
 use madang_protocol::Operation;
 use madang_protocol::rooms::{Rooms, RoomsPage};
 use madang_rules::slots::SlotMap;
@@ -23,9 +23,13 @@ use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 impl Service {
     /// The caller's rooms: first the pinned ones, latest pin first, then the others, newest message first.
-    /// All pages show the order as of the first one.
+    /// All pages show the order as of the first one. Shelved rooms follow, by id.
     pub async fn rooms(&self, caller: &Caller, request: RoomsPage) -> Result<Rooms, ServiceError> {
         let limit = Operation::Rooms.page_items(request.limit);
+        if let Ok(Some(after)) = page_cursor::parse::<RoomId>(request.next.as_deref()) {
+            return self.shelved_page(&caller.user, after, limit).await;
+        }
+        let with_archived = request.archived != Some(false);
         let after = page_cursor::parse::<RoomsCursor>(request.next.as_deref())?;
         self.check_list_is_short(caller).await?;
         let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
@@ -38,18 +42,37 @@ impl Service {
             let (found, taken) = self.views_of(&readers, user, page).await?;
             // Open rooms are visible to all users, including those who have just left.
             rooms.extend(found.into_iter().filter(|room| room.my.is_some()));
+            rooms.retain(|room: &RoomView| with_archived || room.head.life == RoomLife::Live);
             end += taken.max(1);
         }
         let last = end.checked_sub(1).and_then(|last| order.keys.get(last));
-        let next = last.filter(|_| order.keys.len() > end).map(|behind| {
+        let mut next = last.filter(|_| order.keys.len() > end).map(|behind| {
             let dated = self.0.cluster.supports(Since::DatedRoomLists);
             if dated {
                 orders.keep(&readers, user, &order);
             }
             page_cursor::text(&RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) })
         });
+        if next.is_none() && with_archived && !readers.shelved_rooms(user, None, 1).await?.is_empty() {
+            let start = RoomId([0; 16]);
+            if rooms.is_empty() && !readers.completeness().is_stale() {
+                return self.shelved_page(user, start, limit).await;
+            }
+            next = Some(page_cursor::text(&start));
+        }
         let (stale, partial) = readers.stale_and_partial();
         Ok(Rooms { rooms: rooms.into_iter().map(responses::room).collect(), next, stale, partial })
+    }
+
+    async fn shelved_page(&self, user: &UserId, after: RoomId, limit: usize) -> Result<Rooms, ServiceError> {
+        let readers = self.readers();
+        let mut ids = readers.shelved_rooms(user, Some(after), limit + 1).await?;
+        let page = ids.iter().take(limit).copied().collect();
+        let (found, taken) = self.views_of(&readers, user, page).await?;
+        let next = page_cursor::cut(&mut ids, taken, |room| *room);
+        let rooms = found.into_iter().filter(|room| room.my.is_some()).map(responses::room).collect();
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Rooms { rooms, next, stale, partial })
     }
 
     /// Metrics of the orders of room lists.
@@ -203,7 +226,7 @@ impl RoomList {
     /// All joined rooms, sorted, each with the seq by which the user entered it. The session listens to these.
     pub fn joined(&self) -> Vec<(RoomId, u64)> {
         let joined = self.rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-        let mut joined: Vec<_> = joined.map(|(room, row)| (*room, row.room_seq)).collect();
+        let mut joined: Vec<_> = joined.map(|(room, row)| (*room, row.heard_after())).collect();
         joined.sort_unstable();
         joined
     }

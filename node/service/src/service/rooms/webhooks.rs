@@ -256,19 +256,25 @@ impl Service {
         kept: &[SessionId],
     ) -> Result<(), ServiceError> {
         let readers = self.readers();
-        // In rooms that the user has left they are off anyway.
-        let mut rooms = readers.of_user(user).await?.user_rooms(user).await?;
-        rooms.retain(|(_, row)| row.state == Some(MemberState::Joined));
-        for some in rooms.chunks(ROOMS_AT_ONCE) {
-            let mut turns = Vec::new();
-            for (room, _) in some {
-                turns.push(self.switch_receivers_off_in(&readers, *room, user, kept));
+        let mut from = None;
+        loop {
+            let (mut rooms, next) = readers.page_of_rooms(user, from).await?;
+            // In rooms that the user has left they are off anyway.
+            rooms.retain(|(_, row)| row.state == Some(MemberState::Joined));
+            for some in rooms.chunks(ROOMS_AT_ONCE) {
+                let mut turns = Vec::new();
+                for (room, _) in some {
+                    turns.push(self.switch_receivers_off_in(&readers, *room, user, kept));
+                }
+                if let Some(error) = join_all(turns).await.into_iter().find_map(Result::err) {
+                    tracing::warn!(%error, %user, "webhooks of a user with a new password may go on hearing a room");
+                }
             }
-            if let Some(error) = join_all(turns).await.into_iter().find_map(Result::err) {
-                tracing::warn!(%error, %user, "webhooks of a user with a new password may go on hearing a room");
+            if next.is_none() {
+                return Ok(());
             }
+            from = next;
         }
-        Ok(())
     }
 
     async fn switch_receivers_off_in(

@@ -2,7 +2,7 @@
 
 use madang_model::Since;
 use madang_model::id::UserId;
-use madang_model::row::StaffRole;
+use madang_model::row::{BotScope, StaffRole};
 use madang_protocol::Operation;
 use madang_protocol::people::OfUser;
 use madang_protocol::rows::until_ms;
@@ -18,13 +18,28 @@ use crate::service::{Service, ServiceError};
 use crate::validity::current;
 
 impl Service {
-    /// Accounts whose user name or display name begins with `search`, or all of them by user name. Only for the staff.
+    /// Accounts whose user name or display name begins with `search`, or all of them by user name. A key gets the people of
+    /// the product.
     pub async fn accounts(&self, caller: &Caller, request: FindAccounts) -> Result<Accounts, ServiceError> {
-        self.check_staff(caller).await?;
+        if caller.is_server() {
+            self.key_name(caller, BotScope::Accounts).await?;
+        } else {
+            self.check_staff(caller).await?;
+        }
         let limit = Operation::Accounts.page_items(request.limit);
         let search = request.search.as_ref().map_or("", |search| search.as_str());
         let (page, completeness) = self.account_page(search, limit, request.next.as_deref()).await?;
-        let accounts = page.accounts.into_iter().map(account).collect();
+        let (readers, mut accounts) = (self.readers(), Vec::new());
+        for summary in page.accounts {
+            let user = &summary.user;
+            if !caller.is_server()
+                || (summary.role.is_none()
+                    && readers.is_of_product(user).await?
+                    && readers.profile(user).await?.bot_owner.is_none())
+            {
+                accounts.push(account(summary));
+            }
+        }
         Ok(Accounts {
             accounts,
             next: page.next,
@@ -33,24 +48,32 @@ impl Service {
         })
     }
 
-    /// One account. Only for the staff.
+    /// One account. For the staff, and for keys.
     pub async fn account(
         &self,
         caller: &Caller,
         request: OfUser,
     ) -> Result<AccountWithSessions, ServiceError> {
-        self.check_staff(caller).await?;
+        if caller.is_server() {
+            self.key_over_person(caller, &request.user).await?;
+        } else {
+            self.check_staff(caller).await?;
+        }
         let (summary, rooms, sessions) = self.account_parts(&request.user, Some(caller.session)).await?;
         let second_factor = self.has_second_factor(&request.user).await?;
         Ok(AccountWithSessions { account: account(summary), rooms, sessions, second_factor })
     }
 
-    /// Ends a session of another user. Only for the staff.
+    /// Ends a session of another user. For the staff, and for keys.
     pub async fn end_session(&self, caller: &Caller, request: EndSession) -> Result<(), ServiceError> {
         let (user, session) = (&request.user, request.session);
         self.check_format(Since::ManagedAccounts)?;
-        let role = self.staff_role(caller).await?;
-        self.check_ranks_below(user, role).await?;
+        if caller.is_server() {
+            self.key_over_person(caller, user).await?;
+        } else {
+            let role = self.staff_role(caller).await?;
+            self.check_ranks_below(user, role).await?;
+        }
         if self.readers().of_user(user).await?.session(user, &session).await?.is_none() {
             return Err(ServiceError::NoSession(session));
         }

@@ -1,4 +1,4 @@
-//! Reports, and the staff that handles them.
+//! Reports, and the staff and the server keys that handle them.
 
 use std::borrow::Cow;
 
@@ -6,8 +6,8 @@ use madang_cluster::{LogPage, ReportPosition};
 use madang_model::Since;
 use madang_model::id::{ReportId, RoomId, UserId};
 use madang_model::row::{
-    Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject, ReportQuote,
-    ReportRow, ReportState, ReportTarget, StaffRole,
+    BotScope, Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject,
+    ReportQuote, ReportRow, ReportState, ReportTarget, StaffRole,
 };
 use madang_protocol::accounts::Empty;
 use madang_protocol::fields::{Note, ReportedWords};
@@ -15,7 +15,7 @@ use madang_protocol::staff::{
     Appoint, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage, Staff, StaffMember,
 };
 use madang_protocol::{Operation, staff as json};
-use madang_rules::command::{Authority, Op, Refusal, Reply, StaffOp, StaffRoomOp};
+use madang_rules::command::{Authority, MessageOp, Op, Refusal, Reply, RoomOp, StaffOp, StaffRoomOp};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;
@@ -75,20 +75,25 @@ impl Service {
         }
     }
 
-    /// Deletes the message that a report is about, in any room, and resolves the reports about it. Only for the staff.
+    /// Deletes the message that a report is about, in any room, and resolves the reports about it.
     ///
     /// A deletion by the author or by the room's moderators resolves nothing: it must not hide a report from the staff.
     pub async fn delete_reported(&self, caller: &Caller, request: OfReport) -> Result<(), ServiceError> {
         let OfReport { report } = request;
-        self.check_staff(caller).await?;
-        let row = self.staff_reader().await?.report(&report).await?.ok_or(Refusal::NoReport)?;
+        let row = self.handled_report(caller, report).await?;
         let ReportTarget::Message { room, seq, .. } = row.target else {
             let what = "field `report`: it is about a user, not a message".to_owned();
             return Err(ServiceError::BadRequest { what });
         };
         let counts = self.0.cluster.supports(Since::DeletedReplies);
         let op = if counts { StaffRoomOp::DeleteCounted(seq) } else { StaffRoomOp::DeleteMessage(seq) };
-        self.act_on_room(caller, room, op).await?;
+        match self.key_over_reports(caller).await? {
+            Some(key) => {
+                let op = Box::new(RoomOp::Message(MessageOp::DeleteCounted { target: seq }));
+                self.change_room(room, &caller.user, RoomOp::ByOwningKey { key, op }).await?;
+            }
+            None => self.act_on_room(caller, room, op).await?,
+        }
         for state in [ReportState::Taken, ReportState::Open] {
             let mut after = None;
             loop {
@@ -117,7 +122,7 @@ impl Service {
             return Ok(());
         }
         for to in [ReportState::Taken, ReportState::Resolved] {
-            match self.change_staff(caller, StaffOp::Move { report, to, note: String::new() }).await {
+            match self.change_report(caller, StaffOp::Move { report, to, note: String::new() }).await {
                 Err(ServiceError::Refused(Refusal::ReportTaken | Refusal::ReportClosed)) => break,
                 moved => moved?,
             }
@@ -142,12 +147,12 @@ impl Service {
         Err(ServiceError::TooLarge { what, limit: REPORTS_AGAIN_MAX as u64 })
     }
 
-    /// The reports in one state, oldest first. Only for the staff.
+    /// The reports in one state, oldest first.
     pub async fn reports(&self, caller: &Caller, request: ReportsPage) -> Result<Reports, ServiceError> {
         let limit = Operation::Reports.page_items(request.limit);
         let state = request.state.map_or(ReportState::Open, Into::into);
         let after = page_cursor::parse::<ReportPosition>(request.next.as_deref())?;
-        self.check_staff(caller).await?;
+        self.key_over_reports(caller).await?;
         let readers = self.readers();
         let mut rows = readers.of_staff().await?.queue(state, after, limit + 1).await?;
         // A report has a dozen messages, so a page is also limited in bytes.
@@ -155,8 +160,12 @@ impl Service {
         let fitting =
             json_size::fitting(rows.iter().map(|(_, row)| json_size::report(row)), bytes_max).min(limit);
         let next = page_cursor::cut(&mut rows, fitting, |(position, _)| *position);
-        let mut reports: Vec<_> =
-            rows.into_iter().map(|((_, report), row)| Report::from((report, row))).collect();
+        let mut reports = Vec::new();
+        for ((_, report), row) in rows {
+            if !caller.is_server() || self.is_report_for_keys(&row.by, &row.target).await? {
+                reports.push(shown_report(caller, report, row));
+            }
+        }
         let rooms = reports.iter().filter_map(|report| report.room).collect();
         let titles = super::audit::titles(&readers, rooms).await?;
         for report in &mut reports {
@@ -165,13 +174,43 @@ impl Service {
         Ok(Reports { reports, next })
     }
 
-    /// Changes a report's state. Only for the staff.
+    /// Changes a report's state.
     pub async fn move_report(&self, caller: &Caller, request: MoveReport) -> Result<Report, ServiceError> {
         let (report, to) = (request.report, request.state.into());
         let note = request.note.map_or_else(String::new, Note::into_string);
-        self.change_staff(caller, StaffOp::Move { report, to, note }).await?;
+        if caller.is_server() {
+            self.handled_report(caller, report).await?;
+        }
+        self.change_report(caller, StaffOp::Move { report, to, note }).await?;
         let row = self.staff_reader().await?.report(&report).await?.ok_or(Refusal::NoReport)?;
-        Ok(Report::from((report, row)))
+        Ok(shown_report(caller, report, row))
+    }
+
+    /// The name of the caller's key; `None` for the staff. Refuses all others.
+    async fn key_over_reports(&self, caller: &Caller) -> Result<Option<String>, ServiceError> {
+        if !caller.is_server() {
+            return self.check_staff(caller).await.map(|()| None);
+        }
+        self.check_format(Since::GoverningKeys)?;
+        self.key_name(caller, BotScope::Moderate).await.map(Some)
+    }
+
+    /// A report that the caller may handle.
+    async fn handled_report(&self, caller: &Caller, report: ReportId) -> Result<ReportRow, ServiceError> {
+        let key = self.key_over_reports(caller).await?;
+        let row = self.staff_reader().await?.report(&report).await?.ok_or(Refusal::NoReport)?;
+        if key.is_some() && !self.is_report_for_keys(&row.by, &row.target).await? {
+            return Err(Refusal::NoReport.into());
+        }
+        Ok(row)
+    }
+
+    /// A key has the rank of a moderator.
+    async fn change_report(&self, caller: &Caller, mut op: StaffOp) -> Result<(), ServiceError> {
+        if caller.is_server() {
+            op = StaffOp::ByKey { key: self.key_name(caller, BotScope::Moderate).await?, op: Box::new(op) };
+        }
+        self.change_staff(caller, op).await
     }
 
     /// All members of the staff, including those whom this node's settings name. Only for the staff.
@@ -273,7 +312,7 @@ impl Service {
     }
 
     /// Refuses a caller who is no admin.
-    pub(crate) async fn check_admin(&self, caller: &Caller) -> Result<(), ServiceError> {
+    pub async fn check_admin(&self, caller: &Caller) -> Result<(), ServiceError> {
         match self.staff_role(caller).await? {
             StaffRole::Admin => Ok(()),
             StaffRole::Moderator => {
@@ -335,6 +374,14 @@ impl Service {
         });
         Ok((ReportTarget::Message { room, seq, user }, quoted.collect()))
     }
+}
+
+/// The notes of the staff are not for keys.
+fn shown_report(caller: &Caller, report: ReportId, mut row: ReportRow) -> Report {
+    for step in row.steps.iter_mut().filter(|step| caller.is_server() && !step.by.is_server()) {
+        step.note.clear();
+    }
+    Report::from((report, row))
 }
 
 /// The id of a report: the first half of a hash over reporter and target, so that a repeated report is the

@@ -79,10 +79,14 @@ impl Service {
     }
 
     pub async fn archive_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
-        self.act_on_room(caller, request.room, StaffRoomOp::Archive).await
+        self.act_on_room(caller, request.room, StaffRoomOp::Archive).await?;
+        self.free_places_of(request.room).await;
+        Ok(())
     }
 
     pub async fn unarchive_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
+        self.check_staff(caller).await?;
+        self.check_places_for(request.room).await?;
         self.act_on_room(caller, request.room, StaffRoomOp::Unarchive).await
     }
 

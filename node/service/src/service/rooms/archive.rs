@@ -1,0 +1,118 @@
+//! Archived rooms take no place in the lists of their members (`cluster/rules/src/account/shelf.rs`).
+//!
+//! A room gives up its places right after it is archived. A list that reaches its limit asks its rooms again. That covers
+//! large rooms, those of older formats and of imports, and a node that stopped in between.
+
+use std::collections::BTreeMap;
+
+use futures_util::future::try_join_all;
+use madang_model::Since;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{ArchivedForRow, MemberState, UserRoomRow};
+use madang_rules::command::{Op, Reply, SweepOp};
+
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError};
+use crate::splits;
+
+/// Rooms that give up a place at the same time.
+const ROOMS_AT_ONCE: usize = 64;
+
+impl Service {
+    /// Has a room that was just archived give up its places.
+    pub(in crate::service) async fn free_places_of(&self, room: RoomId) {
+        const MEMBERS_MAX: usize = ArchivedForRow::ARCHIVED_FOR_MAX;
+        let freeing = async {
+            self.check_format(Since::ShelvedRooms)?;
+            let reader = self.0.cluster.reader_of_room(&room).await?;
+            let members = reader.members(&room, "", None, MEMBERS_MAX + 1).await?;
+            if !(1..=MEMBERS_MAX).contains(&members.len()) || !reader.archived_for(&room).await?.is_empty() {
+                return Ok(());
+            }
+            let users = members.into_iter().map(|(user, _)| user).collect();
+            self.free_places(room, users).await
+        };
+        if let Err(error) = freeing.await {
+            tracing::debug!(%error, %room, "an archived room gives up its places later");
+        }
+    }
+
+    /// Has the archived ones among these entries of a user's list give up their places. Returns how many they are.
+    pub(super) async fn free_places_in(
+        &self,
+        user: &UserId,
+        entries: &[(RoomId, UserRoomRow)],
+    ) -> Result<usize, ServiceError> {
+        if !self.0.cluster.supports(Since::ShelvedRooms) {
+            return Ok(0);
+        }
+        let (readers, mut by_shard) = (self.readers(), BTreeMap::<ShardId, Vec<RoomId>>::new());
+        for (room, row) in entries {
+            if row.takes_place() && row.state == Some(MemberState::Joined) {
+                by_shard.entry(readers.shard_of(room)).or_default().push(*room);
+            }
+        }
+        let mut archived: Vec<RoomId> = Vec::new();
+        for (shard, rooms) in by_shard {
+            archived.extend(readers.of(shard).await?.freeable_rooms(user, rooms).await?);
+        }
+        for rooms in archived.chunks(ROOMS_AT_ONCE) {
+            let mut freeing = Vec::new();
+            for room in rooms {
+                freeing.push(self.free_places(*room, vec![user.clone()]));
+            }
+            try_join_all(freeing).await?;
+        }
+        Ok(archived.len())
+    }
+
+    /// Refuses to unarchive a room for which a member has no place. A shard that is unavailable holds nothing up.
+    pub(in crate::service) async fn check_places_for(&self, room: RoomId) -> Result<(), ServiceError> {
+        if !self.0.cluster.supports(Since::ShelvedRooms) {
+            return Ok(());
+        }
+        let readers = self.readers();
+        for user in readers.of_room(&room).await?.archived_for(&room).await? {
+            let check = async {
+                let reader = readers.of_user(&user).await?;
+                let entry = reader.user_room(&user, &room).await?;
+                let returns = entry.is_some_and(|row| row.state.is_some() && !row.takes_place());
+                match reader.user(&user).await? {
+                    Some(row) if returns && !row.bot_owner().is_some_and(UserId::is_server) => {
+                        self.check_place(&readers, (&user, &row), MemberState::Joined).await
+                    }
+                    _ => Ok(()),
+                }
+            };
+            readers.if_available(readers.shard_of_user(&user), check).await?;
+        }
+        Ok(())
+    }
+
+    async fn free_places(&self, room: RoomId, users: Vec<UserId>) -> Result<(), ServiceError> {
+        let cluster = &self.0.cluster;
+        let shard = cluster.slots().of_room(&room);
+        if let Reply::Done { outbox } =
+            cluster.propose(shard, Op::Sweep(SweepOp::FreePlaces { room, users })).await??
+        {
+            splits::settle(cluster, shard, cluster.slots().of_room(&room), &outbox).await;
+        }
+        Ok(())
+    }
+}
+
+impl ShardReaders {
+    /// A user's shelved rooms by id, after `after`.
+    pub(in crate::service) async fn shelved_rooms(
+        &self,
+        user: &UserId,
+        after: Option<RoomId>,
+        limit: usize,
+    ) -> Result<Vec<RoomId>, ServiceError> {
+        if !self.supports(Since::ShelvedRooms) {
+            return Ok(Vec::new());
+        }
+        let entries = self.of_user(user).await?.shelved_rooms(user, after, limit).await?;
+        Ok(entries.into_iter().map(|(room, _)| room).collect())
+    }
+}
