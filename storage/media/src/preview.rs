@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
 use fast_image_resize::{
-    FilterType, IntoImageView, IntoImageViewMut, PixelTrait, ResizeAlg, ResizeOptions, Resizer, pixels,
+    FilterType, IntoImageViewMut, PixelTrait, ResizeAlg, ResizeOptions, Resizer, pixels,
 };
 use image::metadata::Orientation;
 use image::{ColorType, DynamicImage, ImageFormat};
@@ -139,7 +139,7 @@ impl Picture {
             let (reader, file_bytes) = (Cursor::new(file), file.len() as u64);
             let (mut image, profile) = decode::decode(reader, file_bytes, self, limits.memory_bytes_max)?;
             if self.longer_side() > side_max.into() {
-                image = shrink(&image, side_max)?;
+                image = shrink(&mut image, side_max)?;
             }
             if let Some(orientation) = self.orientation {
                 image.apply_orientation(orientation);
@@ -170,9 +170,9 @@ impl Picture {
     ) -> Option<Vec<EncodedPreview>> {
         let first = sizes.next()?;
         let file_bytes = file.metadata().ok()?.len();
-        let (decoded, profile) =
+        let (mut decoded, profile) =
             decode::decode(BufReader::new(file), file_bytes, self, limits.memory_bytes_max)?;
-        let mut image = shrink(&decoded, first.pixels_max())?;
+        let mut image = shrink(&mut decoded, first.pixels_max())?;
         drop(decoded);
         if let Some(orientation) = self.orientation {
             image.apply_orientation(orientation);
@@ -180,7 +180,7 @@ impl Picture {
         let mut image = encode::in_eight_bits(image);
         let mut previews = vec![encode::encode(&image, first, profile.as_deref())?];
         for size in sizes {
-            image = shrink(&image, size.pixels_max())?;
+            image = shrink(&mut image, size.pixels_max())?;
             previews.push(encode::encode(&image, size, profile.as_deref())?);
         }
         Some(previews)
@@ -193,14 +193,14 @@ fn none_if_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
 }
 
 /// A smaller copy. Transparent pixels do not darken their neighbours.
-fn shrink(image: &DynamicImage, side_max: u32) -> Option<DynamicImage> {
+fn shrink(image: &mut DynamicImage, side_max: u32) -> Option<DynamicImage> {
     let longer_side = u64::from(image.width().max(image.height()));
     let scaled = |side: u32| {
         let side = u64::from(side) * u64::from(side_max) / longer_side.max(1);
         u32::try_from(side).ok().map(|side| side.max(1))
     };
     let mut small = DynamicImage::new(scaled(image.width())?, scaled(image.height())?, image.color());
-    // Only the pixels that our decoders make: each type costs a fifth of a megabyte of code.
+    // Only the pixels that our decoders make: each type costs up to 0.4 MB of code.
     let resize = match image.color() {
         ColorType::L8 => resize::<pixels::U8>,
         ColorType::La8 => resize::<pixels::U8x2>,
@@ -216,9 +216,12 @@ fn shrink(image: &DynamicImage, side_max: u32) -> Option<DynamicImage> {
     Some(small)
 }
 
-fn resize<P: PixelTrait>(image: &DynamicImage, small: &mut DynamicImage) -> Option<()> {
+/// `image` stays as it is. A view that cannot write is another type, for which all kernels would be compiled again.
+fn resize<P: PixelTrait>(image: &mut DynamicImage, small: &mut DynamicImage) -> Option<()> {
     let options = ResizeOptions::new().resize_alg(ResizeAlg::Convolution(FilterType::CatmullRom));
-    Resizer::new().resize_typed(&image.image_view::<P>()?, &mut small.image_view_mut::<P>()?, &options).ok()
+    Resizer::new()
+        .resize_typed(&image.image_view_mut::<P>()?, &mut small.image_view_mut::<P>()?, &options)
+        .ok()
 }
 
 #[cfg(test)]
