@@ -1,5 +1,6 @@
 //! The handle of a supervised task.
 
+use futures_util::future::BoxFuture;
 use tokio::task::JoinHandle;
 
 /// A running task that is aborted when this is dropped. Only the supervisor makes one.
@@ -9,6 +10,11 @@ pub struct TaskGuard(Option<JoinHandle<()>>);
 
 impl TaskGuard {
     pub(crate) fn start(task: impl Future<Output = ()> + Send + 'static) -> Self {
+        Self::start_boxed(Box::pin(task))
+    }
+
+    /// Not generic, since tokio's tasks are compiled again for each type of future.
+    fn start_boxed(task: BoxFuture<'static, ()>) -> Self {
         Self(Some(tokio::spawn(task)))
     }
 

@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -36,6 +37,15 @@ impl TaskSupervisor {
     where
         F: Future<Output = ()> + Send + 'static,
     {
+        self.start_boxed(name, Box::new(move || make().boxed()))
+    }
+
+    /// Not generic, so that it is compiled once for all tasks.
+    fn start_boxed(
+        &self,
+        name: &'static str,
+        mut make: Box<dyn FnMut() -> BoxFuture<'static, ()> + Send>,
+    ) -> TaskGuard {
         let this = self.clone();
         TaskGuard::start(async move {
             let mut backoff = RestartBackoff::new(RestartBackoff::WAIT_MS_MIN, RestartBackoff::WAIT_MS_MAX);

@@ -16,4 +16,4 @@ pub use clock::{since_boot, suspended};
 pub use simulated::{SimulatedListener, SimulatedSocket, SimulatedSystem, is_simulated, run_thread_on};
 pub use socket::{BACKLOG, Socket, SocketListener};
 pub use thread_load::{ThreadLoad, ThreadLoadMeter};
-pub use threads::blocking;
+pub use threads::{BlockingJob, blocking, blocking_on};

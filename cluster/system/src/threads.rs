@@ -1,13 +1,50 @@
 //! Work that blocks. It runs on tokio's threads for that; in the simulator as a task, after a delay that the seed decides.
 
-use tokio::task::JoinHandle;
+use std::any::Any;
+use std::marker::PhantomData;
+use std::pin::Pin;
+use std::task::{Context, Poll};
+
+use tokio::runtime::Runtime;
+use tokio::task::{JoinError, JoinHandle};
 
 use crate::simulated::simulated;
 
+/// Jobs and their results are boxed, since tokio's tasks are compiled again for each type of either.
+type AnyOutput = Box<dyn Any + Send>;
+
+/// Waits for the result of a job.
+#[derive(Debug)]
+pub struct BlockingJob<T>(JoinHandle<AnyOutput>, PhantomData<fn() -> T>);
+
+impl<T: 'static> Future for BlockingJob<T> {
+    type Output = Result<T, JoinError>;
+
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
+        Pin::new(&mut self.0).poll(cx).map_ok(|output| match output.downcast() {
+            Ok(output) => *output,
+            Err(_) => unreachable!("the job returns this type"),
+        })
+    }
+}
+
 /// Runs a job that waits for the disk or computes for long. It runs to its end even if the handle is dropped.
-pub fn blocking<T: Send + 'static>(job: impl FnOnce() -> T + Send + 'static) -> JoinHandle<T> {
-    // Boxed, so that each caller does not compile two kinds of task.
-    let job: Box<dyn FnOnce() -> T + Send> = Box::new(job);
+pub fn blocking<T: Send + 'static>(job: impl FnOnce() -> T + Send + 'static) -> BlockingJob<T> {
+    blocking_on(None, job)
+}
+
+/// The same on the threads of `runtime`, if there is one.
+pub fn blocking_on<T: Send + 'static>(
+    runtime: Option<&Runtime>,
+    job: impl FnOnce() -> T + Send + 'static,
+) -> BlockingJob<T> {
+    BlockingJob(start(runtime, Box::new(move || Box::new(job()))), PhantomData)
+}
+
+fn start(runtime: Option<&Runtime>, job: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
+    if let Some(runtime) = runtime {
+        return runtime.spawn_blocking(job);
+    }
     match simulated(|system| system.blocking_delay()) {
         None => tokio::task::spawn_blocking(job),
         Some(delay) => tokio::spawn(async move {

@@ -54,7 +54,7 @@ use madang_model::row::FileHash;
 use madang_storage::FileStore;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use tokio::task::JoinHandle;
+use tokio::task::JoinError;
 
 use bucket::FilesInBucket;
 use jobs::FileJobs;
@@ -247,7 +247,9 @@ impl FilesShared {
         Self::done(self.threads.spawn(move || call(&store))).await
     }
 
-    async fn done<T>(call: JoinHandle<Result<T, FilesError>>) -> Result<T, FilesError> {
+    async fn done<T>(
+        call: impl Future<Output = Result<Result<T, FilesError>, JoinError>>,
+    ) -> Result<T, FilesError> {
         match call.await {
             Ok(done) => done,
             Err(error) => Err(FilesError::Unavailable { why: error.to_string() }),

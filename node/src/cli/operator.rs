@@ -40,6 +40,8 @@ const TRY_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// Runs a future to its end. It only waits for the network, so one thread is enough.
 pub(super) fn wait<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+    // Boxed, so that the runtime is not compiled again for each command.
+    let work = futures_util::FutureExt::boxed_local(work);
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
 }
 

@@ -2,6 +2,7 @@
 
 use madang_model::id::RoomId;
 use serde::{Deserializer, Serialize, Serializer};
+use serde_path_to_error::Track;
 use utoipa::ToSchema;
 use utoipa::openapi::{RefOr, Schema};
 
@@ -215,17 +216,11 @@ where
     T: serde::Deserialize<'de> + Check,
     D: Deserializer<'de>,
 {
-    let mut fields: T = serde_path_to_error::deserialize(from).map_err(|error| {
-        let path = error.path().to_string();
-        let inner = error.into_inner().to_string();
-        let reason = json::describe_as_json_error(json::strip_position(&inner));
-        // serde itself names missing and unknown fields; the path is then that of the object around them.
-        ApiError::bad_request(if path == "." || reason.contains(&format!("`{path}`")) {
-            reason
-        } else {
-            format!("field `{path}`: {reason}")
-        })
-    })?;
+    let mut track = Track::new();
+    let mut fields = match T::deserialize(serde_path_to_error::Deserializer::new(from, &mut track)) {
+        Ok(fields) => fields,
+        Err(error) => return Err(unreadable(track, &error)),
+    };
     fields.check().map_err(ApiError::bad_request)?;
     if let Some(custom) = fields.custom() {
         if let Some(exact) = written.map(Custom::written_in).transpose()?.flatten() {
@@ -234,4 +229,18 @@ where
         custom.check_size()?;
     }
     Ok(fields)
+}
+
+/// Not generic, so that it is compiled once for all requests.
+#[cold]
+#[inline(never)]
+fn unreadable(track: Track, error: &dyn std::fmt::Display) -> ApiError {
+    let path = track.path().to_string();
+    let reason = json::describe_as_json_error(json::strip_position(&error.to_string()));
+    // serde itself names missing and unknown fields; the path is then that of the object around them.
+    ApiError::bad_request(if path == "." || reason.contains(&format!("`{path}`")) {
+        reason
+    } else {
+        format!("field `{path}`: {reason}")
+    })
 }

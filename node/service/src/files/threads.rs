@@ -1,6 +1,7 @@
 //! Threads for uploads: few, so that little waits for the disk in front of the message log, and with a low
 //! priority, so that messages do not wait for the processor.
 
+use madang_system::BlockingJob;
 use rustix::process::setpriority_process;
 use rustix::thread::gettid;
 use tokio::runtime::{Builder, Runtime};
@@ -47,11 +48,8 @@ impl FileThreads {
     pub(super) fn spawn<T: Send + 'static>(
         &self,
         call: impl FnOnce() -> T + Send + 'static,
-    ) -> JoinHandle<T> {
-        match &self.0 {
-            Some(runtime) => runtime.spawn_blocking(call),
-            None => madang_system::blocking(call),
-        }
+    ) -> BlockingJob<T> {
+        madang_system::blocking_on(self.0.as_ref(), call)
     }
 }
 

@@ -3,7 +3,7 @@
 //!
 //! Only `history` with `cached`, and downloads, use it. Refusals are never cached.
 
-use std::hash::Hash;
+use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -44,13 +44,30 @@ pub(super) struct GatewayCache {
     /// A user's reactions to the events from a seq on.
     pub(super) reactions: StampedRows<(RoomId, UserId), (u64, Arc<MyReactions>)>,
     /// With the time at which the read began: the feed does not tell of new pictures.
-    pub(super) pictures: Cache<(PictureOwner, FileId), (Instant, PictureRow)>,
+    pub(super) pictures: BoundedRows<(PictureOwner, FileId), (Instant, PictureRow)>,
     pub(super) counts: Arc<HitCounts>,
     loads: Arc<Semaphore>,
 }
 
 /// Results of current reads, each with the stamp that was taken before its read.
-pub(super) struct StampedRows<K, V>(Cache<K, (TopicStamp, V)>);
+pub(super) struct StampedRows<K, V>(BoundedRows<K, (TopicStamp, V)>);
+
+/// A cache of one kind of rows. All kinds have the same types inside, since moka is compiled again for each pair of them.
+pub(super) struct BoundedRows<K, V> {
+    /// Each with its weight.
+    rows: Cache<GatewayRowKey, (u32, Arc<dyn Any + Send + Sync>)>,
+    key: fn(K) -> GatewayRowKey,
+    /// What a row takes beyond [`ROW_BYTES`].
+    more_bytes: fn(&V) -> usize,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+enum GatewayRowKey {
+    Session((UserId, SessionId)),
+    Member((RoomId, UserId)),
+    File((RoomId, FileId)),
+    Picture((PictureOwner, FileId)),
+}
 
 /// A snapshot of the cache's counters. All are 0 on a node without one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -74,11 +91,11 @@ impl GatewayCache {
         Some(Self {
             followed,
             parts: PartCache::new(FILE_SHARES * share, Arc::clone(&counts)),
-            sessions: StampedRows(bounded(share, |_| 0)),
-            members: StampedRows(bounded(share, |_| 0)),
-            files: StampedRows(bounded(share, |_| 0)),
-            reactions: StampedRows(bounded(share, reaction_bytes)),
-            pictures: bounded(share, |_| 0),
+            sessions: StampedRows(BoundedRows::new(share, GatewayRowKey::Session, |_| 0)),
+            members: StampedRows(BoundedRows::new(share, GatewayRowKey::Member, |_| 0)),
+            files: StampedRows(BoundedRows::new(share, GatewayRowKey::File, |_| 0)),
+            reactions: StampedRows(BoundedRows::new(share, GatewayRowKey::Member, reaction_bytes)),
+            pictures: BoundedRows::new(share, GatewayRowKey::Picture, |_| 0),
             counts,
             loads: Arc::new(Semaphore::new(LOADS_AT_ONCE)),
         })
@@ -94,11 +111,11 @@ impl GatewayCache {
     }
 
     fn metrics(&self) -> GatewayCacheMetrics {
-        let rows = used_bytes(&self.sessions.0)
-            + used_bytes(&self.members.0)
-            + used_bytes(&self.files.0)
-            + used_bytes(&self.reactions.0)
-            + used_bytes(&self.pictures);
+        let rows = self.sessions.0.used_bytes()
+            + self.members.0.used_bytes()
+            + self.files.0.used_bytes()
+            + self.reactions.0.used_bytes()
+            + self.pictures.used_bytes();
         GatewayCacheMetrics {
             hits: self.counts.hits.load(Ordering::Relaxed),
             misses: self.counts.misses.load(Ordering::Relaxed),
@@ -107,7 +124,7 @@ impl GatewayCache {
     }
 }
 
-impl<K: Hash + Eq + Send + Sync + 'static, V: Clone + Send + Sync + 'static> StampedRows<K, V> {
+impl<K: Clone, V: Clone + Send + Sync + 'static> StampedRows<K, V> {
     /// The row, if it was read under this stamp.
     pub(super) fn get(&self, key: &K, stamp: TopicStamp) -> Option<V> {
         self.0.get(key).filter(|(known, _)| *known == stamp).map(|(_, row)| row)
@@ -146,28 +163,32 @@ impl Service {
     }
 }
 
-/// A cache of rows. `more_bytes`: what a row takes beyond [`ROW_BYTES`].
-fn bounded<K, V>(bytes_max: usize, more_bytes: fn(&V) -> usize) -> Cache<K, V>
-where
-    K: Hash + Eq + Send + Sync + 'static,
-    V: Clone + Send + Sync + 'static,
-{
-    Cache::builder()
-        .max_capacity(bytes_max as u64)
-        .weigher(move |_, row: &V| u32::try_from(ROW_BYTES + more_bytes(row)).unwrap_or(u32::MAX))
-        .eviction_policy(EvictionPolicy::lru())
-        .build()
+impl<K: Clone, V: Clone + Send + Sync + 'static> BoundedRows<K, V> {
+    fn new(bytes_max: usize, key: fn(K) -> GatewayRowKey, more_bytes: fn(&V) -> usize) -> Self {
+        let rows = Cache::builder()
+            .max_capacity(bytes_max as u64)
+            .weigher(|_, (weight, _): &(u32, _)| *weight)
+            .eviction_policy(EvictionPolicy::lru())
+            .build();
+        Self { rows, key, more_bytes }
+    }
+
+    pub(super) fn get(&self, key: &K) -> Option<V> {
+        let (_, row) = self.rows.get(&(self.key)(key.clone()))?;
+        row.downcast_ref().cloned()
+    }
+
+    pub(super) fn insert(&self, key: K, row: V) {
+        let weight = u32::try_from(ROW_BYTES + (self.more_bytes)(&row)).unwrap_or(u32::MAX);
+        self.rows.insert((self.key)(key), (weight, Arc::new(row)));
+    }
+
+    fn used_bytes(&self) -> u64 {
+        self.rows.run_pending_tasks();
+        self.rows.weighted_size()
+    }
 }
 
 fn reaction_bytes((_, (_, mine)): &(TopicStamp, (u64, Arc<MyReactions>))) -> usize {
     mine.values().map(|own| REACTION_BYTES * (1 + own.emojis.len())).sum()
-}
-
-fn used_bytes<K, V>(rows: &Cache<K, V>) -> u64
-where
-    K: Hash + Eq + Send + Sync + 'static,
-    V: Clone + Send + Sync + 'static,
-{
-    rows.run_pending_tasks();
-    rows.weighted_size()
 }
