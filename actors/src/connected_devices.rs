@@ -55,7 +55,7 @@ impl Devices {
         });
         let mut connected: BTreeSet<SessionId> = self.connected_users.sessions_of(user).into_iter().collect();
         for answer in join_all(asked).await.into_iter().flatten() {
-            match rmp_serde::from_slice::<Vec<SessionId>>(&answer) {
+            match madang_model::msgpack::from_slice::<Vec<SessionId>>(&answer) {
                 Ok(sessions) => connected.extend(sessions),
                 Err(error) => tracing::warn!(%error, "a node says something odd about devices"),
             }
@@ -74,7 +74,7 @@ impl PeerService for DevicesForPeers {
         let user = user.and_then(|text| UserId::parse(text).map_err(|error| error.to_string()));
         let answer = user.and_then(|user| {
             let sessions = self.0.sessions_of(&user);
-            rmp_serde::to_vec(&sessions).map(Bytes::from).map_err(|error| error.to_string())
+            madang_model::msgpack::to_vec(&sessions).map(Bytes::from).map_err(|error| error.to_string())
         });
         ready(answer).boxed()
     }

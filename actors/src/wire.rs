@@ -28,7 +28,7 @@ pub fn write<T: Serialize + ?Sized>(message: &T) -> Result<Bytes, WireError> {
 
 /// Decodes what [`write`] has encoded.
 pub fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
-    Ok(rmp_serde::from_slice(bytes)?)
+    Ok(madang_model::msgpack::from_slice(bytes)?)
 }
 
 /// Asserts that a message has these bytes, given in hexadecimal, and is decoded from them.

@@ -122,7 +122,7 @@ fn ends_part(key: &[u8], bytes: usize) -> bool {
 
 fn pack(rows: &[BackupChange]) -> Result<PackedPart, StorageError> {
     let odd = |error: &dyn std::fmt::Display| StorageError::Corrupt { what: format!("a part: {error}") };
-    let bytes = rmp_serde::to_vec(rows).map_err(|error| odd(&error))?;
+    let bytes = madang_model::msgpack::to_vec(rows).map_err(|error| odd(&error))?;
     let packed = Bytes::from(zstd::encode_all(bytes.as_slice(), COMPRESSION).map_err(|error| odd(&error))?);
     let about = BackupPart {
         name: FileHash(Sha256::digest(&packed).into()),
@@ -146,7 +146,8 @@ pub fn unpack_changes(packed: &[u8]) -> io::Result<Vec<BackupChange>> {
 fn unpack<T: DeserializeOwned>(packed: &[u8]) -> io::Result<T> {
     let mut bytes = Vec::new();
     zstd::Decoder::new(packed)?.take(UNPACKED_BYTES_MAX).read_to_end(&mut bytes)?;
-    rmp_serde::from_slice(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    madang_model::msgpack::from_slice(&bytes)
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 #[cfg(test)]

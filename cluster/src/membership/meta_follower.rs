@@ -128,14 +128,14 @@ async fn open(groups: &Groups, handle: &GroupHandle, id: ReplicaId, alone: bool)
 /// META's state as this node saved it last.
 pub(crate) fn recall(log: &LogStore) -> Result<Option<MetaRow>, ClusterError> {
     let Some(bytes) = log.read_meta(REMEMBERED)? else { return Ok(None) };
-    let row = rmp_serde::from_slice(&bytes)
+    let row = madang_model::msgpack::from_slice(&bytes)
         .map_err(|error| StorageError::Corrupt { what: format!("what META said last: {error}") })?;
     Ok(Some(row))
 }
 
 /// Saves META's state for the next start.
 pub(crate) async fn remember(log: &LogStore, row: &MetaRow) -> Result<(), ClusterError> {
-    let bytes = rmp_serde::to_vec(row)
+    let bytes = madang_model::msgpack::to_vec(row)
         .map_err(|error| StorageError::Corrupt { what: format!("what META said last: {error}") })?;
     let (done, saved) = oneshot::channel();
     log.put_meta(REMEMBERED, Bytes::from(bytes), Box::new(move |result| drop(done.send(result))));

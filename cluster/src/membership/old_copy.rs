@@ -68,12 +68,12 @@ pub(crate) async fn renew(log: &LogStore, format: u32) -> Result<Option<FolderSt
         what: format!("the stamp of the data folder: {error}"),
     };
     let before: Option<FolderStamp> = match log.read_meta(STAMP)? {
-        Some(bytes) => Some(rmp_serde::from_slice(&bytes).map_err(|error| odd(&error))?),
+        Some(bytes) => Some(madang_model::msgpack::from_slice(&bytes).map_err(|error| odd(&error))?),
         None if !Since::FolderStamps.is_in(format) => return Ok(None),
         None => None,
     };
     let stamp = before.unwrap_or(FolderStamp { count: 0, mark: 0 }).next(rand::random());
-    let bytes = rmp_serde::to_vec(&stamp).map_err(|error| odd(&error))?;
+    let bytes = madang_model::msgpack::to_vec(&stamp).map_err(|error| odd(&error))?;
     save(log, STAMP, Bytes::from(bytes)).await?;
     Ok(Some(stamp))
 }

@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     fn hex<T: Serialize>(message: &T) -> String {
-        rmp_serde::to_vec(message).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
+        madang_model::msgpack::to_vec(message).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
     }
 
     fn check<T: Serialize>(message: &T, golden: &str) {

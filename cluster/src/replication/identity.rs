@@ -39,14 +39,14 @@ impl Identity {
     /// Reads the identity; `None`: the node has none.
     pub(crate) fn load(log: &LogStore) -> Result<Option<Self>, ClusterError> {
         let Some(bytes) = log.read_meta(NAME)? else { return Ok(None) };
-        let identity = rmp_serde::from_slice(&bytes)
+        let identity = madang_model::msgpack::from_slice(&bytes)
             .map_err(|error| StorageError::Corrupt { what: format!("the node's identity: {error}") })?;
         Ok(Some(identity))
     }
 
     /// Writes the identity and waits until it is durable.
     pub(crate) async fn save(&self, log: &LogStore) -> Result<(), ClusterError> {
-        let bytes = rmp_serde::to_vec(self)
+        let bytes = madang_model::msgpack::to_vec(self)
             .map_err(|error| StorageError::Corrupt { what: format!("the node's identity: {error}") })?;
         let (done, saved) = oneshot::channel();
         log.put_meta(NAME, Bytes::from(bytes), Box::new(move |result| drop(done.send(result))));

@@ -323,7 +323,7 @@ mod tests {
         for typed in ["minji", "Minji", " minji\n", "@minji", "MINJI "] {
             assert_eq!(UserId::typed(typed), UserId::parse("minji"), "{typed}");
             let text = rmp_serde::to_vec(typed).unwrap();
-            assert_eq!(rmp_serde::from_slice::<UserId>(&text).is_ok(), typed == "minji", "{typed}");
+            assert_eq!(crate::msgpack::from_slice::<UserId>(&text).is_ok(), typed == "minji", "{typed}");
         }
         for bad in ["", "@", "min ji", "Ｍinji", "@@minji"] {
             assert_eq!(UserId::typed(bad), Err(IdError::User), "{bad}");
@@ -337,7 +337,7 @@ mod tests {
         assert_eq!(UserId::typed("@_server"), Err(IdError::User));
         assert_eq!(UserId::stored("_other"), Err(IdError::User));
         let bytes = rmp_serde::to_vec(&server).unwrap();
-        assert!(rmp_serde::from_slice::<UserId>(&bytes).unwrap().is_server());
+        assert!(crate::msgpack::from_slice::<UserId>(&bytes).unwrap().is_server());
     }
 
     /// If a new compiler fails this, its tables have changed, and ours must not follow.
@@ -354,7 +354,7 @@ mod tests {
         assert_eq!(RoomId::parse(&id.to_string()), Ok(id));
         let bytes = rmp_serde::to_vec(&id).unwrap();
         assert_eq!(bytes.len(), 18);
-        assert_eq!(rmp_serde::from_slice::<RoomId>(&bytes).unwrap(), id);
+        assert_eq!(crate::msgpack::from_slice::<RoomId>(&bytes).unwrap(), id);
         assert!(RoomId::parse("short").is_err());
     }
 

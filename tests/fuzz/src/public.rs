@@ -113,9 +113,9 @@ pub(crate) fn commands(bytes: &[u8]) {
 }
 
 fn again<T: Serialize + DeserializeOwned + PartialEq + Debug>(bytes: &[u8]) {
-    if let Ok(value) = rmp_serde::from_slice::<T>(bytes) {
+    if let Ok(value) = madang_model::msgpack::from_slice::<T>(bytes) {
         let written = rmp_serde::to_vec(&value).expect("it can be written");
-        assert_eq!(rmp_serde::from_slice::<T>(&written).expect("it can be read again"), value);
+        assert_eq!(madang_model::msgpack::from_slice::<T>(&written).expect("it can be read again"), value);
     }
 }
 
@@ -130,6 +130,10 @@ macro_rules! each_row {
 
 /// A row keeps its meaning when it is written again.
 pub(crate) fn rows(bytes: &[u8]) {
+    // What earlier releases decode, with plain `rmp_serde`, is decoded the same.
+    if let Ok(event) = rmp_serde::from_slice::<EventRow>(bytes) {
+        assert_eq!(EventRow::decode(bytes), Ok(event));
+    }
     each_row!(bytes: AccountIdentityRow, AnnotationsRow, AuditRow, BanRow, BlockRow, BotsRow, ContactRow,
         ContactSettingsRow, EventRow, FileRow, FormerMemberRow, IdentityRow, InboxRow, LeftRoomRow, LinksRow, MemberRow,
         MentionRow, MetaRow, MyReactionsRow, NotificationSettingsRow, OutboxRow, PictureRow, PinsRow, PresenceRow,

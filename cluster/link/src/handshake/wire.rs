@@ -64,11 +64,11 @@ impl HandshakeError {
 }
 
 pub(super) fn encode(frame: &HandshakeFrame) -> io::Result<Vec<u8>> {
-    rmp_serde::to_vec(frame).map_err(io::Error::other)
+    madang_model::msgpack::to_vec(frame).map_err(io::Error::other)
 }
 
 pub(super) fn decode(bytes: &[u8]) -> Result<HandshakeFrame, HandshakeError> {
-    rmp_serde::from_slice(bytes)
+    madang_model::msgpack::from_slice(bytes)
         .map_err(|error| HandshakeError::Garbage(format!("a frame of the handshake makes no sense: {error}")))
 }
 

@@ -12,7 +12,7 @@ fn check(op: RoomOp, golden: &str) {
     let bytes = rmp_serde::to_vec(&op).unwrap();
     let hex: String = bytes.iter().map(|b| format!("{b:02x}")).collect();
     assert_eq!(hex, golden, "{op:?}");
-    assert_eq!(rmp_serde::from_slice::<RoomOp>(&bytes).unwrap(), op);
+    assert_eq!(madang_model::msgpack::from_slice::<RoomOp>(&bytes).unwrap(), op);
 }
 
 #[test]

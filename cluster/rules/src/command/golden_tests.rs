@@ -24,7 +24,7 @@ pub(super) fn check<T: Serialize + serde::de::DeserializeOwned + PartialEq + fmt
     let bytes = rmp_serde::to_vec(&value).unwrap();
     let hex: String = bytes.iter().map(|b| format!("{b:02x}")).collect();
     assert_eq!(hex, golden, "{value:?}");
-    assert_eq!(rmp_serde::from_slice::<T>(&bytes).unwrap(), value);
+    assert_eq!(madang_model::msgpack::from_slice::<T>(&bytes).unwrap(), value);
 }
 
 pub(super) fn command(op: Op) -> Command {

@@ -13,7 +13,7 @@ fn check<T: serde::Serialize + serde::de::DeserializeOwned + PartialEq + std::fm
     let bytes = rmp_serde::to_vec(&value).unwrap();
     let hex: String = bytes.iter().map(|b| format!("{b:02x}")).collect();
     assert_eq!(hex, golden, "{value:?}");
-    assert_eq!(rmp_serde::from_slice::<T>(&bytes).unwrap(), value);
+    assert_eq!(madang_model::msgpack::from_slice::<T>(&bytes).unwrap(), value);
 }
 
 #[test]

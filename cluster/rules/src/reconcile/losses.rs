@@ -114,6 +114,6 @@ mod tests {
         losses.add_account(&UserId::of_server(), table::id::USER);
         let bytes = b"\x93\x81\xc4\x10rrrrrrrrrrrrrrrr\x92\xa1t\x91\x04\x81\xa7_server\x91\x07\x92\x04\x07";
         assert_eq!(rmp_serde::to_vec(&losses).unwrap(), bytes);
-        assert_eq!(rmp_serde::from_slice::<Losses>(bytes).unwrap(), losses);
+        assert_eq!(madang_model::msgpack::from_slice::<Losses>(bytes).unwrap(), losses);
     }
 }

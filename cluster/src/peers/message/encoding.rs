@@ -12,7 +12,7 @@ const SHARDS_FOLLOW: u8 = 0xc1;
 
 /// Encodes a message.
 pub(crate) fn encode<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
-    let bytes = rmp_serde::to_vec(message).map_err(|error| odd("cannot be written", &error))?;
+    let bytes = madang_model::msgpack::to_vec(message).map_err(|error| odd("cannot be written", &error))?;
     Ok(bytes.into())
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn decode_with_shards<T: DeserializeOwned>(
 
 /// Decodes a message.
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClusterError> {
-    rmp_serde::from_slice(bytes).map_err(|error| odd("cannot be read", &error))
+    madang_model::msgpack::from_slice(bytes).map_err(|error| odd("cannot be read", &error))
 }
 
 fn odd(what: &str, error: &dyn std::fmt::Display) -> ClusterError {

@@ -274,7 +274,7 @@ mod tests {
     use crate::reads::reader::{Query, QueryResponse};
 
     fn hex(value: &impl Serialize) -> String {
-        rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
+        madang_model::msgpack::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
     }
 
     #[test]

@@ -98,7 +98,7 @@ fn encode_into<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> io::Result<Bytes>
 
 /// Decodes what [`encode`] wrote. Errors: `InvalidData` names `what`.
 pub(super) fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> io::Result<T> {
-    rmp_serde::from_slice(bytes)
+    madang_model::msgpack::from_slice(bytes)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, format!("{what}: {error}")))
 }
 

@@ -76,7 +76,10 @@ impl RowLayout {
         let pointer = get(&pointer_key(shard))?.unwrap_or_default();
         let (generation, rest) = pointer.split_first_chunk().unwrap_or((&[0; 4], &[]));
         let corrupt = |error| StorageError::Corrupt { what: format!("the layout of group {group}: {error}") };
-        let shared = (!rest.is_empty()).then(|| rmp_serde::from_slice(rest)).transpose().map_err(corrupt)?;
+        let shared = (!rest.is_empty())
+            .then(|| madang_model::msgpack::from_slice(rest))
+            .transpose()
+            .map_err(corrupt)?;
         Ok(Self { own: KeyPrefix { shard, generation: u32::from_be_bytes(*generation) }, shared })
     }
 

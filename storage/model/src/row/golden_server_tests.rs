@@ -138,7 +138,7 @@ fn what_keys_do_as_members_keeps_its_bytes() {
     assert_eq!(rmp_serde::to_vec(&change).unwrap(), b"\x99\xc0\xc0\xc0\x90\x90\xc0\xc0\xc0\xa2{}");
     let cid = crate::id::Cid::parse("c").unwrap();
     assert_eq!(rmp_serde::to_vec(&cid.of_key()).unwrap(), b"\xa2 c");
-    assert_eq!(rmp_serde::from_slice::<crate::id::Cid>(b"\xa2 c").unwrap().as_written(), cid);
+    assert_eq!(crate::msgpack::from_slice::<crate::id::Cid>(b"\xa2 c").unwrap().as_written(), cid);
 }
 
 #[test]

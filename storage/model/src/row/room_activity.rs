@@ -27,7 +27,7 @@ pub struct RoomActivity {
 impl RoomActivity {
     /// Decodes the row of a room. Errors: [`StorageError::Corrupt`].
     pub fn decode(room: &[u8]) -> Result<Self, StorageError> {
-        rmp_serde::from_slice(room)
+        crate::msgpack::from_slice(room)
             .map_err(|error| StorageError::Corrupt { what: format!("activity in a room row: {error}") })
     }
 }

@@ -72,7 +72,7 @@ fn the_row_of_a_node_keeps_its_bytes() {
     };
     let hex = |row: &NodeRow| {
         let bytes = rmp_serde::to_vec(row).unwrap();
-        assert_eq!(rmp_serde::from_slice::<NodeRow>(&bytes).unwrap(), *row);
+        assert_eq!(madang_model::msgpack::from_slice::<NodeRow>(&bytes).unwrap(), *row);
         bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>()
     };
     assert_eq!(hex(&row), "9801a132a170a168a0050607");
