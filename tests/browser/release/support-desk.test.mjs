@@ -1,145 +1,175 @@
-// The example in sdk/examples/support-desk, started by its own command. That installs packages from npm and PyPI.
+// The example in sdk/examples/support-desk, in a browser. Its `start.sh` installs packages from PyPI.
 // The screenshots go to the folder in MADANG_SCREENSHOTS, or else to madang-support-desk in the temporary folder.
 
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { createHmac } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { createClient } from '../api.mjs';
 import { launch } from '../chromium.mjs';
-import { recordOutput } from '../failures.mjs';
 import { test } from '../harness.mjs';
-import { binary, startNodes } from '../node.mjs';
+import { accessible } from '../layout-checks.mjs';
+import { binary } from '../node.mjs';
 import { until } from '../person.mjs';
 import { freePorts } from '../ports.mjs';
+import { DESK, nodesForDesk, SECRET, startProgram } from './desk.mjs';
 
-const DESK = join(import.meta.dirname, '../../../sdk/examples/support-desk');
 const SCREENSHOTS = process.env.MADANG_SCREENSHOTS || join(tmpdir(), 'madang-support-desk');
-const SECRET = 'a secret of at least 32 bytes, or more';
-const INSTALL_LIMIT_MS = 150_000;
+const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true };
 const QUESTION = 'Where is my parcel?';
-const ANSWER = `You asked: “${QUESTION}” Most parcels arrive within three days. Does that help?`;
+const answerTo = (question) => `You asked: “${question}” Most parcels arrive within three days. Does that help?`;
+/** A node takes a token for so long after its end, since clocks differ. */
+const LEEWAY_S = 60;
+const SHORT_S = 15;
 
-/** Returns `{ said(), visit(name), errors }`. The desk and the browser end with the test. */
-async function startDesk(t, port, variables) {
-  const env = { ...process.env, MADANG_BIN: binary(), DESK_PORT: port, ...variables };
-  // In a process group of its own, as in a terminal.
-  const child = spawn(join(DESK, 'start.sh'), { env, detached: true });
-  const closed = once(child, 'close');
-  const said = recordOutput(child, 'desk');
-  const end = () => child.exitCode === null && child.signalCode === null && process.kill(-child.pid, 'SIGTERM');
-  process.on('exit', end);
-  t.after(() => end() && closed);
-  await until(
-    'the desk starts',
-    () => said().includes('The desk is open') || child.exitCode !== null,
-    INSTALL_LIMIT_MS,
-  );
-  assert.equal(child.exitCode, null, said());
+/** Returns `{ visit(device), errors }`. The browser ends with the test. */
+async function browserAt(t, url) {
   const browser = await launch();
   t.after(() => browser.close());
   const errors = [];
-  async function visit(name) {
-    const page = await (await browser.newContext({ viewport: { width: 960, height: 760 } })).newPage();
+  async function visit(device = { viewport: { width: 1024, height: 760 } }) {
+    const page = await (await browser.newContext({ reducedMotion: 'reduce', ...device })).newPage();
     page.on('pageerror', (error) => errors.push(error.message));
-    await page.goto(`http://127.0.0.1:${port}/?${name}`);
-    await page.getByRole('heading', { name }).waitFor();
+    await page.goto(url);
     return page;
   }
-  return { said, visit, errors };
+  return { visit, errors };
 }
 
-async function write(page, label, text) {
-  await page.getByLabel(label).fill(text);
-  await page.getByLabel(label).press('Enter');
+async function enter(field, text) {
+  await field.fill(text);
+  await field.press('Enter');
 }
-const sees = (page, text) => page.getByText(text).first().waitFor();
-const button = (page, name) => page.getByRole('button', { name });
+const chat = (page) => page.frameLocator('madang-chat iframe');
+const button = (within, name) => within.getByRole('button', { name, exact: true });
+const sees = (page, text) => chat(page).locator('.message', { hasText: text }).first().waitFor();
+const openTicket = (page, text) => enter(page.getByLabel('New ticket'), text);
+async function logIn(page, name) {
+  await enter(page.getByLabel('Your name'), name);
+  await chat(page).getByText('No tickets yet.').filter({ visible: true }).first().waitFor();
+}
+async function say(page, text) {
+  await chat(page).locator('.composer-input').fill(text);
+  await button(chat(page), 'Send').click();
+}
 const shoot = (page, name) => page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
+async function check(page, name) {
+  await shoot(page, name);
+  for (const frame of page.frames().toReversed()) await accessible({ page: frame });
+}
 
-test('a ticket is answered, handed over, closed and read, though one of three nodes is killed', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'madang-desk-'));
-  t.after(() => rm(folder, { recursive: true }));
-  await writeFile(join(folder, 'secret'), SECRET);
-  const [port] = await freePorts(1);
-  const nodes = await startNodes(3, {
-    settings: [
-      'product.closed=true',
-      `http.allowed_origins=http://127.0.0.1:${port}`,
-      'jwt.issuer=https://desk.example',
-      'jwt.audience=madang',
-      `jwt.secret_file=${join(folder, 'secret')}`,
-    ],
+/** Shortens the tokens that the desk gives to this page. While `isDown`, the page gets none. */
+async function shortTokens(page) {
+  const tokens = { isDown: false, last: '' };
+  await page.route('**/api/login', async (route) => {
+    if (tokens.isDown) return route.abort();
+    const login = await (await route.fetch({ headers: { connection: 'close' } })).json();
+    const [head, body] = login.token.split('.');
+    const claims = { ...JSON.parse(Buffer.from(body, 'base64url')), exp: Date.now() / 1000 - LEEWAY_S + SHORT_S };
+    const signed = `${head}.${Buffer.from(JSON.stringify(claims)).toString('base64url')}`;
+    tokens.last = `${signed}.${createHmac('sha256', SECRET).update(signed).digest('base64url')}`;
+    return route.fulfill({ json: { ...login, token: tokens.last } });
   });
-  t.after(() => nodes.stop());
-  await nodes.isWhole();
-  const { peer } = JSON.parse(await readFile(join(nodes.folder(0), '../ready.json'), 'utf8'));
-  const create = ['key', 'create', 'desk', '--scopes', 'users,rooms,send,read,write,moderate,bots', '--json'];
-  const { key } = JSON.parse((await promisify(execFile)(binary(), [...create, '--node', peer])).stdout);
-  const desk = await startDesk(t, port, { DESK_NODES: nodes.urls.join(' '), DESK_KEY: key, DESK_SECRET: SECRET });
-  const [minji, haru] = [await desk.visit('minji'), await desk.visit('haru')];
+  return tokens;
+}
 
-  assert.ok((await minji.getByLabel('New ticket').boundingBox()).width > 100, 'there is room to type');
-  await write(minji, 'New ticket', QUESTION);
-  await sees(minji, 'You asked:');
-  // The server and the assistant use the first node.
-  await nodes.kill(0);
-  await shoot(minji, '1-answering');
-  await button(minji, 'Talk to a person').waitFor();
-  await sees(minji, ANSWER);
-  await shoot(minji, '2-answered');
+test('a ticket outlives a token, the gateway, a worker and a node, and the next user sees none of it', async (t) => {
+  const { nodes, key, site, startWorker } = await nodesForDesk(t, 3);
+  const gateway = await nodes.gateway();
+  const variables = { DESK_NODES: [gateway.url, ...nodes.urls].join(' '), DESK_UNREAD_MS: 1_000 };
+  const workers = await Promise.all([startWorker(variables), startWorker(variables)]);
+  const said = () => workers.map((worker) => worker.said()).join('');
+  const { visit, errors } = await browserAt(t, site);
+  const [phone, haru] = [await visit(PHONE), await visit()];
+  const tokens = await shortTokens(phone);
+  await Promise.all([logIn(phone, 'Minji Kim'), logIn(haru, 'Haru')]);
+  assert.equal(new URL(phone.frames()[1].url()).origin, gateway.url);
 
-  await button(minji, 'Talk to a person').click();
-  await sees(minji, '(waiting)');
-  await button(minji, 'Talk to a person').waitFor({ state: 'detached' });
+  await openTicket(phone, QUESTION);
+  await button(chat(phone), 'Talk to a person').waitFor();
+  await check(phone, '1-answered');
+  await button(chat(phone), 'Talk to a person').tap();
+  await sees(phone, 'An agent will be with you soon.');
+  tokens.isDown = true;
   await button(haru, `Take: ${QUESTION}`).waitFor();
-  await shoot(haru, '3-queue');
+  await check(haru, '2-queue');
   await button(haru, `Take: ${QUESTION}`).click();
-  await sees(haru, '(agent)');
-  await write(haru, 'Message', 'It arrives today.');
-  await sees(minji, 'It arrives today.');
-  await write(minji, 'Message', 'Thank you!');
-  await sees(haru, 'Thank you!');
-  await shoot(haru, '4-agent');
+  for (const name of ['Minji Kim', 'Assistant', 'Desk']) await sees(haru, name);
 
+  const me = () => createClient(gateway.url, tokens.last).get('me');
+  await until('her token has expired', async () => /401/.test(await me().catch(String)), 2 * SHORT_S * 1000);
+  await say(haru, 'It arrives today.');
+  await until('she gets a mail', () => said().includes('Mail to Minji Kim'));
+  await shoot(phone, '3-expired');
+  await phone.unroute('**/api/login');
+  await sees(phone, 'It arrives today.');
+
+  await gateway.end('SIGKILL');
+  await say(phone, 'Thank you!');
+  await sees(haru, 'Thank you!');
+  await check(haru, '4-agent');
   await button(haru, 'Close ticket').click();
-  await sees(minji, '(closed)');
-  assert.equal(await minji.getByLabel('Message').count(), 0);
-  // The ticket's button loses its number of unread messages.
-  await minji.getByRole('button', { name: QUESTION, exact: true }).waitFor();
-  await shoot(minji, '5-closed');
-  await until('the server has read the ticket', () => desk.said().includes('_server: This ticket is closed.'));
-  const transcript = desk.said().match(/^(minji|haru|assistant|_server): .*/gm);
-  assert.deepEqual(
-    transcript.map((line) => line.trim()),
-    [
-      `minji: ${QUESTION}`,
-      `assistant: ${ANSWER}`,
-      '_server: An agent will be with you soon.',
-      '_server: haru has joined.',
-      'haru: It arrives today.',
-      'minji: Thank you!',
-      '_server: This ticket is closed.',
-    ],
-  );
-  assert.deepEqual(desk.errors, []);
+  await sees(phone, 'This ticket is closed.');
+  await chat(phone).locator('.composer-input:enabled').waitFor({ state: 'hidden' });
+  await check(phone, '5-closed');
+
+  await button(phone, 'Log out').click();
+  await phone.locator('madang-chat iframe').waitFor({ state: 'detached' });
+  await check(phone, '6-logged-out');
+  await logIn(phone, 'Jun Park');
+  for (const frame of phone.frames()) assert.doesNotMatch(await frame.content(), /Minji|parcel/);
+  await check(phone, '7-next-user');
+
+  // The worker that is left still has the webhook's secret, though a third has started since.
+  workers.push(await startWorker(variables));
+  await Promise.all(workers.slice(1).map(({ end }) => end()));
+  await openTicket(phone, 'And mine?');
+  await sees(phone, 'You asked:');
+  // Without the gateway, the worker and the page use the first node.
+  await nodes.kill(0);
+  await button(chat(phone), 'Talk to a person').waitFor();
+  await shoot(phone, '8-without-a-node');
+
+  const server = createClient(nodes.urls[1], key);
+  const transcript = async (status) => {
+    const [{ room }] = (await server.get(`server/rooms?field=status&value=${status}`)).rooms;
+    const { events } = await server.get(`rooms/${room}/messages`);
+    return events.filter(({ kind }) => kind === 'message').map(({ text }) => text.trim());
+  };
+  assert.deepEqual(await transcript('assistant'), ['And mine?', answerTo('And mine?')]);
+  assert.deepEqual(await transcript('closed'), [
+    QUESTION,
+    answerTo(QUESTION),
+    'An agent will be with you soon.',
+    'Haru will help you.',
+    'It arrives today.',
+    'Thank you!',
+    'This ticket is closed.',
+  ]);
+  assert.doesNotMatch(said(), /Traceback/);
+  assert.deepEqual(errors, []);
   t.diagnostic(`screenshots: ${SCREENSHOTS}`);
 });
 
-test('the desk starts a node of its own, and its assistant can be stopped', async (t) => {
-  const desk = await startDesk(t, ...(await freePorts(1)));
-  const minji = await desk.visit('minji');
-  await write(minji, 'New ticket', 'why '.repeat(200));
+test('the desk starts two workers and a node of its own, and its assistant can be stopped', async (t) => {
+  const [port] = await freePorts(1);
+  const env = { ...process.env, MADANG_BIN: binary(), DESK_PORT: port };
+  await startProgram(t, /(The desk is open.*){2}/s, env, join(DESK, 'start.sh'));
+  const { visit, errors } = await browserAt(t, `http://127.0.0.1:${port}`);
+  const minji = await visit();
+  await logIn(minji, 'Minji');
+  await openTicket(minji, 'why '.repeat(200));
   await sees(minji, 'You asked:');
-  await button(minji, 'Stop').click();
-  await button(minji, 'Talk to a person').waitFor();
-  assert.equal(await minji.getByText('Does that help?').count(), 0);
-  assert.deepEqual(desk.errors, []);
+  await chat(minji).locator('[data-do=stop]').click();
+  await button(chat(minji), 'Talk to a person').waitFor();
+  assert.equal(await chat(minji).getByText('Does that help?').count(), 0);
+  assert.deepEqual(errors, []);
 });
 
-test('the desk has at most 300 lines', async () => {
+test('the desk has at most 200 lines', async () => {
   const { stdout } = await promisify(execFile)('git', ['ls-files'], { cwd: DESK });
   const texts = await Promise.all(
     stdout
@@ -147,5 +177,5 @@ test('the desk has at most 300 lines', async () => {
       .split('\n')
       .map((name) => readFile(join(DESK, name), 'utf8')),
   );
-  assert.ok(texts.join('').split('\n').length - 1 <= 300);
+  assert.ok(texts.join('').split('\n').length - 1 <= 200);
 });
