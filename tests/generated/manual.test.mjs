@@ -2,10 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { createClient } from '../browser/api.mjs';
 import { recordOutput } from '../browser/failures.mjs';
 import { after, before, test } from '../browser/harness.mjs';
@@ -16,12 +19,12 @@ import { needs } from '../browser/skip.mjs';
 import { environment, needsPython, ROOT, runner } from './programs.mjs';
 
 const TYPESCRIPT = join(ROOT, 'sdk/typescript');
+const ROOMS_MAX = 12;
 const product = await blocksOf('docs/product.md');
 const readme = await blocksOf('sdk/python/README.md');
 
 let node;
 let folder;
-let hookPort;
 /** What the shell's lines have exported. */
 let exported;
 let room;
@@ -36,22 +39,19 @@ async function blocksOf(path) {
   return blocks;
 }
 
-const here = (code) =>
-  code
-    .replaceAll('/etc/madang', folder)
-    .replaceAll('http://127.0.0.1:7300', node?.url)
-    .replaceAll(/\b8000\b/g, hookPort);
+const here = (code) => code.replaceAll('/etc/madang', folder).replaceAll('http://127.0.0.1:7300', node?.url);
 const python = (code) => runner(folder, exported)('python', '-c', here(code));
 
 before(async () => {
   needsPython();
   needs(!process.env.MADANG_URL, OWN_NODE);
   folder = await mkdtemp(join(tmpdir(), 'madang-manual-'));
-  [hookPort] = await freePorts(1);
   await writeFile(join(folder, 'jwt-secret'), 'a secret of at least 32 bytes, or more\n');
   await writeFile(join(folder, 'madang.toml'), here(product.toml[0]));
   process.env.MADANG_CONFIG = join(folder, 'madang.toml');
-  node = await startNode({ settings: ['safety.private_hosts=["127.0.0.1"]'] });
+  node = await startNode({
+    settings: ['safety.private_hosts=["127.0.0.1"]', `limits.rooms_per_user_max=${ROOMS_MAX}`],
+  });
   const { peer } = JSON.parse(await readFile(join(node.folder, '../ready.json'), 'utf8'));
   const script = [
     'set -euo pipefail',
@@ -80,8 +80,34 @@ function start(t, variables, program, ...args) {
   return { child, said: recordOutput(child, 'manual') };
 }
 
-/** Two copies of an assistant share a room with Minji and the system, and one is removed in the middle of an answer. */
-async function tryAssistant(t, name, ...command) {
+/** Starts two copies behind one address. Each request goes to both, as if the node had repeated it. */
+async function startTwice(t, token, code, command) {
+  const ports = await freePorts(2);
+  const statuses = [];
+  const balancer = createServer(async (request, response) => {
+    const headers = Object.entries(request.headers).filter(([name]) => name.startsWith('webhook-'));
+    const post = { method: 'POST', headers, body: await buffer(request) };
+    const sent = await Promise.allSettled(ports.map((port) => fetch(`http://127.0.0.1:${port}/events`, post)));
+    statuses.push(...sent.map(({ value }) => value?.status));
+    response.end();
+  });
+  await once(balancer.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => balancer.close().closeAllConnections());
+  const at = (port) =>
+    here(code)
+      .replace(':8000/', `:${balancer.address().port}/`)
+      .replace(/\b8000\b/, port);
+  const copies = ports.map((port) => start(t, { MADANG_TOKEN: token, PORT: port }, ...command, at(port)));
+  for (const { said } of copies) await until('the assistant is ready', () => said().includes('Running'));
+  assert.equal((await fetch(`http://127.0.0.1:${ports[0]}/events`, { method: 'POST', body: '{}' })).status, 401);
+  return { copies, statuses, said: () => copies.map(({ said }) => said()).join('') };
+}
+
+/**
+ * Two bots share a room with Minji and the system, and one is removed in the middle of an answer. Each has more rooms
+ * than a connection takes.
+ */
+async function tryAssistant(t, name, code, ...command) {
   const server = createClient(node.url, exported.MADANG_KEY);
   const bots = [`${name}-1`, `${name}-2`];
   const programs = [];
@@ -89,12 +115,15 @@ async function tryAssistant(t, name, ...command) {
   for (const bot of bots) await server.post('me/bots', { bot });
   for (const title of ['one', 'two'])
     rooms.push((await server.post('server/rooms', { title, members: ['minji', ...bots] })).room);
+  await Promise.all(
+    Array.from({ length: ROOMS_MAX }, () => server.post('server/rooms', { title: 'more', members: bots })),
+  );
   for (const bot of bots) {
     const { token } = await server.post(`me/bots/${bot}/tokens`, { scopes: ['read', 'send'] });
-    await until('the bot has its rooms', async () => (await createClient(node.url, token).get('rooms')).rooms[1]);
-    programs.push(start(t, { MADANG_TOKEN: token }, ...command));
+    const list = () => createClient(node.url, token).get('rooms');
+    await until('the bot has too many rooms', async () => /too_large/.test(await list().catch(String)));
+    programs.push(await startTwice(t, token, code, command));
   }
-  for (const { said } of programs) await until('the assistant is ready', () => said().includes('ready'));
   const answers = async (id) => (await messages(id)).filter(({ bot }) => bot);
 
   await minji.post(`rooms/${rooms[0]}/messages`, { cid: 'long', text: 'word '.repeat(400) });
@@ -115,13 +144,17 @@ async function tryAssistant(t, name, ...command) {
     (await answers(rooms[1])).map(({ text }) => text),
     expected,
   );
-  for (const { child, said } of programs) assert.equal(child.exitCode, null, said());
+  assert.doesNotMatch(programs[1].said(), /no answer/);
+  for (const { copies, statuses, said } of programs) {
+    assert.ok(!statuses.includes(401), 'both copies have the secret');
+    for (const { child } of copies) assert.equal(child.exitCode, null, said());
+  }
 }
 
 test('each block of the two pages has its test', () => {
   const counts = (blocks) => Object.fromEntries(Object.entries(blocks).map(([name, all]) => [name, all.length]));
   assert.deepEqual(counts(product), { toml: 1, sh: 4, python: 1, js: 1 });
-  assert.deepEqual(counts(readme), { python: 5 });
+  assert.deepEqual(counts(readme), { python: 4 });
 });
 
 test('the settings close the server, and the shell makes, reads and closes the room of an order', async () => {
@@ -134,25 +167,53 @@ test('the settings close the server, and the shell makes, reads and closes the r
   assert.deepEqual([archived, custom], [true, { status: 'done' }]);
 });
 
-test('the assistant of docs/product.md answers only people, and outlives a refusal', async (t) => {
+test("the history of docs/operating/import.md has the product's subjects and keys", async () => {
+  const [example] = (await blocksOf('docs/operating/import.md')).sh;
+  const { peer } = JSON.parse(await readFile(join(node.folder, '../ready.json'), 'utf8'));
+  const run = (code) =>
+    runner(folder)('bash', '-ec', `madang() { command '${binary()}' "$@" --node ${peer} 2>&1; }\n${code}`);
+  assert.match(await run(example), /2 imported \(2 new/);
+  assert.match(await run(example), /2 imported \(0 new/);
+  const server = createClient(node.url, exported.MADANG_KEY);
+  const order = async (key) => (await server.post('server/rooms', { key, title: 'new' })).room;
+  const id = await order('order-3');
+  assert.equal((await server.get('server/rooms?field=status&value=sent')).rooms[0].room, id);
+  assert.equal((await server.post('server/users', { subject: '4712', user: 'other' })).user, 'jun');
+  assert.deepEqual(
+    (await messages(id)).map(({ user, at_ms, text, content }) => [user, at_ms, text, content?.name]),
+    [
+      ['minji', 1700000000000, 'Is it paid?', undefined],
+      ['jun', 1700000060000, 'Yes.', 'receipt.txt'],
+    ],
+  );
+  assert.equal((await minji.get(`rooms/${id}`)).my.role, 'member');
+
+  // Another customer with the same name, in a closed order.
+  await run(example.replace('"order-3"', '"order-4","deleted_at":1').replace('4711', '4713'));
+  const closed = await order('order-4');
+  assert.equal((await server.get(`rooms/${closed}`)).archived, true);
+  await assert.rejects(messages(closed), /404/);
+
+  await server.delete(`rooms/${id}`);
+  await order('order-3');
+  assert.match(await run(example), /0 imported .* 2 left out/);
+});
+
+test('the assistant of docs/product.md runs twice, answers only people, and outlives a refusal', async (t) => {
   needs(existsSync(join(TYPESCRIPT, 'dist')), 'the built SDK (npm run build in sdk/typescript)');
   await mkdir(join(folder, 'node_modules'));
   await symlink(TYPESCRIPT, join(folder, 'node_modules/madang'));
-  await writeFile(join(folder, 'assistant.mjs'), here(product.js[0]));
-  await tryAssistant(t, 'js', process.execPath, '--experimental-websocket', '--no-warnings', 'assistant.mjs');
+  await tryAssistant(t, 'js', product.js[0], process.execPath, '--input-type=module', '--eval');
 });
 
-test('the assistant of the Python README answers only people, and outlives a refusal', async (t) => {
-  await tryAssistant(t, 'py', 'python', '-u', '-c', here(readme.python[1]));
+test('the assistant of the Python README runs twice, answers only people, and outlives a refusal', async (t) => {
+  await tryAssistant(t, 'py', readme.python[1], 'python', '-u', '-c');
 });
 
-test('the servers, the listener and the webhook of the Python README work', async (t) => {
-  const [server, , listener, webhook, withoutAsyncio] = readme.python;
+test('the servers and the listener of the Python README work', async (t) => {
+  const [server, , listener, withoutAsyncio] = readme.python;
   assert.equal(await python(withoutAsyncio), 'Your refund is on its way.\n');
-  const hook = start(t, {}, 'python', '-u', '-c', here(webhook));
-  await until('the webhook is set', () => hook.said().includes('Running on'));
   for (const _ of ['first', 'repeated']) assert.equal(await python(server), 'ticket-8 minji Where is my parcel?\n');
-  await until('the webhook has the message', () => hook.said().includes('ticket-8 Where is my parcel?'));
 
   const { room } = await createClient(node.url, exported.MADANG_KEY).post('server/rooms', {
     title: 'heard',
