@@ -19,7 +19,7 @@ class Calls(ABC):
     @abstractmethod
     async def _call(self, operation: str, method: str, path: str, arguments: dict[str, Any]) -> Any: ...`;
 /** What the package needs besides the types of operations. */
-const ROOTS = ['Connected', 'RoomEventsPost', 'UploadedFile'];
+const ROOTS = ['Connected', 'RoomEventsPost', 'RoomUnreadPost', 'ReportPost', 'UploadedFile'];
 const PRIMITIVES = { string: 'str', integer: 'int', number: 'float', boolean: 'bool', null: 'None' };
 /** A field of such a name gets a `_`. */
 const KEYWORDS = new Set('and as async class for from global if import in is not or pass with'.split(' '));

@@ -73,7 +73,7 @@ pub use notification::{
     InboxCorrection, NotificationCall, NotificationDelivery, NotificationOp, QuietHoursChange,
     ReadNotifications, Ring,
 };
-pub use own_webhook::OwnWebhookOp;
+pub use own_webhook::{OwnWebhookOp, WantedWebhook};
 pub use presence::{PresenceOp, StatusChange};
 pub use refusal::Refusal;
 pub use reindex::ReindexOp;

@@ -4,13 +4,13 @@
 //! owner may have one is checked by the service: tokens and keys are in other shards.
 
 use madang_model::StorageError;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{ReportId, RoomId, UserId};
 use madang_model::row::{
-    AuditAction, ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RefusedReply,
-    RoomLife, ServerAct, Switch, WebhookVersion, table,
+    AuditAction, ListedWebhook, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RefusedReply, RoomLife,
+    ServerAct, Switch, UnreadPostedRow, UnreadPosts, WebhookVersion, table,
 };
 
-use crate::command::{OwnWebhookOp, Refusal};
+use crate::command::{OwnWebhookOp, Refusal, WantedWebhook};
 use crate::command_scope::{CommandScope, CommandStop};
 
 /// The most bots of people with an own webhook, and the most of the product: every node that leads a shard reads their list.
@@ -35,9 +35,14 @@ pub(super) fn decide(
                 state: ReceiverState::Working,
                 pause: None,
                 refused_reply: None,
+                unread: None,
+                has_reports: false,
             };
-            set(scope, (owner, bot_owner.as_ref()), new, key.as_deref())?;
+            if load(scope, owner)?.is_none_or(|known| known.secret != new.secret) {
+                set(scope, (owner, bot_owner.as_ref()), new, key.as_deref())?;
+            }
         }
+        OwnWebhookOp::Ensure(wanted) => ensure(scope, owner, wanted)?,
         OwnWebhookOp::Delete { key } => {
             if load(scope, owner)?.is_some() {
                 save(scope, owner, None)?;
@@ -53,7 +58,22 @@ pub(super) fn decide(
             report(scope, owner, *version, Some((why, *off_after_ms)))?;
         }
         OwnWebhookOp::Recover(version) => report(scope, owner, *version, None)?,
-        OwnWebhookOp::Advance { room, from, to } => advance(scope, (room, owner), *from, to)?,
+        OwnWebhookOp::Advance { room, from, to } => {
+            check_room(scope, room)?;
+            if scope.rows.load(table::OWN_DELIVERY, (room, owner))? == *from {
+                scope.rows.save(table::OWN_DELIVERY, (room, owner), to)?;
+            }
+        }
+        OwnWebhookOp::AdvanceUnread { room, from, to, posted } => {
+            check_room(scope, room)?;
+            if scope.rows.load(table::UNREAD_DELIVERY, room)? == *from {
+                scope.rows.save(table::UNREAD_DELIVERY, room, to)?;
+                for (user, seq) in posted {
+                    scope.rows.save(table::UNREAD_POSTED, (room, user), &UnreadPostedRow { seq: *seq })?;
+                }
+            }
+        }
+        OwnWebhookOp::ReportPosted(at_ms, report) => scope.rows.remove(table::REPORT_POST, (*at_ms, report)),
         OwnWebhookOp::Pause { version, for_ms } => {
             let at_ms = scope.at_ms;
             amend(scope, owner, *version, |row| {
@@ -70,6 +90,14 @@ pub(super) fn decide(
     Ok(())
 }
 
+/// Has a new report wait for the product's webhook, if that wants reports.
+pub(crate) fn queue_report(scope: &mut CommandScope<'_, '_>, report: &ReportId) -> Result<(), StorageError> {
+    if load(scope, &UserId::of_server())?.is_some_and(|row| row.has_reports) {
+        scope.rows.mark(table::REPORT_POST, (scope.at_ms, report));
+    }
+    Ok(())
+}
+
 /// Changes what the list does not have of a webhook, unless it was set again.
 fn amend(
     scope: &mut CommandScope<'_, '_>,
@@ -82,6 +110,39 @@ fn amend(
     scope.rows.save(table::OWN_WEBHOOK, owner, &row)
 }
 
+/// Writes nothing if the webhook works, and is as it is wanted.
+fn ensure(
+    scope: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    wanted: &WantedWebhook,
+) -> Result<(), CommandStop> {
+    let WantedWebhook { id, session, has_reports, .. } = *wanted;
+    let mut new = OwnWebhookRow {
+        version: WebhookVersion { id, changes: 0 },
+        session,
+        address: wanted.address.clone(),
+        secret: wanted.secret,
+        created_ms: scope.at_ms,
+        state: ReceiverState::Working,
+        pause: None,
+        refused_reply: None,
+        unread: wanted.unread_after_ms.map(|after_ms| UnreadPosts { id, since_ms: scope.at_ms, after_ms }),
+        has_reports,
+    };
+    if let Some(known) = load(scope, owner)? {
+        if wanted.keeps_secret && known.session == session && known.address == new.address {
+            new.secret = known.secret;
+        }
+        if let Some(begun) = known.unread.filter(|_| !matches!(known.state, ReceiverState::Off { .. })) {
+            new.unread = wanted.unread_after_ms.map(|after_ms| UnreadPosts { after_ms, ..begun });
+        }
+        if new == (OwnWebhookRow { version: new.version, created_ms: new.created_ms, ..known }) {
+            return Ok(());
+        }
+    }
+    set(scope, (owner, wanted.bot_owner.as_ref()), new, wanted.key.as_deref())
+}
+
 fn set(
     scope: &mut CommandScope<'_, '_>,
     (owner, bot_owner): (&UserId, Option<&UserId>),
@@ -89,7 +150,6 @@ fn set(
     key: Option<&str>,
 ) -> Result<(), CommandStop> {
     match load(scope, owner)? {
-        Some(known) if known.secret == new.secret => return Ok(()),
         Some(OwnWebhookRow { state: ReceiverState::Off { .. }, .. }) => {}
         Some(OwnWebhookRow { version, created_ms, .. }) => {
             new.version = WebhookVersion { changes: version.changes.saturating_add(1), ..version };
@@ -147,20 +207,9 @@ fn report(
     save(scope, owner, Some((&OwnWebhookRow { state, ..row }, None)))
 }
 
-/// Stores how far a webhook is in a room, unless it is elsewhere by now.
-fn advance(
-    scope: &mut CommandScope<'_, '_>,
-    (room, owner): (&RoomId, &UserId),
-    from: Option<OwnDeliveryRow>,
-    to: &OwnDeliveryRow,
-) -> Result<(), CommandStop> {
-    // The rows of a deleted room may have been swept already.
-    let room_row = scope.rows.load(table::ROOM, room)?;
-    room_row.filter(|room_row| room_row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
-    let key = (room, owner);
-    if scope.rows.load(table::OWN_DELIVERY, key)? == from {
-        scope.rows.save(table::OWN_DELIVERY, key, to)?;
-    }
+/// Refuses a deleted room, whose rows may have been swept already.
+fn check_room(scope: &CommandScope<'_, '_>, room: &RoomId) -> Result<(), CommandStop> {
+    scope.rows.load(table::ROOM, room)?.filter(|row| row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
     Ok(())
 }
 
@@ -201,9 +250,11 @@ fn save(
             let posting =
                 if matches!(row.state, ReceiverState::Off { .. }) { Switch::Off } else { Switch::On };
             let at = list.webhooks.partition_point(|listed| listed.owner < *owner);
-            let OwnWebhookRow { version, created_ms, .. } = *row;
-            list.webhooks
-                .insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting, bot_owner });
+            let OwnWebhookRow { version, created_ms, unread, .. } = *row;
+            list.webhooks.insert(
+                at,
+                ListedWebhook { owner: owner.clone(), version, created_ms, posting, bot_owner, unread },
+            );
             scope.rows.save(table::OWN_WEBHOOK, owner, row)?;
         }
         None => scope.rows.remove(table::OWN_WEBHOOK, owner),

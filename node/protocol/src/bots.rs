@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::accounts::Profile;
-use super::fields::{Check, DeviceName, DisplayName};
+use super::fields::{Check, DeviceName, DisplayName, Secret};
 
 /// Creates a bot.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -64,6 +64,9 @@ pub struct CreateBotToken {
     /// A name by which people recognise the token.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub name: Option<DeviceName>,
+    /// A random text of 32 to 256 bytes, which makes the request repeatable. Keep it as secret as the token.
+    #[schema(value_type = Option<String>, format = Password)]
+    pub secret: Option<Secret>,
 }
 
 /// A new token of a bot.
@@ -72,7 +75,7 @@ pub struct NewBotToken {
     /// The id of the token.
     #[schema(value_type = String)]
     pub session: SessionId,
-    /// The token. It is shown only now.
+    /// The token. Without a `secret` it is shown only now.
     pub token: String,
 }
 
@@ -121,6 +124,9 @@ impl Check for CreateBot {
 impl Check for OfBot {}
 impl Check for CreateBotToken {
     fn check(&self) -> Result<(), String> {
+        if self.secret.as_ref().is_some_and(|secret| !(32..=256).contains(&secret.expose().len())) {
+            return Err("field `secret`: a random text of 32 to 256 bytes".into());
+        }
         if self.scopes.is_empty() {
             return Err("field `scopes`: a token may do at least one of read, send and rooms".into());
         }

@@ -1,13 +1,17 @@
 //! Requests and responses of webhooks.
 
+use std::ops::RangeInclusive;
+
 use madang_model::id::{LinkId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::fields::{Check, DisplayName};
+use super::fields::{Check, DisplayName, Secret};
 
 /// The longest address of a receiver, in bytes.
 const ADDRESS_BYTES_MAX: usize = 2_048;
+/// From a second to seven days.
+const UNREAD_AFTER_MS: RangeInclusive<u64> = 1_000..=604_800_000;
 
 /// Creates a webhook.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -125,6 +129,14 @@ pub struct OfWebhook {
 pub struct SetMyWebhook {
     /// An https address to which events are posted.
     pub url: String,
+    /// The secret with which requests are signed: `whsec_`, and then 32 random bytes in base64.
+    #[schema(value_type = Option<String>, format = Password)]
+    pub secret: Option<Secret>,
+    /// Only with a server key: `room.unread` is posted when a message has been unread for this long.
+    #[schema(minimum = 1000, maximum = 604800000)]
+    pub unread_after_ms: Option<u64>,
+    /// Only with a server key that has the scope `moderate`: `report.created` is posted for each new report.
+    pub reports: Option<bool>,
 }
 
 /// The account-wide webhook of a bot, or of the product.
@@ -148,6 +160,13 @@ pub struct MyWebhook {
     /// The last reply that was refused and dropped since the webhook was set. It does not change `state`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refused_reply: Option<DroppedReply>,
+    /// After how long unread messages are posted. Absent if they are not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unread_after_ms: Option<u64>,
+    /// Present and true if reports are posted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub reports: bool,
 }
 
 /// A reply of a webhook that did not become a message.
@@ -164,6 +183,9 @@ pub struct DroppedReply {
 
 impl Check for SetMyWebhook {
     fn check(&self) -> Result<(), String> {
+        if self.unread_after_ms.is_some_and(|after_ms| !UNREAD_AFTER_MS.contains(&after_ms)) {
+            return Err("field `unread_after_ms`: from 1000 (a second) to 604800000 (seven days)".into());
+        }
         match self.url.len() {
             0..=ADDRESS_BYTES_MAX => Ok(()),
             _ => Err(format!("field `url`: it has up to {ADDRESS_BYTES_MAX} bytes")),

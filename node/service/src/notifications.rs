@@ -14,7 +14,7 @@
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
 //! `gathered`, `skipped_homes`, `crowds`, `held`, `follower`, `home_requests`, `home`, `pager`, `changes`, `focus`, `causes`,
-//! `review`, `queue_cursor`, `queue`, `due`, `delivery`, `immediate`, `destinations`, `text`, `peers`.
+//! `review`, `queue_cursor`, `queue`, `due`, `delivery`, `immediate`, `destinations`, `text`, `peers`, `still_unread`.
 
 mod account_text;
 pub(crate) mod addresses;
@@ -42,6 +42,7 @@ mod queue_cursor;
 mod quiet_hours;
 mod review;
 mod skipped_homes;
+pub(crate) mod still_unread;
 mod text;
 mod wire;
 

@@ -19,8 +19,8 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use madang_cluster::Cluster;
-use madang_model::id::{LinkId, RoomId, UserId};
-use madang_model::row::{ReceiverState, ServerRoomRow, SigningSecret};
+use madang_model::id::{LinkId, ReportId, RoomId, UserId};
+use madang_model::row::{ReceiverState, ReportRow, ServerRoomRow, SigningSecret};
 use madang_rules::event::RoomEvent;
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
@@ -45,7 +45,7 @@ pub trait WebhookGateway: Send + Sync + 'static {
     fn post(&self, request: WebhookRequest) -> BoxFuture<'static, PushOutcome>;
 }
 
-/// Events for one receiver.
+/// A request to one receiver.
 #[derive(Debug, Clone)]
 pub struct WebhookRequest {
     /// Where to.
@@ -56,15 +56,24 @@ pub struct WebhookRequest {
     pub id: String,
     /// The webhook.
     pub webhook: LinkId,
-    /// The room.
-    pub room: RoomId,
-    /// What happened there, oldest first.
-    pub events: Vec<Arc<RoomEvent>>,
+    /// What it says.
+    pub post: WebhookPost,
     /// Empty for every webhook but the product's.
     pub product: ProductNames,
 }
 
-/// What the product itself calls a room, and the users who caused its events.
+/// What a request says.
+#[derive(Debug, Clone)]
+pub enum WebhookPost {
+    /// What has happened in a room, oldest first.
+    Events(RoomId, Vec<Arc<RoomEvent>>),
+    /// Members of a room, each with a message that is still unread.
+    Unread(RoomId, BTreeMap<UserId, Arc<RoomEvent>>),
+    /// A new report.
+    Report(ReportId, Box<ReportRow>),
+}
+
+/// What the product itself calls a room, and the users of a request.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ProductNames {
     /// The room's key and custom data, as they are now.

@@ -51,13 +51,12 @@ impl OwnWebhookSender {
         request: WebhookRequest,
         replier: Option<WebhookReplier>,
     ) -> Result<OwnWebhookAnswer, PushOutcome> {
-        let (room, call) = (request.room, self.sender.call(request)?);
-        let response = call.send().await.map_err(answer::no_answer)?;
+        let response = self.sender.call(request)?.send().await.map_err(answer::no_answer)?;
         let status = response.status();
         let Some(replier) = replier.filter(|_| status == StatusCode::OK) else {
             return Ok(answer::read_for_user(response).await?.standard_outcome().into());
         };
-        let (body, user) = (body_of(response).await?, replier.caller.user.clone());
+        let (body, room, user) = (body_of(response).await?, replier.room, replier.caller.user.clone());
         let refused_reply = match self.reply(&body, room, replier).await {
             Ok(()) => None,
             // The reply is stored nowhere else: the receiver is asked again.

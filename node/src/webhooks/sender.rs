@@ -1,15 +1,18 @@
-//! Posts the events of a room to one receiver, if it is at a public address.
+//! Posts to one receiver, if it is at a public address.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use aws_lc_rs::hmac;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_model::id::{RoomId, UserId};
 use madang_protocol::custom::Custom;
 use madang_protocol::messages::Event;
+use madang_protocol::staff::Report;
 use madang_service::notifications::PushOutcome;
 use madang_service::service::responses;
-use madang_service::webhooks::{WebhookGateway, WebhookRequest};
+use madang_service::webhooks::{WebhookGateway, WebhookPost, WebhookRequest};
 use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 
@@ -25,15 +28,33 @@ struct EventNotice {
     data: EventNoticeData,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 struct EventNoticeData {
     webhook: String,
-    room: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room: Option<RoomId>,
     #[serde(skip_serializing_if = "Option::is_none")]
     room_key: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     room_custom: Option<Custom>,
-    events: Vec<Event>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    events: Option<Vec<Event>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    users: Vec<UnreadUser>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    messages: Vec<Event>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    report: Option<Report>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    subjects: Option<BTreeMap<UserId, String>>,
+}
+
+#[derive(Serialize)]
+struct UnreadUser {
+    user: UserId,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    subject: Option<String>,
+    seq: u64,
 }
 
 /// The way to all receivers. Cheap to clone.
@@ -56,17 +77,38 @@ impl WebhookSender {
 
     /// The signed request. Errors: its address is not allowed.
     pub(super) fn call(&self, request: WebhookRequest) -> Result<RequestBuilder, PushOutcome> {
-        let WebhookRequest { address, secret, id, webhook, room, events, product } = request;
+        let WebhookRequest { address, secret, id, webhook, post, product } = request;
         let with_subject =
             |event: Event| Event { subject: product.subjects.get(&event.user).cloned(), ..event };
-        let data = EventNoticeData {
+        let mut data = EventNoticeData {
             webhook: webhook.to_string(),
-            room: room.to_string(),
             room_key: product.room.key.clone(),
             room_custom: product.room.custom.as_ref().and_then(|custom| Custom::stored(&custom.0)),
-            events: events.iter().map(|event| with_subject(responses::event(event))).collect(),
+            ..EventNoticeData::default()
         };
-        let body = serde_json::to_string(&EventNotice { r#type: "room.events", data });
+        let r#type = match post {
+            WebhookPost::Events(room, events) => {
+                data.room = Some(room);
+                data.events =
+                    Some(events.iter().map(|event| with_subject(responses::event(event))).collect());
+                "room.events"
+            }
+            WebhookPost::Unread(room, users) => {
+                let mut messages = BTreeMap::new();
+                for (user, message) in users {
+                    let (subject, seq) = (product.subjects.get(&user).cloned(), message.seq);
+                    data.users.push(UnreadUser { user, subject, seq });
+                    messages.entry(seq).or_insert_with(|| with_subject(responses::event(&message)));
+                }
+                (data.room, data.messages) = (Some(room), messages.into_values().collect());
+                "room.unread"
+            }
+            WebhookPost::Report(report, row) => {
+                (data.report, data.subjects) = (Some(Report::from((report, *row))), Some(product.subjects));
+                "report.created"
+            }
+        };
+        let body = serde_json::to_string(&EventNotice { r#type, data });
         let body = body.map_err(|error| answer::refused(error.to_string()))?;
         let call = self.http.request(Method::POST, &address);
         let call = call.map_err(|error| answer::refused(error.to_string()))?;

@@ -14,6 +14,7 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 
 use crate::client::Client;
+use crate::document::{DOCUMENT, check, json_body};
 use crate::node::{LIMIT, TestNode};
 use crate::server_keys::{connected, issue, refuses};
 use crate::splits::grow;
@@ -182,15 +183,83 @@ async fn an_answer_is_the_reply_within_the_filter_and_two_bots_do_not_talk_for_e
 #[tokio::test(flavor = "multi_thread")]
 async fn the_product_gets_the_key_and_the_data_of_the_room_and_the_subject_of_the_user() {
     let node = TestNode::start_with(settings).await;
-    let mut shop = connected(&node, &issue(&node, "shop", &BotScope::OF_KEYS).await.token).await;
+    let scopes = [BotScope::OF_KEYS.as_slice(), &[BotScope::Moderate]].concat();
+    let mut shop = connected(&node, &issue(&node, "shop", &scopes).await.token).await;
     shop.ask("server_user", json!({ "subject": "4711", "user": "buyer" })).await;
     let mut program = HearingProgram::of(&mut shop, PushService::start(echo).await).await;
     let order = json!({ "key": "order-7", "title": "Order", "members": ["buyer"], "custom": { "order": 7 } });
-    shop.ask("server_room", order).await;
+    let room = shop.ask("server_room", order).await["room"].take();
     let data = program.service.next().await.json()["data"].take();
     assert_eq!((&data["room_key"], &data["room_custom"]), (&json!("order-7"), &json!({ "order": 7 })));
     let joined = data["events"].as_array().unwrap().iter().find(|event| event["kind"] == "joined").unwrap();
     assert_eq!((&joined["user"], &joined["subject"]), (&json!("buyer"), &json!("4711")));
+
+    let mut service = PushService::that_says(204).await;
+    let set = json!({ "url": service.url("/events"), "unread_after_ms": 1000, "reports": true });
+    let set = shop.ask("set_my_webhook", set).await;
+    assert_eq!(json!([set["unread_after_ms"], set["reports"]]), json!([1000, true]));
+    let (mut jun, _root) = (node.newcomer("jun").await, node.newcomer("root").await);
+    shop.ask("server_add_member", json!({ "room": room, "user": "jun" })).await;
+    let rude = json!({ "room": room, "user": "buyer", "cid": "c", "text": "rude" });
+    let seq = shop.ask("server_send", rude).await["seq"].take();
+    // No key sees the first, which is about the staff.
+    jun.ask("report", json!({ "user": "root", "reason": "spam" })).await;
+    jun.ask("report", json!({ "room": room, "seq": seq, "reason": "spam" })).await;
+    let seq = jun.send(room.as_str().unwrap(), "c", "hello").await["seq"].take();
+    let (mut has_report, mut has_unread) = (false, false);
+    while !(has_report && has_unread) {
+        let post = service.next().await.json();
+        let (name, data) = (post["type"].as_str().unwrap().replace('.', "_"), &post["data"]);
+        check(&name, json_body(&DOCUMENT["webhooks"][&name]["post"]).unwrap(), &post);
+        assert_eq!(data["room_key"], "order-7", "{post}");
+        has_report |= data["subjects"] == json!({ "buyer": "4711" });
+        has_unread |= data["users"] == json!([{ "user": "buyer", "subject": "4711", "seq": seq }]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn workers_that_set_up_at_once_get_one_secret_and_one_token_and_both_can_be_replaced() {
+    let node = TestNode::start_with(settings).await;
+    let scopes = [BotScope::Webhook, BotScope::Bots];
+    let (key, next_key) =
+        (issue(&node, "shop", &scopes).await.token, issue(&node, "next", &scopes).await.token);
+    let (mut one, mut two) = (connected(&node, &key).await, connected(&node, &key).await);
+    let service = PushService::that_says(204).await;
+    let (url, other_url) = (service.url("/events"), service.url("/other"));
+    let start = async |worker: &mut Client, url: &str| {
+        worker.ask("create_bot", json!({ "bot": "helper" })).await;
+        let token = json!({ "bot": "helper", "scopes": ["read"], "secret": key });
+        let token = worker.ask("create_bot_token", token).await;
+        (token, worker.ask("set_my_webhook", json!({ "url": url })).await["secret"].take())
+    };
+    let (first, second) = tokio::join!(start(&mut one, &url), start(&mut two, &url));
+    assert_eq!((&first, &first), (&second, &start(&mut one, &url).await));
+    assert_eq!(
+        one.ask("bot_tokens", json!({ "bot": "helper" })).await["tokens"].as_array().unwrap().len(),
+        1
+    );
+    let mut bot = connected(&node, first.0["token"].as_str().unwrap()).await;
+
+    let set = |field: &str, value: Value| ("set_my_webhook", json!({ "url": url, field: value }));
+    refuses(&mut bot, set("unread_after_ms", json!(1000)), "forbidden", "server key").await;
+    refuses(&mut one, set("unread_after_ms", json!(5)), "bad_request", "a second").await;
+    refuses(&mut one, set("reports", json!(true)), "forbidden", "moderate").await;
+    refuses(&mut one, set("secret", json!("whsec_AAAA")), "bad_request", "32 bytes").await;
+
+    one.ask("revoke_bot_token", json!({ "bot": "helper", "session": first.0["session"] })).await;
+    let moved = start(&mut one, &other_url).await;
+    let rotated = start(&mut connected(&node, &next_key).await, &other_url).await;
+    for (old, new) in [(&first, &moved), (&moved, &rotated)] {
+        assert!(old.0["token"] != new.0["token"] && old.1 != new.1);
+    }
+    let brought = format!("whsec_{}=", "A".repeat(43));
+    one.ask("set_my_webhook", set("secret", json!(brought)).1).await;
+    let mut program = HearingProgram::of(&mut two, service).await;
+    assert_eq!(program.secret, brought);
+    let mut minji = node.newcomer("minji").await;
+    let room = group(&mut minji, &[]).await;
+    minji.send(&room, "c", "signed").await;
+    program.hears(&room, &["signed"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

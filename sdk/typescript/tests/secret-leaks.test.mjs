@@ -145,7 +145,7 @@ test('no word of a secret room is in a request, data folder, index, log, backup,
   });
   needs(node.canRestart, OWN_NODE);
   const { key } = JSON.parse(await node.operate('key', 'create', 'shop', '--scopes', 'webhook', '--json'));
-  await createClient(node.url, key).post('me/webhook', { url: webhook.url });
+  await createClient(node.url, key).post('me/webhook', { url: webhook.url, unread_after_ms: 1000 });
   // Haru is away, and is notified of each message.
   const haru = await signedUp(node.url, 'haru');
   await haru.post('me/push', { type: 'webhook', address: 'phone' });
@@ -185,6 +185,7 @@ test('no word of a secret room is in a request, data folder, index, log, backup,
   const exported = await (await minji.client.request('/v1/me/export')).text();
   assert.ok(exported.includes(room));
   check('the export', [exported], ['text', 'reply', 'edit', 'name']);
+  await until(() => webhook.bodies.some((body) => body.includes('"room.unread"') && body.includes(room)));
   check('the webhook', webhook.bodies, ['text', 'reply', 'name']);
   check('the pushes', push.bodies, ['text', 'reply']);
   await node.operate('backup', backups);

@@ -1,10 +1,12 @@
 //! A push service that a node reaches with its real HTTP client. That client takes no simulated sockets, so the service
 //! listens on the loopback interface. It runs on the node's thread, and so in simulated time.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::spawn_local;
@@ -22,6 +24,10 @@ const BACKLOG: u32 = 4_096;
 pub(crate) struct PushRequests {
     /// The id of each notification that it has taken, also if the node did not wait for the response.
     pub(crate) taken: Vec<String>,
+    /// The same with their bodies.
+    pub(crate) bodies: Vec<(String, Value)>,
+    /// Its URL on each machine, by the machine's own.
+    pub(crate) urls: BTreeMap<String, String>,
     pub(crate) refused: usize,
     /// Until this time of the world it responds with 429.
     pub(crate) refuses_until: Duration,
@@ -34,7 +40,9 @@ pub(crate) fn start(world: &'static World, machine: &Machine) -> io::Result<()> 
     let listener = socket.listen(BACKLOG)?;
     std::fs::write(SECRET_FILE, format!("whsec_{}", "A".repeat(32)))?;
     machine.set("push.webhook_secret_file", SECRET_FILE);
-    machine.set("push.webhook_url", format!("http://{}/", listener.local_addr()?));
+    let url = format!("http://{}/", listener.local_addr()?);
+    world.push_requests.lock().urls.insert(machine.url(), url.clone());
+    machine.set("push.webhook_url", url);
     spawn_local(async move {
         loop {
             let (stream, _) = listener.accept().await.expect("a connection");
@@ -55,7 +63,12 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
         let header = |name: &str| head.lines().find_map(|line| line.strip_prefix(name)).expect(name);
         let mut body = vec![0; header("content-length: ").parse().expect("a length")];
         stream.read_exact(&mut body).await?;
-        let status = match world.push_requests.lock().receive(header("webhook-id: ")) {
+        let id = header("webhook-id: ");
+        let pause = world.push_requests.lock().receive(id);
+        if pause.is_none() {
+            world.push_requests.lock().bodies.push((id.to_owned(), serde_json::from_slice(&body)?));
+        }
+        let status = match pause {
             Some(pause) => format!("429 Too Many Requests\r\nretry-after: {}", pause.as_secs() + 1),
             None => "200 OK".to_owned(),
         };

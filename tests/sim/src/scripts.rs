@@ -41,6 +41,7 @@ mod new_replicas;
 mod phones;
 mod placement;
 mod presence;
+mod product_posts;
 mod reach;
 mod readiness;
 mod resume;
@@ -81,6 +82,7 @@ const FILES: &[&[NamedScript]] = &[
     phones::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,
+    product_posts::SCRIPTS,
     reach::SCRIPTS,
     readiness::SCRIPTS,
     resume::SCRIPTS,

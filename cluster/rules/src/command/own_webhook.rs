@@ -1,6 +1,6 @@
 //! Operations on the own webhook of a bot or of the product. From format 11 on.
 
-use madang_model::id::{LinkId, RoomId, SessionId, UserId};
+use madang_model::id::{LinkId, ReportId, RoomId, SessionId, UserId};
 use madang_model::row::{OwnDeliveryRow, SigningSecret, WebhookVersion};
 use serde::{Deserialize, Serialize};
 
@@ -48,7 +48,7 @@ pub enum OwnWebhookOp {
     /// A request was taken after a failure.
     #[serde(rename = "5")]
     Recover(WebhookVersion),
-    /// Events of a room were delivered, or are about to be. The only one that is for the room's shard.
+    /// Events of a room were delivered, or are about to be. For the room's shard.
     #[serde(rename = "6")]
     Advance {
         /// The room.
@@ -76,13 +76,48 @@ pub enum OwnWebhookOp {
         /// The error, for people to read.
         why: String,
     },
+    /// As [`Self::Set`], by its owner, but it can keep the secret. From format 13 on, like all that follow.
+    #[serde(rename = "9")]
+    Ensure(Box<WantedWebhook>),
+    /// As [`Self::Advance`], for unread messages.
+    #[serde(rename = "10")]
+    AdvanceUnread {
+        /// The room.
+        room: RoomId,
+        /// What was stored.
+        from: Option<OwnDeliveryRow>,
+        /// How far it is now.
+        to: OwnDeliveryRow,
+        /// The members who were posted, each with the seq of the message.
+        posted: Vec<(UserId, u64)>,
+    },
+    /// The report with this time and id waits no longer.
+    #[serde(rename = "11")]
+    ReportPosted(u64, ReportId),
+}
+
+/// How an own webhook is to be. The first six fields are those of [`OwnWebhookOp::Set`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WantedWebhook {
+    pub id: LinkId,
+    pub session: SessionId,
+    pub address: String,
+    pub secret: SigningSecret,
+    pub key: Option<String>,
+    pub bot_owner: Option<UserId>,
+    /// Whether a webhook with the same session and address keeps its secret.
+    pub keeps_secret: bool,
+    /// After how long unread messages are posted; `None`: never.
+    pub unread_after_ms: Option<u64>,
+    /// Whether reports are posted.
+    pub has_reports: bool,
 }
 
 impl OwnWebhookOp {
     /// The slot whose rows it changes.
     pub fn slot(&self) -> Slot {
         match self {
-            Self::Advance { room, .. } => Slot::of_room(room),
+            Self::Advance { room, .. } | Self::AdvanceUnread { room, .. } => Slot::of_room(room),
             _ => Slot::of_staff(),
         }
     }
@@ -93,6 +128,8 @@ impl OwnWebhookOp {
             Self::Set { address: text, .. }
             | Self::Fail { why: text, .. }
             | Self::RefuseReply { why: text, .. } => text.len(),
+            Self::Ensure(wanted) => wanted.address.len(),
+            Self::AdvanceUnread { posted, .. } => 48 * posted.len(),
             _ => 0,
         }
     }
@@ -134,5 +171,24 @@ mod tests {
         let to = OwnDeliveryRow { webhook: id, done_seq: 4, until_seq: 5 };
         let advance = OwnWebhookOp::Advance { room: RoomId([1; 16]), from: None, to };
         check(advance, &format!("81a13693{bytes}c093{bytes}0405"));
+        let unread =
+            OwnWebhookOp::AdvanceUnread { room: RoomId([1; 16]), from: None, to, posted: vec![(user(), 5)] };
+        check(unread, &format!("81a2313094{bytes}c093{bytes}04059192a56d696e6a6905"));
+        check(OwnWebhookOp::ReportPosted(7, ReportId([1; 16])), &format!("81a231319207{bytes}"));
+        let wanted = WantedWebhook {
+            id,
+            session,
+            address: "a".into(),
+            secret,
+            key: None,
+            bot_owner: None,
+            keeps_secret: true,
+            unread_after_ms: Some(7),
+            has_reports: false,
+        };
+        check(
+            OwnWebhookOp::Ensure(Box::new(wanted)),
+            &format!("81a13999{bytes}{bytes}a161c420{}c0c0c307c2", "09".repeat(32)),
+        );
     }
 }

@@ -8,6 +8,7 @@ use madang_model::row::{
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
+use crate::own_webhooks;
 
 /// How many state changes are kept with a report.
 const STEPS_MAX: usize = 20;
@@ -43,6 +44,7 @@ pub(super) fn take_in(
         is_unverified: words.is_unverified,
     };
     scope.rows.mark(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
+    own_webhooks::queue_report(scope, &report)?;
     scope.rows.save(table::REPORT, &report, &row)
 }
 

@@ -48,6 +48,12 @@ reads! {
         scope: of_staff(), many_rows: true,
         read: |local| queue(local, *state, *after, *limit);
 
+    /// The oldest report that waits for the product's webhook. Only from format 13 on.
+    pub fn next_report_post() -> Option<ReportPosition>,
+        wire: "205" ReportPost => "205" ReportPost,
+        scope: of_staff(), many_rows: false,
+        read: |local| Ok(local.list(table::REPORT_POST, &[], None, 1, |key, _| place(key))?.pop());
+
     /// This shard's part of the audit log, newest first, before `before`. Its time chooses between the main part and
     /// [`AuditRow::KEYS_PART`], which exists only from format 12 on.
     pub fn audit(before: Option<AuditPosition>, limit: usize) -> Vec<(AuditPosition, AuditRow)>,

@@ -47,13 +47,8 @@ pub(super) fn decide(facts: CallFacts, later: Duration) -> CallDecision {
     if facts.reason == Reason::Account {
         return CallDecision { inbox: Switch::On, ring: Ring::Now };
     }
-    let is_wanted = match (facts.reason, facts.room) {
-        (Reason::Invitation | Reason::ContactRequest | Reason::Report | Reason::Login, _) => true,
-        (_, RoomNotifications::Nothing) | (Reason::Message, RoomNotifications::Mentions) => false,
-        _ => true,
-    };
     // A block is a private matter; a report is to the staff.
-    if (facts.is_blocked && facts.reason != Reason::Report) || !is_wanted {
+    if (facts.is_blocked && facts.reason != Reason::Report) || !is_wanted(facts.reason, facts.room) {
         return CallDecision::NOTHING;
     }
     let inbox = if facts.reason == Reason::Message { Switch::Off } else { Switch::On };
@@ -66,6 +61,15 @@ pub(super) fn decide(facts: CallFacts, later: Duration) -> CallDecision {
         Ring::Now
     };
     CallDecision { inbox, ring }
+}
+
+/// Whether the user's choice for a room lets this reason through.
+pub(super) fn is_wanted(reason: Reason, room: RoomNotifications) -> bool {
+    match (reason, room) {
+        (Reason::Invitation | Reason::ContactRequest | Reason::Report | Reason::Login, _) => true,
+        (_, RoomNotifications::Nothing) | (Reason::Message, RoomNotifications::Mentions) => false,
+        _ => true,
+    }
 }
 
 #[cfg(test)]

@@ -4,19 +4,23 @@
 //! `backlog`, and gives each a `turn`: one request, with the events that `hearing` chooses. Each room stores how far each
 //! webhook is in its log, as for a room's webhook. So these rows go with the room at a split, and a new leader repeats a
 //! request with the same events and the same id. The cid of a reply follows from that id.
+//!
+//! The product's webhook has two more kinds of turns if it asks for them: `unread` and `reports`.
 
 mod backlog;
 mod follower;
 mod hearing;
+mod reports;
 mod turn;
+mod unread;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
 use madang_cluster::{Cluster, ClusterError};
-use madang_model::id::{Cid, UserId};
-use madang_model::row::{ListedWebhook, OwnWebhookRow, Switch};
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{ListedWebhook, OwnWebhookRow, ReportRow, Switch};
 use madang_rules::command::{Op, OwnWebhookOp};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
@@ -25,6 +29,7 @@ use tokio::time::Instant;
 
 use super::{SHARE_OF_PLACES, WebhookDelivery, WebhookRequest, WebhooksShared};
 use crate::caller::Caller;
+use crate::error::ServiceError;
 use crate::notifications::PushOutcome;
 use crate::validity::{self, AccountValidity};
 
@@ -61,7 +66,13 @@ pub struct WebhookReplier {
     pub caller: Caller,
     /// The same for each repeat of the request.
     pub cid: Cid,
+    /// The room of the request.
+    pub room: RoomId,
 }
+
+/// Says whether server keys may see a report.
+pub(crate) type ReportFilter =
+    Box<dyn Fn(ReportRow) -> BoxFuture<'static, Result<bool, ServiceError>> + Send + Sync>;
 
 /// Whether the owner of a webhook may hear.
 pub(crate) enum OwnerValidity {
@@ -75,6 +86,7 @@ pub(crate) enum OwnerValidity {
 struct OwnWebhooksShared {
     webhooks: Arc<WebhooksShared>,
     gateway: Arc<dyn OwnWebhookGateway>,
+    is_for_keys: ReportFilter,
     /// The newest list that was read.
     known: Mutex<Option<Arc<KnownWebhooks>>>,
     /// Held by the one task that reads the list.
@@ -92,11 +104,16 @@ struct KnownWebhooks {
 
 impl WebhookDelivery {
     /// Posts to own webhooks as long as the answer is kept.
-    pub(crate) fn start_own(&self, gateway: Arc<dyn OwnWebhookGateway>) -> TaskGuard {
+    pub(crate) fn start_own(
+        &self,
+        gateway: Arc<dyn OwnWebhookGateway>,
+        is_for_keys: ReportFilter,
+    ) -> TaskGuard {
         let (webhooks, known, reading) = (Arc::clone(&self.0), Mutex::default(), Semaphore::new(1));
         let requests_max = self.0.options.requests_max;
         let places_of_bots = Semaphore::new(requests_max - requests_max / SHARE_OF_PLACES);
-        let shared = Arc::new(OwnWebhooksShared { webhooks, gateway, known, reading, places_of_bots });
+        let shared =
+            Arc::new(OwnWebhooksShared { webhooks, gateway, is_for_keys, known, reading, places_of_bots });
         let supervisor = self.0.cluster.supervisor().clone();
         self.0.cluster.known_shards().for_each(self.0.cluster.supervisor(), move |shard| {
             let shared = Arc::clone(&shared);
@@ -138,7 +155,7 @@ pub(crate) async fn current_webhook(
     owner: &UserId,
 ) -> Result<Option<(OwnWebhookRow, OwnerValidity)>, ClusterError> {
     let staff = validity::current(cluster, cluster.slots().staff_shard()).await?;
-    let Some(row) = staff.own_webhook(owner).await? else { return Ok(None) };
+    let Some(row) = staff.own_webhook(owner).await?.map(|row| *row) else { return Ok(None) };
     let account = validity::current(cluster, cluster.slots().of_user(owner)).await?;
     if let Some(session) = account.session(owner, &row.session).await? {
         let (user, scopes) = (owner.clone(), session.scopes);

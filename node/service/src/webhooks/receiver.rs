@@ -12,7 +12,7 @@ use madang_rules::event::RoomEvent;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 
-use super::{RequestFailure, WebhookRequest, WebhooksShared};
+use super::{RequestFailure, WebhookPost, WebhookRequest, WebhooksShared};
 use crate::validity::{self, AccountValidity};
 
 /// The most events of one request.
@@ -156,8 +156,7 @@ impl WebhookReceiver {
                 secret,
                 id,
                 webhook,
-                room,
-                events,
+                post: WebhookPost::Events(room, events),
                 product: super::ProductNames::default(),
             };
             shared.judge(shared.gateway.post(request).await)

@@ -27,7 +27,7 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
     ]
 }
 
-pub(super) fn webhooks() -> [Endpoint; 3] {
+pub(super) fn webhooks() -> [Endpoint; 5] {
     let signed = |name| {
         Endpoint::webhook(name)
             .header("webhook-id", text("The same for each repeat."))
@@ -39,6 +39,14 @@ pub(super) fn webhooks() -> [Endpoint; 3] {
         signed("room_events")
             .about(WEBHOOKS, "The events of a room, to the `address` of `create_webhook`.")
             .takes([(JSON, named("RoomEventsPost"))])
+            .returns(410, "turns the webhook off", []),
+        signed("room_unread")
+            .about(Operation::SetMyWebhook.chapter(), "Messages that stay unread, to the product's webhook.")
+            .takes([(JSON, named("RoomUnreadPost"))])
+            .returns(410, "turns the webhook off", []),
+        signed("report_created")
+            .about(Operation::SetMyWebhook.chapter(), "A new report, to the product's webhook.")
+            .takes([(JSON, named("ReportPost"))])
             .returns(410, "turns the webhook off", []),
         signed("notification")
             .about(Operation::Subscribe.chapter(), "A notification for a device, to `push.webhook_url`.")
@@ -72,6 +80,18 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("room_custom?", named("Custom")),
         ("events", list("In order, without gaps.", named("Event"))),
     ];
+    let [webhook, room, key, custom, _] = events.clone();
+    let subjects = json!({ "type": "object", "additionalProperties": { "type": "string" },
+        "description": "The subjects of the report's `by` and `user`, by user id." });
+    let report =
+        [webhook.clone(), key.clone(), custom.clone(), ("report", named("Report")), ("subjects", subjects)];
+    let users = ("users", list("Who has not read.", named("UnreadUser")));
+    let messages = ("messages", list("The messages that `users` name, oldest first.", named("Event")));
+    let unread_user = [
+        ("user", text("The member.")),
+        ("subject?", text("What the product calls the member.")),
+        ("seq", number("The oldest message that has been unread for too long.")),
+    ];
     let question = [
         ("user", text("Who wrote it.")),
         ("what", word("Where it would appear.", &["message", "room", "profile", "status"])),
@@ -85,6 +105,11 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("PostedForm", partial(object("The same as a form, which may also be `multipart/form-data`.", form))),
         ("RoomEventsPost", post("What a room's webhook posts.", "room.events", "RoomEventsPostData")),
         ("RoomEventsPostData", object("Events of a room.", events)),
+        ("RoomUnreadPost", post("What `unread_after_ms` asks for.", "room.unread", "RoomUnreadPostData")),
+        ("RoomUnreadPostData", object("Unread messages.", [webhook, room, key, custom, users, messages])),
+        ("UnreadUser", object("A member who has not read a message.", unread_user)),
+        ("ReportPost", post("What `reports` asks for.", "report.created", "ReportPostData")),
+        ("ReportPostData", object("A new report.", report)),
         ("NotificationPost", post("What the push webhook receives.", "notification", "NotificationPostData")),
         ("NotificationPostData", notification()),
         ("FilterQuestion", object("The request to the content filter's hook.", question)),

@@ -17,7 +17,7 @@ pub struct OwnWebhooksRow {
 impl Row for OwnWebhooksRow {}
 
 /// An own webhook in the list.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct ListedWebhook {
     /// A bot, or [`UserId::of_server`].
     pub owner: UserId,
@@ -28,9 +28,38 @@ pub struct ListedWebhook {
     /// Whether events are posted to it.
     pub posting: Switch,
     /// Whose bot `owner` is, if that is known. From format 12 on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub bot_owner: Option<UserId>,
+    /// As in its [`OwnWebhookRow`].
+    #[serde(default)]
+    pub unread: Option<UnreadPosts>,
 }
+
+serialize_row! { ListedWebhook {
+    owner, version, created_ms, posting;
+    bot_owner if bot_owner.is_some(),
+    unread if unread.is_some(),
+} }
+
+/// The wish to be told of messages that stay unread. From format 13 on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnreadPosts {
+    /// New each time that it is switched on. It is the `webhook` of its [`OwnDeliveryRow`]s.
+    pub id: LinkId,
+    /// Only messages after this time count, milliseconds since the epoch.
+    pub since_ms: u64,
+    /// For how long a message must be unread.
+    pub after_ms: u64,
+}
+
+/// The last message that was posted as unread by a member. From format 13 on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnreadPostedRow {
+    /// Its seq.
+    pub seq: u64,
+}
+
+impl Row for UnreadPostedRow {}
 
 /// An own webhook as it was set once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,12 +91,20 @@ pub struct OwnWebhookRow {
     /// The last reply that was dropped. From format 12 on.
     #[serde(default)]
     pub refused_reply: Option<RefusedReply>,
+    /// Whether unread messages are posted. From format 13 on.
+    #[serde(default)]
+    pub unread: Option<UnreadPosts>,
+    /// Whether reports are posted. From format 13 on.
+    #[serde(default)]
+    pub has_reports: bool,
 }
 
 serialize_row! { OwnWebhookRow {
     version, session, address, secret, created_ms, state;
     pause if pause.is_some(),
     refused_reply if refused_reply.is_some(),
+    unread if unread.is_some(),
+    has_reports if *has_reports,
 } }
 
 impl Row for OwnWebhookRow {}
@@ -122,7 +159,14 @@ mod tests {
             created_ms: 3,
             posting: Switch::On,
             bot_owner: None,
+            unread: None,
         }];
+        let unread = Some(UnreadPosts { id, since_ms: 4, after_ms: 5 });
+        check(
+            OwnWebhooksRow { webhooks: vec![ListedWebhook { unread, ..webhooks[0].clone() }] },
+            &format!("919196a56d696e6a6992{bytes}0203a131c093{bytes}0405"),
+        );
+        check(UnreadPostedRow { seq: 4 }, "9104");
         check(OwnWebhooksRow { webhooks }, &format!("919194a56d696e6a6992{bytes}0203a131"));
         let row = OwnWebhookRow {
             version,
@@ -133,7 +177,13 @@ mod tests {
             state: ReceiverState::Working,
             pause: None,
             refused_reply: None,
+            unread: None,
+            has_reports: false,
         };
+        check(
+            OwnWebhookRow { unread, has_reports: true, ..row.clone() },
+            &format!("9a92{bytes}02{bytes}a161c420{}03a131c0c093{bytes}0405c3", "09".repeat(32)),
+        );
         let refused_reply = Some(RefusedReply { at_ms: 6, room: RoomId([1; 16]), why: "w".into() });
         check(
             OwnWebhookRow { pause: Some((4, 5)), refused_reply, ..row.clone() },

@@ -10,6 +10,7 @@ use madang_protocol::bots::{
 };
 use madang_protocol::fields::{DeviceName, DisplayName};
 use madang_rules::command::{AccountOp, BotOp, Refusal, ServerAccountOp};
+use sha2::{Digest, Sha256};
 
 use super::sessions::WRONG_TOKEN;
 use crate::auth::SessionToken;
@@ -97,26 +98,64 @@ impl Service {
         caller: &Caller,
         request: CreateBotToken,
     ) -> Result<NewBotToken, ServiceError> {
-        let CreateBotToken { bot, scopes, name } = request;
+        let CreateBotToken { bot, scopes, name, secret } = request;
+        let named = SCOPES.map(|(_, named)| u8::from(scopes.contains(&named)));
         let name = name.map_or_else(String::new, DeviceName::into_string);
         let scopes = SCOPES
             .into_iter()
             .filter_map(|(stored, named)| scopes.contains(&named).then_some(stored))
             .collect();
         self.check_owns(caller, &bot).await?;
+        let seed = secret.map(|secret| {
+            let request = Sha256::new().chain_update("madang bot token 1").chain_update(caller.session.0);
+            request.chain_update(named).chain_update(Sha256::digest(&name)).chain_update(secret.expose())
+        });
+        if let Some(known) = self.oldest_token_from(&bot, seed.as_ref()).await? {
+            return Ok(known);
+        }
         self.audit_bot(caller, &bot, ServerAct::TokenMade).await?;
         let session = SessionId(validity::marked(fresh_id(self.now_ms()), &caller.session));
-        let token = SessionToken::new(bot.clone(), session);
+        let token = match &seed {
+            Some(seed) => derived_token(&bot, session, seed),
+            None => SessionToken::new(bot.clone(), session),
+        };
         let (token_hash, tokens_max) = (token.hash(), self.0.options.tokens_per_bot_max);
         let add = BotOp::AddToken { session, token_hash, name, scopes, tokens_max };
-        self.change_user(&bot, AccountOp::Bot(add)).await?;
+        if let Err(error) = self.change_user(&bot, AccountOp::Bot(add)).await {
+            // Many workers at once take all places for a moment.
+            let is_full = matches!(error, ServiceError::Refused(Refusal::TooMany { .. }));
+            return self.oldest_token_from(&bot, seed.as_ref().filter(|_| is_full)).await?.ok_or(error);
+        }
         // A new password that is set just now may not have found it.
         if !self.is_logged_in(caller).await? {
             self.change_user(&bot, AccountOp::CloseSession(session)).await?;
             return Err(ServiceError::Unauthenticated(WRONG_TOKEN));
         }
+        // The same request of another worker may have come first.
+        if let Some(first) = self.oldest_token_from(&bot, seed.as_ref()).await?
+            && first.session != session
+        {
+            self.change_user(&bot, AccountOp::CloseSession(session)).await?;
+            return Ok(first);
+        }
         self.announce(&caller.user, AccountChange::BotTokenMade, &caller.user).await;
         Ok(NewBotToken { session, token: token.reveal() })
+    }
+
+    async fn oldest_token_from(
+        &self,
+        bot: &UserId,
+        seed: Option<&Sha256>,
+    ) -> Result<Option<NewBotToken>, ServiceError> {
+        let Some(seed) = seed else { return Ok(None) };
+        let reader = validity::current(&self.0.cluster, self.0.cluster.slots().of_user(bot)).await?;
+        for session in reader.user(bot).await?.map(|row| row.sessions).unwrap_or_default() {
+            let token = derived_token(bot, session, seed);
+            if reader.session(bot, &session).await?.is_some_and(|row| token.fits(&row.token_hash)) {
+                return Ok(Some(NewBotToken { session, token: token.reveal() }));
+            }
+        }
+        Ok(None)
     }
 
     /// Whether the caller's session still exists.
@@ -300,4 +339,9 @@ impl Service {
         }
         Ok(is_shorter)
     }
+}
+
+/// It depends on the token's id, which is random, so a revoked token never comes back.
+fn derived_token(bot: &UserId, session: SessionId, seed: &Sha256) -> SessionToken {
+    SessionToken::with_secret(bot.clone(), session, seed.clone().chain_update(session.0).finalize().into())
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use madang_actors::options::shard_share;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::RoomId;
 use tokio::time::Instant;
 
 use crate::destination::{DestinationWindow, RequestEnd, WindowLimits};
@@ -21,6 +21,8 @@ const ROOMS_AT_ONCE: usize = 256;
 pub(super) enum WebhookTurnEnd {
     /// Nothing waits.
     Idle,
+    /// Nothing is due before this time has passed, whatever happens in the room.
+    Early(Duration),
     /// A request is planned.
     Planned,
     /// A request was taken; more may wait.
@@ -35,9 +37,9 @@ pub(super) enum WebhookTurnEnd {
     Broken,
 }
 
-/// At most one entry for each webhook and room.
-pub(super) struct WebhookBacklog {
-    owners: BTreeMap<UserId, OwnerBacklog>,
+/// At most one entry for each room and each `K`, which names a webhook or one kind of its requests.
+pub(super) struct WebhookBacklog<K> {
+    owners: BTreeMap<K, OwnerBacklog>,
     limits: WindowLimits,
 }
 
@@ -67,7 +69,7 @@ enum TurnState {
     Overtaken,
 }
 
-impl WebhookBacklog {
+impl<K: Ord + Clone> WebhookBacklog<K> {
     /// For one of so many shards.
     pub(super) fn new(shards: u16) -> Self {
         Self { owners: BTreeMap::new(), limits: WindowLimits::fixed(shard_share(ROOMS_AT_ONCE, shards)) }
@@ -78,7 +80,7 @@ impl WebhookBacklog {
     }
 
     /// A room has new events. The pause after a failure goes on.
-    pub(super) fn wake(&mut self, owner: &UserId, room: RoomId, now: Instant) {
+    pub(super) fn wake(&mut self, owner: &K, room: RoomId, now: Instant) {
         let backlog = self.owners.entry(owner.clone()).or_insert_with(|| OwnerBacklog {
             rooms: BTreeMap::new(),
             due: BTreeSet::new(),
@@ -95,15 +97,15 @@ impl WebhookBacklog {
     }
 
     /// Ends all pauses of a webhook: it has a new address.
-    pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
+    pub(super) fn hurry(&mut self, owner: &K, now: Instant) {
         if let Some(backlog) = self.owners.get_mut(owner) {
             backlog.window = DestinationWindow::new(self.limits);
-            backlog.hurry(now);
+            backlog.hurry(now, 0);
         }
     }
 
     /// The turns that begin now. Each must be [ended](Self::end).
-    pub(super) fn begin(&mut self, now: Instant) -> Vec<(UserId, RoomId)> {
+    pub(super) fn begin(&mut self, now: Instant) -> Vec<(K, RoomId)> {
         let mut begun = Vec::new();
         for (owner, backlog) in &mut self.owners {
             while let Some((_, room)) = backlog.next().filter(|(at, _)| *at <= now) {
@@ -119,7 +121,7 @@ impl WebhookBacklog {
         self.owners.values().filter_map(|backlog| backlog.next()).map(|(at, _)| at).min()
     }
 
-    pub(super) fn end(&mut self, owner: &UserId, room: RoomId, end: WebhookTurnEnd, now: Instant) {
+    pub(super) fn end(&mut self, owner: &K, room: RoomId, end: WebhookTurnEnd, now: Instant) {
         let Some(backlog) = self.owners.get_mut(owner) else { return };
         let Some(WaitingRoom { failures, turn }) = backlog.rooms.remove(&room) else { return };
         let (more, pause) = (failures.saturating_add(1), with_jitter(pause_after(failures), room));
@@ -129,10 +131,11 @@ impl WebhookBacklog {
             | (WebhookTurnEnd::Held, TurnState::Overtaken) => {
                 backlog.put(room, failures, TurnState::Due(now));
             }
+            (WebhookTurnEnd::Early(wait), _) => backlog.put(room, 0, TurnState::Due(now + wait)),
             (WebhookTurnEnd::Taken, _) => {
                 if failures > 0 {
                     // The receiver is back.
-                    backlog.hurry(now);
+                    backlog.hurry(now, 1);
                 }
                 // A fixed window does not depend on how long it took.
                 backlog.window.end(RequestEnd::Responded, (Duration::ZERO, 1), now);
@@ -170,10 +173,13 @@ impl OwnerBacklog {
         self.rooms.get(&room).map_or(0, |waiting| waiting.failures)
     }
 
-    fn hurry(&mut self, now: Instant) {
+    /// Ends the waits of the rooms that have failed at least so often.
+    fn hurry(&mut self, now: Instant, failures_min: u32) {
         let paused: Vec<_> = self.due.iter().rev().take_while(|(at, _)| *at > now).copied().collect();
         for (_, room) in paused {
-            self.put(room, self.failures(room), TurnState::Due(now));
+            if self.failures(room) >= failures_min {
+                self.put(room, self.failures(room), TurnState::Due(now));
+            }
         }
     }
 
@@ -190,6 +196,8 @@ impl OwnerBacklog {
 
 #[cfg(test)]
 mod tests {
+    use madang_model::id::UserId;
+
     use super::*;
     use crate::test_values::user;
 
@@ -202,7 +210,7 @@ mod tests {
         RoomId(id)
     }
 
-    fn begun(backlog: &mut WebhookBacklog, now: Instant) -> Vec<u8> {
+    fn begun(backlog: &mut WebhookBacklog<UserId>, now: Instant) -> Vec<u8> {
         backlog.begin(now).into_iter().map(|(_, room)| room.0[0]).collect()
     }
 

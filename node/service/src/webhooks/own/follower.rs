@@ -18,8 +18,10 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::backlog::WebhookBacklog;
-use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, turn};
+use super::backlog::{WebhookBacklog, WebhookTurnEnd};
+use super::turn::WebhookTurn;
+use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, reports};
+use crate::error::ServiceError;
 use crate::shard_follower::{GatheredFeed, ShardFollower};
 use crate::validity;
 
@@ -27,7 +29,7 @@ use crate::validity;
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// How long the feed of a busy shard gathers between two looks.
 const GATHERED_FOR: Duration = Duration::from_millis(25);
-/// How often one webhook is checked, so that those that have ended give their places back.
+/// How often one webhook is checked, so that those that have ended give their places back, and reports are looked for.
 const CHECKED_EVERY: Duration = Duration::from_secs(5);
 /// Rooms, and members of one room, that are read at once: so few are read on the calling thread.
 const READ_AT_ONCE: usize = 32;
@@ -50,10 +52,19 @@ pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
     }
 }
 
+/// Requests that take turns apart from the others.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum PostStream {
+    /// The events for the webhook of this owner.
+    Events(UserId),
+    Unread,
+    Reports,
+}
+
 struct OwnWebhookFollower<'f> {
     shared: &'f OwnWebhooksShared,
     shard: ShardId,
-    backlog: Mutex<WebhookBacklog>,
+    backlog: Mutex<WebhookBacklog<PostStream>>,
     woken: Notify,
 }
 
@@ -94,7 +105,12 @@ impl OwnWebhookFollower<'_> {
             if !Arc::ptr_eq(&newer, &list) {
                 let set = set_since(&newer, &list);
                 for owner in &set {
-                    self.backlog.lock().hurry(owner, now);
+                    let mut backlog = self.backlog.lock();
+                    backlog.hurry(&PostStream::Events(owner.clone()), now);
+                    if owner.is_server() {
+                        backlog.hurry(&PostStream::Unread, now);
+                        backlog.hurry(&PostStream::Reports, now);
+                    }
                     self.woken.notify_one();
                 }
                 self.wake(&reader, recent.keys().copied().collect(), &set).await?;
@@ -131,23 +147,52 @@ impl OwnWebhookFollower<'_> {
         owners: &[UserId],
     ) -> Result<(), ClusterError> {
         let (product, bots): (Vec<_>, Vec<_>) = owners.iter().cloned().partition(UserId::is_server);
+        let wants_unread =
+            product.first().and_then(|owner| self.shared.known(owner)).is_some_and(|it| it.unread.is_some());
         for room in rooms {
             for owner in joined_among(reader, &room, &bots).await?.iter().chain(&product) {
-                self.backlog.lock().wake(owner, room, Instant::now());
-                self.woken.notify_one();
+                self.wake_one(&PostStream::Events(owner.clone()), room);
+            }
+            if wants_unread {
+                self.wake_one(&PostStream::Unread, room);
             }
         }
         Ok(())
+    }
+
+    fn wake_one(&self, stream: &PostStream, room: RoomId) {
+        self.backlog.lock().wake(stream, room, Instant::now());
+        self.woken.notify_one();
+    }
+
+    /// Everything is read anew, so it may be dropped at any time.
+    async fn take_turn(&self, stream: &PostStream, room: RoomId) -> Result<WebhookTurnEnd, ServiceError> {
+        let (shared, shard) = (self.shared, self.shard);
+        let owner = match stream {
+            PostStream::Events(owner) => owner.clone(),
+            PostStream::Unread => UserId::of_server(),
+            PostStream::Reports => return Box::pin(reports::take(shared, shard)).await,
+        };
+        let Some(webhook) = shared.known(&owner) else { return Ok(WebhookTurnEnd::Idle) };
+        let turn = WebhookTurn { shared, shard, owner: &owner, room, webhook };
+        Ok(if *stream == PostStream::Unread {
+            Box::pin(turn.take_unread()).await?
+        } else {
+            turn.take().await?
+        })
     }
 
     async fn take_turns(&self) -> Infallible {
         let mut turns = FuturesUnordered::new();
         loop {
             let begun = self.backlog.lock().begin(Instant::now());
-            for (owner, room) in begun {
+            for (stream, room) in begun {
                 turns.push(async move {
-                    let end = turn::take(self.shared, self.shard, &owner, room).await;
-                    self.backlog.lock().end(&owner, room, end, Instant::now());
+                    let end = self.take_turn(&stream, room).await.unwrap_or_else(|error| {
+                        tracing::debug!(%error, "an own webhook goes on later");
+                        WebhookTurnEnd::Broken
+                    });
+                    self.backlog.lock().end(&stream, room, end, Instant::now());
                 });
             }
             let next_at = self.backlog.lock().next_at();
@@ -176,7 +221,11 @@ impl OwnWebhookFollower<'_> {
 
     async fn check_next(&self, last: &mut Option<UserId>) -> Result<(), ClusterError> {
         let cluster = self.shared.cluster();
-        let list = cluster.reader_now(self.shard)?.own_webhooks().await?.webhooks;
+        let reader = cluster.reader_now(self.shard)?;
+        let list = reader.own_webhooks().await?.webhooks;
+        if cluster.supports(Since::ProductPosts) && reader.next_report_post().await?.is_some() {
+            self.wake_one(&PostStream::Reports, reports::NO_ROOM);
+        }
         *last = list.into_iter().map(|listed| listed.owner).find(|owner| Some(owner) > last.as_ref());
         if let Some(owner) = last {
             current_webhook(cluster, owner).await?;

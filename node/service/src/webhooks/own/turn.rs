@@ -1,7 +1,6 @@
 //! One turn of an own webhook in a room: it plans a request, or sends the one that is planned.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, ShardReader};
@@ -9,42 +8,31 @@ use madang_model::Since;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{ListedWebhook, MemberState, OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomLife};
 use madang_rules::command::{DeliveredUpTo, OwnWebhookOp};
-use madang_rules::event::RoomEvent;
+use tokio::sync::{OwnedSemaphorePermit, SemaphorePermit};
 
 use super::backlog::WebhookTurnEnd;
 use super::{OwnWebhooksShared, OwnerValidity, WebhookReplier, current_webhook, hearing, propose};
+use crate::caller::Caller;
 use crate::validity;
 use crate::webhooks::receiver::{between, with_jitter};
-use crate::webhooks::{ProductNames, RequestFailure, WebhookRequest};
+use crate::webhooks::{ProductNames, RequestFailure, WebhookPost, WebhookRequest};
 
 /// After so many events that a webhook does not hear, its position is stored without a request.
 const PASSED_MAX: u64 = 100;
 
-/// Takes a turn. Everything is read anew, so it may be dropped at any time.
-pub(super) async fn take(
-    shared: &OwnWebhooksShared,
-    shard: ShardId,
-    owner: &UserId,
-    room: RoomId,
-) -> WebhookTurnEnd {
-    let Some(webhook) = shared.known(owner) else { return WebhookTurnEnd::Idle };
-    let turn = WebhookTurn { shared, shard, owner, room, webhook };
-    turn.take().await.unwrap_or_else(|error| {
-        tracing::debug!(%error, "an own webhook goes on later");
-        WebhookTurnEnd::Broken
-    })
-}
+/// The places of one request, which are free again when this is dropped.
+pub(super) type WebhookPlaces<'p> = (Option<OwnedSemaphorePermit>, [Option<SemaphorePermit<'p>>; 2]);
 
-struct WebhookTurn<'t> {
-    shared: &'t OwnWebhooksShared,
-    shard: ShardId,
-    owner: &'t UserId,
-    room: RoomId,
-    webhook: ListedWebhook,
+pub(super) struct WebhookTurn<'t> {
+    pub(super) shared: &'t OwnWebhooksShared,
+    pub(super) shard: ShardId,
+    pub(super) owner: &'t UserId,
+    pub(super) room: RoomId,
+    pub(super) webhook: ListedWebhook,
 }
 
 impl WebhookTurn<'_> {
-    async fn take(&self) -> Result<WebhookTurnEnd, ClusterError> {
+    pub(super) async fn take(&self) -> Result<WebhookTurnEnd, ClusterError> {
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         let stored = reader.own_delivery(&self.room, self.owner).await?;
         let done_seq = match stored.filter(|row| row.webhook == self.webhook.version.id) {
@@ -63,7 +51,7 @@ impl WebhookTurn<'_> {
     }
 
     /// Reads the room as it is now. `None`: it is deleted, the bot is not in it, or a new shard has it and takes the turns.
-    async fn reader_if_it_hears(&self) -> Result<Option<ShardReader>, ClusterError> {
+    pub(super) async fn reader_if_it_hears(&self) -> Result<Option<ShardReader>, ClusterError> {
         let cluster = self.shared.cluster();
         if cluster.slots().of_room(&self.room) != self.shard {
             return Ok(None);
@@ -88,52 +76,29 @@ impl WebhookTurn<'_> {
         from: OwnDeliveryRow,
     ) -> Result<WebhookTurnEnd, ClusterError> {
         let (room, webhooks) = (self.room, &self.shared.webhooks);
-        // Before the events are read: those who wait for a place hold none.
-        let person = self.webhook.bot_owner.as_ref().filter(|owner| !owner.is_server());
-        let own = webhooks.shares.place(person.unwrap_or(self.owner)).await;
-        let of_bots =
-            if self.owner.is_server() { None } else { Some(self.shared.places_of_bots.acquire().await) };
-        let places = (own, of_bots, webhooks.place().await);
+        let places = self.places().await;
         let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
         let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
         events.retain(|event| hearing::concerns(event, self.owner));
         let takes_reply = hearing::takes_reply(reader, &events).await?;
-        let product = self.product_names(reader, &events).await?;
+        let users = events.iter().map(|event| event.row.user.clone()).collect();
+        let product = self.product_names(Some((reader, room)), users).await?;
         // After they are read: whoever may read the room now could read them.
-        let (row, caller) = match current_webhook(self.shared.cluster(), self.owner).await? {
-            Some((row, _)) if row.version.id != webhook || matches!(row.state, ReceiverState::Off { .. }) => {
-                return Ok(WebhookTurnEnd::Idle);
-            }
-            Some((row, OwnerValidity::Good(caller))) => (row, caller),
-            Some((_, OwnerValidity::Suspended)) => return Ok(WebhookTurnEnd::Held),
-            // It may have been set with another key just before this one ended. The next list tells.
-            None => return Ok(WebhookTurnEnd::Broken),
+        let (row, caller) = match self.receiver().await? {
+            Ok(found) => found,
+            Err(end) => return Ok(end),
         };
-        let paused_for_ms = row.paused_for_ms(self.shared.cluster().now_ms());
-        if paused_for_ms > 0 {
-            return Ok(WebhookTurnEnd::Paused(with_jitter(Duration::from_millis(paused_for_ms), room)));
-        }
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         // Retention may have removed them all.
         if !events.is_empty() {
             let _pending = webhooks.pending(&events, &row.state);
             let first_seq = done_seq + 1;
             let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok().filter(|_| takes_reply);
-            let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));
-            let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events, product };
-            let replier = cid.map(|cid| WebhookReplier { caller, cid });
-            let answer = self.shared.gateway.post(request, replier).await;
-            let outcome = webhooks.judge(answer.outcome);
-            drop(places);
-            let wait = outcome.as_ref().err().map(|failure| failure.wait);
-            if let Err(error) = self.note(&row, wait.unwrap_or_default(), answer.refused_reply).await {
-                tracing::debug!(%error, "a pause or a refused reply of an own webhook is not stored");
-            }
-            if let Err(error) = self.report(&row, outcome).await {
-                tracing::debug!(%error, "the state of an own webhook is stored with its next request");
-            }
-            if let Some(wait) = wait {
-                return Ok(WebhookTurnEnd::Failed(wait));
+            let request =
+                (format!("{webhook}-{room}-{first_seq}"), WebhookPost::Events(room, events), product);
+            let replier = cid.map(|cid| WebhookReplier { caller, cid, room });
+            if let Err(end) = self.post(&row, request, replier, places).await {
+                return Ok(end);
             }
         }
         let next =
@@ -142,22 +107,77 @@ impl WebhookTurn<'_> {
         Ok(WebhookTurnEnd::Taken)
     }
 
-    /// Errors: also if the shard of a user does not answer. The request then waits, since the product relies on the subject.
-    async fn product_names(
+    /// Waits until a request may begin. Its content is read afterwards: those who wait hold none.
+    pub(super) async fn places(&self) -> WebhookPlaces<'_> {
+        let webhooks = &self.shared.webhooks;
+        let person = self.webhook.bot_owner.as_ref().filter(|owner| !owner.is_server());
+        let own = webhooks.shares.place(person.unwrap_or(self.owner)).await;
+        let of_bots =
+            if self.owner.is_server() { None } else { self.shared.places_of_bots.acquire().await.ok() };
+        (own, [of_bots, webhooks.place().await.ok()])
+    }
+
+    /// The webhook as it is now, or how the turn ends because nothing may be sent to it.
+    pub(super) async fn receiver(
         &self,
-        reader: &ShardReader,
-        events: &[Arc<RoomEvent>],
+    ) -> Result<Result<(OwnWebhookRow, Caller), WebhookTurnEnd>, ClusterError> {
+        let (cluster, id) = (self.shared.cluster(), self.webhook.version.id);
+        Ok(match current_webhook(cluster, self.owner).await? {
+            Some((row, _)) if row.version.id != id || matches!(row.state, ReceiverState::Off { .. }) => {
+                Err(WebhookTurnEnd::Idle)
+            }
+            Some((row, OwnerValidity::Good(caller))) => match row.paused_for_ms(cluster.now_ms()) {
+                0 => Ok((row, caller)),
+                for_ms => Err(WebhookTurnEnd::Paused(with_jitter(Duration::from_millis(for_ms), self.room))),
+            },
+            Some((_, OwnerValidity::Suspended)) => Err(WebhookTurnEnd::Held),
+            // It may have been set with another key just before this one ended. The next list tells.
+            None => Err(WebhookTurnEnd::Broken),
+        })
+    }
+
+    /// Sends one request, and stores how it went. Errors: it was not taken.
+    pub(super) async fn post(
+        &self,
+        row: &OwnWebhookRow,
+        (id, post, product): (String, WebhookPost, ProductNames),
+        replier: Option<WebhookReplier>,
+        places: WebhookPlaces<'_>,
+    ) -> Result<(), WebhookTurnEnd> {
+        let (address, secret, webhook) = (row.address.clone(), row.secret, row.version.id);
+        let request = WebhookRequest { address, secret, id, webhook, post, product };
+        let answer = self.shared.gateway.post(request, replier).await;
+        let outcome = self.shared.webhooks.judge(answer.outcome);
+        drop(places);
+        let wait = outcome.as_ref().err().map(|failure| failure.wait);
+        if let Err(error) = self.note(row, wait.unwrap_or_default(), answer.refused_reply).await {
+            tracing::debug!(%error, "a pause or a refused reply of an own webhook is not stored");
+        }
+        if let Err(error) = self.report(row, outcome).await {
+            tracing::debug!(%error, "the state of an own webhook is stored with its next request");
+        }
+        wait.map_or(Ok(()), |wait| Err(WebhookTurnEnd::Failed(wait)))
+    }
+
+    /// Errors: also if the shard of a user does not answer. The request then waits, since the product relies on the subject.
+    pub(super) async fn product_names(
+        &self,
+        room: Option<(&ShardReader, RoomId)>,
+        users: BTreeSet<UserId>,
     ) -> Result<ProductNames, ClusterError> {
         if !self.owner.is_server() {
             return Ok(ProductNames::default());
         }
-        let users: BTreeSet<UserId> = events.iter().map(|event| event.row.user.clone()).collect();
         let mut subjects = BTreeMap::new();
         for user in users {
             let link = self.shared.cluster().reader_of_user(&user).await?.account_identity(&user).await?;
             subjects.extend(link.and_then(|link| link.subject).map(|subject| (user, subject)));
         }
-        Ok(ProductNames { room: reader.server_room(&self.room).await?.unwrap_or_default(), subjects })
+        let room = match room {
+            Some((reader, room)) => reader.server_room(&room).await?,
+            None => None,
+        };
+        Ok(ProductNames { room: room.unwrap_or_default(), subjects })
     }
 
     /// Stores a pause, for the other shards and for later leaders, or a refused reply, for the webhook's owner.

@@ -1,0 +1,130 @@
+//! Finds the people whom messages would notify, and who have not read them, for the product's webhook.
+//!
+//! Quiet hours and the pause of an account are not looked at: they silence devices, and what follows from this is a mail.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::sync::Arc;
+
+use madang_cluster::{Cluster, ClusterError, ShardReader};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{AccountNotifications, Blocked, EventBody, RoomClass, RoomNotifications};
+use madang_rules::event::RoomEvent;
+
+use super::concerned;
+use super::decision::is_wanted;
+use super::wire::UserNotice;
+use crate::validity::{self, AccountValidity};
+
+/// With so many people, no further message is looked at.
+const USERS_ENOUGH: usize = 100;
+
+#[derive(Default)]
+pub(crate) struct StillUnread {
+    /// Each with the oldest such message.
+    pub(crate) users: BTreeMap<UserId, Arc<RoomEvent>>,
+    /// The events after this seq were not looked at.
+    pub(crate) cut_seq: Option<u64>,
+}
+
+/// `events` are of one room, in order. Errors: also if the shard of one of the people does not answer.
+pub(crate) async fn find(
+    cluster: &Cluster,
+    reader: &ShardReader,
+    events: &[Arc<RoomEvent>],
+) -> Result<StillUnread, ClusterError> {
+    let (mut found, mut choices) = (StillUnread::default(), BTreeMap::new());
+    for event in events {
+        let Some((message, notices)) = notices_of(reader, event).await? else { continue };
+        for notice in notices {
+            if found.users.contains_key(&notice.to) {
+                continue;
+            }
+            let choice = match choices.entry(notice.to.clone()) {
+                Entry::Occupied(known) => *known.get(),
+                Entry::Vacant(place) => {
+                    *place.insert(choice_of(cluster, reader, &event.room, &notice).await?)
+                }
+            };
+            if let Some((room, account)) = choice
+                && is_wanted(notice.reason, room.in_force(account, notice.class))
+                && !is_blocked(cluster, &notice).await?
+            {
+                found.users.insert(notice.to, Arc::clone(&message));
+            }
+        }
+        if found.users.len() >= USERS_ENOUGH {
+            found.cut_seq = Some(event.seq);
+            break;
+        }
+        // Reads of local rows never wait.
+        tokio::task::coop::consume_budget().await;
+    }
+    Ok(found)
+}
+
+/// The message that an event is or ends, and its notices. In a large room only those whom it names have one.
+async fn notices_of(
+    reader: &ShardReader,
+    event: &Arc<RoomEvent>,
+) -> Result<Option<(Arc<RoomEvent>, Vec<UserNotice>)>, ClusterError> {
+    let message = match &event.row.body {
+        body @ EventBody::Message { .. } => concerned::may_concern(body).then(|| Arc::clone(event)),
+        _ => concerned::live_message_ended_by(reader, event).await?,
+    };
+    let Some(message) = message else { return Ok(None) };
+    let mut found = concerned::find(reader, event).await?;
+    if let Some(everybody) = &found.everybody
+        && reader.room(&event.room).await?.is_some_and(|room| RoomClass::of(&room) != RoomClass::Large)
+    {
+        found.notices.extend(everybody.pages(reader, None, usize::MAX).await?.0);
+    }
+    Ok(Some((message, found.notices)))
+}
+
+/// Which messages a member has chosen, for the room and for the account. `None`: no message counts now.
+async fn choice_of(
+    cluster: &Cluster,
+    reader: &ShardReader,
+    room: &RoomId,
+    UserNotice { to, by, .. }: &UserNotice,
+) -> Result<Option<(RoomNotifications, AccountNotifications)>, ClusterError> {
+    if is_posted(reader, room, to).await? {
+        return Ok(None);
+    }
+    let home = validity::current(cluster, cluster.slots().of_user(to)).await?;
+    let callee = home.callee(to, Some(room), by).await?;
+    let is_left_out = callee.room.as_ref().is_some_and(|listed| listed.quiet.holds(cluster.now_ms()))
+        || home.user(to).await?.is_none_or(|row| row.bot_owner().is_some())
+        || validity::of_account(cluster, to).await? != AccountValidity::Good;
+    let chosen = callee.room.as_ref().map_or(RoomNotifications::All, |listed| listed.notify);
+    Ok((!is_left_out).then_some((chosen, callee.settings.notify)))
+}
+
+/// Whether the message that was last posted for a member is still there, and unread. Reading the room is enough even for a
+/// reply, or a thread that the member never opens would silence the room for ever.
+async fn is_posted(reader: &ShardReader, room: &RoomId, user: &UserId) -> Result<bool, ClusterError> {
+    let Some(posted) = reader.unread_posted(room, user).await? else { return Ok(false) };
+    let (message, member) = (reader.event(room, posted.seq).await?, reader.member(room, user).await?);
+    Ok(message.zip(member).is_some_and(|(message, member)| {
+        let seq = concerned::news_seq(&message);
+        matches!(message.row.body, EventBody::Message { .. })
+            && member.read_seq < seq
+            && !member.has_read(seq, concerned::only_thread(&message))
+    }))
+}
+
+/// Whether the user blocks the sender, or the owner of the bot that has sent it.
+async fn is_blocked(cluster: &Cluster, UserNotice { to, by, .. }: &UserNotice) -> Result<bool, ClusterError> {
+    let home = cluster.reader_now(cluster.slots().of_user(to))?;
+    if home.people(to).await?.is_none_or(|row| row.blocks == 0) {
+        return Ok(false);
+    }
+    let owner = cluster.reader_of_user(by).await?.user(by).await?.and_then(|row| row.bot_owner().cloned());
+    for other in std::iter::once(by.clone()).chain(owner) {
+        if home.block(to, &other).await?.is_some_and(|row| row.blocked == Blocked::Yes) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
