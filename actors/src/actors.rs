@@ -25,6 +25,7 @@ use crate::metrics::ActorMeter;
 use crate::newest_events::TailBudget;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
+use crate::profile_changes::ProfileChanges;
 use crate::rooms::{RoomActors, RoomsForPeers};
 use crate::session_ends::SessionEnds;
 use crate::shedder;
@@ -46,6 +47,7 @@ pub struct Actors {
     session_ends: Arc<SessionEnds>,
     followed: Followed,
     live_parts: LivePartRelay,
+    profiles: (Arc<ProfileChanges>, TaskGuard),
     heats: HotRoomReporter,
     meter: ActorMeter,
     root: ActorRef<SupervisorMessage>,
@@ -90,8 +92,7 @@ impl Actors {
 
     async fn begin(parts: ActorParts, options: ActorOptions) -> Result<Self, ActorsError> {
         let ActorParts { cluster, hubs, audiences, encoder, viewer } = parts;
-        let options = Arc::new(options);
-        let supervisor = cluster.supervisor().clone();
+        let (options, supervisor) = (Arc::new(options), cluster.supervisor().clone());
         hubs.write_with(encoder.clone());
         hubs.supervise_by(supervisor.clone());
         let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
@@ -110,6 +111,7 @@ impl Actors {
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
         let live_parts =
             LivePartRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
+        let profiles = ProfileChanges::start(&cluster, &audiences, &hubs, &encoder);
         let rooms = RoomActors::new(&cluster, &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
@@ -149,6 +151,7 @@ impl Actors {
             session_ends,
             followed,
             live_parts,
+            profiles,
             heats,
             meter,
             root,
@@ -191,6 +194,11 @@ impl Actors {
     /// Brings the parts of live messages to listeners.
     pub fn live_parts(&self) -> &LivePartRelay {
         &self.live_parts
+    }
+
+    /// Announces changed profiles.
+    pub fn profile_changes(&self) -> &Arc<ProfileChanges> {
+        &self.profiles.0
     }
 
     /// The actors' counters and gauges.

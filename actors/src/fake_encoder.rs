@@ -107,6 +107,10 @@ impl FrameEncoder for Words {
         format!("head {last_seq}\n").into()
     }
 
+    fn profile_changed(&self, user: &UserId) -> Bytes {
+        format!("profile {user}\n").into()
+    }
+
     fn size(&self, _: &RoomId, members: u64) -> Bytes {
         format!("size {members}\n").into()
     }

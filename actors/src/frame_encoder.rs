@@ -57,6 +57,9 @@ pub trait FrameEncoder: Send + Sync + 'static {
     /// `presence`: a user's presence changed. One line of a frame.
     fn presence(&self, user: &UserId, shown: &VisiblePresence) -> Bytes;
 
+    /// `profile_changed`. One line of a frame.
+    fn profile_changed(&self, user: &UserId) -> Bytes;
+
     /// A frame of several lines.
     fn lines(&self, lines: &[Bytes]) -> Bytes;
 

@@ -24,7 +24,7 @@ pub mod interest;
 mod mailbox;
 pub use mailbox::{
     Admit, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed, LeaveUser, Logged,
-    Notice, Reached, RoomAdmission, RoomListEntry, RoomSeat, SetRooms, TransientFrame,
+    Notice, NoticeTopic, Reached, RoomAdmission, RoomListEntry, RoomSeat, SetRooms, TransientFrame,
 };
 
 mod backlog;

@@ -14,7 +14,7 @@
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
 //! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`], [`followed`] (what a gateway may cache),
 //! [`presence`], `heat` and [`hot_rooms`], [`shed`] and `shedder` (load shedding for
-//! rooms that cost too much), [`typing`] and [`live_parts`] (both by `notice_relay`),
+//! rooms that cost too much), [`typing`], [`live_parts`] and [`profile_changes`] (all by `notice_relay`),
 //! [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
 //! stops all of them).
 
@@ -43,6 +43,7 @@ mod notice_relay;
 pub mod options;
 pub mod outbound;
 pub mod presence;
+pub mod profile_changes;
 mod reply;
 mod restartable_ref;
 mod room;

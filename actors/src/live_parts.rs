@@ -50,8 +50,8 @@ impl RelayedNotice for LivePart {
     const TASK: &'static str = "relay of parts";
     const WAITING_MAX: usize = 512 * 1024;
 
-    fn room(&self) -> RoomId {
-        self.room
+    fn room(&self) -> Option<RoomId> {
+        Some(self.room)
     }
 
     fn weight(&self) -> usize {

@@ -29,8 +29,8 @@ pub(crate) trait RelayedNotice: Clone + Serialize + DeserializeOwned + Send + Sy
     /// What it counts towards that.
     fn weight(&self) -> usize;
 
-    /// The room whose listeners get it.
-    fn room(&self) -> RoomId;
+    /// The room whose listeners get it. `None`: it goes to all nodes.
+    fn room(&self) -> Option<RoomId>;
 }
 
 /// The relay of one kind of notice.
@@ -62,7 +62,11 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     /// Sends a notice to the listeners of all nodes. Order: as of calls.
     pub(crate) fn tell(self: &Arc<Self>, notice: &N) {
         (self.tell_here)(notice);
-        for node in self.cluster.nodes_listening_to(&FeedTopic::Room(notice.room())) {
+        let nodes = match notice.room() {
+            Some(room) => self.cluster.nodes_listening_to(&FeedTopic::Room(room)),
+            None => self.cluster.client_nodes(),
+        };
+        for node in nodes {
             self.tell_node(node, notice);
         }
     }

@@ -126,7 +126,6 @@ test('a new name and new words of a saved message reach an open page', async (t)
   await person.page.locator('.panel').getByText('Soup at one').waitFor();
   await person.page.locator('.room-column').getByText('민지').first().waitFor();
   await people.host.patch('me', { display_name: 'Minji Kim' });
-  await say(people.host, kitchen, 'That is me');
   await person.page.locator('.room-column').getByText('Minji Kim').first().waitFor();
 });
 

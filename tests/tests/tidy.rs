@@ -33,7 +33,7 @@ const CRATES: [&str; 20] = [
 const LAYERS: [&str; 4] = ["storage", "cluster", "actors", "node"];
 
 /// A big library, and the only places that may name it.
-const HOMES: [(&str, &[&str]); 12] = [
+const HOMES: [(&str, &[&str]); 13] = [
     ("rocksdb::", &["storage/src", "storage/benches"]),
     ("image::", &["storage/media"]),
     ("tantivy::", &["storage/search"]),
@@ -47,6 +47,8 @@ const HOMES: [(&str, &[&str]); 12] = [
     ("lettre::", &["node/src/mail"]),
     ("goose::", &["loadtest/src", "loadtest/examples", "tests/tests/promises/load_test.rs"]),
     ("turmoil::", &["tests/sim"]),
+    // It is three times the machine code of `msgpack::from_slice`.
+    ("rmp_serde::from_", &["storage/model/src/msgpack", "tests/fuzz"]),
 ];
 
 /// The modules of the cluster crate from the bottom up: one may use only those before it.
@@ -59,7 +61,7 @@ const ACTOR_MODULES: &str = "
     error options wire counters reply restartable_ref commands_in_flight cluster_port linked_tasks
     feed_subscription notice_relay admission heat shed hot_rooms views feed_position frame_encoder outbound
     session_lease newest_events followed hub shedder presence connected_devices session_ends audience typing live_parts room
-    shard_router rooms supervisor metrics actors lib";
+    profile_changes shard_router rooms supervisor metrics actors lib";
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "

@@ -136,6 +136,10 @@ impl FrameEncoder for Lines {
         Bytes::new()
     }
 
+    fn profile_changed(&self, _: &UserId) -> Bytes {
+        Bytes::new()
+    }
+
     fn size(&self, _: &RoomId, _: u64) -> Bytes {
         Bytes::new()
     }

@@ -23,7 +23,7 @@ use super::delivered_positions::DeliveredPositions;
 use super::delivery::OutgoingFrame;
 use super::demand::Demands;
 use super::heartbeat::check_heartbeat;
-use super::mailbox::{DeliveryPace, Logged, Notice, TransientFrame};
+use super::mailbox::{DeliveryPace, Logged, Notice, NoticeTopic, TransientFrame};
 use super::notices::Notices;
 use super::options::HubOptions;
 use super::room_feed::{AfterRun, RUN_BYTES_MAX};
@@ -81,6 +81,7 @@ pub(super) struct HubMachine {
     sweeping: bool,
     delivered_positions: DeliveredPositions,
     notices: Notices,
+    profile_notices: Notices,
     expired_leases: ExpiredLeases,
     backlog: Arc<Backlog>,
 }
@@ -107,6 +108,7 @@ impl HubMachine {
             sweeping: false,
             delivered_positions: DeliveredPositions::new(reached),
             notices: Notices::default(),
+            profile_notices: Notices::default(),
             expired_leases: ExpiredLeases::default(),
             backlog,
         }
@@ -259,9 +261,13 @@ impl HubMachine {
         }
     }
 
-    /// Collects a presence change for all sessions that may see it.
+    /// Collects a change of a user for all sessions that may see it.
     pub(super) fn notice(&mut self, notice: &Notice) {
-        let Notice { about, rooms, users, except, line } = notice;
+        let Notice { about, topic, rooms, users, except, line } = notice;
+        let notices = match topic {
+            NoticeTopic::Presence => &mut self.notices,
+            NoticeTopic::Profile => &mut self.profile_notices,
+        };
         for room in rooms {
             let Some(room) = self.rooms.find(*room).and_then(|index| self.rooms.get(index)) else { continue };
             let sessions = &self.sessions;
@@ -269,18 +275,20 @@ impl HubMachine {
                 let listener = sessions.user_of(*index)?;
                 (listener != about && !except.contains(listener)).then(|| sessions.key_of(*index)).flatten()
             });
-            self.notices.add(about, line, to);
+            notices.add(about, line, to);
         }
         for user in users {
             let sessions = &self.sessions;
             let to = sessions.of_user(user).filter_map(|index| sessions.key_of(index));
-            self.notices.add(about, line, to);
+            notices.add(about, line, to);
         }
     }
 
     /// Starts to send the collected notices; `frame` merges several lines into one frame.
     pub(super) fn tell_notices(&mut self, frame: impl Fn(&[Bytes]) -> Bytes) {
-        self.work.push_back(HubWork::Notices(self.notices.take(frame).into_iter()));
+        let mut frames = self.notices.take(&frame);
+        frames.extend(self.profile_notices.take(&frame));
+        self.work.push_back(HubWork::Notices(frames.into_iter()));
     }
 
     /// Sends a frame to all sessions that are in the room now, except one.

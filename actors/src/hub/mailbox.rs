@@ -150,13 +150,15 @@ pub struct CloseSession {
     pub close: Close,
 }
 
-/// From presence: a user's changed presence, for this thread's sessions in these rooms except the user's own.
+/// From any thread: a change of a user, for this thread's sessions in these rooms except the user's own.
 /// Batched with other changes.
 #[derive(Debug, Clone, Message)]
 #[rtype(result = "()")]
 pub struct Notice {
     /// The user.
     pub about: UserId,
+    /// What has changed.
+    pub topic: NoticeTopic,
     /// The rooms whose members are told.
     pub rooms: Vec<RoomId>,
     /// Users who are told in any case.
@@ -165,6 +167,13 @@ pub struct Notice {
     pub except: Vec<UserId>,
     /// The encoded line.
     pub line: Bytes,
+}
+
+/// A [`Notice`] replaces a waiting one about the same user only if they have the same topic.
+#[derive(Debug, Clone, Copy)]
+pub enum NoticeTopic {
+    Presence,
+    Profile,
 }
 
 /// From typing: a frame for this thread's sessions that are in the room now, except one. Under overload such

@@ -14,7 +14,7 @@ use super::observed::ObservedChange;
 use super::shared_state::PresenceCore;
 use crate::cluster_port::{Observers, RoomHead, ShardLog};
 use crate::frame_encoder::FrameEncoder;
-use crate::hub::{Hubs, Notice};
+use crate::hub::{Hubs, Notice, NoticeTopic};
 use crate::options::OnOff;
 use crate::shed::ShedClass;
 use crate::views::{Availability, VisiblePresence};
@@ -154,7 +154,14 @@ impl Announcer {
         if change.has_observers() {
             let ObservedChange { user, shown, rooms, users, except, .. } = change;
             let line = self.encoder.presence(&user, &shown);
-            self.hubs.notice(&Notice { about: user, rooms, users, except, line });
+            self.hubs.notice(&Notice {
+                about: user,
+                topic: NoticeTopic::Presence,
+                rooms,
+                users,
+                except,
+                line,
+            });
         }
     }
 

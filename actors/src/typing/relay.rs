@@ -45,8 +45,8 @@ impl RelayedNotice for TypingNotice {
     const TASK: &'static str = "typing relay";
     const WAITING_MAX: usize = 1_024;
 
-    fn room(&self) -> RoomId {
-        self.room
+    fn room(&self) -> Option<RoomId> {
+        Some(self.room)
     }
 
     fn weight(&self) -> usize {

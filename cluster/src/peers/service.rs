@@ -53,6 +53,8 @@ impl ServiceId {
     pub const JOBS: Self = Self(170);
     /// The settings of the cluster that each machine names.
     pub const SETTINGS: Self = Self(44);
+    /// Whose profile has changed, for listeners.
+    pub const PROFILES: Self = Self(45);
 }
 
 /// Handles other nodes' requests to a service.

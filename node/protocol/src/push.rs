@@ -134,6 +134,12 @@ pub enum Push {
         /// Whether it is saved now.
         saved: bool,
     },
+    /// The name, picture or custom data of a user has changed. A client that shows them reads `profile` again.
+    ProfileChanged {
+        /// The user.
+        #[schema(value_type = String)]
+        user: UserId,
+    },
     /// The presence of a contact, or of a member of one of the user's rooms, changed.
     Presence(Presence),
     /// The user changed their own presence settings, on any device.

@@ -12,6 +12,7 @@ use madang_actors::feed_position::Cursors;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hub::Hubs;
 use madang_cluster::{Beginning, Cluster, ClusterError};
+use madang_link::LinkTrust;
 use madang_protocol::accounts::invitations::SignUpBy;
 use madang_search::{IndexOptions, SearchIndex};
 use madang_service::auth::Passwords;
@@ -33,10 +34,11 @@ use super::open_files::SocketLimits;
 use super::overrides::{NoOverrides, Overrides};
 use super::rules::{self, RuleReaders};
 use super::secret::SecretForms;
+use super::trust::TrustKeeper;
 use super::{advertise, bucket, certificate, gateway_folder, options, renewal, stores};
 use crate::cluster_settings::{SettingsExchange, SettingsInForce};
 use crate::command_line::OperatorCommandLine;
-use crate::config::{Config, LiveConfig, SecretText};
+use crate::config::{Config, LiveConfig};
 use crate::content_filter::ContentFilter;
 use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, TurnListener, WebSocketProtocol};
 use crate::forwarding::{self, Forwarder};
@@ -67,7 +69,7 @@ const STAFF_READ_TIMEOUT: Duration = Duration::from_secs(2);
 /// A running node.
 pub struct RunningNode {
     edge: Arc<EdgeHandle>,
-    client_drain: ClientDrain,
+    drain: ClientDrain,
     service: Service,
     actors: Actors,
     cluster: Cluster,
@@ -100,23 +102,27 @@ impl RunningNode {
         // Read only once, because it may be a pipe.
         let spellings = SecretForms::read(&config)?;
         let (own, memory) = (rules::read_own(&live)?, options::memory(&config));
+        let trust = TrustKeeper::new(&live, spellings, tls.clone()).await;
         super::open_files::raise();
-        let (log, state, lock) = stores::open_watched(&config, &memory, disk, overrides).await?;
-        let (rows, secret) = (state.row_counts(), spellings.clone().choose_accepted(&config).await);
-        let mut options = options::cluster(&config, secret.as_ref())?;
+        let (log, state, _lock) = stores::open_watched(&config, &memory, disk, overrides).await?;
+        let rows = state.row_counts();
+        let mut options = options::cluster(&config, trust.first_secret())?;
+        options.peers.link.trust = trust.links.clone();
         overrides.cluster(&mut options);
         let supervisor = options.supervisor().clone();
         renewal::find_others(&gateway_folder::of(&config), &mut options.peers);
         let (readiness, mut beside) = (Readiness::starting(), BackgroundTasks::new(supervisor.clone()));
+        trust.start(&mut beside);
         let (cluster, exchange, settings) =
-            rules::join((own, secret), tls.clone(), options, (log.clone(), state), &mut beside).await?;
+            rules::join(own, tls.clone(), options, (log.clone(), state), &mut beside).await?;
+        trust.report_to(&exchange);
         let (config, files) = (&settings.config, rules::write_files(&settings)?);
         let room = SocketLimits::make(config);
         let mut edge = EdgeConfig { tls: tls.clone(), supervisor, ..options::edge(config, room) };
         overrides.edge(&mut edge);
         if let Some(tls) = &tls {
             // Before the first client comes.
-            certificate::keep_current(live.clone(), tls, &cluster, &mut beside)?;
+            certificate::keep_current(config, tls, &cluster, &mut beside)?;
         }
 
         let (actors, hubs, encoder) = start_actors(config, &cluster, overrides).await?;
@@ -146,27 +152,17 @@ impl RunningNode {
             service: service.clone(),
         };
         beside.start_services(config, &cluster, &operations)?;
-        let metrics = metrics(&push, &operations, measured, (&exchange, &readers.issuers));
+        let metrics = metrics(&push, &operations, measured, (&exchange, &readers.issuers, &trust));
         beside.start("rules", (exchange, readers), rules::follow);
-        let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
+        let served = Served { operations, metrics: metrics.clone(), trust: trust.links };
         let edge = Arc::new(start_edge(config, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
         cluster.serves_clients_at(&advertise::for_clients_of(config, bound_address(&edge, config)));
         // Nothing else sets it.
         let _ = this_edge.set(Arc::downgrade(&edge));
-        let client_drain = ClientDrain::new(edge.clone(), directory, &config.drain);
-        beside.follow(&cluster, &service, &edge, &client_drain, &readiness, started_ms);
-        Ok(Self {
-            edge,
-            client_drain,
-            service,
-            actors,
-            cluster,
-            readiness,
-            metrics,
-            config: Box::new(settings.config),
-            background: beside,
-            _lock: lock,
-        })
+        let drain = ClientDrain::new(edge.clone(), directory, &config.drain);
+        beside.follow(&cluster, &service, &edge, &drain, &readiness, started_ms);
+        let (config, background) = (Box::new(settings.config), beside);
+        Ok(Self { edge, drain, service, actors, cluster, readiness, metrics, config, background, _lock })
     }
 
     /// The addresses it listens on, with the real ports.
@@ -261,11 +257,11 @@ impl RunningNode {
     /// and writes everything to disk. Close handshakes and requests get `grace`. Errors: the last checkpoint
     /// failed. Nothing is lost, because the next start replays the log.
     pub async fn stop(self, grace: Duration) -> Result<(), ClusterError> {
-        let deadline = Instant::now() + self.client_drain.limit();
+        let deadline = Instant::now() + self.drain.limit();
         self.readiness.set(Ready::Draining);
         self.background.stop().await;
-        self.cluster.drain(LEADERSHIP_TRANSFER_TIMEOUT.min(self.client_drain.limit())).await;
-        self.client_drain.send_clients_away(deadline).await;
+        self.cluster.drain(LEADERSHIP_TRANSFER_TIMEOUT.min(self.drain.limit())).await;
+        self.drain.send_clients_away(deadline).await;
         if let Err(error) = self.edge.stop(grace).await {
             tracing::warn!(%error, "the edge did not stop cleanly");
         }
@@ -291,7 +287,7 @@ fn metrics(
     push: &PushServices,
     operations: &Operations,
     measured: MeasuredParts,
-    (exchange, issuers): (&SettingsExchange, &Issuers),
+    (exchange, issuers, trust): (&SettingsExchange, &Issuers, &TrustKeeper),
 ) -> Arc<Metrics> {
     Arc::new(Metrics::new(|registry| {
         push.metrics().register(registry);
@@ -299,6 +295,7 @@ fn metrics(
         operations.mailer().register(registry);
         operations.forwarder().register(registry);
         exchange.register(registry);
+        trust.register(registry);
         measured.register(registry, issuers.clone());
     }))
 }
@@ -398,6 +395,7 @@ async fn operations(
         rooms: actors.rooms().clone(),
         presence: actors.presence().clone(),
         devices: actors.devices().clone(),
+        profile_changes: actors.profile_changes().clone(),
         session_ends: actors.session_ends().clone(),
         followed: actors.followed().clone(),
         passwords,
@@ -431,8 +429,8 @@ async fn operations(
 struct Served {
     operations: Operations,
     metrics: Arc<Metrics>,
-    /// The secret that operators must send.
-    secret: Option<SecretText>,
+    /// Has the secret that operators must send.
+    trust: LinkTrust,
 }
 
 fn start_edge(
@@ -443,7 +441,7 @@ fn start_edge(
     served: Served,
     (edge, readiness): (EdgeConfig, Readiness),
 ) -> Result<EdgeHandle, NodeError> {
-    let Served { operations, metrics, secret } = served;
+    let Served { operations, metrics, trust } = served;
     let (directory, files) = (operations.directory().clone(), Some(operations.clone()));
     let dispatch = Arc::new(LoginRate::new(operations.clone(), &config.limits));
     let sessions = Arc::new(SessionParts {
@@ -462,7 +460,7 @@ fn start_edge(
         }
     });
     let standing = LiveClusterSource { cluster: cluster.clone(), heats: actors.heats().clone() };
-    let door = ClusterAccess { source: Arc::new(standing), secret };
+    let door = ClusterAccess { source: Arc::new(standing), trust };
     let nodes = directory.clone();
     let http = HttpState {
         dispatch,

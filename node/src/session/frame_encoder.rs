@@ -103,6 +103,10 @@ impl FrameEncoder for JsonFrames {
         line(&Push::Presence(responses::presence(user, shown))).into()
     }
 
+    fn profile_changed(&self, user: &UserId) -> Bytes {
+        line(&Push::ProfileChanged { user: user.clone() }).into()
+    }
+
     fn lines(&self, lines: &[Bytes]) -> Bytes {
         frame::text(&lines.join(&b'\n'))
     }

@@ -56,6 +56,8 @@ const CHECKS = {
     await jun.send(room, { content: { type: 'file', file } });
     await until(() => chat.text().includes('receipt.txt'), chat.text);
     assert.equal(await (await fetch(chat.root().findByType('a').props.href)).text(), 'paid');
+    await jun.call('set_profile', { display_name: 'Jun Lee' });
+    await until(() => chat.text().startsWith('Jun Lee: hello'), chat.text);
   },
 
   async Polls(_, { run, room, minji }) {

@@ -232,6 +232,8 @@ impl Model {
             }
             // Tested with the server, which decides alone what is in them.
             "inbox" | "sections" | "my_notifications" | "notification" | "notification_changed" => {}
+            // It keeps no names.
+            "profile_changed" => {}
             other => panic!("an unknown push {other}: {push}"),
         }
         Vec::new()

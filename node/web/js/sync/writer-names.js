@@ -1,5 +1,6 @@
 // @ts-check
-// No push tells of a new name or picture. So the page reads the profile of who writes in the open room again.
+// Reads profiles again: those that the server says have changed, and of who writes in the open room, since large rooms get no
+// such push.
 
 import { SYSTEM } from '../state/profiles.js';
 
@@ -12,6 +13,7 @@ const FRESH_MS = 60_000;
 const PAUSE_PER_MEMBER_MS = 100;
 
 /**
+ * Returns the handler of the push `profile_changed`.
  * @param {Store} store
  * @param {Call} call
  */
@@ -50,6 +52,12 @@ export function keepWriterNames(store, call) {
     if (names.has(user) && !isSame) store.dispatch({ type: 'names_loaded', profiles: [profile] });
   }
 
+  async function readOwn() {
+    const [profile, { me }] = [await call('me'), store.state];
+    const isSame = profile.display_name === me?.display_name && profile.picture === me.picture;
+    if (profile.user === me?.user && !isSame) store.dispatch({ type: 'me_loaded', profile });
+  }
+
   store.subscribe(({ open, names, me }, input) => {
     // A room that opens loads its members.
     if (input.type === 'room_opened' || input.type === 'session_ended') due.clear();
@@ -59,4 +67,19 @@ export function keepWriterNames(store, call) {
     due.add(user);
     readNext();
   });
+
+  /** Whose profile has changed. They are read one at a time. @type {Set<string>} */
+  const changed = new Set();
+  let isReading = false;
+
+  return async (/** @type {{ user: string }} */ push) => {
+    if (store.state.names.has(push.user)) changed.add(push.user);
+    if (isReading) return;
+    isReading = true;
+    for (const user of changed) {
+      changed.delete(user);
+      await (user === store.state.me?.user ? readOwn() : read(user)).catch(() => {});
+    }
+    isReading = false;
+  };
 }

@@ -28,6 +28,10 @@ export function membersOf(client: Client, room: string, max: number): Source<{ m
     },
     listen: (query) => [
       ...rereadAfter(client, room, MEMBER_CHANGES, 'presence', query),
+      client.on('profile_changed', ({ user }) => {
+        // The first response may be under way, with the old profile.
+        if (query.outcome.value?.members.some((member) => member.user === user) ?? true) query.reread();
+      }),
       client.on('presence', ({ user, state }) =>
         query.patch((value) => {
           const members = changed(value.members, user, () => ({ presence: state, online: state !== 'offline' }));
@@ -42,6 +46,7 @@ export function profileOf(client: Client, user: string): Source<Profile> {
   return {
     key: `profile ${user}`,
     read: async () => ({ value: withAddress(client, await client.call('profile', { user })) }),
+    listen: (query) => [client.on('profile_changed', (pushed) => pushed.user === user && query.reread())],
   };
 }
 

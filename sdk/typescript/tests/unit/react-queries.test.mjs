@@ -51,6 +51,15 @@ test('members are read once for all components, and follow presence, the room an
   node.hangUp();
   await shows(names, ['jun', 'haru*']);
 
+  await pass(2_000);
+  node.asked.length = 0;
+  members[0].display_name = 'Jun Lee';
+  node.push({ profile_changed: { user: 'sora' } });
+  await pass(2_000);
+  assert.deepEqual(node.named('members'), []);
+  node.push({ profile_changed: { user: 'jun' } });
+  await shows((view) => view.members[0].display_name, 'Jun Lee');
+
   node.refuse = (name) => name === 'members' && 'forbidden';
   node.push({ room_removed: { room: 'r' } });
   await shows((view) => [names(view), view.error?.name], [[], 'forbidden']);

@@ -10,13 +10,14 @@ use madang_test_support::ask_until;
 use madang_tests::community::log_out;
 use madang_tests::people::{LIMIT, Person};
 use madang_tests::workload::Workload;
+use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::presence::{people_in_a_room, wait_until_all_are};
 use crate::machine::Machine;
 use crate::operator::{PATIENCE, SECRET};
-use crate::script::{LIGHT_CHAT, Script, millis, post, say, secs};
+use crate::script::{LIGHT_CHAT, Script, millis, post, request, say, secs};
 
 const KEPT: Pushes = Pushes::Kept { max: 10_000 };
 /// Each process of the simulator keeps its files and its memory until the run ends.
@@ -30,7 +31,7 @@ scripts![
     gateways_that_were_replaced_are_forgotten,
     nothing_is_lost_while_gateways_are_cut_off_and_replaced_and_shards_split,
     a_resume_at_a_gateway_has_no_hole_whenever_a_message_falls,
-    typing_and_a_logout_reach_another_gateway,
+    typing_a_new_name_and_a_logout_reach_another_gateway,
     presence_at_gateways_outlives_a_node_and_notices_a_dead_gateway,
     a_far_gateway_needs_one_round_trip_and_two_to_connect,
 ];
@@ -148,7 +149,7 @@ fn a_resume_at_a_gateway_has_no_hole_whenever_a_message_falls() -> Script {
     })
 }
 
-fn typing_and_a_logout_reach_another_gateway() -> Script {
+fn typing_a_new_name_and_a_logout_reach_another_gateway() -> Script {
     Script::nodes(3).gateways(2).run(async |cluster| {
         let [here, there] = cluster.gateways::<2>().map(Machine::url);
         let [minji, jun] = cluster.people(["minji", "jun"]).await;
@@ -161,6 +162,21 @@ fn typing_and_a_logout_reach_another_gateway() -> Script {
             std::iter::from_fn(|| feed.try_next()).any(|(_, push)| is_typing(&push))
         })
         .await;
+
+let [ara] = cluster.people(["ara"]).await;
+let (_stranger, mut unrelated) = ara.listen(&there).await;
+cluster.room_of(&[&minji, &jun]).await;
+let changed = |feed: &mut PushFeed| {
+let wanted = json!({ "user": "minji" });
+let pushes = std::iter::from_fn(|| feed.try_next());
+pushes.filter(|(_, push)| matches!(push, ServerPush::Other(name, body) if name == "profile_changed" && *body == wanted)).count()
+};
+// One push for two shared rooms, and none if the name stays.
+for pushes in [1, 0] {
+request(&minji, &here, Method::PATCH, "/v1/me", json!({ "display_name": "Kim" })).await.expect("a name");
+sleep(secs(3)).await;
+assert_eq!((changed(&mut feed), changed(&mut unrelated)), (pushes, 0));
+}
 
         log_out(&jun, &here).await;
         let closed = timeout(secs(2), connection.wait_closed()).await.expect("the end within the bound");

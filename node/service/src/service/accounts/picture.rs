@@ -38,14 +38,14 @@ impl Service {
         let row = self
             .complete_picture(&caller.user, picture, self.0.cluster.slots().of_user(&caller.user))
             .await?;
-        self.change_user(&caller.user, AccountOp::SetPicture(Some(row))).await?;
+        self.change_profile(&caller.user, AccountOp::SetPicture(Some(row))).await?;
         self.changed_profile(caller).await
     }
 
     /// Shows no picture any more.
     pub async fn remove_picture(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
-        self.change_user(&caller.user, AccountOp::SetPicture(None)).await?;
+        self.change_profile(&caller.user, AccountOp::SetPicture(None)).await?;
         self.changed_profile(caller).await
     }
 

@@ -237,7 +237,7 @@ impl Service {
     pub async fn set_profile(&self, caller: &Caller, request: SetProfile) -> Result<Profile, ServiceError> {
         let display_name = request.display_name.into_string();
         let names = self.folding().names(&display_name);
-        self.change_user(&caller.user, AccountOp::SetProfile { display_name, names }).await?;
+        self.change_profile(&caller.user, AccountOp::SetProfile { display_name, names }).await?;
         self.me(caller, Empty {}).await
     }
 
