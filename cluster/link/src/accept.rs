@@ -95,11 +95,13 @@ async fn introduction(shared: &LinksShared, mut stream: Socket) -> Result<Purpos
         return Err(refusal.into());
     }
     let stream = Box::new(stream);
-    let mut caller = match &shared.tls {
+    let mut caller = match shared.tls() {
         Some(tls) => tls.accept(stream).await?,
         None => Secured::plain(stream),
     };
-    let version = prove_as_listener(&mut caller.connection, &shared.secret, &caller.binding).await?;
+    let (version, proof) =
+        prove_as_listener(&mut caller.connection, &shared.options.secret(), &caller.binding).await?;
+    caller.proof = Some(proof);
     match read(&mut caller.connection).await? {
         HandshakeFrame::Ask(question) => Ok(Purpose::Ask(caller, question)),
         HandshakeFrame::Link(request) => Ok(Purpose::Link(caller, IncomingPeer { request, version })),
@@ -170,6 +172,7 @@ async fn welcome(
             let (connection, side) = (caller.connection, CarrierSide::Listener);
             Ok(AgreedLink {
                 connection,
+                proof: caller.proof,
                 side,
                 node,
                 lane,
@@ -201,7 +204,7 @@ struct Prepared {
 async fn prepare(shared: &LinksShared, who: &IncomingPeer) -> Result<Prepared, HandshakeRefusal> {
     let IncomingPeer { request, version } = who;
     shared.admit(request, *version)?;
-    let carrier = shared.ends.get(request.lane).carrier().ok_or(HandshakeRefusal::Stopping)?;
+    let carrier = shared.carrier(request.lane, *version).await.ok_or(HandshakeRefusal::Stopping)?;
     let limit = shared.options.gateways_max;
     let slot = shared.table.slot_for_caller(request.node, request.lane, limit);
     let slot = slot.ok_or(HandshakeRefusal::TooManyGateways { limit })?;

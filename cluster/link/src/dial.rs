@@ -14,8 +14,7 @@ use tokio_util::sync::CancellationToken;
 use super::backoff::RedialBackoff;
 use super::carrier::CarrierSide;
 use super::handshake::{
-    HandshakeError, HandshakeFrame, LinkRequest, LinkTerms, RelayRequest, RetryHint, prove_as_caller, read,
-    write,
+    HandshakeError, HandshakeFrame, LinkRequest, RelayRequest, RetryHint, prove_as_caller, read, write,
 };
 use super::identity::{Lane, LinkIdentity, PeerAddress, is_gateway};
 use super::local_user::SocketEnds;
@@ -23,6 +22,7 @@ use super::relay::{ReachedPeer, reach, wait_for_direct_path};
 use super::run::{AgreedLink, LinkOutcome, run};
 use super::secret::ClusterSecret;
 use super::shared_state::{KnownPeers, LinksShared};
+use super::slot::{PeerSlot, SlotGuard};
 use super::stream::AnyConnection;
 use super::tls::{Secured, TlsEnds};
 
@@ -160,9 +160,25 @@ async fn dial(
     call: &Call,
     kill: &CancellationToken,
 ) -> Result<AgreedLink, HandshakeError> {
-    let carrier = shared.ends.get(call.lane).carrier().ok_or(HandshakeError::NotReady)?;
     let slot = shared.table.slot(call.node, call.lane);
     let taken = slot.take(kill).await.ok_or(HandshakeError::NotReady)?;
+    let after_ms = shared.options.handshake_timeout_ms;
+    let welcomed = timeout(shared.options.handshake_timeout(), knock(shared, call, kill, slot, taken)).await;
+    welcomed.unwrap_or(Err(HandshakeError::Timeout { after_ms }))
+}
+
+async fn knock(
+    shared: &LinksShared,
+    call: &Call,
+    kill: &CancellationToken,
+    slot: Arc<PeerSlot>,
+    taken: SlotGuard,
+) -> Result<AgreedLink, HandshakeError> {
+    // The relay may be of a release without a log lane.
+    let lane = if call.lane == Lane::Log { Lane::Raft } else { call.lane };
+    let wanted = RelayRequest { lane, from: call.myself.node, to: call.node };
+    let ReachedPeer { mut secured, version, relay } = reach(shared, wanted, &call.peer.address).await?;
+    let carrier = shared.carrier(call.lane, version).await.ok_or(HandshakeError::NotReady)?;
     let terms = shared.terms(carrier.pipe());
     let token = terms.token;
     let request = LinkRequest {
@@ -175,14 +191,15 @@ async fn dial(
         dialled_incarnation: call.peer.incarnation,
         terms,
     };
-    let after_ms = shared.options.handshake_timeout_ms;
-    let knocked = knock(shared, &call.peer.address, request);
-    let welcomed = timeout(shared.options.handshake_timeout(), knocked).await;
-    let (ReachedPeer { secured, version, relay }, theirs) =
-        welcomed.unwrap_or(Err(HandshakeError::Timeout { after_ms }))?;
+    write(&mut secured.connection, &HandshakeFrame::Link(request)).await?;
+    let theirs = match read(&mut secured.connection).await? {
+        HandshakeFrame::Welcome(terms) => terms,
+        other => return Err(HandshakeError::Garbage(format!("{} instead of a welcome", other.name()))),
+    };
     shared.check_folder(call.node, &theirs)?;
     Ok(AgreedLink {
         connection: secured.connection,
+        proof: secured.proof,
         side: CarrierSide::Caller,
         node: call.node,
         lane: call.lane,
@@ -197,22 +214,6 @@ async fn dial(
     })
 }
 
-async fn knock(
-    shared: &LinksShared,
-    address: &str,
-    request: LinkRequest,
-) -> Result<(ReachedPeer, LinkTerms), HandshakeError> {
-    // The relay may be of a release without a log lane.
-    let lane = if request.lane == Lane::Log { Lane::Raft } else { request.lane };
-    let wanted = RelayRequest { lane, from: request.node, to: request.dialled_node };
-    let mut reached = reach(shared, wanted, address).await?;
-    write(&mut reached.secured.connection, &HandshakeFrame::Link(request)).await?;
-    match read(&mut reached.secured.connection).await? {
-        HandshakeFrame::Welcome(terms) => Ok((reached, terms)),
-        other => Err(HandshakeError::Garbage(format!("{} instead of a welcome", other.name()))),
-    }
-}
-
 /// As [`meet`], and refuses a listener of another user where no secret tells that it is a node.
 pub(super) async fn meet_as_node(
     shared: &LinksShared,
@@ -221,7 +222,9 @@ pub(super) async fn meet_as_node(
 ) -> Result<(Secured, u32), HandshakeError> {
     let stream = Socket::connect(address).await?;
     let ends = shared.goes_by_user().then(|| SocketEnds::of(&stream)).transpose()?;
-    let met = meet(Box::new(stream), (&shared.secret, shared.tls.as_ref()), address, version_oldest).await?;
+    let met =
+        meet(Box::new(stream), (&shared.options.secret(), shared.tls().as_ref()), address, version_oldest)
+            .await?;
     if let Some(ends) = ends {
         ends.check_user().await?;
     }
@@ -240,6 +243,8 @@ pub(super) async fn meet(
         Some(tls) => tls.connect(stream, address).await?,
         None => Secured::plain(stream),
     };
-    let version = prove_as_caller(&mut reached.connection, secret, &reached.binding, version_oldest).await?;
+    let (version, proof) =
+        prove_as_caller(&mut reached.connection, secret, &reached.binding, version_oldest).await?;
+    reached.proof = Some(proof);
     Ok((reached, version))
 }

@@ -16,7 +16,7 @@ pub(super) const ENVELOPE_BYTES: usize = 256;
 /// The id of a request whose answer nobody wants. Older releases answer it, and that answer is dropped.
 pub(super) const UNANSWERED: u64 = 0;
 /// The service of a request that only passes through the queues of both directions. Older releases refuse it, which does as
-/// well.
+/// well. A message with this service has the proofs of a changed secret.
 pub(super) const PROBE: u8 = u8::MAX;
 /// The longest reason for a failed request, in characters; longer ones are cut.
 const WHY_CHARS_MAX: usize = 1_024;
@@ -84,7 +84,7 @@ impl EnvelopeBatch {
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, rmp_serde::decode::Error> {
-        rmp_serde::from_slice(bytes)
+        madang_model::msgpack::from_slice(bytes)
     }
 }
 

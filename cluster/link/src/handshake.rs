@@ -17,6 +17,8 @@
 //! its role, so it cannot be reflected. The caller proves first: an unauthenticated caller learns nothing but
 //! the listener's versions.
 //!
+//! The listener accepts either of its secrets, and proves the one that the caller has used.
+//!
 //! Until the proof, a connection may hold one small frame. `accept` and `dial` limit the time of the whole
 //! handshake.
 
@@ -33,6 +35,7 @@ pub(super) use frame::{
     HandshakeFrame, LinkRequest, LinkTerms, LinkToken, RelayRequest, RetryHint, VERSION_OLDEST,
 };
 pub(super) use introduction::{prove_as_caller, prove_as_listener, refuse_as_listener};
+pub(super) use proof::LinkProof;
 pub(super) use refusal::HandshakeRefusal;
 pub(super) use wire::{HandshakeError, QUESTION_BYTES_MAX, read, refuse, write};
 

@@ -46,6 +46,7 @@ mod slot;
 mod stream;
 mod table;
 mod tls;
+mod trust;
 mod window;
 
 pub use client::{LinkClientOptions, ask};
@@ -57,3 +58,4 @@ pub use metrics::{LaneMeters, LinkMeters};
 pub use options::{LinkOptions, LinkTls};
 pub use request_handler::RequestHandler;
 pub use secret::ClusterSecret;
+pub use trust::LinkTrust;

@@ -14,7 +14,7 @@ use tokio::time::timeout;
 use super::accept::accept;
 use super::dial::{adjust, meet_as_node};
 use super::error::LinkError;
-use super::handshake::VERSION_OLDEST;
+use super::handshake::{PROTOCOL_VERSION, VERSION_OLDEST};
 use super::identity::{Lane, LinkIdentity, PeerAddress};
 use super::metrics::LinkMeters;
 use super::options::LinkOptions;
@@ -80,21 +80,35 @@ impl PeerLinks {
             }
         }
         for lane in Lane::ALL {
-            if let Err(why) = self.start(lane, &myself).await {
+            if let Err(why) = self.start(lane, &myself, PROTOCOL_VERSION).await {
                 self.shared.known_peers.lock().myself = None;
                 return Err(LinkError::Stopped { why });
             }
         }
+        self.shared.start_vital("lane", self.clone().start_for_older_peers(myself));
         adjust(&self.shared, &mut self.shared.known_peers.lock());
         Ok(())
     }
 
-    async fn start(&self, lane: Lane, myself: &LinkIdentity) -> Result<(), String> {
-        let (runtime, end) = (&self.shared.runtime, Arc::clone(self.shared.ends.get(lane)));
+    async fn start_for_older_peers(self, myself: LinkIdentity) {
+        let older = &self.shared.older;
+        if self.shared.stop.run_until_cancelled(older.wanted.cancelled()).await.is_none() {
+            return;
+        }
+        for lane in Lane::REQUIRED {
+            if let Err(why) = self.start(lane, &myself, VERSION_OLDEST).await {
+                tracing::error!("nodes of older releases cannot be linked, restart this one: {why}");
+            }
+        }
+        older.started.cancel();
+    }
+
+    async fn start(&self, lane: Lane, myself: &LinkIdentity, version: u32) -> Result<(), String> {
+        let (runtime, end) = (&self.shared.runtime, Arc::clone(self.shared.end(lane, version)));
         if end.carrier().is_some() {
             return Ok(());
         }
-        let options = self.shared.carrier_options(myself, lane);
+        let options = self.shared.carrier_options(myself, lane, version);
         let started = {
             let (end, options) = (Arc::clone(&end), options.clone());
             runtime.spawn(async move { end.start(&options).await })

@@ -8,6 +8,7 @@ use madang_supervision::TaskSupervisor;
 
 use super::error::LinkError;
 use super::secret::ClusterSecret;
+use super::trust::LinkTrust;
 
 /// The options of the links.
 #[derive(Debug, Clone)]
@@ -21,6 +22,8 @@ pub struct LinkOptions {
     pub secret: Option<ClusterSecret>,
     /// Mutual TLS 1.3 for all connections.
     pub tls: Option<LinkTls>,
+    /// Replaces these two while the links run.
+    pub trust: LinkTrust,
     /// Each side of a link sends a heartbeat when it has sent nothing for so many milliseconds.
     pub heartbeat_ms: u64,
     /// After this many heartbeat intervals without any byte from the peer the link is cut.
@@ -68,6 +71,7 @@ impl Default for LinkOptions {
             advertise: String::new(),
             secret: None,
             tls: None,
+            trust: LinkTrust::default(),
             heartbeat_ms: 250,
             heartbeats_missed_max: 3,
             handshake_timeout_ms: 5_000,
@@ -120,9 +124,10 @@ impl LinkOptions {
         Ok(())
     }
 
-    /// The secret, which may be empty.
+    /// The secret in force, which may be empty.
     pub fn secret(&self) -> ClusterSecret {
-        self.secret.clone().unwrap_or_else(ClusterSecret::none)
+        let replaced = self.trust.secret();
+        if replaced.is_empty() { self.secret.clone().unwrap_or_default() } else { replaced }
     }
 
     pub(super) fn handshake_timeout(&self) -> Duration {

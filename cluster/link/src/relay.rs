@@ -105,7 +105,13 @@ async fn meet_through(
     write(&mut connection, &HandshakeFrame::Relay(wanted)).await?;
     match read(&mut connection).await? {
         HandshakeFrame::Relaying => {
-            meet(connection, (&shared.secret, shared.tls.as_ref()), address, shared.version_needed()).await
+            meet(
+                connection,
+                (&shared.options.secret(), shared.tls().as_ref()),
+                address,
+                shared.version_needed(),
+            )
+            .await
         }
         other => Err(HandshakeError::Garbage(format!("{} instead of a relay", other.name()))),
     }

@@ -5,11 +5,13 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_model::Since;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::carrier::{Carrier, CarrierSide, RemotePipe};
-use super::handshake::{LinkTerms, LinkToken};
+use super::envelope::PROBE;
+use super::handshake::{LinkProof, LinkTerms, LinkToken};
 use super::identity::{Lane, is_gateway};
 use super::liveness::{Liveness, Pulse};
 use super::session::{LinkAgreement, LinkSession};
@@ -23,12 +25,16 @@ const GONE_WITHIN: Duration = Duration::from_secs(2);
 /// The reason for cutting a link whose peer may be dead.
 const SILENT: &str = "no sign of life from the peer";
 
+/// The reason for cutting a link after a change of the secret.
+const UNPROVEN: &str = "the peer does not know the new secret";
+
 /// The log lane's heartbeats are so many times as far apart. A dead peer is noticed on the raft lane, which ends both.
 const LOG_HEARTBEAT_FACTOR: u32 = 4;
 
 /// The result of a handshake.
 pub(super) struct AgreedLink {
     pub(super) connection: AnyConnection,
+    pub(super) proof: Option<LinkProof>,
     pub(super) side: CarrierSide,
     pub(super) node: u64,
     pub(super) lane: Lane,
@@ -57,7 +63,7 @@ pub(super) enum LinkOutcome {
 
 /// Runs a link until it ends.
 pub(super) async fn run(shared: &Arc<LinksShared>, made: AgreedLink) -> LinkOutcome {
-    let end = shared.ends.get(made.lane);
+    let end = shared.end(made.lane, made.version);
     let number = shared.next_number();
     let agreement = LinkAgreement {
         node: made.node,
@@ -81,7 +87,7 @@ pub(super) async fn run(shared: &Arc<LinksShared>, made: AgreedLink) -> LinkOutc
     // reported as ready.
     end.route(made.token, &session);
     let carried = made.carrier.carry(stream, made.side, number, pipe);
-    let lived = live(shared, &session, &carried.gone, carried.ready, &heard).await;
+    let lived = live(shared, &session, &carried.gone, carried.ready, &heard, made.proof).await;
 
     end.unroute(&made.token);
     session.close();
@@ -103,6 +109,7 @@ async fn live(
     gone: &CancellationToken,
     ready: tokio::sync::oneshot::Receiver<RemotePipe>,
     heard: &BytesHeard,
+    proof: Option<LinkProof>,
 ) -> LinkOutcome {
     let (node, lane) = (session.node(), session.lane().name());
     let ready = tokio::select! {
@@ -121,9 +128,9 @@ async fn live(
         }
         None => tracing::info!(node, lane, "linked"),
     }
-    let why = carry_on(shared, session, gone, &pipe, heard).await;
+    let why = carry_on(shared, session, gone, &pipe, heard, proof).await;
     // A node that stops closes its links like this. If it stays away, its dialler logs that.
-    if why == SILENT {
+    if why == SILENT || why == UNPROVEN {
         tracing::warn!(node, lane, "link lost: {why}");
     } else {
         tracing::info!(node, lane, "link lost: {why}");
@@ -147,6 +154,7 @@ async fn carry_on(
     gone: &CancellationToken,
     pipe: &RemotePipe,
     heard: &BytesHeard,
+    mut proof: Option<LinkProof>,
 ) -> &'static str {
     let mut liveness = Liveness::new(shared.options.heartbeats_missed_max);
     let factor = if session.lane() == Lane::Log { LOG_HEARTBEAT_FACTOR } else { 1 };
@@ -176,6 +184,9 @@ async fn carry_on(
                 if liveness.on_tick(heard.bytes()) == Pulse::Missing {
                     return SILENT;
                 }
+                if !proof.as_mut().is_some_and(|proof| shares_secret(shared, session, proof)) {
+                    return UNPROVEN;
+                }
             }
             () = beat.as_mut() => session.beat(),
             () = session.woken() => {}
@@ -183,4 +194,13 @@ async fn carry_on(
         // Whoever else is ready comes first, and may add to the batch.
         tokio::task::yield_now().await;
     }
+}
+
+/// Proves this node's secrets if they have changed, and checks that the peer knows one of them.
+fn shares_secret(shared: &LinksShared, session: &LinkSession, proof: &mut LinkProof) -> bool {
+    let secret = shared.options.secret();
+    if Since::RolledSecret.is_in(session.version()) {
+        proof.renew(&secret, |proofs| session.tell(PROBE, proofs.into()).is_ok());
+    }
+    proof.holds(&secret, &session.proofs())
 }

@@ -2,27 +2,47 @@
 
 use std::fmt;
 
+use bytes::Bytes;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 
-/// The shared secret. Never printed.
-#[derive(Clone, PartialEq, Eq)]
-pub struct ClusterSecret(Vec<u8>);
+/// The shared secret, and during a change a second one that is accepted too. Never printed.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct ClusterSecret {
+    used: Bytes,
+    accepted: Option<Bytes>,
+}
 
 impl ClusterSecret {
     /// Takes the secret as the operator wrote it.
     pub fn new(secret: impl Into<Vec<u8>>) -> Self {
-        Self(secret.into())
+        Self { used: Bytes::from(secret.into()), accepted: None }
+    }
+
+    /// Adds a secret that others may use. An empty one is none.
+    pub fn accepting(self, other: impl Into<Vec<u8>>) -> Self {
+        Self { accepted: Some(Bytes::from(other.into())).filter(|other| !other.is_empty()), ..self }
     }
 
     /// Stands for "no secret"; only for nodes that listen on loopback.
     pub(super) fn none() -> Self {
-        Self(Vec::new())
+        Self::default()
     }
 
     /// Whether there is no secret.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.used.is_empty()
+    }
+
+    /// The secret in use, and then the accepted one, each by itself.
+    pub fn each(&self) -> impl Iterator<Item = Self> + use<> {
+        let both = std::iter::once(self.used.clone()).chain(self.accepted.clone());
+        both.map(|used| Self { used, accepted: None })
+    }
+
+    /// The bytes of the secret in use.
+    pub fn reveal(&self) -> &[u8] {
+        &self.used
     }
 
     /// A key that only those can make who know both this secret and `key`.
@@ -34,7 +54,7 @@ impl ClusterSecret {
     /// the same input.
     pub(super) fn keyed(&self, parts: &[&[u8]]) -> Hmac<Sha256> {
         #[expect(clippy::expect_used, reason = "HMAC takes keys of every length (RFC 2104, section 3)")]
-        let mut mac = Hmac::<Sha256>::new_from_slice(&self.0).expect("a key of any length");
+        let mut mac = Hmac::<Sha256>::new_from_slice(&self.used).expect("a key of any length");
         for part in parts {
             mac.update(&(part.len() as u64).to_be_bytes());
             mac.update(part);

@@ -64,6 +64,8 @@ struct SessionState {
     /// Bytes handled but not yet returned to the peer as credit.
     owed_bytes: u64,
     beat: Beat,
+    /// The newest proofs of the peer's secrets.
+    proofs: Bytes,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,6 +101,7 @@ impl LinkSession {
                 owed_bytes: 0,
                 // The first batch tells the peer that the link is usable.
                 beat: Beat::Due,
+                proofs: Bytes::new(),
             }),
             wake: Notify::new(),
             kill,
@@ -135,6 +138,10 @@ impl LinkSession {
     /// The token by which the peer identifies this link.
     pub(super) fn token(&self) -> &LinkToken {
         &self.agreement.terms.token
+    }
+
+    pub(super) fn proofs(&self) -> Bytes {
+        self.state.lock().proofs.clone()
     }
 
     /// Cancelled when the link has to end, or has ended.

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::Instant;
 
 use hmac::Mac;
+use madang_model::Since;
 use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
@@ -14,7 +15,7 @@ use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use super::carrier::CarrierOptions;
+use super::carrier::{Carrier, CarrierOptions};
 use super::dial::Diallers;
 use super::envelope::BATCH_BYTES_MAX;
 use super::handshake::{
@@ -35,13 +36,13 @@ const FRAME_HEAD_BYTES: usize = 64 * 1024;
 
 pub(super) struct LinksShared {
     pub(super) options: LinkOptions,
-    pub(super) secret: ClusterSecret,
-    pub(super) tls: Option<TlsEnds>,
+    tls: Option<TlsEnds>,
     /// On which the links were made, and all lanes run: callers may be on other threads.
     pub(super) runtime: Handle,
     pub(super) handler: Arc<dyn RequestHandler>,
     pub(super) counters: LinkCounters,
     pub(super) ends: PerLane<Arc<LaneEnd>>,
+    pub(super) older: OlderEnds,
     pub(super) known_peers: Mutex<KnownPeers>,
     pub(super) table: LinkTable,
     /// Limits the connections that this node relays.
@@ -53,6 +54,14 @@ pub(super) struct LinksShared {
     last_number: AtomicU64,
     /// The oldest protocol version that a peer may speak.
     version_needed: AtomicU32,
+}
+
+/// The ends for peers before [`Since::RolledSecret`], whose carriers make their cookie of the secret. A carrier cannot
+/// change its cookie, and the handshake makes a secret one needless. They start when the first such peer comes.
+pub(super) struct OlderEnds {
+    pub(super) ends: PerLane<Arc<LaneEnd>>,
+    pub(super) wanted: CancellationToken,
+    pub(super) started: CancellationToken,
 }
 
 /// The identity of this node, and its peers.
@@ -72,7 +81,7 @@ pub(super) struct KnownPeers {
 impl LinksShared {
     /// Whether the handshake proves nothing, since there is neither a secret nor a certificate.
     pub(super) fn goes_by_user(&self) -> bool {
-        self.secret.is_empty() && self.tls.is_none()
+        self.options.secret().is_empty() && self.tls.is_none()
     }
 
     pub(super) fn new(
@@ -82,13 +91,16 @@ impl LinksShared {
     ) -> Arc<Self> {
         let counters = LinkCounters::default();
         let end = |lane, counters| Arc::new(LaneEnd::new(lane, Arc::clone(&door), Arc::clone(counters)));
-        let ends = PerLane {
+        let ends = || PerLane {
             raft: end(Lane::Raft, &counters.raft),
             bulk: end(Lane::Bulk, &counters.bulk),
             log: end(Lane::Log, &counters.raft),
         };
+        let older =
+            OlderEnds { ends: ends(), wanted: CancellationToken::new(), started: CancellationToken::new() };
+        let ends = ends();
         Arc::new(Self {
-            secret: options.secret(),
+            older,
             tls,
             runtime: Handle::current(),
             handler: door,
@@ -104,6 +116,26 @@ impl LinksShared {
             version_needed: AtomicU32::new(VERSION_OLDEST),
             options,
         })
+    }
+
+    /// The certificates in force.
+    pub(super) fn tls(&self) -> Option<TlsEnds> {
+        self.options.trust.tls().or_else(|| self.tls.clone())
+    }
+
+    /// This node's end of a lane for peers that speak `version`.
+    pub(super) fn end(&self, lane: Lane, version: u32) -> &Arc<LaneEnd> {
+        let ends = if Since::RolledSecret.is_in(version) { &self.ends } else { &self.older.ends };
+        ends.get(lane)
+    }
+
+    /// The carrier of that end, if it runs.
+    pub(super) async fn carrier(&self, lane: Lane, version: u32) -> Option<Arc<Carrier>> {
+        if !Since::RolledSecret.is_in(version) {
+            self.older.wanted.cancel();
+            self.stop.run_until_cancelled(self.older.started.cancelled()).await?;
+        }
+        self.end(lane, version).carrier()
     }
 
     /// The `host:port` of a peer.
@@ -164,9 +196,11 @@ impl LinksShared {
     }
 
     /// The options of a lane's node server, once this node has joined.
-    pub(super) fn carrier_options(&self, myself: &LinkIdentity, lane: Lane) -> CarrierOptions {
+    pub(super) fn carrier_options(&self, myself: &LinkIdentity, lane: Lane, version: u32) -> CarrierOptions {
+        let secret =
+            if Since::RolledSecret.is_in(version) { ClusterSecret::none() } else { self.options.secret() };
         let parts: [&[u8]; 3] = [b"madang carrier v1", &myself.cluster_id, lane.name().as_bytes()];
-        let cookie = self.secret.keyed(&parts).finalize().into_bytes();
+        let cookie = secret.keyed(&parts).finalize().into_bytes();
         let frame_bytes_max = self.options.request_bytes_max + BATCH_BYTES_MAX + FRAME_HEAD_BYTES;
         CarrierOptions {
             name: format!("node-{}-{}-{:032x}", myself.node, lane.name(), rand::random::<u128>()),

@@ -12,7 +12,7 @@ use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 use super::error::LinkError;
-use super::handshake::HandshakeError;
+use super::handshake::{HandshakeError, LinkProof};
 use super::options::LinkTls;
 use super::stream::AnyConnection;
 use crate::pem;
@@ -26,16 +26,18 @@ pub(super) struct Secured {
     pub(super) connection: AnyConnection,
     /// Key material that is the same on both sides of a TLS session and unique to it; empty without TLS.
     pub(super) binding: Vec<u8>,
+    /// Set by the handshake.
+    pub(super) proof: Option<LinkProof>,
 }
 
 impl Secured {
     pub(super) fn plain(connection: AnyConnection) -> Self {
-        Self { connection, binding: Vec::new() }
+        Self { connection, binding: Vec::new(), proof: None }
     }
 
     fn tls(stream: TlsStream<AnyConnection>) -> Result<Self, HandshakeError> {
         let binding = export(&stream).map_err(std::io::Error::other)?.to_vec();
-        Ok(Self { connection: Box::new(stream), binding })
+        Ok(Self { connection: Box::new(stream), binding, proof: None })
     }
 }
 

@@ -3,7 +3,7 @@
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use super::frame::{HandshakeFrame, Hello, PROTOCOL_VERSION, VERSION_OLDEST};
-use super::proof::{ProofRole, Transcript};
+use super::proof::{LinkProof, ProofRole, Transcript};
 use super::refusal::HandshakeRefusal;
 use super::wire::{
     FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, decode_unrefused, encode, read_bytes, refuse, write,
@@ -23,7 +23,7 @@ pub(crate) async fn prove_as_caller<S>(
     secret: &ClusterSecret,
     binding: &[u8],
     version_oldest: u32,
-) -> Result<u32, HandshakeError>
+) -> Result<(u32, LinkProof), HandshakeError>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
@@ -44,7 +44,7 @@ where
     if !transcript.proves(secret, ProofRole::Listener, &proof) {
         return Err(HandshakeRefusal::WrongSecret.into());
     }
-    Ok(spoken(&theirs))
+    Ok((spoken(&theirs), LinkProof::new(&transcript, secret, ProofRole::Caller)))
 }
 
 /// The listener's side. After it both sides have proven the secret. A refused caller is told the reason
@@ -53,7 +53,7 @@ pub(crate) async fn prove_as_listener<S>(
     stream: &mut S,
     secret: &ClusterSecret,
     binding: &[u8],
-) -> Result<u32, HandshakeError>
+) -> Result<(u32, LinkProof), HandshakeError>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
@@ -70,11 +70,11 @@ where
 
     let proof = expect_proof(decode(&read_bytes(stream, FRAME_BYTES_MAX).await?)?)?;
     let transcript = Transcript { caller: &caller, listener: &listener, binding };
-    if !transcript.proves(secret, ProofRole::Caller, &proof) {
+    let Some(secret) = secret.each().find(|one| transcript.proves(one, ProofRole::Caller, &proof)) else {
         return refused(stream, HandshakeRefusal::WrongSecret).await;
-    }
-    write(stream, &HandshakeFrame::Proof(transcript.prove(secret, ProofRole::Listener))).await?;
-    Ok(spoken(&theirs))
+    };
+    write(stream, &HandshakeFrame::Proof(transcript.prove(&secret, ProofRole::Listener))).await?;
+    Ok((spoken(&theirs), LinkProof::new(&transcript, &secret, ProofRole::Listener)))
 }
 
 /// The listener's side for a caller that is refused whatever it says.
@@ -92,7 +92,7 @@ where
     Ok(())
 }
 
-async fn refused<S>(stream: &mut S, refusal: HandshakeRefusal) -> Result<u32, HandshakeError>
+async fn refused<S>(stream: &mut S, refusal: HandshakeRefusal) -> Result<(u32, LinkProof), HandshakeError>
 where
     S: AsyncWrite + Unpin,
 {

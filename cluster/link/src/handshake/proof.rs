@@ -49,3 +49,55 @@ impl Transcript<'_> {
         secret.keyed(&[role.label(), self.caller, self.listener, self.binding])
     }
 }
+
+/// Lets a link outlive the secret of its handshake. Whenever the secrets of one side change, it proves them on the link. So
+/// removing a secret ends only the links of those who know no other.
+#[derive(Debug)]
+pub(crate) struct LinkProof {
+    /// A hash of the handshake, so that a proof is valid on no other connection.
+    connection: [u8; 32],
+    role: ProofRole,
+    /// A secret that the peer knows.
+    theirs: ClusterSecret,
+    /// What this side has proven last.
+    ours: ClusterSecret,
+}
+
+impl LinkProof {
+    /// `role`: of this side.
+    pub(super) fn new(transcript: &Transcript<'_>, secret: &ClusterSecret, role: ProofRole) -> Self {
+        let connection = transcript.prove(&ClusterSecret::none(), ProofRole::Caller);
+        let proven = ClusterSecret::new(secret.reveal());
+        Self { connection, role, theirs: proven.clone(), ours: proven }
+    }
+
+    /// Gives `send` the proofs of `secret`, unless it has taken them before.
+    pub(crate) fn renew(&mut self, secret: &ClusterSecret, send: impl FnOnce(Vec<u8>) -> bool) {
+        if self.ours != *secret
+            && send(secret.each().flat_map(|one| self.transcript().prove(&one, self.role)).collect())
+        {
+            self.ours = secret.clone();
+        }
+    }
+
+    /// Whether the peer knows one of these secrets. `proofs`: what it has sent last.
+    pub(crate) fn holds(&mut self, secret: &ClusterSecret, proofs: &[u8]) -> bool {
+        let role = if self.role == ProofRole::Caller { ProofRole::Listener } else { ProofRole::Caller };
+        let is_proven = |one: &ClusterSecret| {
+            [proofs.first_chunk(), proofs.last_chunk()]
+                .into_iter()
+                .flatten()
+                .any(|proof| self.transcript().proves(one, role, proof))
+        };
+        let Some(known) = secret.each().find(|one| *one == self.theirs || is_proven(one)) else {
+            return false;
+        };
+        self.theirs = known;
+        true
+    }
+
+    /// No handshake has such hellos.
+    fn transcript(&self) -> Transcript<'_> {
+        Transcript { caller: b"", listener: b"", binding: &self.connection }
+    }
+}

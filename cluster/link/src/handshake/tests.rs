@@ -12,7 +12,7 @@ use super::frame::{
 };
 use super::proof::{ProofRole, Transcript};
 use super::wire::{FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, encode, read_bytes};
-use super::{HandshakeRefusal, admit, prove_as_caller, prove_as_listener};
+use super::{HandshakeRefusal, LinkProof, admit, prove_as_caller, prove_as_listener};
 use crate::identity::{GATEWAY_IDS, Lane, LinkIdentity, PeerAddress};
 use crate::secret::ClusterSecret;
 
@@ -96,7 +96,23 @@ async fn conversation(callers: (&str, &[u8]), listeners: (&str, &[u8])) -> [Resu
         prove_as_caller(&mut caller, &calling, callers.1, VERSION_OLDEST),
         prove_as_listener(&mut listener, &listening, listeners.1)
     );
-    [called, met]
+    [called, met].map(|proven| proven.map(|(version, _)| version))
+}
+
+#[test]
+fn the_proof_of_a_new_secret_counts_only_from_the_other_side_of_the_same_link() {
+    let (old, new) = (ClusterSecret::new("old"), ClusterSecret::new("new"));
+    let side =
+        |caller: &[u8], role| LinkProof::new(&Transcript { caller, listener: b"", binding: b"" }, &old, role);
+    let mut proofs = Vec::new();
+    side(b"a", ProofRole::Caller).renew(&old.clone().accepting("new"), |sent| {
+        proofs = sent;
+        true
+    });
+    assert!(side(b"a", ProofRole::Listener).holds(&new, &proofs));
+    assert!(!side(b"a", ProofRole::Listener).holds(&new, &[]));
+    assert!(!side(b"a", ProofRole::Caller).holds(&new, &proofs));
+    assert!(!side(b"b", ProofRole::Listener).holds(&new, &proofs));
 }
 
 #[tokio::test]

@@ -61,6 +61,7 @@ impl LinkSession {
                     self.state.lock().window.push_anyway(Envelope::Busy(id));
                 }
             },
+            Envelope::Tell(PROBE, proofs) => self.state.lock().proofs = proofs,
             Envelope::Tell(service, payload) => door.tell(node, lane, service, payload),
             Envelope::Answer(id, payload) => self.resolve(id, Ok(payload)),
             Envelope::Failed(id, why) => self.resolve(id, Err(LinkError::Remote { why })),

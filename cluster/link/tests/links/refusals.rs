@@ -121,3 +121,14 @@ async fn a_gateway_of_another_cluster_is_refused() {
     let (_one, _two, why) = why(calm(), stranger, myself(2), myself(1)).await;
     assert!(why.contains("start the gateway again"), "{why}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_link_ends_when_its_secret_is_removed_and_either_of_two_secrets_makes_a_new_one() {
+    let options = calm();
+    let (one, two) = (Node::start(calm(), myself(1)).await, Node::start(options.clone(), myself(2)).await);
+    crate::support::introduce(&one, &two).await;
+    options.trust.set_secret(ClusterSecret::new("new"));
+    one.is_not_linked_to(2).await;
+    options.trust.set_secret(ClusterSecret::new("new").accepting("between us"));
+    one.is_linked_to(2).await;
+}
