@@ -39,7 +39,7 @@ pub use section::{
 };
 pub use setting::{Applies, Prominence, Section, SettingInfo, SettingScope, Strictest, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
-pub use warnings::{automatic_despite, setting_warnings, unused_shards};
+pub use warnings::{automatic_despite, setting_warnings, unusable_settings, unused_shards};
 
 #[cfg(test)]
 mod tests;

@@ -17,7 +17,7 @@ use futures_util::{StreamExt, stream};
 use governor::Quota;
 use madang_model::id::UserId;
 use madang_model::row::AccountChange;
-use madang_protocol::accounts::reset_links::{RequestReset, SetMail};
+use madang_protocol::accounts::reset_links::{MailTested, RequestReset, SetMail};
 use madang_protocol::people::notifications::Language;
 use madang_rules::command::Refusal;
 use madang_service::destination::{Destination, WindowLimits};
@@ -40,6 +40,10 @@ pub use text::OutgoingMail;
 const CONNECTIONS: (usize, usize) = (4, 10);
 /// Searches for an address at a time. Anybody can cause one, and it reads all shards.
 const SEARCHES_AT_ONCE: usize = 4;
+/// How long an admin waits for a test mail: less than clients wait for a response.
+const TESTED_WITHIN: Duration = Duration::from_secs(8);
+/// The longest reply that an admin is shown.
+const REPLY_CHARS_MAX: usize = 300;
 const OUTCOMES: [&str; 5] = ["sent", "retried", "failed", "limited", "overloaded"];
 
 /// Takes the mails instead of the SMTP server, where there is no real network.
@@ -79,6 +83,7 @@ enum MailRateKey {
     ResetsTo(String),
     ConfirmationsTo(String),
     ConfirmationsBy(UserId),
+    TestsBy(UserId),
     /// So many notices of one kind do not hold back one of another.
     Notices(UserId, String, AccountChange),
 }
@@ -150,6 +155,28 @@ impl Mailer {
         let link = service.set_mail(caller, request, admit).await?;
         self.queue(place, MailJob::Send(OutgoingMail::Confirm(link, request.language.unwrap_or_default())));
         Ok(())
+    }
+
+    /// Sends a test mail at once, with one try. Returns the SMTP server's reply.
+    pub(crate) async fn send_test(&self, address: &str) -> Result<String, MailFailure> {
+        let server = self.0.server.as_ref().filter(|_| self.0.sink.is_none());
+        server
+            .ok_or_else(|| MailFailure::Refused("there is no SMTP server".to_owned()))?
+            .send_test(address)
+            .await
+    }
+
+    /// The same for an admin.
+    pub(crate) async fn test_for(&self, admin: &UserId, address: &str) -> Result<MailTested, ServiceError> {
+        let _place = self.place()?;
+        self.admit(&MailRateKey::TestsBy(admin.clone()))?;
+        let (accepted, reply) =
+            match tokio::time::timeout(TESTED_WITHIN, Box::pin(self.send_test(address))).await {
+                Ok(Ok(reply)) => (true, reply),
+                Ok(Err(failure)) => (false, failure.to_string()),
+                Err(_) => (false, "no reply in time: check `mail.port` and `mail.security`".to_owned()),
+            };
+        Ok(MailTested { accepted, reply: reply.chars().take(REPLY_CHARS_MAX).collect() })
     }
 
     /// Queues a notice, unless this node sends no mail or a limit is reached. The inbox has it in any case.

@@ -96,6 +96,17 @@ describe('with mail', () => {
     mailbox?.stop();
   });
 
+  test('an admin sends a test mail and reads the reply, and nobody else may', async () => {
+    const address = 'test@example.org';
+    const admin = await site.open('/staff#settings', site.admin);
+    await admin.page.locator('[data-configured=test_mail] input').fill(address);
+    await admin.page.keyboard.press('Enter');
+    await admin.sees('accepted it: 250 ok');
+    await mailbox.next(address, /can send mail/);
+    await admin.leave();
+    await assert.rejects((await site.signUp('dora')).post('community/test-mail', { address }), /403/);
+  });
+
   test('an address is added and confirmed, gets a reset link, and is removed', async () => {
     const address = 'haru@example.org';
     const linkInMail = async () => /\/#\S+/.exec(await mailbox.next(address, /\/#(reset|confirm-mail)\//))[0];

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { createClient, PASSWORD, signedUp } from '../browser/api.mjs';
 import { test } from '../browser/harness.mjs';
-import { OWN_NODE, startNode } from '../browser/node.mjs';
+import { binary, OWN_NODE, startNode } from '../browser/node.mjs';
 import { needs } from '../browser/skip.mjs';
 import { environment, folderFor, needsPython } from './programs.mjs';
 
@@ -31,14 +31,9 @@ async function certify(cwd) {
   await issue('smtp', '-CA', 'ca.pem', '-CAkey', 'ca.key', ...extensions);
 }
 
-/** A server, a node that sends to it, and a user who has set an address. */
-async function start(t, { isEncrypted = true, isTrusted = true, password = SMTP_PASSWORD } = {}) {
-  needs(!process.env.MADANG_URL, OWN_NODE);
-  needsPython();
-  const folder = await folderFor(t);
-  await certify(folder);
-  await writeFile(join(folder, 'password'), `${password}\n`);
-  const words = [join(import.meta.dirname, 'smtp.py'), ...(isEncrypted ? ['smtp.pem', 'smtp.key'] : [])];
+/** Starts a server. Returns a function that reads its port, and then each mail. */
+function serve(t, folder, files) {
+  const words = [join(import.meta.dirname, 'smtp.py'), ...files];
   const server = spawn('python', words, { cwd: folder, env: environment(), stdio: ['ignore', 'pipe', 'pipe'] });
   t.after(() => server.kill());
   let complaints = '';
@@ -46,10 +41,19 @@ async function start(t, { isEncrypted = true, isTrusted = true, password = SMTP_
     complaints += text;
   });
   const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();
-  const next = async () => JSON.parse((await lines.next()).value ?? assert.fail(complaints));
+  return async () => JSON.parse((await lines.next()).value ?? assert.fail(complaints));
+}
+
+/** A server, a node that sends to it, and a user who has set an address. */
+async function start(t, { isEncrypted = true, isTrusted = true, password = SMTP_PASSWORD } = {}) {
+  needs(!process.env.MADANG_URL, OWN_NODE);
+  needsPython();
+  const folder = await folderFor(t);
+  await certify(folder);
+  await writeFile(join(folder, 'password'), `${password}\n`);
+  const next = serve(t, folder, isEncrypted ? ['smtp.pem', 'smtp.key'] : []);
   const settings = [
-    'mail.host=127.0.0.1',
-    `mail.port=${await next()}`,
+    `mail.host=127.0.0.1:${await next()}`,
     'mail.from=Our chat <chat@example.org>',
     `mail.page_url=${PAGE}/`,
     ...(isEncrypted ? ['mail.user=chat', `mail.password_file=${join(folder, 'password')}`] : []),
@@ -135,3 +139,26 @@ for (const [fault, options] of Object.entries({
     await until('the warning', () => node.said().includes('a mail was not sent'));
     assert.ok(!node.said().includes(ADDRESS));
   });
+
+test('a test mail goes out with settings as providers write them, and never to a server that is not trusted', async (t) => {
+  needsPython();
+  const cwd = await folderFor(t);
+  await certify(cwd);
+  const servers = [['ca.pem', 'ca.key'], ['smtp.pem', 'smtp.key', 'at once'], []].map((files) => serve(t, cwd, files));
+  const [relay, wrapped, plain] = await Promise.all(servers.map(async (next) => `127.0.0.1:${await next()}`));
+  const send = async (...more) => {
+    const settings = ['from=Acme, Inc. <chat@example.org>', `page_url=${PAGE}`, 'ca_file=ca.pem', ...more];
+    const words = ['config', 'test-mail', ADDRESS, ...settings.flatMap((pair) => ['--set', `mail.${pair}`])];
+    return (await promisify(execFile)(binary(), words, { cwd })).stdout;
+  };
+  const login = [`host=smtp://${relay}`, 'user=chat', `password=${SMTP_PASSWORD}`];
+  for (const security of ['STARTTLS', 'TLS']) {
+    assert.match(await send(...login, `security=${security}`), /accepted the mail: 250 OK/);
+    const { encrypted, headers } = await servers[0]();
+    assert.deepEqual([encrypted, Object.fromEntries(headers).From], [true, '"Acme, Inc." <chat@example.org>']);
+  }
+  assert.match(await send(`host=ssl://${wrapped}`), /250 OK/);
+  await assert.rejects(send(...login, 'password=another'), /not sent.*535/);
+  await assert.rejects(send(...login, 'ca_file=smtp.pem'), /own certificate is not in/);
+  await assert.rejects(send(`host=${plain}`, 'security=tls'), /not sent.*STARTTLS/);
+});

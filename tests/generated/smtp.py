@@ -1,6 +1,7 @@
 """An SMTP server on a free loopback port. It prints that port, and then each mail as one line of JSON.
 
-`smtp.py CERTIFICATE KEY` demands STARTTLS and a login. Without arguments it offers no encryption.
+`smtp.py CERTIFICATE KEY` demands STARTTLS and a login. With a third argument it begins with TLS.
+Without arguments it offers no encryption.
 If there is a file `reply`, the next mail gets its text as the reply, and the file is deleted.
 """
 
@@ -48,12 +49,18 @@ def authenticate(_server: SMTP, _session: Session, _envelope: Envelope, _mechani
 
 async def serve(files: list[str]) -> None:
     options: dict[str, Any] = {}
+    context = None
     if files:
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(files[0], files[1])
         options = dict(tls_context=context, require_starttls=True, auth_required=True, authenticator=authenticate)
+    at_once = context if files[2:] else None
+    if at_once:
+        options = {}
     loop = asyncio.get_running_loop()
-    server = await loop.create_server(lambda: SMTP(Printer(), hostname="localhost", **options), "127.0.0.1", 0)
+    server = await loop.create_server(
+        lambda: SMTP(Printer(), hostname="localhost", **options), "127.0.0.1", 0, ssl=at_once
+    )
     print(server.sockets[0].getsockname()[1], flush=True)
     await server.serve_forever()
 

@@ -1,10 +1,14 @@
-//! `madang config print` and `madang config check`.
+//! `madang config print`, `check` and `test-mail`.
 
 use std::path::PathBuf;
 
-use super::output::print;
+use anyhow::{Context, anyhow, ensure};
+
+use super::operator::wait;
+use super::output::{note, print};
 use super::settings::{SettingFlags, non_empty_path, path};
-use crate::config::{defaults_toml, loaded_toml, setting_warnings};
+use crate::config::{defaults_toml, loaded_toml, setting_warnings, unusable_settings};
+use crate::mail::Mailer;
 use crate::serve::check;
 use crate::telemetry::start_logging;
 
@@ -28,12 +32,31 @@ pub(super) enum Action {
         #[command(flatten)]
         settings: SettingFlags,
     },
+    /// Send a mail with these settings, and print the SMTP server's reply. Needs no running node.
+    TestMail {
+        /// The recipient.
+        address: String,
+        #[command(flatten)]
+        settings: SettingFlags,
+    },
 }
 
 pub(super) fn run(action: Action) -> anyhow::Result<()> {
     match action {
         Action::Print { defaults: true, .. } => print(&defaults_toml()),
         Action::Print { defaults: false, settings } => print(&loaded_toml(&settings.layers()?.load()?)),
+        Action::TestMail { address, settings } => {
+            let config = settings.layers()?.load()?.config.with_page_addresses();
+            ensure!(
+                !config.mail.host.is_empty(),
+                "mail.host is not set: give the node's settings, such as `--config FILE`"
+            );
+            config.check_mail_address().map_err(|why| anyhow!(why))?;
+            unusable_settings(&config).iter().for_each(|why| note(&format!("{why}\n")));
+            let mailer = Mailer::new(&config, None)?;
+            let reply = wait(async { mailer.send_test(&address).await.context("the mail was not sent") })?;
+            print(&format!("the SMTP server has accepted the mail: {reply}\n"))
+        }
         Action::Check { file, mut settings } => {
             settings.config = non_empty_path(file).or(settings.config);
             let loaded = settings.layers()?.load()?;

@@ -1,6 +1,44 @@
-//! Parses `host:port` and listen addresses, with advice for common mistakes.
+//! Parses hosts, URLs, `host:port` and listen addresses, with advice for common mistakes.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+
+use url::{Host, Url};
+
+/// Reads a host name or an IP address, with or without a port.
+pub(crate) fn host(text: &str) -> Option<(Host, Option<u16>)> {
+    let text = text.trim();
+    if let Ok(ip) = text.trim_end_matches('.').trim_matches(['[', ']']).parse() {
+        return Some((host_of(ip), None));
+    }
+    let (host, port) = match text.rsplit_once(':') {
+        Some((host, port)) => (host, Some(port.parse().ok()?)),
+        None => (text, None),
+    };
+    Some((
+        Host::parse(host.trim_end_matches('.'))
+            .ok()
+            .filter(|_| !host.contains(['*', ',', ';', '"', '\'']))?,
+        port,
+    ))
+}
+
+pub(crate) fn host_of(ip: IpAddr) -> Host {
+    match ip {
+        IpAddr::V4(ip) => Host::Ipv4(ip),
+        IpAddr::V6(ip) => Host::Ipv6(ip),
+    }
+}
+
+/// A host as resolvers and certificates want it: without brackets.
+pub(crate) fn bare(host: &Host) -> String {
+    host.to_string().replace(['[', ']'], "")
+}
+
+/// Reads the URL of a web server. Errors: a sentence that follows the name of the setting.
+pub(crate) fn url(text: &str) -> Result<Url, String> {
+    let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+    url.ok_or_else(|| format!("`{text}` is not an http or https address"))
+}
 
 /// Splits `host:port`. An IPv6 address stands in brackets.
 ///

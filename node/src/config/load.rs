@@ -94,14 +94,25 @@ impl Layers {
 
     /// The same with the contents of the file.
     pub(super) fn load_with(self, file: Option<SettingsFile>) -> Result<Loaded, ConfigError> {
+        self.combine(file.clone(), value::split_lines).or_else(|error| {
+            // Releases have started with several lines as one item.
+            let Ok(mut loaded) = self.combine(file, |_| {}) else { return Err(error) };
+            loaded.warnings.push(format!("no list is split at its line breaks, because then: {error}"));
+            Ok(loaded)
+        })
+    }
+
+    fn combine(&self, file: Option<SettingsFile>, split: fn(&mut Value)) -> Result<Loaded, ConfigError> {
         let mut given = CollectedSettings::default();
         if let Some(file) = &file {
             given.add_file(file)?;
         }
         given.add_environment(&self.environment, &self.flags);
         given.add_flags(&self.flags);
+        given.values.values_mut().for_each(|(_, value, _)| split(value));
         let mut warnings = std::mem::take(&mut given.warnings);
-        let (config, origins) = given.resolve(&mut warnings)?;
+        let (mut config, origins) = given.resolve(&mut warnings)?;
+        config.mail.settle(|key| origins.contains_key(key));
         check(&config).map_err(ConfigError::Invalid)?;
         Ok(Loaded {
             config,

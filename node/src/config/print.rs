@@ -121,6 +121,9 @@ fn comment(out: &mut String, doc: &[&str]) {
 fn facts(setting: &SettingInfo, default: &Value) -> String {
     let shape = match setting.shape {
         ValueShape::Text(what) => what.to_owned(),
+        ValueShape::Host => "host".to_owned(),
+        ValueShape::Url => "URL".to_owned(),
+        ValueShape::Mailbox => "mail address".to_owned(),
         ValueShape::Path => "path".to_owned(),
         ValueShape::Address { .. } => "address:port".to_owned(),
         ValueShape::Word(words) => words.join(" or "),

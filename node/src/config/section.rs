@@ -173,9 +173,9 @@ section! {
         /// The URL at which people open the chat page, such as "https://chat.example.org". Links in mails and
         /// notifications, printed links, the URLs of webhooks and the way back from a provider begin with it. Empty: use
         /// `push.page_url`, `mail.page_url` or `openid.address`, or else each machine's `advertise`.
-        public_url: String = String::new(), ValueShape::Text("URL"), Restart, Cluster, Common;
+        public_url: String = String::new(), ValueShape::Url, Restart, Cluster, Common;
         /// The certificate chain for clients (PEM), beginning with this node's certificate. Set it together with
-        /// `tls_key`. The port then accepts only TLS: `https://` and `wss://`. SIGHUP reloads both files without
+        /// `tls_key`. The port then accepts only TLS: `https://` and `wss://`. Changed files are reloaded without
         /// closing any connections.
         tls_certificate: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine, Common;
         /// The private key of that certificate (PEM), without a passphrase.
@@ -189,12 +189,12 @@ section! {
         acme_listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 80)), ValueShape::Address { port: 80 }, Restart, Machine;
         /// The URL of the certificate authority's ACME directory.
         acme_directory: String = "https://acme-v02.api.letsencrypt.org/directory".to_owned(),
-            ValueShape::Text("URL"), Restart, Machine;
+            ValueShape::Url, Restart, Machine;
         /// The root certificates (PEM) to trust when connecting to your own certificate authority. Empty: use those of
         /// the system.
         acme_directory_ca: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine;
         /// An email address at which the certificate authority can contact you.
-        acme_contact: String = String::new(), ValueShape::Text("mail address"), Restart, Machine, Common;
+        acme_contact: String = String::new(), ValueShape::Mailbox, Restart, Machine, Common;
         /// The maximum number of concurrent TLS handshakes. Further ones wait for up to `request_ms`. A handshake that
         /// starts while half of this number are in progress times out after an eighth of `request_ms`.
         tls_handshakes_max: usize = 1_024, number("handshakes", 1, 1_000_000), Restart, Machine;
@@ -203,8 +203,8 @@ section! {
         tls_hsts_seconds: u64 = 31_536_000, number("seconds", 0, 10 * 31_536_000), Restart, Machine;
         /// The number of threads that serve connections. 0: one per CPU core.
         workers: usize = 0, number("threads", 0, 256), Restart, Machine;
-        /// The origins, such as "https://chat.example.org", whose web pages may use this node (CORS). The node's own
-        /// origin is always allowed.
+        /// The origins, such as "https://chat.example.org", whose web pages may use this node (CORS) and show
+        /// `<madang-chat>`. The node's own origin may always use it.
         allowed_origins: Vec<WebOrigin> = Vec::new(), ValueShape::List("origins"), Restart, Cluster, Common;
         /// The addresses and networks of the proxies in front of this node, such as "10.0.0.7" or "10.1.0.0/16". For
         /// requests from these, rate limits and the log use the client address in `Forwarded` or `X-Forwarded-For`. For
@@ -264,11 +264,13 @@ section! {
         single: bool = false, ValueShape::Flag, Restart, Machine, Common;
         /// The shared secret of the cluster, which must be the same on all nodes. It is safer to keep it in
         /// `secret_file` or in an environment variable.
-        secret: SecretText = SecretText::default(), ValueShape::Secret, Restart, Machine, Common;
-        /// A file that contains the secret, as an alternative to `secret`.
-        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine, Common;
+        secret: SecretText = SecretText::default(), ValueShape::Secret, Reload, Machine, Common;
+        /// A file that contains the secret, as an alternative to `secret`. While you replace the secret, a second line
+        /// `accept OTHER` names one that is accepted too.
+        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Reload, Machine, Common;
         /// This node's certificate (PEM), for mutual TLS between nodes. Set this, `tls_key` and `tls_ca`, or none of
         /// them. If the certificate has an extended key usage, that must allow both server and client authentication.
+        /// `madang certificates` makes the files. They are reloaded when they change.
         tls_certificate: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine;
         /// The private key of that certificate (PEM).
         tls_key: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine;

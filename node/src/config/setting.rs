@@ -68,6 +68,12 @@ pub enum Prominence {
 pub enum ValueShape {
     /// A text that the setting's type can parse; the word describes it.
     Text(&'static str),
+    /// A host name or an IP address.
+    Host,
+    /// An http or https URL.
+    Url,
+    /// A mail address.
+    Mailbox,
     /// A file or folder.
     Path,
     /// A listen address.

@@ -17,26 +17,51 @@ pub(super) fn from_text(setting: &SettingInfo, text: &str) -> (Value, Option<Str
     }
 }
 
-/// Parses a list: a TOML array, or else items separated by commas. An IPv6 address may also begin with a bracket.
 fn list(text: &str, what: &str) -> (Value, Option<String>) {
+    let (items, is_doubtful) = items(text);
+    let doubt = is_doubtful.then(|| format!("is split at its commas, brackets included: `{text}` is not a list of {what} like `[\"a\", \"b\"]`"));
+    (Value::from(items), doubt)
+}
+
+/// Parses a list: a TOML array, or else items separated by commas. Also says whether it only looks like an
+/// array. An IPv6 address may begin with a bracket too.
+pub(super) fn items(text: &str) -> (Vec<String>, bool) {
     let is_address =
         |inner: &str| inner.split(']').next().is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok());
     let is_like_array = text.strip_prefix('[').is_some_and(|inner| !is_address(inner));
     if is_like_array && let Some(array) = array(text) {
-        return (array, None);
+        return (array.iter().map(Value::to_string).collect(), false);
     }
-    let items = text.split(',').map(trim).filter(|item| !item.is_empty());
-    let doubt = is_like_array.then(|| {
-        format!(
-            "is split at its commas, brackets included: `{text}` is not a list of {what} like `[\"a\", \"b\"]`"
-        )
-    });
-    (Value::from(items.map(str::to_owned).collect::<Vec<_>>()), doubt)
+    (text.split(',').map(trim).filter(|item| !item.is_empty()).map(str::to_owned).collect(), is_like_array)
 }
 
-fn array(text: &str) -> Option<Value> {
+/// Splits the items of a list at their line breaks.
+pub(super) fn split_lines(value: &mut Value) {
+    let split = |item: Value| match &item.kind {
+        ValueKind::String(text) if text.contains(['\n', '\r']) => {
+            text.split(['\n', '\r']).map(trim).filter(|line| !line.is_empty()).map(Value::from).collect()
+        }
+        _ => vec![item],
+    };
+    if let ValueKind::Array(items) = &mut value.kind {
+        *items = items.drain(..).flat_map(split).collect();
+    }
+}
+
+/// Reads one of `words`, in any case.
+fn word(words: &[&str], text: &str) -> Result<Value, String> {
+    let lower = trim(text).to_lowercase();
+    let word = if matches!(lower.as_str(), "ssl" | "ssl/tls" | "tls/ssl") { "tls" } else { &lower };
+    if words.contains(&word) {
+        Ok(Value::from(word))
+    } else {
+        Err(format!("must be one of {}, not `{text}`", words.join(", ")))
+    }
+}
+
+fn array(text: &str) -> Option<Vec<Value>> {
     let table = file::values(&format!("list = {text}")).ok()?.into_table().ok()?;
-    table.get("list").filter(|_| table.len() == 1).cloned()
+    table.get("list").filter(|_| table.len() == 1)?.clone().into_array().ok()
 }
 
 /// Converts a value to the form that the setting's type expects.
@@ -60,9 +85,7 @@ pub(super) fn convert(setting: &SettingInfo, value: Value) -> Result<Value, Stri
         ValueShape::Flag if value.clone().into_bool().is_err() => {
             Err(format!("must be true or false, not `{shown}`"))
         }
-        ValueShape::Word(words) if !words.contains(&shown.as_str()) => {
-            Err(format!("must be one of {}, not `{shown}`", words.join(", ")))
-        }
+        ValueShape::Word(words) => word(words, &shown),
         ValueShape::List(what) if !matches!(value.kind, ValueKind::Array(_)) => {
             Err(format!("must be a list of {what}, not `{shown}`"))
         }
@@ -72,9 +95,16 @@ pub(super) fn convert(setting: &SettingInfo, value: Value) -> Result<Value, Stri
         ValueShape::Text(what) if matches!(value.kind, ValueKind::Array(_)) => {
             Err(format!("must be one {what}"))
         }
-        ValueShape::Path | ValueShape::Address { .. } if matches!(value.kind, ValueKind::Array(_)) => {
+        ValueShape::Host
+        | ValueShape::Url
+        | ValueShape::Mailbox
+        | ValueShape::Path
+        | ValueShape::Address { .. }
+            if matches!(value.kind, ValueKind::Array(_)) =>
+        {
             Err("must be one, not a list".to_owned())
         }
+        ValueShape::Mailbox => Ok(Value::from(trim(&shown).trim_start_matches("mailto:"))),
         ValueShape::Path => {
             path::expand_home(&shown).map(|path| Value::from(path.to_string_lossy().into_owned()))
         }

@@ -2,13 +2,43 @@
 //! warnings.
 
 use madang_bucket::BucketOptions;
+use madang_protocol::accounts::reset_links::MailAddress;
 use madang_rules::slots::SlotMap;
 
-use super::section::Config;
+use super::address;
+use super::choice::MailSecurity;
+use super::section::{Config, MailSettings};
+use super::setting::ValueShape;
 use crate::content_filter::links;
 
 /// The size of the response to a short command.
 const ANSWER_BYTES: usize = 512;
+
+/// Values that cannot work, each as a sentence. `madang config check` fails for them. A node only logs them, because
+/// releases have started with them.
+pub fn unusable_settings(config: &Config) -> Vec<String> {
+    let all = serde_json::json!(config);
+    let wrong = Config::settings().filter_map(|setting| {
+        let value = all.pointer(&setting.pointer())?;
+        let text = value.as_str().filter(|text| !text.is_empty())?;
+        let why = match setting.shape {
+            ValueShape::Url => address::url(text).err()?,
+            // Not quoted, since it may have a password in it.
+            ValueShape::Host if !matches!(address::host(text), Some((_, None))) => {
+                "write one host, without a user or a path, and name its port only once".to_owned()
+            }
+            ValueShape::Mailbox => serde_json::from_value::<MailAddress>(value.clone()).err()?.to_string(),
+            _ => return None,
+        };
+        Some(format!("{}: {why}", setting.key))
+    });
+    let mail = &config.mail;
+    let is_mute =
+        !mail.host.is_empty() && mail.port == MailSettings::TLS_PORT && mail.security != MailSecurity::Tls;
+    wrong
+        .chain(is_mute.then(|| "mail.security: port 465 begins with TLS, so write `tls`".to_owned()))
+        .collect()
+}
 
 /// Settings that do not have the effect they suggest, each as a sentence that names them.
 pub fn setting_warnings(config: &Config) -> Vec<String> {

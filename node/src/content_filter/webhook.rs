@@ -96,10 +96,7 @@ pub(super) struct Webhook {
 impl Webhook {
     pub(super) fn new(settings: &Safety) -> Result<Self, WebhookError> {
         let wrong = || WebhookError::Address(settings.hook_url.clone());
-        let url = reqwest::Url::parse(&settings.hook_url).map_err(|_| wrong())?;
-        if !matches!(url.scheme(), "http" | "https") {
-            return Err(wrong());
-        }
+        let url = crate::config::address::url(&settings.hook_url).map_err(|_| wrong())?;
         let timeout = Duration::from_millis(settings.hook_timeout_ms);
         // Redirects and proxies are not used: users' texts go only to the configured address.
         let client =

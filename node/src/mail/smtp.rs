@@ -7,14 +7,16 @@ use std::time::Duration;
 
 use lettre::message::Mailbox;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
-use lettre::transport::smtp::authentication::Credentials;
-use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
+use lettre::transport::smtp::Error as SmtpError;
+use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
+use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
-use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor};
-use url::Url;
+use lettre::{Address, Message};
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject;
 
-use super::text::{OutgoingMail, subject_and_body};
-use crate::config::{Config, MailSecurity, MailSettings};
+use super::text::{OutgoingMail, of_test, subject_and_body};
+use crate::config::{Config, MailSecurity, MailSettings, address};
 use crate::push_services::page_address;
 
 /// The largest file with a password or with certificates.
@@ -45,8 +47,20 @@ pub enum MailFailure {
     Refused(String),
 }
 
+/// How the server's certificate is checked.
+struct SmtpTls {
+    by_authority: TlsParameters,
+    /// Checks only that the server has the key of its certificate, which must then be one of `listed`.
+    by_key: TlsParameters,
+    /// The certificates in `mail.ca_file`.
+    listed: Vec<CertificateDer<'static>>,
+}
+
 pub(super) struct SmtpServer {
-    transport: AsyncSmtpTransport<Tokio1Executor>,
+    address: (String, u16),
+    security: MailSecurity,
+    tls: Option<SmtpTls>,
+    login: Option<Credentials>,
     from: Mailbox,
     /// Where the chat page is, without a slash at the end.
     page: String,
@@ -56,41 +70,37 @@ pub(super) struct SmtpServer {
 impl SmtpServer {
     pub(super) fn new(config: &Config) -> Result<Self, MailSettingsError> {
         let mail = &config.mail;
-        let from = mail.from.trim().parse::<Mailbox>();
-        let from =
-            from.map_err(|_| wrong("from", "a sender is wanted, such as \"Our chat <chat@example.org>\""))?;
+        let from = sender(mail.from.trim())
+            .ok_or_else(|| wrong("from", "a sender is wanted, such as \"Our chat <chat@example.org>\""))?;
         let named = if mail.page_url.is_empty() { &config.push.page_url } else { &mail.page_url };
         let page = page_address(named, &config.http);
-        if !Url::parse(&page).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
+        if address::url(&page).is_err() {
             return Err(wrong(
                 "page_url",
                 "the chat page's address is wanted, such as \"https://chat.example.org\"",
             ));
         }
-        let tls = match mail.security {
-            MailSecurity::Starttls => Tls::Required(tls_parameters(mail)?),
-            MailSecurity::Tls => Tls::Wrapper(tls_parameters(mail)?),
-            MailSecurity::None => Tls::None,
-        };
-        let timeout = Duration::from_millis(mail.timeout_ms);
-        let mut builder = AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(mail.host.as_str())
-            .port(mail.port)
-            .tls(tls)
-            .hello_name(ClientId::Domain(from.email.domain().to_owned()))
-            .timeout(Some(timeout));
-        if !mail.user.is_empty() {
-            builder = builder.credentials(Credentials::new(mail.user.clone(), password(mail)?));
-        }
-        Ok(Self { transport: builder.build::<Tokio1Executor>(), from, page, timeout })
+        let tls = (mail.security != MailSecurity::None).then(|| tls(mail)).transpose()?;
+        let password = (!mail.user.is_empty()).then(|| password(mail)).transpose()?;
+        let login = password.map(|password| Credentials::new(mail.user.clone(), password));
+        let (address, timeout) = ((mail.host.clone(), mail.port), Duration::from_millis(mail.timeout_ms));
+        Ok(Self { address, security: mail.security, tls, login, from, page, timeout })
     }
 
-    /// Hands one mail to the server. Nothing that a user has written is in a header, but for the checked address.
     pub(super) async fn send(&self, mail: &OutgoingMail) -> Result<(), MailFailure> {
-        let (subject, body) = subject_and_body(mail, &self.page);
+        self.send_text(mail.recipient().1, subject_and_body(mail, &self.page)).await.map(drop)
+    }
+
+    pub(super) async fn send_test(&self, to: &str) -> Result<String, MailFailure> {
+        self.send_text(to, of_test(&self.page)).await
+    }
+
+    /// Returns the server's reply. Nothing that a user has written is in a header, but for the checked address.
+    async fn send_text(&self, to: &str, (subject, body): (&str, String)) -> Result<String, MailFailure> {
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let message = Message::builder()
             .from(self.from.clone())
-            .to(Mailbox::new(None, recipient(mail.recipient().1).map_err(MailFailure::Refused)?))
+            .to(Mailbox::new(None, recipient(to).map_err(MailFailure::Refused)?))
             .subject(subject)
             .message_id(Some(format!("<{:032x}@{}>", rand::random::<u128>(), self.from.email.domain())))
             .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()))
@@ -98,14 +108,64 @@ impl SmtpServer {
             .header(ContentTransferEncoding::Base64)
             .body(body)
             .map_err(|error| MailFailure::Refused(error.to_string()))?;
-        match tokio::time::timeout(self.timeout, self.transport.send(message)).await {
-            Ok(sent) => sent.map(drop).map_err(|error| failure(&error)),
-            Err(_) => Err(MailFailure::Silent),
+        let sent = async {
+            let mut connection = self.connect().await?;
+            if let Some(login) = &self.login {
+                connection.auth(DEFAULT_MECHANISMS, login).await.map_err(failure)?;
+            }
+            let reply = connection.send(message.envelope(), &message.formatted()).await.map_err(failure)?;
+            connection.abort().await;
+            Ok(format!("{} {}", reply.code(), reply.first_line().unwrap_or_default()))
+        };
+        tokio::time::timeout(self.timeout, Box::pin(sent)).await.unwrap_or(Err(MailFailure::Silent))
+    }
+
+    /// `openssl req -x509` marks a relay's own certificate as an authority, and rustls lets no server use such a one.
+    async fn connect(&self) -> Result<AsyncSmtpConnection, MailFailure> {
+        let Some(tls) = &self.tls else { return self.open(None).await.map_err(failure) };
+        match self.open_encrypted(&tls.by_authority).await {
+            Err(error) if error.to_string().contains("CaUsedAsEndEntity") => {}
+            opened => return opened.map_err(failure),
         }
+        let connection = self.open_encrypted(&tls.by_key).await.map_err(failure)?;
+        if !tls.listed.contains(&connection.peer_certificate().map_err(failure)?.into()) {
+            return Err(MailFailure::Refused(
+                "the server's own certificate is not in `mail.ca_file`".to_owned(),
+            ));
+        }
+        Ok(connection)
+    }
+
+    /// Providers also say "TLS" for STARTTLS, so a server that greets in plain text is asked for that.
+    async fn open_encrypted(&self, tls: &TlsParameters) -> Result<AsyncSmtpConnection, SmtpError> {
+        if self.security == MailSecurity::Tls {
+            match self.open(Some(tls.clone())).await {
+                Err(error) if error.to_string().contains("InvalidContentType") => {}
+                opened => return opened,
+            }
+        }
+        let mut connection = self.open(None).await?;
+        connection.starttls(tls.clone(), &self.hello()).await?;
+        Ok(connection)
+    }
+
+    async fn open(&self, tls: Option<TlsParameters>) -> Result<AsyncSmtpConnection, SmtpError> {
+        AsyncSmtpConnection::connect_tokio1(
+            self.address.clone(),
+            Some(self.timeout),
+            &self.hello(),
+            tls,
+            None,
+        )
+        .await
+    }
+
+    fn hello(&self) -> ClientId {
+        ClientId::Domain(self.from.email.domain().to_owned())
     }
 }
 
-fn failure(error: &lettre::transport::smtp::Error) -> MailFailure {
+fn failure(error: SmtpError) -> MailFailure {
     // So rustls reports a certificate that it does not trust.
     let is_untrusted = std::iter::successors(error.source(), |&cause| cause.source())
         .filter_map(|cause| cause.downcast_ref::<io::Error>())
@@ -120,20 +180,35 @@ fn failure(error: &lettre::transport::smtp::Error) -> MailFailure {
     }
 }
 
+/// The name needs no quotes, even if it has a comma.
+fn sender(text: &str) -> Option<Mailbox> {
+    text.parse().ok().or_else(|| {
+        let (name, address) = text.strip_suffix('>')?.split_once('<')?;
+        let name = Some(name.trim().to_owned()).filter(|name| !name.contains(char::is_control))?;
+        Some(Mailbox::new(Some(name), address.parse().ok()?))
+    })
+}
+
 /// Errors: a sentence for the client.
 pub(super) fn recipient(address: &str) -> Result<Address, String> {
     address.parse::<Address>().map_err(|error| format!("field `address`: {error}"))
 }
 
-fn tls_parameters(mail: &MailSettings) -> Result<TlsParameters, MailSettingsError> {
+fn tls(mail: &MailSettings) -> Result<SmtpTls, MailSettingsError> {
+    let mut listed = Vec::new();
     let mut builder = TlsParameters::builder(mail.host.clone());
     if !mail.ca_file.as_os_str().is_empty() {
         let pem =
             madang_text::read(&mail.ca_file, FILE_BYTES_MAX).map_err(|error| wrong("ca_file", error))?;
         let authorities = Certificate::from_pem(pem.as_bytes()).map_err(|error| wrong("ca_file", error))?;
         builder = builder.add_root_certificate(authorities);
+        listed.extend(CertificateDer::pem_slice_iter(pem.as_bytes()).flatten());
     }
-    builder.build().map_err(|error| wrong("ca_file", error))
+    let by_key = TlsParameters::builder(mail.host.clone()).certificate_store(CertificateStore::None);
+    let by_key = by_key.dangerous_accept_invalid_certs(true).dangerous_accept_invalid_hostnames(true);
+    let [by_authority, by_key] =
+        [builder, by_key].map(|it| it.build().map_err(|error| wrong("ca_file", error)));
+    Ok(SmtpTls { by_authority: by_authority?, by_key: by_key?, listed })
 }
 
 fn password(mail: &MailSettings) -> Result<String, MailSettingsError> {

@@ -83,6 +83,13 @@ pub(super) fn subject_and_body(mail: &OutgoingMail, page: &str) -> (&'static str
     }
 }
 
+pub(super) fn of_test(page: &str) -> (&'static str, String) {
+    (
+        "Test mail / 테스트 메일",
+        format!("This chat can send mail.\n이 채팅 서버에서 메일을 보낼 수 있어요.\n\n{page}\n"),
+    )
+}
+
 /// What the user can do about a change, in English and in Korean.
 fn advice(change: AccountChange) -> (&'static str, &'static str) {
     use AccountChange::{

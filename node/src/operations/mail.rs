@@ -1,7 +1,7 @@
 //! The handlers that send a mail.
 
 use madang_protocol::accounts::Empty;
-use madang_protocol::accounts::reset_links::{MyMail, RequestReset, SetMail};
+use madang_protocol::accounts::reset_links::{MailTested, MyMail, RequestReset, SetMail, TestMail};
 use madang_service::service::ServiceError;
 use madang_service::service::caller::Caller;
 
@@ -22,4 +22,13 @@ pub(super) async fn set_mail(
 ) -> Result<MyMail, ServiceError> {
     operations.mailer.set_address(&operations.service, caller, &request).await?;
     Ok(MyMail { address: Some(request.address.as_str().to_owned()), confirmed: false, pending: None })
+}
+
+pub(super) async fn test_mail(
+    operations: &Operations,
+    caller: &Caller,
+    request: TestMail,
+) -> Result<MailTested, ServiceError> {
+    operations.service.check_admin(caller).await?;
+    operations.mailer.test_for(&caller.user, request.address.as_str()).await
 }

@@ -5,6 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ipnet::{Ipv4Net, Ipv6Net};
 use url::Host;
 
+use crate::config::address::{host, host_of};
+
 /// What is not public in IPv4. Source: the IANA registry of special-purpose addresses, and multicast.
 const RESERVED_V4: &[Ipv4Net] = &[
     v4([0, 0, 0, 0], 8),
@@ -96,23 +98,7 @@ impl AllowedHosts {
 
 /// Reads an entry of `safety.private_hosts`. Errors: a sentence for the operator.
 pub(crate) fn private_host(entry: &str) -> Result<(Host, Option<u16>), String> {
-    let wrong =
-        || format!("safety.private_hosts: `{entry}` is no host such as `ci.internal` or `10.0.0.7:8080`");
-    let entry = entry.trim();
-    if let Ok(ip) = entry.trim_end_matches('.').trim_matches(['[', ']']).parse() {
-        return Ok((host_of(ip), None));
-    }
-    let (host, port) = match entry.rsplit_once(':') {
-        Some((host, port)) => (host, Some(port.parse().map_err(|_| wrong())?)),
-        None => (entry, None),
-    };
-    let host = Host::parse(host.trim_end_matches('.')).ok().filter(|_| !host.contains('*'));
-    Ok((host.ok_or_else(wrong)?, port))
-}
-
-fn host_of(ip: IpAddr) -> Host {
-    match ip {
-        IpAddr::V4(ip) => Host::Ipv4(ip),
-        IpAddr::V6(ip) => Host::Ipv6(ip),
-    }
+    host(entry).ok_or_else(|| {
+        format!("safety.private_hosts: `{entry}` is no host such as `ci.internal` or `10.0.0.7:8080`")
+    })
 }

@@ -46,7 +46,5 @@ pub(super) fn read_file<T>(
 
 /// Checks the address of a service in the settings.
 pub(super) fn service_url(setting: &'static str, address: &str) -> Result<reqwest::Url, PushError> {
-    let url = reqwest::Url::parse(address).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
-    let why = || format!("`{address}` is not an http or https address");
-    url.ok_or_else(|| PushError::Setting { setting, why: why() })
+    crate::config::address::url(address).map_err(|why| PushError::Setting { setting, why })
 }

@@ -78,7 +78,7 @@ fn name_all(folder: &Path, systems: &PushService) -> impl Fn(&mut Config) + use<
         // The store is on this machine, and has no name for each bucket.
         ("files.s3_bucket_in_host", _) => json!(false),
         (_, ValueShape::Path) => json!(file(key, format!("whsec_{}", "5ecr".repeat(10)).as_bytes())),
-        (_, ValueShape::Text("URL" | "address" | "origin")) => json!(url),
+        (_, ValueShape::Url | ValueShape::Text("address" | "origin")) => json!(url),
         (_, ValueShape::List("hosts")) => json!(["listed.example"]),
         (_, ValueShape::List(_)) => json!(["turnip"]),
         (_, ValueShape::Word(words)) => json!(words[1]),

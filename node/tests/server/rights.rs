@@ -27,7 +27,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     inbox read_inbox report reports move_report delete_reported staff restore readmit suspensions sign_up_invitations \
     revoke_sign_up_invitation audit accounts account all_rooms inspect_room archive_any_room unarchive_any_room tunables \
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \
-    sections set_sections set_community remove_logo \
+    sections set_sections set_community remove_logo test_mail \
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
     server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
     reauthenticate check_password \

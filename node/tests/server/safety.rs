@@ -154,8 +154,10 @@ async fn who_is_suspended_is_sent_away_and_told_why_until_restored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn words_and_links_that_are_not_allowed_are_refused_and_not_logged() {
+    let list = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&list, "poker\r\ncasino\r\n").unwrap();
     let node = TestNode::start_with(|config| {
-        config.safety.words = vec!["casino".to_owned()];
+        config.safety.words_file = list.path().to_owned();
         config.safety.links = LinkRule::Refuse;
     })
     .await;

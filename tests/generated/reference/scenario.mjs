@@ -253,6 +253,7 @@ async function staff({ call, show, node, minji, jun, ara, hiking: room }) {
   await show(minji, 'tunables');
   await show(minji, 'set_community', { team_name: 'Plum Garden' });
   await show(minji, 'remove_logo');
+  await show(minji, 'test_mail', { address: 'minji@example.org' });
   const { link } = await show(minji, 'invite_to_sign_up', { for_ms: 24 * HOUR_MS, uses_max: 5 });
   await show(minji, 'sign_up_invitations');
   await show(minji, 'revoke_sign_up_invitation', { link });

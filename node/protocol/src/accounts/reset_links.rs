@@ -147,6 +147,25 @@ pub struct MyMail {
     pub pending: Option<String>,
 }
 
+/// Sends a test mail.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TestMail {
+    /// The recipient, in ASCII.
+    #[schema(value_type = String, max_length = 254)]
+    pub address: MailAddress,
+}
+
+/// What became of a test mail.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub struct MailTested {
+    /// Whether the SMTP server has accepted it.
+    pub accepted: bool,
+    /// The reply of that server, or why there is none.
+    pub reply: String,
+}
+
+impl Check for TestMail {}
 impl Check for CreateResetLink {}
 impl Check for ByAccountLink {}
 impl Check for ResetPassword {}

@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
-use url::Url;
-
 use crate::client::WebOrigin;
+use crate::config::address::url;
 use crate::config::section::{Jwt, Openid};
 
 /// All errors, each as a sentence that says what to do.
@@ -65,7 +64,5 @@ fn openid_errors(openid: &Openid) -> Vec<String> {
 }
 
 pub(super) fn url_error(setting: &str, address: &str) -> Option<String> {
-    let is_http = Url::parse(address).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
-    (!address.is_empty() && !is_http)
-        .then(|| format!("{setting}: `{address}` is not an http or https address"))
+    url(address).err().filter(|_| !address.is_empty()).map(|why| format!("{setting}: {why}"))
 }

@@ -19,7 +19,7 @@ section! {
         /// A file that contains the issuer's public keys (RS256, ES256, EdDSA), as PEM or as a JWK set.
         keys_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, With("jwt.issuer"), Common;
         /// The URL at which the issuer publishes its keys (JWKS). The node fetches them again when they change.
-        keys_url: String = String::new(), ValueShape::Text("URL"), Restart, With("jwt.issuer"), Common;
+        keys_url: String = String::new(), ValueShape::Url, Restart, With("jwt.issuer"), Common;
         /// The claim from which a new account takes its user name. If that name is taken or invalid, a similar one is
         /// generated.
         user_name_claim: String = "preferred_username".to_owned(), ValueShape::Text("claim"), Restart, With("jwt.issuer");
@@ -40,7 +40,7 @@ section! {
         /// The provider's issuer URL. The node reads the provider's other details from
         /// `<issuer>/.well-known/openid-configuration`. Empty: this way to log in is switched off. If you change the
         /// issuer, every user gets a new, empty account.
-        issuer: String = String::new(), ValueShape::Text("URL"), Restart, Cluster, Common;
+        issuer: String = String::new(), ValueShape::Url, Restart, Cluster, Common;
         /// The client id that the provider has assigned to this application.
         client_id: String = String::new(), ValueShape::Text("id"), Restart, With("openid.issuer"), Common;
         /// A file that contains the client secret. Empty: there is no secret (a public client).

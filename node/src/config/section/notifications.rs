@@ -34,7 +34,7 @@ section! {
         /// The JSON file of a Google service account that is allowed to use Firebase Cloud Messaging. Empty: no FCM.
         fcm_account_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Cluster, Common;
         /// The URL of FCM.
-        fcm_url: String = "https://fcm.googleapis.com".to_owned(), ValueShape::Text("address"), Restart, With("push.fcm_account_file");
+        fcm_url: String = "https://fcm.googleapis.com".to_owned(), ValueShape::Url, Restart, With("push.fcm_account_file");
         /// The key file (.p8) for Apple's push service. Empty: no APNs.
         apns_key_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Cluster, Common;
         /// The id of that key.
@@ -44,10 +44,10 @@ section! {
         /// The bundle id of your app.
         apns_topic: String = String::new(), ValueShape::Text("id"), Restart, With("push.apns_key_file"), Common;
         /// The URL of APNs. Builds from Xcode use "https://api.sandbox.push.apple.com".
-        apns_url: String = "https://api.push.apple.com".to_owned(), ValueShape::Text("address"), Restart, With("push.apns_key_file");
+        apns_url: String = "https://api.push.apple.com".to_owned(), ValueShape::Url, Restart, With("push.apns_key_file");
         /// The URL of a webhook (Standard Webhooks 1.0) that receives the notifications for all other kinds of devices.
         /// Empty: no webhook.
-        webhook_url: String = String::new(), ValueShape::Text("address"), Restart, Cluster;
+        webhook_url: String = String::new(), ValueShape::Url, Restart, Cluster;
         /// A file that contains the webhook's secret: `whsec_`, followed by 24 to 64 bytes in base64.
         webhook_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, With("push.webhook_url");
         /// The timeout of one request to a push service. The wait for other requests is not part of it.

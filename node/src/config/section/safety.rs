@@ -1,7 +1,10 @@
 //! The section of admins, the content filter, and the addresses to which nodes may connect.
 
+use std::path::PathBuf;
+
 use crate::config::choice::{HookDown, LinkRule};
 use crate::config::setting::{ValueShape, number, section};
+use crate::config::value;
 
 section! {
     /// Safety: the first admins, the content filter, and the addresses to which nodes may connect.
@@ -19,6 +22,8 @@ section! {
         /// character width and Unicode composition. A word in Latin letters matches only as a whole word; other words
         /// also match inside longer ones.
         words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Rule(Union), Common;
+        /// A file with more such words, one on each line, of up to 256 KiB. They count as this machine's `words`.
+        words_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine, Common;
         /// Which links are allowed in content that other users can see, including links to media and pictures. `allow`:
         /// all links. `listed`: only links to `link_hosts`. `refuse`: none.
         links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart, Rule(Highest);
@@ -27,7 +32,7 @@ section! {
         link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Rule(Intersection);
         /// The URL (http or https) of a moderation hook, which must approve each message, name, title, topic and
         /// status. See docs/api/staff.md#content-filter. Empty: no hook.
-        hook_url: String = String::new(), ValueShape::Text("address"), Restart, Rule(Given);
+        hook_url: String = String::new(), ValueShape::Url, Restart, Rule(Given);
         /// How long the moderation hook may take to respond, from the moment at which the request is sent.
         hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart, Cluster;
         /// The maximum number of concurrent requests to the moderation hook. Further ones wait for up to
@@ -47,5 +52,28 @@ section! {
         private_previews: bool = true, ValueShape::Flag, Restart, Cluster;
         /// How long the staff can still open a reported file after the last report about it was closed.
         reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart, Cluster;
+    }
+}
+
+/// Machines send each other all words in one message.
+const WORDS_BYTES_MAX: u64 = 256 << 10;
+
+impl Safety {
+    /// Reads `words_file`, without its comments. Errors: a sentence for the operator.
+    pub(crate) fn words_of_file(&self) -> Result<Vec<String>, String> {
+        if self.words_file.as_os_str().is_empty() {
+            return Ok(Vec::new());
+        }
+        let text = madang_text::read(&self.words_file, WORDS_BYTES_MAX)
+            .map_err(|error| format!("safety.words_file {error}"))?;
+        let lines = text.split(['\n', '\r']).map(|line| madang_text::trim(line).trim_end_matches(','));
+        let lines: Vec<_> = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
+        // Some lists are JSON, or one line with commas. In the others a comma is part of a phrase.
+        let (items, is_doubtful) = value::items(madang_text::trim(&text));
+        Ok(match lines.as_slice() {
+            [line] => value::items(line).0,
+            _ if text.trim_start().starts_with('[') && !is_doubtful => items,
+            _ => lines.into_iter().map(str::to_owned).collect(),
+        })
     }
 }

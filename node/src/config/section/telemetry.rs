@@ -22,7 +22,7 @@ section! {
     /// users write.
     Traces = "traces" {
         /// The collector's URL for OTLP over HTTP, such as `http://localhost:4318/v1/traces`. Empty: no traces.
-        collector_url: String = String::new(), ValueShape::Text("address"), Restart, Machine;
+        collector_url: String = String::new(), ValueShape::Url, Restart, Machine;
         /// The percentage of requests that is sampled. If a request has a `traceparent` header, the sampling decision
         /// in that header applies instead.
         percent: u32 = 10, number("percent", 1, 100), Restart, Machine;

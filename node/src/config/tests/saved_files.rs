@@ -82,6 +82,7 @@ fn lists_are_taken_as_people_write_them() {
         (" casino, slot machine ,", &["casino", "slot machine"]),
         ("[\"casino\", 'poker, too']", &["casino", "poker, too"]),
         ("[]", &[]),
+        ("casino\r\nslot machine,\n\n바보\n", &["casino", "slot machine", "바보"]),
         ("1004", &["1004"]),
         ("nan", &["nan"]),
         (",", &[]),
@@ -150,4 +151,58 @@ fn addresses_and_paths_are_understood_or_told_what_to_write() {
     let said = refusal(layers(Some(path.clone()), &[], &[]));
     assert!(said.contains("http.listen `7300` has no address: write 127.0.0.1:7300"), "{said}");
     assert!(said.contains(&format!("(from {})", path.display())), "{said}");
+}
+
+#[test]
+fn line_breaks_part_any_list_and_stop_no_node_that_has_started_with_them() {
+    let (_dir, path) = file("peer.seeds = [\"a:1\\nb:1\"]");
+    assert_eq!(layers(Some(path), &[], &[]).load().unwrap().config.peer.seeds, ["a:1", "b:1"]);
+    let said = warned(layers(None, &[], &[("jwt.required_claims", "groups=a\nb")]));
+    assert!(said.contains("`b` is not a claim"), "{said}");
+}
+
+#[test]
+fn a_file_of_words_is_read_as_it_is_downloaded() {
+    for (text, first) in [
+        ("\u{feff}# a list\r\noh, no\r\n\r\n바보\r\n", "oh, no"),
+        ("a, 바보\n", "a"),
+        ("[\n\"a\",\n\"바보\"\n]", "a"),
+    ] {
+        let (_dir, words_file) = saved(text.as_bytes());
+        assert_eq!(Safety { words_file, ..Safety::default() }.words_of_file().unwrap(), [first, "바보"]);
+    }
+}
+
+#[test]
+fn mail_settings_are_read_as_providers_write_them() {
+    use MailSecurity::{Starttls, Tls};
+    for (host, other, meant) in [
+        ("a.example:2525", None, ("a.example", 2525, Starttls)),
+        ("smtp://a.example/", None, ("a.example", 587, Starttls)),
+        ("SSL://a.example", None, ("a.example", 465, Tls)),
+        ("[::1]:465", None, ("::1", 465, Tls)),
+        ("a.example.", Some(("mail.port", "465")), ("a.example.", 465, Tls)),
+        ("a.example", Some(("mail.security", "SSL/TLS")), ("a.example", 587, Tls)),
+        ("::1", Some(("mail.security", "STARTTLS")), ("::1", 587, Starttls)),
+    ] {
+        let flags = Vec::from_iter(other.into_iter().chain([("mail.host", host)]));
+        let config = layers(None, &[], &flags).load().unwrap().config;
+        assert_eq!((config.mail.host.as_str(), config.mail.port, config.mail.security), meant);
+        assert_eq!(unusable_settings(&config), [""; 0]);
+    }
+}
+
+#[test]
+fn a_value_that_cannot_work_is_named_and_still_loads() {
+    for flags in [
+        &[("mail.host", "smtp://me:5ecret@a.example")][..],
+        &[("mail.host", "a.example:25"), ("mail.port", "2525")],
+        &[("mail.security", "starttls"), ("mail.host", "a.example:465")],
+        &[("http.acme_directory", "acme.example/directory")],
+        &[("http.acme_contact", "nobody")],
+        &[("traces.collector_url", "localhost:4318")],
+    ] {
+        let said = unusable_settings(&layers(None, &[], flags).load().unwrap().config).concat();
+        assert!(said.starts_with(flags[0].0) && !said.contains("5ecret"), "{flags:?}: {said}");
+    }
 }

@@ -118,7 +118,36 @@ export function communityList(app, configured) {
         ),
       );
     });
-  return h('ul', { class: 'settings community' }, first, fixed && logoRow(app, configured?.team_logo), others);
+  return h(
+    'ul',
+    { class: 'settings community' },
+    first,
+    fixed && logoRow(app, configured?.team_logo),
+    others,
+    fixed && testMailRow(app),
+  );
+}
+
+/** @param {StaffApp} app */
+function testMailRow(app) {
+  const { el, input } = field(t('testMail.to'), { name: 'address', type: 'email', autocomplete: 'email' });
+  const result = h('p', { class: 'hint', role: 'status' });
+  const action = async () => {
+    result.textContent = '';
+    try {
+      const { accepted, reply } = await app.call('test_mail', { address: input.value });
+      result.textContent = t(accepted ? 'testMail.accepted' : 'testMail.failed', { reply });
+    } catch (error) {
+      if (!(error instanceof MadangError && error.name === 'switched_off')) throw error;
+      result.textContent = t('testMail.off');
+    }
+  };
+  return h(
+    'li',
+    { data: { configured: 'test_mail' } },
+    form({ fields: [el], submit: t('testMail.send'), action }),
+    result,
+  );
 }
 
 /**
