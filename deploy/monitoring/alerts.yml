@@ -133,12 +133,12 @@ groups:
       - alert: MadangCertificateEnds
         # Certificates are renewed when a third of their time is left, however short it is.
         expr: >-
-          (madang_tls_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
-          unless madang_tls_certificate_end_timestamp_seconds - time()
-          > (madang_tls_certificate_end_timestamp_seconds - madang_tls_certificate_start_timestamp_seconds) / 6
+          (madang_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
+          unless madang_certificate_end_timestamp_seconds - time()
+          > (madang_certificate_end_timestamp_seconds - madang_certificate_start_timestamp_seconds) / 6
         for: 1h
         labels: { severity: warning }
-        annotations: { summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}" }
+        annotations: { summary: "the certificate of {{ $labels.setting }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}" }
       - alert: MadangCertificateOrdersFail
         # The third try comes after ten minutes.
         expr: madang_tls_failed_orders > 0

@@ -44,9 +44,9 @@ pub(crate) struct CertificateRenewal {
     authority: CertificateAuthority,
     names: Vec<String>,
     schedule: OrderSchedule,
-    /// The newest certificate of META that this node has tried.
-    tried: Option<SharedCertificate>,
-    /// The same, if this node uses it.
+    /// The newest certificate of META that this node has tried, and with which keys.
+    tried: Option<(SharedCertificate, Vec<ClusterKey>)>,
+    /// The same, if this node uses it and its key is made of the secret in use.
     used: Option<SharedCertificate>,
     /// How often operators had asked for a new one at the last look.
     requests: u64,
@@ -179,26 +179,34 @@ impl CertificateRenewal {
         if is_here { Ok(()) } else { Err(AcmeError::Shared("META does not show it".to_owned())) }
     }
 
-    /// Uses the certificate that META has, if it is another one.
+    /// Uses the certificate that META has, if it or the secret has changed. One of a secret that is only accepted serves
+    /// until the next is there.
     fn follow_meta(&mut self) {
         let meta = self.meta();
-        let Some(certificate) = meta.certificate.as_ref().filter(|_| meta.certificate != self.tried) else {
-            return;
+        let Some(certificate) = &meta.certificate else { return };
+        let order = certificate.order.as_ref();
+        let secrets: Vec<_> = if order.is_some() {
+            self.cluster.live_keys().collect()
+        } else {
+            Vec::from_iter(meta.key.clone())
         };
-        let secret = if certificate.order.is_some() { self.cluster.live_key() } else { meta.key.clone() };
-        let Some(keys) = secret.and_then(|secret| AcmeKeys::derive(&secret, certificate.order.as_ref()))
-        else {
+        if secrets.is_empty()
+            || self.tried.as_ref().is_some_and(|(tried, with)| tried == certificate && *with == secrets)
+        {
             return;
-        };
-        self.tried = Some(certificate.clone());
+        }
         self.schedule.replaced();
-        let used = self.tls.use_issued(&certificate.chain, keys.certificate());
-        if let Err(error) = &used {
+        let fitting = secrets.iter().position(|secret| {
+            AcmeKeys::derive(secret, order)
+                .is_some_and(|keys| self.tls.use_issued(&certificate.chain, keys.certificate()).is_ok())
+        });
+        if fitting != Some(0) {
             tracing::warn!(
-                "{error}. That is so after a restore and after a change of peer.secret: a new one is ordered"
+                "the certificate for clients is from before a restore or of another peer.secret: a new one is ordered"
             );
         }
-        self.used = used.is_ok().then(|| certificate.clone());
+        self.used = (fitting == Some(0)).then(|| certificate.clone());
+        self.tried = Some((certificate.clone(), secrets));
     }
 
     fn meta(&self) -> Arc<MetaRow> {

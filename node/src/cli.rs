@@ -4,6 +4,7 @@
 //! removed, 74 the disk failed, 130 stopped by a second signal.
 
 mod backup;
+mod certificates;
 mod config;
 mod confirmation;
 mod dev;
@@ -92,6 +93,8 @@ enum CliCommand {
     /// Show which nodes still have to be upgraded; `--finish` completes the upgrade, after which no downgrade is
     /// possible.
     Upgrade(operator::upgrade::UpgradeArgs),
+    /// Make or renew the certificates for TLS between nodes: `madang certificates tls a b c`.
+    Certificates(certificates::CertificatesArgs),
     /// Order a new TLS certificate for clients now (http.acme_names), with a new key.
     RenewCertificate(operator::contact::ContactFlags),
     /// Back up the running cluster into a folder.
@@ -105,7 +108,7 @@ enum CliCommand {
     /// It also saves a damaged node: it corrects flipped bits, leaves out what cannot be read, and lists the rooms and
     /// accounts in it. Exit code 3 means that the new cluster is written, but lacks damaged data.
     Recover(recover::RecoverArgs),
-    /// Import an export of Slack or KakaoTalk into the running cluster.
+    /// Import an export of Slack, Mattermost or KakaoTalk into the running cluster.
     Import(import::ImportArgs),
     /// List accounts, reset passwords, suspend users, appoint admins.
     #[command(subcommand)]
@@ -113,7 +116,7 @@ enum CliCommand {
     /// Create, list and revoke server keys, with which a product's server calls the API.
     #[command(subcommand)]
     Key(operator::key::KeyAction),
-    /// Print or check the settings.
+    /// Print or check the settings, or send a test mail.
     #[command(subcommand)]
     Config(config::Action),
     /// Print completions for a shell: `madang completions bash > /etc/bash_completion.d/madang`.
@@ -159,6 +162,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Tune(args) => operator::tune::run(args),
         CliCommand::Clock(args) => operator::clock::run(args),
         CliCommand::Upgrade(args) => operator::upgrade::run(args),
+        CliCommand::Certificates(args) => done(certificates::run(&args)),
         CliCommand::RenewCertificate(contact) => operator::certificate::run(contact),
         CliCommand::Backup(args) => backup::back_up(args),
         CliCommand::Verify(args) => backup::verify(args),

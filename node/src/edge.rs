@@ -37,6 +37,7 @@ mod handover;
 pub use handover::{input_ended, lasting_response};
 
 mod tls;
+pub(crate) use tls::Validity;
 pub use tls::{CertificateSource, Tls, TlsError, TlsMeters, TlsOptions};
 
 mod drain;

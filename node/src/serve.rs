@@ -10,6 +10,7 @@ mod banner;
 mod bucket;
 pub mod canary;
 mod certificate;
+mod certificate_table;
 mod check;
 mod departure;
 mod disk_watch;
@@ -29,6 +30,7 @@ mod service_manager;
 mod stopped_node;
 mod stores;
 mod this_machine;
+mod trust;
 mod unready;
 
 pub(crate) use bucket::options as bucket_options;

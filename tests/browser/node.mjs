@@ -169,9 +169,9 @@ async function standsStill(pid) {
   return /^[T\s]+$/.test(stdout);
 }
 
-const freeAddresses = async (count) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
+export const freeAddresses = async (count) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
 
-async function spawnNode(bin, dir, listen, more, env) {
+export async function spawnNode(bin, dir, listen, more, env) {
   await mkdir(dir, { recursive: true });
   const ready = path.join(dir, 'ready.json');
   await rm(ready, { force: true });
@@ -207,7 +207,7 @@ async function spawnNode(bin, dir, listen, more, env) {
   );
 }
 
-async function end(child, signal) {
+export async function end(child, signal) {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.kill(signal);
   await once(child, 'exit');

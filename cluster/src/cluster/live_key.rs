@@ -10,15 +10,25 @@ use super::Cluster;
 impl Cluster {
     /// The key. `None`: an upgrade from a release without it is unfinished, or META is about to get it.
     pub fn live_key(&self) -> Option<ClusterKey> {
-        let (row, link) = (self.parts.router.meta.now(), &self.parts.router.groups.options().peers.link);
-        Some(ClusterKey::new(link.secret().mixed_with(row.live_key.as_ref()?.key.reveal())))
+        self.live_keys().next()
     }
 
-    /// The key that all nodes agree on right now: [`live_key`](Self::live_key), or while older releases may take part,
+    /// That key, and while the secret is being changed, also the one that other nodes may use.
+    pub fn live_keys(&self) -> impl Iterator<Item = ClusterKey> + use<> {
+        let (row, link) = (self.parts.router.meta.now(), &self.parts.router.groups.options().peers.link);
+        let stored = row.live_key.as_ref().map(|live| *live.key.reveal());
+        link.secret().each().filter_map(move |secret| Some(ClusterKey::new(secret.mixed_with(&stored?))))
+    }
+
+    /// The keys that all nodes accept right now: [`live_keys`](Self::live_keys), or while older releases may take part,
     /// the one that they use.
-    pub fn agreed_key(&self) -> Option<ClusterKey> {
+    pub fn agreed_keys(&self) -> Vec<ClusterKey> {
         let row = self.parts.router.meta.now();
-        if !row.supports(Since::LiveKey) { row.key.clone() } else { self.live_key() }
+        if row.supports(Since::LiveKey) {
+            self.live_keys().collect()
+        } else {
+            Vec::from_iter(row.key.clone())
+        }
     }
 
     /// Whether signatures count that were made without the live key: clients keep them for a while.

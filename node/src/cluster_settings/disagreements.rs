@@ -66,6 +66,15 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
     found
 }
 
+/// What machines say of their certificates and secrets: each sentence once, with all that say it.
+pub(super) fn concerns(machine: &SettingsMachine) -> Vec<String> {
+    let mut said = BTreeMap::<&str, Vec<u64>>::new();
+    for (id, deviation) in machine.deviations() {
+        deviation.concerns.iter().for_each(|concern| said.entry(concern).or_default().push(id));
+    }
+    said.iter().map(|(concern, machines)| format!("on {}, {concern}", names(machines.iter()))).collect()
+}
+
 /// The settings that some members name and others do not, with the former.
 pub(super) fn named_only_by(machine: &SettingsMachine) -> BTreeMap<String, Vec<u64>> {
     let is_known = |node: &u64| machine.nodes.get(node).is_some_and(|it| it.others.is_some());

@@ -11,6 +11,7 @@ use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
 use madang_cluster::{Beginning, Cluster, PeerService, ServiceId, SettingsView};
+use madang_link::LinkTrust;
 use madang_model::Since;
 use parking_lot::Mutex;
 use prometheus_client::metrics::family::Family;
@@ -21,11 +22,10 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::disagreements::{Disagreement, disagreements, named_only_by};
+use super::disagreements::{Disagreement, concerns, disagreements, named_only_by};
 use super::machine::{ClusterFacts, Declaration, SettingsMachine};
 use super::stored::StoredRules;
 use super::values::{OwnSettings, SettingValues, SettingsInForce, default_of, of_admins, shared};
-use crate::config::SecretText;
 use crate::identity::Seal;
 
 /// How long a machine that has the rules waits at its start for nodes that may have newer ones.
@@ -42,8 +42,7 @@ pub(crate) struct SettingsExchange(Arc<ExchangeShared>);
 struct ExchangeShared {
     cluster: Cluster,
     own: OwnSettings,
-    /// Links without TLS are not encrypted, and messages have passwords of other systems.
-    seal: Option<Seal>,
+    trust: LinkTrust,
     machine: Mutex<SettingsMachine>,
     /// Wakes [`SettingsExchange::run`].
     changed: Notify,
@@ -57,7 +56,7 @@ struct ExchangeShared {
 
 impl SettingsExchange {
     /// Begins to listen to the other machines.
-    pub(crate) fn new(cluster: Cluster, own: OwnSettings, secret: Option<&SecretText>) -> Self {
+    pub(crate) fn new(cluster: Cluster, own: OwnSettings, trust: LinkTrust) -> Self {
         let has_resumed = cluster.beginning() == Beginning::Resumed;
         if !has_resumed {
             StoredRules::remove(&own.folder);
@@ -71,11 +70,10 @@ impl SettingsExchange {
         let mut machine = SettingsMachine::new(cluster.node_id(), named, stored);
         // Before its upgrade it served by its own settings.
         machine.is_informed |= has_resumed && !cluster.supports(Since::ClusterSettings);
-        let key = Sha256::digest(secret.map_or("", SecretText::reveal)).into();
         let shared = Arc::new(ExchangeShared {
             cluster,
             own,
-            seal: Seal::new(&key, "cluster settings"),
+            trust,
             machine: Mutex::new(machine),
             changed: Notify::new(),
             wanted: watch::Sender::default(),
@@ -91,6 +89,12 @@ impl SettingsExchange {
     pub(crate) fn register(&self, registry: &mut Registry) {
         let help = "1 for each setting of the cluster on which machines do not agree";
         registry.register("setting_disagreements", help, self.0.disagreeing.clone());
+    }
+
+    /// Has `madang status` show these sentences about this machine, whichever node it asks.
+    pub(crate) fn report(&self, concerns: &[String]) {
+        self.0.machine.lock().deviation.concerns = concerns.to_vec();
+        self.0.changed.notify_one();
     }
 
     /// Exchanges and stores until `stop`.
@@ -165,6 +169,14 @@ fn differences(one: &SettingValues, other: &SettingValues) -> BTreeSet<String> {
 }
 
 impl ExchangeShared {
+    /// Links without TLS are not encrypted, and messages have passwords of other systems. The first seals, and all open.
+    fn seals(&self) -> impl Iterator<Item = Seal> {
+        self.trust
+            .secret()
+            .each()
+            .filter_map(|secret| Seal::new(&Sha256::digest(secret.reveal()).into(), "cluster settings"))
+    }
+
     /// Waits for a review after which `holds`.
     async fn until(&self, holds: impl Fn(&SettingsMachine) -> bool) {
         let mut reviews = self.wanted.subscribe();
@@ -187,7 +199,8 @@ impl ExchangeShared {
             }
             for peer in &linked - &busy {
                 let Some(message) = self.machine.lock().message_for(peer) else { continue };
-                let bytes = self.seal.as_ref().and_then(|seal| seal.seal_bytes(&message)).unwrap_or_default();
+                let bytes =
+                    self.seals().next().and_then(|seal| seal.seal_bytes(&message)).unwrap_or_default();
                 sent.push(
                     self.cluster
                         .request(peer, ServiceId::SETTINGS, bytes.into())
@@ -252,7 +265,7 @@ impl ExchangeShared {
                 tracing::warn!("{}", new.sentence);
             }
         }
-        let warnings = found.iter().map(|it| it.sentence.clone()).collect();
+        let warnings = found.iter().map(|it| it.sentence.clone()).chain(concerns(&machine)).collect();
         self.cluster.report_settings(SettingsView {
             public_url,
             named_only_by: named_only_by(&machine),
@@ -285,7 +298,7 @@ struct SettingsRequests(Weak<ExchangeShared>);
 impl PeerService for SettingsRequests {
     fn request(&self, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let heard = self.0.upgrade().and_then(|shared| {
-            let message = shared.seal.as_ref()?.open_bytes(&payload)?;
+            let message = shared.seals().find_map(|seal| seal.open_bytes(&payload))?;
             shared.machine.lock().hear(from, message);
             shared.changed.notify_one();
             Some(Bytes::new())

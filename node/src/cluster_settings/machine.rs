@@ -52,6 +52,9 @@ pub(super) struct Deviation {
     pub(super) named: SettingValues,
     /// The settings in which it follows only after a restart.
     pub(super) outdated: BTreeSet<String>,
+    /// What an operator should know of its certificates and its secret.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) concerns: Vec<String>,
 }
 
 /// What one machine tells another. It has no response, and a repeat changes nothing.

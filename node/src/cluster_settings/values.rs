@@ -67,8 +67,9 @@ pub(crate) struct OwnSettings {
 
 impl OwnSettings {
     /// Reads the files too. One that cannot be read is left to the part that needs it, which reports the error.
-    pub(crate) fn read(live: &LiveConfig, folder: PathBuf) -> Self {
-        let config = live.get().with_page_addresses();
+    pub(crate) fn read(live: &LiveConfig, folder: PathBuf, more_words: Vec<String>) -> Self {
+        let mut config = live.get().with_page_addresses();
+        config.safety.words.extend(more_words);
         let (all, is_node) = (json!(config), !config.gateway.enabled);
         let value_of =
             |key: &str| key.split_once('.').and_then(|(section, name)| all.get(section)?.get(name));

@@ -19,13 +19,14 @@ use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use parking_lot::RwLock;
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use tokio::sync::Semaphore;
 use tokio_rustls::TlsAcceptor;
 
+pub(crate) use certificate::Validity;
 pub use error::TlsError;
 pub use meters::TlsMeters;
 
@@ -72,12 +73,11 @@ pub struct Tls {
 /// The certificate for new connections.
 struct Current {
     acceptor: TlsAcceptor,
-    /// Seconds since 1970.
-    valid: Range<u64>,
+    valid: Validity,
 }
 
 impl Tls {
-    /// Reads both files. An expired certificate is accepted with a warning: the errors that clients show are
+    /// Reads both files. An expired certificate is accepted: the errors that clients show are
     /// clearer than a node that does not start.
     ///
     /// # Errors
@@ -126,7 +126,11 @@ impl Tls {
 
     /// When the certificate in force is valid, in seconds since 1970.
     pub fn valid(&self) -> Range<u64> {
-        self.current.read().valid.clone()
+        self.validity().seconds()
+    }
+
+    pub(crate) fn validity(&self) -> Validity {
+        self.current.read().valid
     }
 
     /// Says for [`meters`](Self::meters) how many orders of a certificate have failed in a row.
@@ -151,17 +155,12 @@ impl Current {
             CertificateSource::Issued { names } => return Self::new(Certificate::untrusted(names)?),
         };
         let (file, certificate) = (certificate.display(), Certificate::read(certificate, key)?);
-        let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs();
-        let validity = certificate.validity();
-        match validity.concern(now) {
-            Some(concern) => tracing::warn!(%file, "the certificate for clients {concern}"),
-            None => tracing::info!(%file, "the certificate for clients is valid until {}", validity.until()),
-        }
+        tracing::info!(%file, "the certificate for clients is valid until {}", certificate.validity().until());
         Self::new(certificate)
     }
 
     fn new(certificate: Certificate) -> Result<Self, TlsError> {
-        let valid = certificate.validity().seconds();
+        let valid = certificate.validity();
         Ok(Self { acceptor: TlsAcceptor::from(Arc::new(certificate.into_config()?)), valid })
     }
 }

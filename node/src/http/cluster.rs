@@ -13,13 +13,13 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::hot_rooms::{HotRoomReporter, HotRooms};
 use madang_cluster::{Cluster, FormatView, Overview};
+use madang_link::{ClusterSecret, LinkTrust};
 use madang_protocol::{ApiError, ErrorKind};
 use madang_rules::meta::Tunables;
 use serde::Serialize;
 
 use super::problem;
 use super::state::HttpState;
-use crate::config::SecretText;
 
 /// Headers that a proxy adds when it forwards a request.
 const FORWARDED: [&str; 3] = ["forwarded", "x-forwarded-for", "via"];
@@ -88,8 +88,8 @@ impl ClusterSource for LiveClusterSource {
 pub struct ClusterAccess {
     /// The source.
     pub source: Arc<dyn ClusterSource>,
-    /// The cluster's secret. `None`: there is none, and only this machine may read.
-    pub secret: Option<SecretText>,
+    /// Has the cluster's secret. Without one, only this machine may read.
+    pub trust: LinkTrust,
 }
 
 /// The state of the cluster, and whether it is healthy.
@@ -135,10 +135,10 @@ async fn cluster(request: HttpRequest, state: web::Data<HttpState>) -> HttpRespo
 /// Checks that `request` may read: it carries the cluster's secret or, where there is none, comes from this
 /// machine.
 pub(super) fn check_read_access(request: &HttpRequest, door: &ClusterAccess) -> Result<(), ApiError> {
-    match &door.secret {
-        Some(secret) => check_secret(request, secret),
-        None if is_local(request) => Ok(()),
-        None => Err(forbidden(
+    match door.trust.secret() {
+        secret if !secret.is_empty() => check_secret(request, &secret),
+        _ if is_local(request) => Ok(()),
+        _ => Err(forbidden(
             "this shows addresses: ask from the node's own machine, or set peer.secret on every node",
         )),
     }
@@ -147,16 +147,16 @@ pub(super) fn check_read_access(request: &HttpRequest, door: &ClusterAccess) -> 
 /// Checks that `request` may change something: it carries the cluster's secret. Where there is none, nothing
 /// may be changed.
 pub(super) fn check_write_access(request: &HttpRequest, door: &ClusterAccess) -> Result<(), ApiError> {
-    match &door.secret {
-        Some(secret) => check_secret(request, secret),
-        None => Err(forbidden(
+    match door.trust.secret() {
+        secret if !secret.is_empty() => check_secret(request, &secret),
+        _ => Err(forbidden(
             "nothing is changed over HTTP without a secret: use `madang tune`, or set peer.secret on every node",
         )),
     }
 }
 
-fn check_secret(request: &HttpRequest, secret: &SecretText) -> Result<(), ApiError> {
-    if sends_secret(request, secret) {
+fn check_secret(request: &HttpRequest, secret: &ClusterSecret) -> Result<(), ApiError> {
+    if secret.each().any(|one| sends_secret(request, &one)) {
         return Ok(());
     }
     Err(forbidden(
@@ -187,11 +187,14 @@ fn names_this_machine(host: &str) -> bool {
     name.eq_ignore_ascii_case("localhost") || name.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
 }
 
-fn sends_secret(request: &HttpRequest, secret: &SecretText) -> bool {
+fn sends_secret(request: &HttpRequest, secret: &ClusterSecret) -> bool {
+    // Links may use a form with spaces around it, which no header can carry.
+    let secret = String::from_utf8_lossy(secret.reveal());
     let said = request.headers().get(header::AUTHORIZATION).map(header::HeaderValue::as_bytes);
     let said = said.and_then(|value| value.split_at_checked("Bearer ".len()));
     said.is_some_and(|(scheme, said)| {
-        scheme.eq_ignore_ascii_case(b"Bearer ") && equal_in_constant_time(said, secret.reveal().as_bytes())
+        scheme.eq_ignore_ascii_case(b"Bearer ")
+            && equal_in_constant_time(said, madang_text::trim(&secret).as_bytes())
     })
 }
 

@@ -52,10 +52,11 @@ fn fixture() -> Fixture {
 
 fn fixture_with(config: Config) -> Fixture {
     let recorder = Arc::new(Recorder::default());
-    let secret = config.peer.secret.is_set().then(|| config.peer.secret.clone());
+    let trust = madang_link::LinkTrust::default();
+    trust.set_secret(madang_link::ClusterSecret::new(config.peer.secret.reveal()));
     let state = HttpState {
         dispatch: recorder.clone(),
-        cluster: ClusterAccess { source: Arc::new(operators::OneNode), secret },
+        cluster: ClusterAccess { source: Arc::new(operators::OneNode), trust },
         trusted_proxies: TrustedProxies::new(&config.http.trusted_proxies),
         config: LiveConfig::fixed(config),
         readiness: Readiness::starting(),
@@ -379,6 +380,24 @@ async fn the_page_comes_compressed_tagged_and_locked_down() {
     let small = fixture.ask(page().insert_header(("accept-encoding", "gzip"))).await;
     assert_eq!(small.header("content-encoding"), "gzip");
     assert!(small.body.len() < answer.body.len());
+}
+
+#[actix_web::test]
+async fn only_named_origins_may_frame_and_only_the_frame_of_the_element() {
+    let mut config = Config::default();
+    let origins = ["https://shop.example", "https://a;sandbox", "http://b.example:81"];
+    config.http.allowed_origins = origins.iter().map(|origin| origin.parse().unwrap()).collect();
+    let (named, unnamed) = (fixture_with(config), fixture());
+    for (node, path, ancestors) in [
+        (&named, "/embed", "https://shop.example http://b.example:81"),
+        (&named, "/", "'none'"),
+        (&named, "/staff", "'none'"),
+        (&unnamed, "/embed", "'none'"),
+    ] {
+        let answer = node.ask(TestRequest::get().uri(path)).await;
+        let policy = answer.header("content-security-policy");
+        assert!(policy.contains(&format!("; frame-ancestors {ancestors}; img-src")), "{path}: {policy}");
+    }
 }
 
 #[actix_web::test]

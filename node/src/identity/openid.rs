@@ -48,7 +48,8 @@ pub const LOGIN_PATH: &str = "/v1/openid/login";
 pub const CALLBACK_PATH: &str = "/v1/openid/callback";
 
 /// Tells the key that all nodes of the cluster share; it has none while it is formed.
-pub type SharedKey = Arc<dyn Fn() -> Option<ClusterKey> + Send + Sync>;
+/// The first seals, and all open.
+pub type SharedKey = Arc<dyn Fn() -> Vec<ClusterKey> + Send + Sync>;
 
 /// Why a login failed. The page has words for each.
 #[derive(Debug, thiserror::Error)]
@@ -218,7 +219,7 @@ impl OpenIdLogin {
         query: CallbackQuery,
         now_ms: u64,
     ) -> Result<String, LoginError> {
-        let pending: PendingLogin = self.seal(PENDING)?.open(cookie).ok_or(LoginError::Outdated)?;
+        let pending: PendingLogin = self.open(PENDING, cookie)?;
         if query.state.as_ref() != Some(&pending.state) || now_ms >= pending.until_ms {
             return Err(LoginError::Outdated);
         }
@@ -252,7 +253,7 @@ impl OpenIdLogin {
         cookie: &str,
         now_ms: u64,
     ) -> Result<VouchedIdentity, LoginError> {
-        let user: VouchedUser = self.seal(VOUCHED)?.open(cookie).ok_or(LoginError::Outdated)?;
+        let user: VouchedUser = self.open(VOUCHED, cookie)?;
         if now_ms >= user.until_ms || user.purpose != purpose {
             return Err(LoginError::Outdated);
         }
@@ -340,9 +341,20 @@ impl OpenIdLogin {
         self.under_way.try_acquire().map_err(|_| LoginError::Unreachable("it is busy".to_owned()))
     }
 
+    fn open<T: serde::de::DeserializeOwned>(
+        &self,
+        purpose: &'static str,
+        cookie: &str,
+    ) -> Result<T, LoginError> {
+        (self.shared_key)()
+            .iter()
+            .find_map(|key| Seal::new(key.reveal(), purpose)?.open(cookie))
+            .ok_or(LoginError::Outdated)
+    }
+
     fn seal(&self, purpose: &'static str) -> Result<Seal, LoginError> {
         let unready = || LoginError::Unreachable("this node is not part of a cluster yet".to_owned());
-        let key = (self.shared_key)().ok_or_else(unready)?;
+        let key = (self.shared_key)().into_iter().next().ok_or_else(unready)?;
         Seal::new(key.reveal(), purpose).ok_or_else(unready)
     }
 }

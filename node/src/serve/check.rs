@@ -1,4 +1,4 @@
-//! Finds errors in the settings that would keep a node from starting, without starting it. It does not check
+//! Finds errors in the settings that would keep a node from starting or working, without starting it. It does not check
 //! whether ports are free: the running node that will be replaced may use them.
 
 use std::net::{SocketAddr, UdpSocket};
@@ -7,9 +7,10 @@ use std::sync::Arc;
 use madang_link::LinkTls;
 use madang_service::auth::Passwords;
 
+use super::certificate_table::CertificateTable;
 use super::secret::SecretForms;
 use super::{bucket, options};
-use crate::config::{Config, ConfigError};
+use crate::config::{Config, ConfigError, unusable_settings};
 use crate::identity::Issuers;
 use crate::mail::Mailer;
 use crate::push_services::PushServices;
@@ -20,16 +21,17 @@ use crate::push_services::PushServices;
 /// All errors, each as a sentence that names the file or the setting.
 pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
     let config = &config.with_page_addresses();
-    let mut wrong = Vec::new();
+    let mut wrong = unusable_settings(config);
+    wrong.extend(certificate_errors(config));
     let mut note = |what: Result<(), String>| wrong.extend(what.err());
-    note(options::client_tls(config).map(drop).map_err(|error| error.to_string()));
+    note(config.safety.words_of_file().map(drop));
     note(peer(config));
     let files = &config.files;
     let bucket = bucket::options(files).and_then(|options| bucket::open(files, options, String::new()));
     note(bucket.map(drop).map_err(|error| error.to_string()));
     note(Passwords::new(options::passwords(config)).map(drop).map_err(|error| format!("auth: {error}")));
     note(PushServices::new(config, || None).map(drop).map_err(|error| error.to_string()));
-    note(Issuers::new(config, Arc::new(|| None)).map(drop).map_err(|error| error.to_string()));
+    note(Issuers::new(config, Arc::new(Vec::new)).map(drop).map_err(|error| error.to_string()));
     note(
         config
             .check_mail_address()
@@ -43,6 +45,21 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
         note(Err("http.listen and peer.listen have the same port: give them one each".to_owned()));
     }
     if wrong.is_empty() { Ok(()) } else { Err(ConfigError::Invalid(wrong)) }
+}
+
+/// Also warns of those that end soon.
+fn certificate_errors(config: &Config) -> Vec<String> {
+    let mut table = CertificateTable::read(config);
+    let mut wrong = Vec::from_iter(table.refusal(config));
+    match options::client_tls(config) {
+        Ok(tls) => table.note_for_clients(config, tls.as_deref()),
+        Err(error) => wrong.push(error.to_string()),
+    }
+    table.concerns().for_each(|concern| tracing::warn!("{concern}"));
+    if table.is_peer_out_of_date() {
+        wrong.push("peer.tls_certificate is not valid now: `madang certificates` makes a new one".to_owned());
+    }
+    wrong
 }
 
 /// Checks the options of the links to other nodes.
@@ -112,6 +129,21 @@ mod tests {
         ] {
             assert!(said.contains(part), "{part}\n{said}");
         }
+    }
+
+    #[test]
+    fn an_expired_certificate_between_nodes_is_not_good() {
+        let (file, key) = (tempfile::NamedTempFile::new().unwrap(), rcgen::KeyPair::generate().unwrap());
+        let mut params = rcgen::CertificateParams::default();
+        params.not_after = rcgen::date_time_ymd(2020, 1, 1);
+        std::fs::write(&file, [params.self_signed(&key).unwrap().pem(), key.serialize_pem()].concat())
+            .unwrap();
+        let mut config = Config::default();
+        let peer = &mut config.peer;
+        [peer.tls_certificate, peer.tls_key, peer.tls_ca] = [file.path(); 3].map(std::path::PathBuf::from);
+        let said = check(&config).unwrap_err().to_string();
+        assert!(said.contains("peer.tls_certificate is not valid now"), "{said}");
+        assert_eq!(CertificateTable::read(&config).concerns().count(), 2);
     }
 
     #[test]

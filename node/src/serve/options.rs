@@ -198,7 +198,7 @@ pub(crate) fn link_client(config: &Config, secret: Option<&SecretText>) -> LinkC
     LinkClientOptions { secret: secret.map(|secret| ClusterSecret::new(secret.reveal())), tls: tls(config) }
 }
 
-fn tls(config: &Config) -> Option<LinkTls> {
+pub(super) fn tls(config: &Config) -> Option<LinkTls> {
     let peer = &config.peer;
     let files = LinkTls {
         certificate: peer.tls_certificate.clone(),
@@ -334,6 +334,11 @@ pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
         rooms_per_user_max: limits.rooms_per_user_max,
         invitations_per_user_max: limits.invitations_per_user_max,
         admins: config.safety.admins.iter().filter_map(|name| UserId::typed(name).ok()).collect(),
+        import_issuer: if config.jwt.issuer.is_empty() {
+            config.openid.issuer.clone()
+        } else {
+            config.jwt.issuer.clone()
+        },
         room_places_max: limits.room_places_max,
         reported_files: Duration::from_millis(config.safety.reported_files_ms),
         seen: SeenOptions {

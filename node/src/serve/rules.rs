@@ -15,7 +15,7 @@ use super::background::BackgroundTasks;
 use super::error::NodeError;
 use super::{bucket, gateway_folder, options, renewal};
 use crate::cluster_settings::{FollowedFiles, OwnSettings, SettingsExchange, SettingsInForce};
-use crate::config::{LiveConfig, PushSettings, SecretText, SettingInfo, setting_warnings};
+use crate::config::{LiveConfig, PushSettings, SettingInfo, setting_warnings, unusable_settings};
 use crate::content_filter::ContentFilter;
 use crate::edge::{Tls, answer_while_waiting};
 use crate::identity::{Issuers, SharedKey};
@@ -24,25 +24,27 @@ use crate::push_services::PushServices;
 
 /// Reads what this machine names, and tries it out, so that others do not follow what keeps a machine from starting.
 pub(super) fn read_own(live: &LiveConfig) -> Result<OwnSettings, NodeError> {
-    let own = OwnSettings::read(live, gateway_folder::of(&live.get()));
+    let words = live.get().safety.words_of_file().map_err(NodeError::Settings)?;
+    let own = OwnSettings::read(live, gateway_folder::of(&live.get()), words);
     let config = &own.config;
     config.check_mail_address().map_err(NodeError::Settings)?;
     if !own.has_pipe() {
         bucket::options(&config.files)?;
-        Issuers::new(config, Arc::new(|| None))?;
+        Issuers::new(config, Arc::new(Vec::new))?;
         Mailer::new(config, None)?;
         if config.push != PushSettings::default() {
             PushServices::new(config, || None)?;
         }
     }
     setting_warnings(config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
+    unusable_settings(config).into_iter().for_each(|why| tracing::warn!("{why}"));
     crate::outgoing_http::warn_without_authorities();
     Ok(own)
 }
 
 /// Joins the cluster and waits for its settings. Clients are told meanwhile that the machine waits.
 pub(super) async fn join(
-    (own, secret): (OwnSettings, Option<SecretText>),
+    own: OwnSettings,
     tls: Option<Arc<Tls>>,
     options: ClusterOptions,
     (log, state): (LogStore, StateStore),
@@ -50,10 +52,11 @@ pub(super) async fn join(
 ) -> Result<(Cluster, SettingsExchange, SettingsInForce), NodeError> {
     let waits = answer_while_waiting(own.config.http.listen, tls, options.peers.waits_for.subscribe());
     let supervisor = options.supervisor().clone();
+    let trust = options.peers.link.trust.clone();
     let joined = async {
         let cluster = Cluster::start(options, log, state).await?;
         renewal::finish(&own.folder);
-        let exchange = SettingsExchange::new(cluster.clone(), own, secret.as_ref());
+        let exchange = SettingsExchange::new(cluster.clone(), own, trust);
         beside.start("settings exchange", exchange.clone(), SettingsExchange::run);
         let settings = tokio::select! {
             settings = exchange.learn() => settings.map_err(NodeError::Settings)?,
@@ -94,7 +97,7 @@ impl RuleReaders {
         (service, filter, presence): (&Service, &ContentFilter, &PresenceHandle),
     ) -> Result<Self, NodeError> {
         let cluster = cluster.clone();
-        let shared_key: SharedKey = Arc::new(move || cluster.agreed_key());
+        let shared_key: SharedKey = Arc::new(move || cluster.agreed_keys());
         let issuers = Issuers::new(&settings.config, shared_key.clone())?;
         if let Some(tokens) = &issuers.tokens {
             tokens.fetch_keys();

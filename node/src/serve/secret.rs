@@ -4,6 +4,9 @@
 //! These come from editors and tools and are not part of the secret. Nodes of the previous release counted some
 //! of them in. Nodes with different secrets cannot connect. So a cluster whose nodes all have the same extra
 //! characters keeps using them until all its nodes have been down at the same time.
+//!
+//! During a change, a line that begins with `accept ` adds a second secret. It needs that word because one secret may have
+//! several lines, as `openssl rand -base64 64` prints them.
 
 use std::time::Duration;
 
@@ -18,6 +21,7 @@ use crate::config::{Config, SecretText};
 
 /// Far more than any secret needs.
 pub(super) const FILE_BYTES_MAX: u64 = 64 * 1024;
+const ACCEPT: &str = "\naccept ";
 /// How long other nodes may take to accept or refuse a secret.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(3);
 
@@ -28,6 +32,8 @@ pub(crate) struct SecretForms {
     pub(crate) plain: Option<SecretText>,
     /// As the previous release reads it, if that differs.
     pub(crate) older: Option<SecretText>,
+    /// The second secret during a change.
+    pub(crate) accepted: Option<SecretText>,
 }
 
 impl SecretForms {
@@ -47,14 +53,20 @@ impl SecretForms {
     }
 
     fn of(text: &str, before: &str) -> Self {
+        let (text, accepted) = text.split_once(ACCEPT).unwrap_or((text, ""));
+        let before = before.split_once(ACCEPT).map_or(before, |(first, _)| first.trim_end());
         let plain = madang_text::trim(text);
         let some = |text: &str| (!text.is_empty()).then(|| SecretText::from(text));
-        Self { plain: some(plain), older: some(before).filter(|_| !plain.is_empty() && before != plain) }
+        Self {
+            plain: some(plain),
+            older: some(before).filter(|_| !plain.is_empty() && before != plain),
+            accepted: some(madang_text::trim(accepted)),
+        }
     }
 
     /// The form that the reachable nodes use: the older one only if they refuse the plain one and accept it.
     pub(super) async fn choose_accepted(self, config: &Config) -> Option<SecretText> {
-        let Self { plain, older: Some(before) } = self else { return self.plain };
+        let Self { plain, older: Some(before), .. } = self else { return self.plain };
         // The plain form is tried first, because a node that refuses a secret logs a warning.
         if any_seed_accepts(config, plain.as_ref()).await || !any_seed_accepts(config, Some(&before)).await {
             return plain;
@@ -104,7 +116,7 @@ mod tests {
     }
 
     fn read(config: &Config) -> (Option<String>, Option<String>) {
-        let SecretForms { plain, older: before } = SecretForms::read(config).unwrap();
+        let SecretForms { plain, older: before, .. } = SecretForms::read(config).unwrap();
         let text = |secret: Option<SecretText>| secret.map(|secret| secret.reveal().to_owned());
         (text(plain), text(before))
     }
@@ -126,6 +138,13 @@ mod tests {
             std::fs::write(file.path(), saved).unwrap();
             assert_eq!(read(&in_file(file.path())), (some("5ecret"), before));
         }
+    }
+
+    #[test]
+    fn only_a_marked_line_is_a_second_secret() {
+        assert_eq!(read(&set("one\ntwo")), (Some("one\ntwo".to_owned()), None));
+        let both = SecretForms { plain: Some("new".into()), older: None, accepted: Some("one\ntwo".into()) };
+        assert_eq!(SecretForms::read(&set("new\r\naccept one\ntwo\r\n")).unwrap(), both);
     }
 
     #[test]

@@ -69,7 +69,11 @@ async fn what_a_node_has_signed_outlives_a_restart_but_opens_nothing_with_anothe
     let with = |secret: &'static str| move |config: &mut Config| config.peer.secret = secret.into();
     let mut node = TestNode::start_with(with("first")).await;
     let (_, _, paths) = signed_paths(&node, &mut node.newcomer("minji").await).await;
-    for (secret, expected) in [("first", StatusCode::OK), ("second", StatusCode::UNAUTHORIZED)] {
+    for (secret, expected) in [
+        ("first", StatusCode::OK),
+        ("second\naccept first", StatusCode::OK),
+        ("second", StatusCode::UNAUTHORIZED),
+    ] {
         node = TestNode::start_in(node.stop().await, with(secret)).await;
         for path in &paths {
             assert_eq!(status(&node, path).await, expected, "{secret}: {path}");

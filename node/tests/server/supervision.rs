@@ -278,7 +278,7 @@ async fn so_do_the_tasks_that_only_some_settings_start() {
     let (with_files, with_authority) = tokio::join!(with_files, with_authority);
     let both = Supervisors::of([&with_files, &with_authority]);
     for name in ["certificate files", "bucket keeper", "bucket sweeper", "certificate renewal"] {
-        wait_until(name, LIMIT, || both.running(name) == 1).await;
+        wait_until(name, LIMIT, || both.running(name) == 1 + u64::from(name == "certificate files")).await;
         both.restart(name, async {}).await;
     }
     let port = "port for the certificate authority";

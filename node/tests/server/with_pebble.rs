@@ -203,6 +203,14 @@ async fn an_operator_another_authority_and_another_secret_each_bring_a_certifica
     };
     let node = TestNode::start_in(node.stop().await, with_secret).await;
     let last = another(&node, &real, &trusted).await;
+
+    // While the secret is being changed, the certificate of the old one serves until the next is there.
+    let rolling = |config: &mut Config| {
+        real.set(config, 3);
+        config.peer.secret = "newer\naccept new".into();
+    };
+    let node = TestNode::start_in(node.stop().await, rolling).await;
+    assert_eq!(another(&node, &real, &[]).await, last, "the authority does not reach this address");
     let keys = [first, requested, trusted, last].map(|certificate| public_key(&certificate));
     assert_eq!(std::collections::BTreeSet::from(keys).len(), 4);
 }

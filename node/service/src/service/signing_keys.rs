@@ -12,10 +12,7 @@ const PURPOSE: &[u8] = b"madang signing key 1";
 impl Service {
     /// The key to sign with. As long as older releases may have to check the signature, it is `stored` itself.
     pub(crate) fn signing_key(&self, stored: &[u8; 32]) -> [u8; 32] {
-        let Some(live) = self.0.cluster.live_key() else { return *stored };
-        #[expect(clippy::expect_used, reason = "HMAC takes keys of every length (RFC 2104, section 3)")]
-        let hmac = Hmac::<Sha256>::new_from_slice(live.reveal()).expect("a key of any length");
-        hmac.chain_update(PURPOSE).chain_update(stored).finalize().into_bytes().into()
+        self.0.cluster.live_key().map_or(*stored, |live| mixed(live.reveal(), stored))
     }
 
     /// The key with which something was signed, among those that count now.
@@ -25,6 +22,12 @@ impl Service {
         has_signed: impl Fn(&[u8; 32]) -> bool,
     ) -> Option<[u8; 32]> {
         let older = self.0.cluster.takes_older_signatures().then_some(*stored);
-        std::iter::once(self.signing_key(stored)).chain(older).find(has_signed)
+        self.0.cluster.live_keys().map(|live| mixed(live.reveal(), stored)).chain(older).find(has_signed)
     }
+}
+
+fn mixed(live: &[u8; 32], stored: &[u8; 32]) -> [u8; 32] {
+    #[expect(clippy::expect_used, reason = "HMAC takes keys of every length (RFC 2104, section 3)")]
+    let hmac = Hmac::<Sha256>::new_from_slice(live).expect("a key of any length");
+    hmac.chain_update(PURPOSE).chain_update(stored).finalize().into_bytes().into()
 }

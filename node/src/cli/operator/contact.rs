@@ -50,10 +50,7 @@ fn hide_flag_of_serve(flag: clap::Arg) -> clap::Arg {
 #[derive(Debug, thiserror::Error)]
 pub(in crate::cli) enum ContactError {
     /// No address answers.
-    #[error(
-        "no node answers: {}\nIs it running? `--node HOST:PORT` contacts another node, at its peer port (peer.listen)",
-        tried.join("; ")
-    )]
+    #[error("no node answers: {}\n{}", tried.join("; "), advice(tried))]
     NoAnswer {
         /// The addresses, each with the reason.
         tried: Vec<String>,
@@ -101,7 +98,28 @@ pub(in crate::cli) struct OperatorContact {
     addresses: VecDeque<String>,
 }
 
+/// Whether rustls says that one side has refused the other's certificate.
+fn is_distrust(why: &str) -> bool {
+    why.contains("invalid peer certificate") || why.contains("received fatal alert")
+}
+
+fn advice(tried: &[String]) -> &'static str {
+    if tried.iter().any(|why| is_distrust(why)) {
+        return "A certificate is refused: run `madang config check` here and on the node";
+    }
+    "Is it running? `--node HOST:PORT` contacts another node, at its peer port (peer.listen)"
+}
+
 impl ContactError {
+    /// Why a node that runs does not trust this program, or is not trusted by it.
+    pub(in crate::cli) fn distrust(self) -> Option<String> {
+        match self {
+            Self::Refused { why, .. } => Some(why),
+            Self::NoAnswer { tried } => tried.into_iter().find(|why| is_distrust(why)),
+            _ => None,
+        }
+    }
+
     /// Whether the same request may succeed later.
     pub(in crate::cli) fn may_pass(&self) -> bool {
         matches!(self, Self::NoAnswer { .. } | Self::Unavailable { .. } | Self::Waiting { .. })
@@ -125,7 +143,7 @@ impl ContactFlags {
             let why = "peer.listen has no fixed port and there are no seeds: add --node HOST:PORT".to_owned();
             return Err(ConfigError::Invalid(vec![why]).into());
         }
-        let SecretForms { plain, older: before } = SecretForms::read(&config)?;
+        let SecretForms { plain, older: before, .. } = SecretForms::read(&config)?;
         let before = before.map(|secret| link_client(&config, Some(&secret)));
         Ok(OperatorContact {
             options: link_client(&config, plain.as_ref()),

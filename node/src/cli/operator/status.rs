@@ -3,8 +3,8 @@
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
-use futures_util::future::join;
-use madang_cluster::Overview;
+use futures_util::future::{join, join_all};
+use madang_cluster::{NodeView, Overview};
 use serde::Serialize;
 
 use super::backlogs::{self, NodeBacklogs, NodeJobs};
@@ -144,7 +144,22 @@ async fn shown(
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
     let backlogs = backlogs::text(&ages) + backlogs::jobs_text(&jobs).as_str();
-    Ok(format!("{clear}{}\n{backlogs}{}{upgrade}", status_text::status(overview), releases::text(&releases)))
+    Ok(format!(
+        "{clear}{}\n{backlogs}{}{upgrade}",
+        with_refusals(contact, overview).await,
+        releases::text(&releases)
+    ))
+}
+
+/// The text of the overview. A node that seems to be down may only have another secret or a wrong certificate.
+async fn with_refusals(contact: &OperatorContact, overview: &Overview) -> String {
+    let ask = async |node: &NodeView| {
+        let why =
+            tokio::time::timeout(LOOK_EVERY, contact.release_at(&node.peer)).await.ok()?.err()?.distrust()?;
+        Some(format!("Node {} is running, so do not replace it: {why}\n", node.node))
+    };
+    let refusals = join_all(overview.nodes.iter().filter(|node| !node.reachable).map(ask)).await;
+    std::iter::once(status_text::status(overview)).chain(refusals.into_iter().flatten()).collect()
 }
 
 fn print(text: &str) -> anyhow::Result<()> {

@@ -34,7 +34,7 @@ pub(super) struct Certificate {
 
 /// The validity period of a certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Validity {
+pub(crate) struct Validity {
     from: ASN1Time,
     until: ASN1Time,
 }
@@ -95,14 +95,14 @@ impl Certificate {
 }
 
 impl Validity {
-    fn of(der: &[u8]) -> Option<Self> {
+    pub(crate) fn of(der: &[u8]) -> Option<Self> {
         let (_, certificate) = parse_x509_certificate(der).ok()?;
         let validity = certificate.validity();
         Some(Self { from: validity.not_before, until: validity.not_after })
     }
 
     /// Both ends in seconds since 1970.
-    pub(super) fn seconds(self) -> Range<u64> {
+    pub(crate) fn seconds(self) -> Range<u64> {
         seconds(self.from)..seconds(self.until)
     }
 
@@ -112,12 +112,12 @@ impl Validity {
     }
 
     /// A warning about the certificate at the time `now`, as the end of a sentence.
-    pub(super) fn concern(self, now: u64) -> Option<String> {
+    pub(crate) fn concern(self, now: u64) -> Option<String> {
         let (from, until) = (seconds(self.from), seconds(self.until));
         if until < now {
-            Some(format!("has expired on {}: clients will refuse it", self.until))
+            Some(format!("has expired on {}: others refuse it", self.until))
         } else if now < from {
-            Some(format!("is valid only from {} on: until then clients will refuse it", self.from))
+            Some(format!("is valid only from {} on: until then others refuse it", self.from))
         } else if until - now < WARNED_BEFORE_S.min((until - from) / 6) {
             Some(format!("expires soon, on {}", self.until))
         } else {

@@ -68,7 +68,7 @@ impl TestProvider {
             address: "https://chat.example.org/".to_owned(),
             ..Openid::default()
         };
-        OpenIdLogin::new(&settings, Arc::new(|| Some(ClusterKey::new([7; 32])))).unwrap().unwrap()
+        OpenIdLogin::new(&settings, Arc::new(|| vec![ClusterKey::new([7; 32])])).unwrap().unwrap()
     }
 
     /// Issues an ID token for the login that began with this address, with other claims than usual.
