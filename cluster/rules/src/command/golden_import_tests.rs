@@ -1,7 +1,7 @@
 //! Golden bytes of the commands of imports, checked as in `golden_tests.rs`.
 
-use madang_model::id::{Cid, Emoji};
-use madang_model::row::{RoomKind, RoomLife};
+use madang_model::id::{Cid, Emoji, FileId};
+use madang_model::row::{FileDetails, FileHash, FileKind, RoomKind, RoomLife, ServerRoomRow, StoredFile};
 
 use super::golden_tests::{ROOM_HEAD, check, room, user};
 use super::*;
@@ -30,5 +30,26 @@ fn commands_of_imports_keep_their_bytes() {
         ImportOp::Admit { members: vec![user()], kind, life, sort_title: "s".into() },
         "81a1339491a56d696e6a69a133a131a173",
     );
+    let details = Box::new(FileDetails {
+        name: "n".into(),
+        mime: "m".into(),
+        kind: FileKind::File,
+        original: StoredFile { hash: FileHash([1; 32]), bytes: 2 },
+        previews: Vec::new(),
+        width: None,
+        height: None,
+        duration_ms: None,
+    });
+    run(
+        ImportOp::AddWithFile { messages: Vec::new(), file: FileId([3; 16]), details },
+        &format!("81a1369390c410{}98a16ea16da13392c420{}0290c0c0c0", "03".repeat(16), "01".repeat(32)),
+    );
+    let row =
+        Box::new(ServerRoomRow { key: Some("k".into()), is_ownerless: true, ..ServerRoomRow::default() });
+    run(
+        ImportOp::BeginKeyed { title: "t".into(), topic: String::new(), created_ms: 5, row },
+        "81a13794a174a00593a16bc0c3",
+    );
+    run(ImportOp::EnterKeyed { members: vec![user()], life }, "81a1389291a56d696e6a69a131");
     check(Reply::Imported { added: 3 }, "81a33133309103");
 }

@@ -1,7 +1,7 @@
 //! Operations of an import: what people said in another program comes into a room. From format 4 on.
 
-use madang_model::id::{Cid, Emoji, UserId};
-use madang_model::row::{RoomKind, RoomLife};
+use madang_model::id::{Cid, Emoji, FileId, UserId};
+use madang_model::row::{FileDetails, RoomKind, RoomLife, ServerRoomRow};
 use serde::{Deserialize, Serialize};
 
 use super::StandsIn;
@@ -46,6 +46,37 @@ pub enum ImportOp {
     /// From format 8 on.
     #[serde(rename = "5")]
     Enter(Vec<UserId>),
+    /// Like [`ImportOp::Add`], for the parts of one message. The first one has the file. From format 13 on, like all
+    /// that follow.
+    #[serde(rename = "6")]
+    AddWithFile {
+        /// The parts.
+        messages: Vec<ImportedMessage>,
+        /// The id of the file, whose bytes are stored already.
+        file: FileId,
+        /// What it is.
+        details: Box<FileDetails>,
+    },
+    /// Like [`ImportOp::Begin`], for a room as a server key makes it.
+    #[serde(rename = "7")]
+    BeginKeyed {
+        /// Title, may be empty.
+        title: String,
+        /// Topic, may be empty.
+        topic: String,
+        /// When it was created, milliseconds since the epoch: not after its first message.
+        created_ms: u64,
+        /// Its key and its data.
+        row: Box<ServerRoomRow>,
+    },
+    /// Like [`ImportOp::Enter`], for a room that no member owns.
+    #[serde(rename = "8")]
+    EnterKeyed {
+        /// The members.
+        members: Vec<UserId>,
+        /// Whether the room is archived, if these are its first members.
+        life: RoomLife,
+    },
 }
 
 /// A message as it was said elsewhere.
@@ -82,8 +113,15 @@ impl ImportOp {
     pub(super) fn approx_bytes(&self) -> usize {
         match self {
             Self::Begin { title, topic, .. } => title.len() + topic.len(),
-            Self::Add(messages) => messages.iter().map(ImportedMessage::approx_bytes).sum(),
-            Self::Admit { members, .. } | Self::Enter(members) => members.len() * 32,
+            Self::BeginKeyed { title, topic, row, .. } => {
+                title.len() + topic.len() + row.custom.as_ref().map_or(0, |custom| custom.0.len())
+            }
+            Self::Add(messages) | Self::AddWithFile { messages, .. } => {
+                messages.iter().map(ImportedMessage::approx_bytes).sum()
+            }
+            Self::Admit { members, .. } | Self::Enter(members) | Self::EnterKeyed { members, .. } => {
+                members.len() * 32
+            }
             Self::BeginDirect { .. } => 32,
         }
     }

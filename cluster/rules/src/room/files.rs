@@ -46,6 +46,26 @@ pub(super) fn add(
     count(scope, context.room, context.user, i128::from(bytes))
 }
 
+/// Adds the file of the imported message at `seq`. Answers that message's content.
+pub(super) fn import(
+    scope: &mut CommandScope<'_, '_>,
+    (room, user, seq): (&RoomId, &UserId, u64),
+    (file, details): (&FileId, &FileDetails),
+) -> Result<Content, CommandStop> {
+    let row = FileRow {
+        user: user.clone(),
+        at_ms: scope.at_ms,
+        state: FileState::Sent { seq },
+        details: details.clone(),
+    };
+    scope.rows.save(table::FILE, (room, file), &row)?;
+    count(scope, room, user, i128::from(details.bytes()))?;
+    let FileDetails { name, mime, kind, original, width, height, duration_ms, .. } = row.details;
+    let (place, bytes) = (MediaPlace::File(*file), Some(original.bytes));
+    let media = Media { place, name, mime, bytes, width, height, duration_ms, waveform: Vec::new() };
+    Ok(if kind == FileKind::Image { Content::Image(media) } else { Content::File(media) })
+}
+
 /// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
 pub(super) fn named(
     scope: &CommandScope<'_, '_>,

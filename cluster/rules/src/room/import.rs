@@ -2,15 +2,14 @@
 //!
 //! The room stays empty until all messages are in it. So nobody has to read them, and no list shows half a room.
 
-use madang_model::StorageError;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{
-    AutomaticAuthor, EventBody, Extra, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife, RoomRow,
-    SentRow, table,
+    AutomaticAuthor, EventBody, Extra, FileDetails, MemberRow, MemberState, Right, Rights, Role, RoomKind,
+    RoomLife, RoomRow, SentRow, ServerRoomRow, table,
 };
 
 use super::member_rows::{notify_user_shard, save_member};
-use super::{MemberContext, archive, moderation, reactions, settings, threads};
+use super::{MemberContext, archive, files, moderation, reactions, server, settings, threads};
 use crate::command::{ImportOp, ImportedMessage, Refusal, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
@@ -25,16 +24,26 @@ pub(super) fn decide(
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
         ImportOp::Begin { title, topic, created_ms } => {
-            begin(scope, room, user, (title, topic, *created_ms)).map(|()| None)
+            begin(scope, room, user, (title, topic, *created_ms), None).map(|()| None)
         }
-        ImportOp::Add(messages) => {
+        ImportOp::BeginKeyed { title, topic, created_ms, row } => {
+            begin(scope, room, user, (title, topic, *created_ms), Some(row.as_ref())).map(|()| None)
+        }
+        ImportOp::Add(messages) => add_all(scope, (room, user), messages, None).map(Some),
+        ImportOp::AddWithFile { messages, file, details } => {
+            add_all(scope, (room, user), messages, Some((file, details.as_ref()))).map(Some)
+        }
+        ImportOp::EnterKeyed { members, life } => {
             let mut context = MemberContext::load(scope, room, user)?;
             context.not_secret()?;
-            let mut added = 0;
-            for message in messages {
-                added += u64::from(add(scope, &mut context, message)?);
+            if !server::row_of(scope, &context)?.is_ownerless || context.room_row.kind != RoomKind::Group {
+                return Err(Refusal::Forbidden.into());
             }
-            Ok(Some(Reply::Imported { added }))
+            if *life == RoomLife::Archived && context.room_row.joined + context.room_row.invited == 0 {
+                context.room_row.life = RoomLife::Archived;
+            }
+            enter(scope, &mut context, members, Role::Member)?;
+            save_with_places(scope, &mut context).map(|()| None)
         }
         ImportOp::Admit { members, kind, life, sort_title } => {
             let mut context = MemberContext::load(scope, room, user)?;
@@ -54,11 +63,8 @@ pub(super) fn decide(
             let mut context = MemberContext::load(scope, room, user)?;
             context.not_secret()?;
             context.not_direct()?;
-            enter(scope, &mut context, members)?;
-            let row = &mut context.room_row;
-            row.places_max = row.places_max.max(row.joined + row.invited);
-            scope.rows.save(table::ROOM, room, row)?;
-            Ok(None)
+            enter(scope, &mut context, members, Role::Owner)?;
+            save_with_places(scope, &mut context).map(|()| None)
         }
     }
 }
@@ -68,6 +74,7 @@ fn begin(
     room: &RoomId,
     user: &UserId,
     (title, topic, created_ms): (&str, &str, u64),
+    keyed: Option<&ServerRoomRow>,
 ) -> Result<(), CommandStop> {
     if let Some(known) = scope.rows.load(table::ROOM, room)? {
         let is_deleted = known.life == RoomLife::Deleted;
@@ -76,6 +83,11 @@ fn begin(
     let (kind, title) = (RoomKind::Group, title.to_owned());
     let mut room_row = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(scope.at_ms));
     let created_ms = room_row.created_ms;
+    if let Some(row) = keyed {
+        room_row.rights.set(Right::Invite, Role::Owner);
+        room_row.has_server_row = true;
+        server::save_listed(scope, room, &[], row)?;
+    }
     scope.log_imported(
         room,
         &mut room_row,
@@ -109,12 +121,29 @@ fn begin_direct(
     Ok(())
 }
 
+/// The file is that of the first message.
+fn add_all(
+    scope: &mut CommandScope<'_, '_>,
+    (room, user): (&RoomId, &UserId),
+    messages: &[ImportedMessage],
+    mut file: Option<(&FileId, &FileDetails)>,
+) -> Result<Reply, CommandStop> {
+    let mut context = MemberContext::load(scope, room, user)?;
+    context.not_secret()?;
+    let mut added = 0;
+    for message in messages {
+        added += u64::from(add(scope, &mut context, message, file.take())?);
+    }
+    Ok(Reply::Imported { added })
+}
+
 /// Adds a message, unless it is there. Never refuses, since those before it are written.
 fn add(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
     message: &ImportedMessage,
-) -> Result<bool, StorageError> {
+    file: Option<(&FileId, &FileDetails)>,
+) -> Result<bool, CommandStop> {
     let ImportedMessage { user, cid, text, root, stands_in, .. } = message;
     let at_ms = message.at_ms.min(scope.at_ms);
     let key = (context.room, user, cid);
@@ -135,8 +164,14 @@ fn add(
                 changes.push(change);
             }
             Err(CommandStop::Refused(_)) => {}
-            Err(CommandStop::Failed(error)) => return Err(error),
+            Err(failed) => return Err(failed),
         }
+    }
+    if let Some((id, details)) = file
+        && !scope.rows.has(table::FILE, (context.room, id))?
+    {
+        extra.content =
+            files::import(scope, (context.room, user, context.room_row.last_seq + 1), (id, details))?;
     }
     let body = EventBody::Message { cid: cid.clone(), text: text.clone(), extra: extra.boxed() };
     let seq = scope.log_imported(context.room, &mut context.room_row, (user, at_ms), body, changes)?;
@@ -151,13 +186,14 @@ fn enter(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
     members: &[UserId],
+    role_of_first: Role,
 ) -> Result<(), CommandStop> {
     let seq = context.room_row.last_seq;
     for user in members {
         if context.other(scope, user)?.is_some() || ban_of(scope, context.room, user)?.is_some() {
             continue;
         }
-        let role = if context.room_row.joined == 0 { Role::Owner } else { Role::Member };
+        let role = if context.room_row.joined == 0 { role_of_first } else { Role::Member };
         let mut row = MemberRow::new(MemberState::Joined, role, seq, context.room_row.messages);
         row.read_messages_in_threads = context.room_row.messages_in_threads;
         moderation::restore_former_member(scope, context.room, user, &mut row)?;
@@ -168,6 +204,15 @@ fn enter(
     Ok(())
 }
 
+fn save_with_places(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+) -> Result<(), CommandStop> {
+    let row = &mut context.room_row;
+    row.places_max = row.places_max.max(row.joined + row.invited);
+    Ok(scope.rows.save(table::ROOM, context.room, row)?)
+}
+
 /// Opens the room.
 fn admit(
     scope: &mut CommandScope<'_, '_>,
@@ -175,7 +220,7 @@ fn admit(
     members: &[UserId],
     (kind, life, sort_title): (RoomKind, RoomLife, &str),
 ) -> Result<(), CommandStop> {
-    enter(scope, context, members)?;
+    enter(scope, context, members, Role::Owner)?;
     if context.room_row.life == RoomLife::Live {
         archive::remove_from_directory(scope, context);
     }

@@ -232,7 +232,7 @@ pub(crate) fn list_server_room(
 }
 
 /// Saves the row, and moves the room from the terms `before` to those of the row.
-fn save_listed(
+pub(super) fn save_listed(
     scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     before: &[u64],

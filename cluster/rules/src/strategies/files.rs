@@ -10,11 +10,11 @@ use super::commands::{SEQS, room, switch, user};
 use crate::command::{FileOp, RoomOp, SweepOp};
 use crate::room::evidence_room;
 
-fn file() -> impl Strategy<Value = FileId> {
+pub(super) fn file() -> impl Strategy<Value = FileId> {
     (0..5_u8).prop_map(|n| FileId([n; 16]))
 }
 
-fn details() -> impl Strategy<Value = Box<FileDetails>> {
+pub(super) fn details() -> impl Strategy<Value = Box<FileDetails>> {
     let kind = prop_oneof![Just(FileKind::Image), Just(FileKind::Voice), Just(FileKind::File)];
     (kind, 0..100_u64).prop_map(|(kind, bytes)| {
         Box::new(FileDetails {

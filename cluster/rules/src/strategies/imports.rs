@@ -1,10 +1,11 @@
 //! Arbitrary operations of imports.
 
 use madang_model::id::Emoji;
-use madang_model::row::{RoomKind, RoomLife};
+use madang_model::row::{RoomKind, RoomLife, ServerRoomRow};
 use proptest::prelude::*;
 
 use super::commands::{cid, text, user};
+use super::files::{details, file};
 use crate::command::{ImportOp, ImportedMessage, StandsIn};
 
 fn message() -> impl Strategy<Value = ImportedMessage> {
@@ -38,11 +39,28 @@ pub(super) fn op() -> impl Strategy<Value = ImportOp> {
         3 => prop::collection::vec(message(), 0..5).prop_map(ImportOp::Add),
         1 => (user(), 0..2_000_u64).prop_map(|(with, created_ms)| ImportOp::BeginDirect { with, created_ms }),
         1 => members().prop_map(ImportOp::Enter),
+        1 => (prop::collection::vec(message(), 0..3), file(), details())
+            .prop_map(|(messages, file, details)| ImportOp::AddWithFile { messages, file, details }),
         2 => (members(), kind, life).prop_map(|(members, kind, life)| ImportOp::Admit {
             members,
             kind,
             life,
             sort_title: "i".into(),
         }),
+    ]
+}
+
+/// One for the rooms of server keys.
+pub(super) fn keyed_op() -> impl Strategy<Value = ImportOp> {
+    let life = prop_oneof![4 => Just(RoomLife::Live), 1 => Just(RoomLife::Archived)];
+    let members = prop::collection::vec(user(), 0..4);
+    prop_oneof![
+        (0..2_000_u64).prop_map(|created_ms| ImportOp::BeginKeyed {
+            title: "i".into(),
+            topic: String::new(),
+            created_ms,
+            row: Box::new(ServerRoomRow { is_ownerless: true, terms: vec![0], ..ServerRoomRow::default() }),
+        }),
+        (members, life).prop_map(|(members, life)| ImportOp::EnterKeyed { members, life }),
     ]
 }

@@ -1,11 +1,12 @@
 //! What an operator imports from another program: its people, rooms and messages.
 //!
 //! Reading order: `wire` (requests and answers), `client` (asks a node), `handler` (answers them), `accounts`, `present`
-//! (what a room has already). The export itself is read by the command line. All requests may be repeated: an import that
-//! was cut short begins again.
+//! (what a room has already), `files`. The export itself is read by the command line. All requests may be repeated: an import
+//! that was cut short begins again.
 
 mod accounts;
 pub mod client;
+mod files;
 mod handler;
 mod present;
 mod wire;
@@ -13,8 +14,10 @@ mod wire;
 use madang_model::Since;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
+use madang_model::row::RoomLife;
 use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
 
+use super::products::room_terms::terms_of;
 use super::{Service, ServiceError};
 use crate::splits;
 
@@ -22,14 +25,14 @@ pub use accounts::GUEST_SUSPENSION;
 pub(super) use handler::ImportRequests;
 pub use present::first_words;
 pub use wire::{
-    AccountForecast, ImportRequest, ImportedPerson, PEOPLE_AT_ONCE_MAX, PresentHead, PresentLog,
-    PresentMessage, TakenNames,
+    AccountForecast, ImportRequest, ImportedPerson, MESSAGES_AT_ONCE_MAX, PEOPLE_AT_ONCE_MAX, PresentHead,
+    PresentLog, PresentMessage, TakenNames,
 };
 
 impl Service {
     /// Refuses for good what needs the newest format, so that the command line does not try again.
-    fn check_import_format(&self) -> Result<(), ServiceError> {
-        self.check_format(Since::FullImports).map_err(|_| ServiceError::BadRequest {
+    fn check_import_format(&self, feature: Since) -> Result<(), ServiceError> {
+        self.check_format(feature).map_err(|_| ServiceError::BadRequest {
             what: "an import needs the upgrade of this cluster finished: `madang upgrade --finish`"
                 .to_owned(),
         })
@@ -37,23 +40,51 @@ impl Service {
 
     /// Carries out an operation on a room. It goes around the room's owner, whose limits are for people.
     async fn import_into(&self, room: RoomId, by: UserId, op: ImportOp) -> Result<u64, ServiceError> {
-        self.check_import_format()?;
+        let is_bulk = matches!(
+            op,
+            ImportOp::AddWithFile { .. } | ImportOp::BeginKeyed { .. } | ImportOp::EnterKeyed { .. }
+        );
+        self.check_import_format(if is_bulk { Since::BulkImports } else { Since::FullImports })?;
         let op = match op {
             ImportOp::Add(messages) => {
-                // The room refuses them too, but only when their words are in the raft log.
-                if self.readers().of_room(&room).await?.room(&room).await?.is_some_and(|row| row.is_secret) {
-                    return Err(Refusal::SecretRoom.into());
-                }
+                self.check_importable(room).await?;
                 ImportOp::Add(self.fitting(messages)?)
+            }
+            ImportOp::AddWithFile { messages, file, details } => {
+                ImportOp::AddWithFile { messages: self.fitting(messages)?, file, details }
+            }
+            ImportOp::BeginKeyed { title, topic, created_ms, mut row } => {
+                row.terms = terms_of(row.custom.as_ref());
+                ImportOp::BeginKeyed { title, topic, created_ms, row }
             }
             ImportOp::Admit { members, kind, life, .. } => {
                 let title = self.readers().of_room(&room).await?.room(&room).await?.map(|row| row.title);
                 let sort_title = self.folding().sort_title(&title.unwrap_or_default());
                 ImportOp::Admit { members, kind, life, sort_title }
             }
-            ImportOp::Begin { .. } | ImportOp::BeginDirect { .. } | ImportOp::Enter(_) => op,
+            ImportOp::Begin { .. }
+            | ImportOp::BeginDirect { .. }
+            | ImportOp::Enter(_)
+            | ImportOp::EnterKeyed { .. } => op,
         };
-        self.propose_import(room, by, RoomOp::Import(op)).await
+        let archives = matches!(
+            op,
+            ImportOp::Admit { life: RoomLife::Archived, .. }
+                | ImportOp::EnterKeyed { life: RoomLife::Archived, .. }
+        );
+        let added = self.propose_import(room, by, RoomOp::Import(op)).await?;
+        if archives {
+            self.free_places_of(room).await;
+        }
+        Ok(added)
+    }
+
+    /// A secret room refuses messages itself, but only when their words are in the raft log.
+    async fn check_importable(&self, room: RoomId) -> Result<(), ServiceError> {
+        if self.readers().of_room(&room).await?.room(&room).await?.is_some_and(|row| row.is_secret) {
+            return Err(Refusal::SecretRoom.into());
+        }
+        Ok(())
     }
 
     /// Takes somebody out of a room who has left it in the other program.

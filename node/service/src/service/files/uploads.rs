@@ -174,7 +174,7 @@ impl Service {
     }
 
     /// Only the sum of all shards means something: a new shard's files stay in the total of its parent.
-    async fn bytes_of_all_files(&self) -> Result<u64, ServiceError> {
+    pub(crate) async fn bytes_of_all_files(&self) -> Result<u64, ServiceError> {
         let (readers, mut bytes) = (self.readers(), 0_u64);
         for shard in readers.shards() {
             bytes = bytes.wrapping_add(readers.of(shard).await?.file_bytes().await?);

@@ -54,7 +54,8 @@ impl Service {
         &self,
         people: Vec<ImportedPerson>,
     ) -> Result<ImportAnswer, ServiceError> {
-        self.check_import_format()?;
+        self.check_import_format(Since::FullImports)?;
+        let people = self.with_issuer(people)?;
         let found = self.find_accounts(&people).await?;
         let forecasts = people.into_iter().zip(found).map(|(person, found)| self.forecast(person, found));
         Ok(ImportAnswer::Forecast(stream::iter(forecasts).buffered(ACCOUNTS_AT_ONCE).try_collect().await?))
@@ -97,6 +98,7 @@ impl Service {
         taken: TakenNames,
     ) -> Result<ImportAnswer, ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
+        let people = self.with_issuer(people)?;
         let found = self.find_accounts(&people).await?;
         if taken == TakenNames::Ask {
             let names = found.iter().filter_map(|found| match found {
@@ -129,6 +131,9 @@ impl Service {
                     .await?
                 }
             };
+            if person.subject.is_some() {
+                self.keep_imported_subject(&user, person.identity, person.subject).await?;
+            }
             if let Some(reason) = person.suspended_for {
                 self.suspend_imported(&person.identity, &user, reason).await?;
             }
@@ -136,6 +141,37 @@ impl Service {
         });
         let accounts = stream::iter(accounts).buffered(ACCOUNTS_AT_ONCE).try_collect().await?;
         Ok(ImportAnswer::People(accounts))
+    }
+
+    /// Gives those who have a subject the identity of their tokens.
+    fn with_issuer(&self, mut people: Vec<ImportedPerson>) -> Result<Vec<ImportedPerson>, ServiceError> {
+        let issuer = self.0.options.import_issuer.clone();
+        for person in &mut people {
+            let Some(subject) = &person.subject else { continue };
+            if issuer.is_empty() {
+                let what = "the export names subjects, but the cluster has no issuer: set `jwt.issuer` first";
+                return Err(ServiceError::BadRequest { what: what.to_owned() });
+            }
+            person.identity = VouchedIdentity::id_of(&issuer, subject);
+        }
+        Ok(people)
+    }
+
+    /// Not for an account that was deleted, or that the operator chose.
+    async fn keep_imported_subject(
+        &self,
+        user: &UserId,
+        id: IdentityId,
+        subject: Option<String>,
+    ) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        let reader = readers.of_user(user).await?;
+        let is_alive = reader.user(user).await?.is_some_and(|row| !row.is_deleted());
+        if is_alive && reader.account_identity(user).await?.is_some_and(|link| link.identity == id) {
+            self.keep_subject(user, &VouchedIdentity { id, subject, user_name: None, display_name: None })
+                .await?;
+        }
+        Ok(())
     }
 
     /// Gives a name to an unused account of which an earlier export had only Slack's id, and lifts the suspension that it
@@ -220,7 +256,10 @@ impl Service {
             readers.existing(&user).await?;
             return Ok(FoundAccount::Chosen(user));
         }
-        let Ok(user) = UserId::typed(&person.user_name) else { return Ok(FoundAccount::None) };
+        // A subject says who somebody is, whoever has the same name.
+        let (Ok(user), None) = (UserId::typed(&person.user_name), &person.subject) else {
+            return Ok(FoundAccount::None);
+        };
         let is_taken = readers.of_user(&user).await?.user(&user).await?.is_some_and(|row| !row.is_deleted());
         Ok(if is_taken { FoundAccount::SameName(user) } else { FoundAccount::None })
     }

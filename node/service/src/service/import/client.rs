@@ -2,7 +2,7 @@
 
 use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{Cid, FileId, RoomId, UserId};
 use madang_rules::command::ImportOp;
 
 use super::wire::{AccountForecast, ImportAnswer, ImportRequest, ImportedPerson, PresentLog, TakenNames};
@@ -86,7 +86,39 @@ pub async fn change_room(
     by: Option<UserId>,
     op: ImportOp,
 ) -> Result<ImportOutcome, ClusterError> {
-    match ask(node, &ImportRequest::Room { room, by, op }).await? {
+    carry_out(node, &ImportRequest::Room { room, by, op }).await
+}
+
+/// For each of these messages whether the room has or had it.
+pub async fn known(
+    node: &Operator,
+    room: RoomId,
+    messages: Vec<(UserId, Cid)>,
+) -> Result<Vec<bool>, ClusterError> {
+    let count = messages.len();
+    match ask(node, &ImportRequest::Known(room, messages)).await? {
+        ImportAnswer::Known(known) if known.len() == count => Ok(known),
+        other => Err(odd(&other)),
+    }
+}
+
+/// Begins the upload of a file with this name and size.
+pub async fn begin_file(
+    node: &Operator,
+    room: RoomId,
+    user: UserId,
+    name: String,
+    bytes: u64,
+) -> Result<FileId, ClusterError> {
+    match ask(node, &ImportRequest::BeginFile { room, user, name, bytes }).await? {
+        ImportAnswer::File(file) => Ok(file),
+        other => Err(odd(&other)),
+    }
+}
+
+/// Sends a request that asks for no data. A refusal is [`ClusterError::Misfit`].
+pub async fn carry_out(node: &Operator, request: &ImportRequest) -> Result<ImportOutcome, ClusterError> {
+    match ask(node, request).await? {
         ImportAnswer::Done(added) => Ok(ImportOutcome::Added(added)),
         ImportAnswer::RoomGone => Ok(ImportOutcome::RoomGone),
         other => Err(odd(&other)),

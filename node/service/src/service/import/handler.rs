@@ -43,6 +43,19 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         ImportRequest::Log { room, after } => service.present_log(room, after).await,
         ImportRequest::Members { room, after } => service.present_members(room, after).await,
         ImportRequest::BroughtIn { room, after } => service.present_brought_in(room, after).await,
+        ImportRequest::CheckBulk(bytes) => {
+            service.check_bulk_import(bytes).await.map(|()| ImportAnswer::Done(0))
+        }
+        ImportRequest::Known(room, messages) => service.known_messages(room, messages).await,
+        ImportRequest::BeginFile { room, user, name, bytes } => {
+            service.begin_imported_file(room, user, name, bytes).await.map(ImportAnswer::File)
+        }
+        ImportRequest::WriteFile(room, file, at, bytes) => {
+            service.write_imported_file(room, file, at, &bytes).await.map(|_| ImportAnswer::Done(0))
+        }
+        ImportRequest::SendFile(room, file, message) => {
+            service.send_imported_file(room, file, message).await.map(ImportAnswer::Done)
+        }
         ImportRequest::Leave { room, user, successor } => {
             Ok(ImportAnswer::Done(service.import_leaving(room, user, successor).await?))
         }

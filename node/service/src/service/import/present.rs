@@ -1,17 +1,20 @@
 //! What a room has before an import adds to it. The command line compares it with the export.
 
+use futures_util::future::try_join_all;
 use madang_cluster::LogPage;
 use madang_model::Since;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
 
-use super::wire::{ImportAnswer, PresentHead, PresentLog, PresentMessage};
+use super::wire::{ImportAnswer, MESSAGES_AT_ONCE_MAX, PresentHead, PresentLog, PresentMessage};
 use crate::service::{Service, ServiceError};
 
 /// Events or members of one page …
 const PAGE: usize = 1_000;
 /// … and bytes of its rows.
 const PAGE_BYTES: usize = 1 << 20;
+/// Messages that are looked up at the same time.
+const READS_AT_ONCE: usize = 32;
 /// So much of a text is compared.
 const FIRST_WORDS_BYTES: usize = 48;
 
@@ -55,6 +58,27 @@ impl Service {
             }
         }
         Ok(ImportAnswer::Log(Some(log)))
+    }
+
+    /// For each of these messages whether the room has or had it.
+    pub(super) async fn known_messages(
+        &self,
+        room: RoomId,
+        messages: Vec<(UserId, Cid)>,
+    ) -> Result<ImportAnswer, ServiceError> {
+        if messages.len() > MESSAGES_AT_ONCE_MAX {
+            return Err(ServiceError::TooLarge {
+                what: "messages of one request",
+                limit: MESSAGES_AT_ONCE_MAX as u64,
+            });
+        }
+        let (readers, mut known) = (self.readers(), Vec::new());
+        let reader = readers.of_room(&room).await?;
+        for messages in messages.chunks(READS_AT_ONCE) {
+            let reads: Vec<_> = messages.iter().map(|(user, cid)| reader.sent(&room, user, cid)).collect();
+            known.extend(try_join_all(reads).await?.iter().map(Option::is_some));
+        }
+        Ok(ImportAnswer::Known(known))
     }
 
     /// A page of those who were brought into a default room, and behind whom the next page begins.

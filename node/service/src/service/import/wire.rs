@@ -1,13 +1,17 @@
 //! Requests of imports, and the answers, as MessagePack. The number of a variant (its serde name) and the order of
 //! fields never change; new fields come last, with `#[serde(default)]`.
 
-use madang_model::id::{Cid, IdentityId, RoomId, UserId};
+use bytes::Bytes;
+use madang_model::id::{Cid, FileId, IdentityId, RoomId, UserId};
 use madang_model::row::{RoomKind, RoomLife};
-use madang_rules::command::ImportOp;
+use madang_model::serialize_row;
+use madang_rules::command::{ImportOp, ImportedMessage};
 use serde::{Deserialize, Serialize};
 
 /// The most people in one request.
 pub const PEOPLE_AT_ONCE_MAX: usize = 50;
+/// The most messages that one request asks about.
+pub const MESSAGES_AT_ONCE_MAX: usize = 1_000;
 
 /// What an import asks a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,6 +71,30 @@ pub enum ImportRequest {
         /// The user behind whom the page begins.
         after: Option<UserId>,
     },
+    /// Whether the cluster takes an import with so many bytes of files. From format 13 on, like all that follow.
+    #[serde(rename = "8")]
+    CheckBulk(u64),
+    /// Which of these messages a room has or had. At most [`MESSAGES_AT_ONCE_MAX`].
+    #[serde(rename = "9")]
+    Known(RoomId, Vec<(UserId, Cid)>),
+    /// Begins the upload of a file.
+    #[serde(rename = "10")]
+    BeginFile {
+        /// The room.
+        room: RoomId,
+        /// Who sent it.
+        user: UserId,
+        /// Its name.
+        name: String,
+        /// Its size.
+        bytes: u64,
+    },
+    /// Its bytes from a position on.
+    #[serde(rename = "11")]
+    WriteFile(RoomId, FileId, u64, Bytes),
+    /// Its message, once all bytes are there.
+    #[serde(rename = "12")]
+    SendFile(RoomId, FileId, ImportedMessage),
 }
 
 /// What an import does with people whose name is that of an account which no import has given them.
@@ -84,7 +112,7 @@ pub enum TakenNames {
 }
 
 /// Somebody in an export.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct ImportedPerson {
     /// Who it is: the same in every export.
     pub identity: IdentityId,
@@ -95,9 +123,18 @@ pub struct ImportedPerson {
     /// The name that others see of a new account.
     pub display_name: String,
     /// Why a new account is suspended, if it is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub suspended_for: Option<String>,
+    /// What the cluster's issuer calls this person. The node then derives `identity` itself. From format 13 on.
+    #[serde(default)]
+    pub subject: Option<String>,
 }
+
+serialize_row! { ImportedPerson {
+    identity, account, user_name, display_name;
+    suspended_for if suspended_for.is_some(),
+    subject if subject.is_some(),
+} }
 
 /// Which account somebody has or would get.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -187,11 +224,18 @@ pub(super) enum ImportAnswer {
     /// Those who have joined, and the user behind whom to go on; `None`: the page before was the last.
     #[serde(rename = "8")]
     Members(Vec<UserId>, Option<UserId>),
+    /// In the order of the request.
+    #[serde(rename = "9")]
+    Known(Vec<bool>),
+    /// The upload has begun.
+    #[serde(rename = "10")]
+    File(FileId),
 }
 
 #[cfg(test)]
 mod tests {
     use madang_actors::wire::read;
+    use madang_rules::command::StandsIn;
 
     use super::*;
     use crate::test_values::check;
@@ -201,9 +245,18 @@ mod tests {
         let user = UserId::parse("jun").unwrap();
         let (user_name, display_name) = ("j".to_owned(), "J".to_owned());
         let identity = IdentityId([1; 32]);
-        let person = ImportedPerson { identity, account: None, user_name, display_name, suspended_for: None };
+        let person = ImportedPerson {
+            identity,
+            account: None,
+            user_name,
+            display_name,
+            suspended_for: None,
+            subject: None,
+        };
         let golden = format!("81a131929194c420{}c0a16aa14aa131", "01".repeat(32));
         check(&ImportRequest::People { people: vec![person.clone()], taken: TakenNames::Ask }, &golden);
+        let of_product = ImportedPerson { subject: Some("s".to_owned()), ..person.clone() };
+        check(&of_product, &format!("96c420{}c0a16aa14ac0a173", "01".repeat(32)));
         let guest = ImportedPerson { suspended_for: Some("g".to_owned()), ..person };
         check(
             &ImportRequest::Forecast(vec![guest]),
@@ -244,6 +297,31 @@ mod tests {
         };
         check(&ImportAnswer::Log(Some(log)), "81a1379494a174a133a131c29194a36a756ea16307c090c0");
         check(&ImportAnswer::Members(vec![user], None), "81a1389291a36a756ec0");
+    }
+
+    #[test]
+    fn requests_about_files_and_known_messages_never_change() {
+        let (room, file, id) = (RoomId([1; 16]), FileId([1; 16]), format!("c410{}", "01".repeat(16)));
+        let (user, cid) = (UserId::parse("jun").unwrap(), Cid::parse("c").unwrap());
+        check(&ImportRequest::CheckBulk(3), "81a13803");
+        check(
+            &ImportRequest::Known(room, vec![(user.clone(), cid.clone())]),
+            &format!("81a13992{id}9192a36a756ea163"),
+        );
+        let begin = ImportRequest::BeginFile { room, user: user.clone(), name: "n".into(), bytes: 3 };
+        check(&begin, &format!("81a2313094{id}a36a756ea16e03"));
+        check(
+            &ImportRequest::WriteFile(room, file, 2, Bytes::from_static(b"x")),
+            &format!("81a2313194{id}{id}02c40178"),
+        );
+        let (text, stands_in, reactions) = (String::new(), StandsIn::Thread, Vec::new());
+        let message = ImportedMessage { user, cid, at_ms: 7, text, root: None, stands_in, reactions };
+        check(
+            &ImportRequest::SendFile(room, file, message),
+            &format!("81a2313293{id}{id}96a36a756ea16307a0c0a132"),
+        );
+        check(&ImportAnswer::Known(vec![true]), "81a13991c3");
+        check(&ImportAnswer::File(file), &format!("81a23130{id}"));
     }
 
     proptest::proptest! {

@@ -1,0 +1,81 @@
+//! The files of imported messages. They are stored like uploads, but without the limits for one file and one user.
+
+use madang_model::Since;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_rules::command::{ImportOp, ImportedMessage, Refusal};
+
+use super::operator;
+use crate::files::UploadAbout;
+use crate::service::{Service, ServiceError, fresh_id};
+
+impl Service {
+    /// Refuses before anything is written, if the cluster does not take an import with so many bytes of files.
+    pub(super) async fn check_bulk_import(&self, bytes: u64) -> Result<(), ServiceError> {
+        self.check_import_format(Since::BulkImports)?;
+        let limit = self.0.options.cluster_bytes_max;
+        let why = if bytes == 0 {
+            return Ok(());
+        } else if self.file_bytes_max() == 0 {
+            "files are switched off".to_owned()
+        } else if limit > 0
+            && self.read_across_splits(|| self.bytes_of_all_files()).await?.saturating_add(bytes) > limit
+        {
+            format!("all files together may have only {limit} (`files.cluster_bytes_max`)")
+        } else {
+            return Ok(());
+        };
+        let what = format!(
+            "the export has {bytes} bytes of new files, but {why}. Change that, or import it without its folder `data`"
+        );
+        Err(ServiceError::BadRequest { what })
+    }
+
+    pub(super) async fn begin_imported_file(
+        &self,
+        room: RoomId,
+        user: UserId,
+        name: String,
+        bytes: u64,
+    ) -> Result<FileId, ServiceError> {
+        self.check_importable(room).await?;
+        let (at_ms, declared_type, metadata) = (self.now_ms(), String::new(), String::new());
+        let file = FileId(fresh_id(at_ms));
+        self.0
+            .files
+            .begin_upload(file, UploadAbout { room, user, bytes, name, declared_type, at_ms, metadata })
+            .await?;
+        Ok(file)
+    }
+
+    pub(super) async fn write_imported_file(
+        &self,
+        room: RoomId,
+        file: FileId,
+        at: u64,
+        bytes: &[u8],
+    ) -> Result<u64, ServiceError> {
+        let mut writer = self.continue_upload(&room, file, at);
+        writer.write(bytes).await?;
+        Ok(writer.flush().await?)
+    }
+
+    /// Adds the message of a file whose bytes are all there. Answers how many of its parts are new.
+    pub(super) async fn send_imported_file(
+        &self,
+        room: RoomId,
+        file: FileId,
+        message: ImportedMessage,
+    ) -> Result<u64, ServiceError> {
+        // A repeat waits for the first request, and finds what that has stored.
+        let _turn = self.0.completing.lock(&file).await;
+        if self.readers().of_room(&room).await?.file(&room, &file).await?.is_some() {
+            return Ok(1);
+        }
+        let upload = self.0.files.upload(&room, file).await?.ok_or(Refusal::NoFile)?;
+        let details = Box::new(self.0.files.complete(file, &upload.about).await?.details);
+        let op = ImportOp::AddWithFile { messages: vec![message], file, details };
+        let added = self.import_into(room, operator()?, op).await?;
+        self.remove_upload(&room, file).await;
+        Ok(added)
+    }
+}
