@@ -1,7 +1,7 @@
-//! Reads what other chat programs export: a Slack workspace, and chats of KakaoTalk.
+//! Reads what other chat programs export: a Slack workspace, a bulk export of Mattermost, and chats of KakaoTalk.
 //!
-//! Pure except for reading the files. `madang import` sends the result to a node. Reading order: `export` (what an
-//! export is made of), `remarks` (what is not imported), `files`, then `slack` and `kakaotalk`.
+//! Pure except for files. `madang import` sends the result to a node. Reading order: `export` (what an
+//! export is made of), `remarks` (what is not imported), `files`, then `slack`, `mattermost` and `kakaotalk`.
 //!
 //! Everything that names something here follows from the export alone, so a second import finds what the first one
 //! made: rooms, accounts and messages.
@@ -12,14 +12,18 @@ mod files;
 #[doc(hidden)]
 pub mod fuzz;
 mod kakaotalk;
+mod mattermost;
 mod names;
 mod remarks;
+mod shifted;
 mod slack;
 
 pub use error::ImportError;
 pub use export::{
-    ChatExport, ExportedMessage, ExportedPerson, ExportedRoom, MemberList, PersonKind, ReadOptions,
+    ChatExport, ExportedFile, ExportedMessage, ExportedPerson, ExportedRoom, MemberList, PersonKind,
+    ReadOptions,
 };
 pub use kakaotalk::EXPORTER_NAMES;
-pub use names::other_room_id;
+pub use names::{one_line, other_room_id};
 pub use remarks::{LeftOut, Remarks, UnreadFolder, some_of};
+pub use shifted::{TimedMessage, shifted_pairs};

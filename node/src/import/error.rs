@@ -9,8 +9,8 @@ use madang_text::TextError;
 pub enum ImportError {
     /// The file is in no form that is known here.
     #[error(
-        "{file} is neither an export of Slack (a ZIP file or folder with channels.json) nor one of KakaoTalk (text \
-         or CSV files): {why}"
+        "{file} is neither an export of Slack (a ZIP file or folder with channels.json) nor one of Mattermost \
+         (import.jsonl) nor one of KakaoTalk (text or CSV files): {why}"
     )]
     Unknown {
         /// The file.
@@ -29,8 +29,8 @@ pub enum ImportError {
         /// What the library says.
         why: String,
     },
-    /// An export of Slack together with other files.
-    #[error("exports of Slack are imported one at a time, the oldest first")]
+    /// An export of Slack or Mattermost together with other files.
+    #[error("exports of Slack and Mattermost are imported one at a time, the oldest first")]
     SeveralExports,
     /// A file of the export is not as Slack writes it.
     #[error("{file} in the export is not what Slack writes: {why}")]
@@ -40,6 +40,19 @@ pub enum ImportError {
         /// What is wrong, and where.
         why: String,
     },
+    /// A line that is damaged, or in the wrong place.
+    #[error("{place}: {why}. Nothing was imported")]
+    BadLine {
+        /// The file and the line.
+        place: String,
+        /// What is wrong, and what to do.
+        why: String,
+    },
+    /// The temporary files in which messages are sorted.
+    #[error(
+        "the messages cannot be sorted: {0}; set TMPDIR to a folder with space for three times the export's JSONL file"
+    )]
+    Sorting(#[from] std::io::Error),
     /// More than is read.
     #[error("{file} has more than {limit_mib} MiB; `--unpacked-max MIB` allows more")]
     TooLarge {

@@ -1,18 +1,23 @@
 //! What an export is made of, whatever program wrote it.
 
+use std::io::{self, Read};
 use std::path::PathBuf;
 
 use jiff::tz::TimeZone;
 use madang_model::id::{Cid, Emoji, IdentityId, RoomId};
-use madang_model::row::{RoomKind, RoomLife};
+use madang_model::row::{RoomKind, RoomLife, ServerRoomRow};
+use serde::{Deserialize, Serialize};
 
 use super::files::ExportFiles;
 use super::kakaotalk::KakaoTalkExport;
+use super::mattermost::{BulkSource, MattermostExport};
 use super::slack::SlackExport;
 use super::{ImportError, Remarks};
 
 /// The longest message that is read, in bytes. Longer ones are no words of people.
 pub(super) const TEXT_BYTES_MAX: usize = 256 * 1024;
+/// Reactions of one message that are imported.
+pub(super) const REACTIONS_MAX: usize = 1_000;
 
 /// How an export is read.
 #[derive(Debug, Clone)]
@@ -29,6 +34,8 @@ pub struct ReadOptions {
 pub enum ChatExport {
     /// A Slack workspace, or all of an organisation.
     Slack(Box<SlackExport>),
+    /// A server of Mattermost, or the history of a product in that format.
+    Mattermost(Box<MattermostExport>),
     /// One chat of KakaoTalk.
     KakaoTalk(Box<KakaoTalkExport>),
 }
@@ -44,6 +51,10 @@ pub struct ExportedPerson {
     pub display_name: String,
     /// What the person could do there.
     pub kind: PersonKind,
+    /// What the tokens of a product call the person.
+    pub subject: Option<String>,
+    /// The name of the other program.
+    pub program: &'static str,
 }
 
 /// What somebody could do in the other program. The first ones are the first choice for an owner.
@@ -98,10 +109,12 @@ pub struct ExportedRoom {
     pub member_list: MemberList,
     /// In how many parts its messages are read.
     pub parts: usize,
+    /// Its key and its data, if it is a room of a product.
+    pub keyed: Option<ServerRoomRow>,
 }
 
 /// A message in an export.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportedMessage {
     /// Who said it.
     pub by: String,
@@ -117,6 +130,21 @@ pub struct ExportedMessage {
     pub is_in_room: bool,
     /// Who reacted with what.
     pub reactions: Vec<(Emoji, Vec<String>)>,
+    /// The author of its root, where only author and cid together name a message.
+    pub root_by: Option<String>,
+    /// Its file. The text may then be empty.
+    pub file: Option<ExportedFile>,
+}
+
+/// A file that the export contains.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExportedFile {
+    /// Where its message says that it is.
+    pub path: String,
+    /// Its name for people.
+    pub name: String,
+    /// Its size.
+    pub bytes: u64,
 }
 
 impl ChatExport {
@@ -130,6 +158,15 @@ impl ChatExport {
         remarks: &mut Remarks,
     ) -> Result<Self, ImportError> {
         let path = paths.first().cloned().unwrap_or_default();
+        for path in paths {
+            match BulkSource::find(path, options.unpacked_bytes_max)? {
+                Some(_) if paths.len() > 1 => return Err(ImportError::SeveralExports),
+                Some(source) => {
+                    return Ok(Self::Mattermost(Box::new(MattermostExport::read(source, remarks)?)));
+                }
+                None => {}
+            }
+        }
         let (mut files, mut chats) = (ExportFiles::new(options.unpacked_bytes_max), Vec::new());
         for path in paths {
             let first = files.names().len();
@@ -157,13 +194,38 @@ impl ChatExport {
 
     /// Whether rooms and messages have ids there. Otherwise they are known by what is said in them.
     pub fn has_ids(&self) -> bool {
-        matches!(self, Self::Slack(_))
+        !matches!(self, Self::KakaoTalk(_))
+    }
+
+    /// Whether each message comes once and names the author of its root, so that none has to be kept in memory.
+    pub fn is_streamed(&self) -> bool {
+        matches!(self, Self::Mattermost(_))
+    }
+
+    /// The ids that a chat has if another device gave its first message a slightly different time.
+    pub fn shifted_ids(&self) -> &[RoomId] {
+        match self {
+            Self::KakaoTalk(export) => &export.shifted_ids,
+            Self::Slack(_) | Self::Mattermost(_) => &[],
+        }
+    }
+
+    /// Opens the file of a message.
+    ///
+    /// # Errors
+    /// It is not there any more.
+    pub fn file(&mut self, file: &ExportedFile) -> io::Result<Box<dyn Read + '_>> {
+        match self {
+            Self::Mattermost(export) => export.source.attachment(&file.path),
+            Self::Slack(_) | Self::KakaoTalk(_) => Err(io::ErrorKind::NotFound.into()),
+        }
     }
 
     /// The rooms.
     pub fn rooms(&self) -> &[ExportedRoom] {
         match self {
             Self::Slack(export) => export.rooms(),
+            Self::Mattermost(export) => &export.directory.rooms,
             Self::KakaoTalk(export) => export.rooms(),
         }
     }
@@ -172,6 +234,7 @@ impl ChatExport {
     pub fn person(&self, key: &str) -> ExportedPerson {
         match self {
             Self::Slack(export) => export.person(key),
+            Self::Mattermost(export) => export.directory.person(key),
             Self::KakaoTalk(export) => export.person(key),
         }
     }
@@ -180,6 +243,7 @@ impl ChatExport {
     pub fn people(&self) -> Vec<String> {
         match self {
             Self::Slack(export) => export.people(),
+            Self::Mattermost(export) => export.directory.people(),
             Self::KakaoTalk(export) => export.people(),
         }
     }
@@ -196,6 +260,7 @@ impl ChatExport {
     ) -> Result<Vec<ExportedMessage>, ImportError> {
         match self {
             Self::Slack(export) => export.messages(index, part, remarks),
+            Self::Mattermost(export) => Ok(export.messages(index, part)?),
             Self::KakaoTalk(export) => Ok(export.messages(part, remarks)),
         }
     }
@@ -206,6 +271,6 @@ fn is_text(path: &str) -> bool {
 }
 
 /// Whether a file is called as KakaoTalk calls its own.
-fn is_of_kakaotalk(path: &str) -> bool {
+pub(super) fn is_of_kakaotalk(path: &str) -> bool {
     path.rsplit('/').next().is_some_and(|name| name.starts_with("KakaoTalk") || name.starts_with("Talk_"))
 }

@@ -171,6 +171,16 @@ impl ExportFiles {
         madang_text::decode(&bytes).map_err(|why| TextError { path: file.into(), why }.into())
     }
 
+    /// Opens a file, whatever its size.
+    pub(super) fn reader(&mut self, number: usize) -> io::Result<Box<dyn Read + '_>> {
+        match self.places.get(number).ok_or(io::ErrorKind::NotFound)? {
+            FilePlace::Disk(path) => Ok(Box::new(File::open(path)?)),
+            FilePlace::Packed(zip, index) => {
+                Ok(Box::new(self.zips.get_mut(*zip).ok_or(io::ErrorKind::NotFound)?.by_index(*index)?))
+            }
+        }
+    }
+
     /// The bytes of a file when it is unpacked; 0 of a pipe.
     fn size(&mut self, number: usize) -> Result<u64, ImportError> {
         let file = self.shown(number);
@@ -193,11 +203,11 @@ impl ExportFiles {
 }
 
 /// Whether macOS, Windows or a program keeps this file or folder for itself.
-fn is_of_the_system(name: &str) -> bool {
+pub(super) fn is_of_the_system(name: &str) -> bool {
     name.starts_with("._") || ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini", ".git"].contains(&name)
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> ImportError {
+pub(super) fn unreadable(path: &Path, error: &io::Error) -> ImportError {
     TextError { path: path.to_owned(), why: TextProblem::System(error.to_string()) }.into()
 }
 

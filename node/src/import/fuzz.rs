@@ -9,11 +9,12 @@ use serde::de::IgnoredAny;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-use super::Remarks;
 use super::export::{ExportedMessage, MemberList, ReadOptions, TEXT_BYTES_MAX};
 use super::files::{ExportFiles, NamedText};
 use super::kakaotalk::KakaoTalkExport;
+use super::mattermost::{BulkSource, MattermostExport};
 use super::slack::SlackExport;
+use super::{ImportError, Remarks};
 
 /// Files are small here, so that a bomb is one early.
 const UNPACKED_BYTES_MAX: u64 = 1 << 20;
@@ -72,6 +73,36 @@ pub fn slack_day(text: &str) {
         assert!(!export.person(&message.by).display_name.is_empty());
         assert!(message.root.is_none_or(|root| root != message.cid), "a message answers itself");
     }
+}
+
+/// The text is the lines of a bulk export. No two messages of a room have the same author and cid, and a root comes
+/// before its replies.
+pub fn mattermost_lines(text: &str) {
+    let Ok(Some(export)) = read_bulk(text, &mut Remarks::default()) else { return };
+    for (index, room) in export.directory.rooms.iter().enumerate() {
+        let mut known = HashSet::new();
+        for part in (0..room.parts).map(|part| export.messages(index, part)) {
+            assert!(part.is_ok(), "what was sorted cannot be read");
+            for ExportedMessage { by, cid, text, root, root_by, file, .. } in part.unwrap_or_default() {
+                assert!(
+                    file.map_or(!text.is_empty(), |file| file.name == "a.txt"),
+                    "it is empty, or has a foreign file"
+                );
+                assert!(root_by.zip(root).is_none_or(|root| known.contains(&root)), "a reply has no root");
+                assert!(known.insert((by, cid)), "two messages share author and cid");
+            }
+        }
+    }
+}
+
+/// Reads these lines from a ZIP file that also has the attachment `a.txt`.
+pub(super) fn read_bulk(text: &str, remarks: &mut Remarks) -> Result<Option<MattermostExport>, ImportError> {
+    let mut files = ExportFiles::new(UNPACKED_BYTES_MAX);
+    files
+        .add_zip(Box::new(pack(&[("import.jsonl", text), ("data/a.txt", "a")])?), Path::new("export.zip"))?;
+    BulkSource::in_zip(files, UNPACKED_BYTES_MAX)?
+        .map(|source| MattermostExport::read(source, remarks))
+        .transpose()
 }
 
 fn pack(files: &[(&str, &str)]) -> std::io::Result<Cursor<Vec<u8>>> {

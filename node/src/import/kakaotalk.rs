@@ -25,6 +25,7 @@ mod lines_tests;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
+use jiff::SignedDuration;
 use jiff::tz::TimeZone;
 use madang_model::id::{Cid, RoomId};
 use madang_model::row::{RoomKind, RoomLife};
@@ -57,6 +58,7 @@ pub struct KakaoTalkExport {
     room: [ExportedRoom; 1],
     messages: Vec<ExportedMessage>,
     remarks: Remarks,
+    pub(super) shifted_ids: Vec<RoomId>,
 }
 
 impl KakaoTalkExport {
@@ -85,6 +87,8 @@ impl KakaoTalkExport {
         let mut remarks = Remarks::default();
         let MergedChat { entries, title, .. } = MergedChat::new(chats, &mut remarks)?;
         let ChatPeople { members, gone } = ChatPeople::follow(&entries, &mut remarks);
+        let shifted_ids =
+            entries.iter().find(|entry| entry.why_left_out().is_none()).map(shifted_ids).unwrap_or_default();
         let zone = options.time_zone.as_ref();
         let messages = messages(entries, zone.unwrap_or(&TimeZone::UTC), &mut remarks);
         add_remarks(&mut remarks, &of_lines);
@@ -106,8 +110,9 @@ impl KakaoTalkExport {
             members,
             member_list: MemberList::Partial { gone },
             parts: messages.len().div_ceil(PART),
+            keyed: None,
         };
-        Ok(Self { room: [room], messages, remarks })
+        Ok(Self { room: [room], messages, remarks, shifted_ids })
     }
 
     pub(super) fn rooms(&self) -> &[ExportedRoom] {
@@ -131,7 +136,14 @@ impl KakaoTalkExport {
             true => VouchedIdentity::id_of(PROGRAM, &format!("{name} {}", room.id)),
             false => VouchedIdentity::id_of(PROGRAM, name),
         };
-        ExportedPerson { identity, user_name: name.to_owned(), display_name, kind: PersonKind::Ordinary }
+        ExportedPerson {
+            identity,
+            user_name: name.to_owned(),
+            display_name,
+            kind: PersonKind::Ordinary,
+            subject: None,
+            program: "KakaoTalk",
+        }
     }
 
     /// The members, then the other authors.
@@ -162,7 +174,17 @@ fn messages(entries: Vec<ChatEntry<'_>>, zone: &TimeZone, remarks: &mut Remarks)
         let at_ms = u64::try_from(at.as_millisecond()).unwrap_or_default();
         if let (Some(by), Some(cid)) = (entry.name, cid(&hash, *before)) {
             let (text, reactions) = (entry.text, Vec::new());
-            messages.push(ExportedMessage { by, cid, at_ms, text, root: None, is_in_room: true, reactions });
+            messages.push(ExportedMessage {
+                by,
+                cid,
+                at_ms,
+                text,
+                root: None,
+                is_in_room: true,
+                reactions,
+                root_by: None,
+                file: None,
+            });
         }
     }
     messages
@@ -182,6 +204,14 @@ fn cid(hash: &[u8; 32], before: u32) -> Option<Cid> {
 /// The id of the room that begins with this message.
 fn room_id(first: &Cid) -> RoomId {
     names::room_id(PROGRAM, &[first.as_str()])
+}
+
+/// The ids of rooms that begin with this message a minute earlier or later, or without the seconds that macOS writes.
+fn shifted_ids(first: &ChatEntry<'_>) -> Vec<RoomId> {
+    let shifts =
+        [-60, 0, 60].map(|seconds| SignedDuration::from_secs(seconds - i64::from(first.at.second())));
+    let times = shifts.into_iter().map(|shift| first.at.saturating_add(shift)).filter(|at| *at != first.at);
+    times.filter_map(|at| Some(room_id(&cid(&hash(&ChatEntry { at, ..first.clone() }), 0)?))).collect()
 }
 
 /// The title of a chat whose files name none: the name that somebody gave the file, or else who is in it.

@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 const ROOM: &[u8] = b"madang imported room 1";
 
 /// A name of one line with at most `chars_max` characters. Empty if nothing of it can be seen.
-pub(super) fn one_line(name: &str, chars_max: usize) -> String {
+pub fn one_line(name: &str, chars_max: usize) -> String {
     let blank = |c: char| if c.is_whitespace() { ' ' } else { c };
     let clean: String = name.chars().map(blank).filter(|c| !unicode::disturbs_layout(*c)).collect();
     let short: String = unicode::trim(&clean).chars().take(chars_max).collect();

@@ -24,6 +24,8 @@ pub enum LeftOut {
     Repeated,
     /// It is a comment on a canvas, which is in no channel.
     CanvasComment,
+    /// Its `type` is not known.
+    UnknownLine,
 }
 
 impl LeftOut {
@@ -37,6 +39,7 @@ impl LeftOut {
             Self::NoTime => "messages without a time",
             Self::Repeated => "repeats of messages that the export has twice",
             Self::CanvasComment => "comments on canvases",
+            Self::UnknownLine => "lines of unknown types",
         }
     }
 }
@@ -63,6 +66,8 @@ pub struct Remarks {
     pub linked_files: u64,
     /// Files of messages for which the export has no address.
     pub lost_files: u64,
+    /// Files of messages that a bulk export names, but does not contain.
+    pub missing_files: u64,
     /// Whether an export of Slack lists no people.
     pub lacks_user_list: bool,
     /// Folders that are left out whole.

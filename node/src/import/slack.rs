@@ -8,7 +8,7 @@ mod channel;
 mod layout;
 mod message;
 mod people;
-mod value;
+pub(super) mod value;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;

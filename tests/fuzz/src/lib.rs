@@ -238,6 +238,18 @@ pub const TARGETS: &[FuzzTarget] = &[
         ],
     ),
     text(
+        "mattermost_lines",
+        import::fuzz::mattermost_lines,
+        &[
+            r#"{"type":"version","version":1}
+               {"type":"channel","channel":{"team":"t","name":"c","type":"P","key":"k","custom":{"a":1}}}
+               {"type":"user","user":{"username":"a","subject":"1","teams":[{"name":"t","channels":[{"name":"c"}]}]}}
+               {"type":"post","post":{"team":"t","channel":"c","user":"a","create_at":1700000000000,"attachments":[{"path":"a.txt"},{"path":"b"}]}}"#,
+            r#"{"type":"version","version":1}
+               {"type":"direct_post","direct_post":{"channel_members":["a","b"],"user":"a","create_at":1700000000000,"replies":[{"user":"a","message":":+1:","create_at":1700000000000,"reactions":[{"user":"b","emoji_name":"tada"}]}]}}"#,
+        ],
+    ),
+    text(
         "slack_day",
         import::fuzz::slack_day,
         &[

@@ -1,6 +1,8 @@
-//! Promise: an export of Slack or KakaoTalk becomes rooms with their dates, authors, order and threads. It calls nobody,
-//! and the same import again changes nothing, also after one that was killed.
+//! Promise: an export of Slack, Mattermost or KakaoTalk becomes rooms with their dates, authors, order and threads. It
+//! calls nobody, and the same import again changes nothing, also after one that was killed.
 
+mod kakaotalk_forms;
+mod mattermost;
 mod readers;
 
 use std::fs;

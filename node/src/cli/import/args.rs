@@ -11,7 +11,8 @@ use crate::import::ReadOptions;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ImportArgs {
-    /// The export: the ZIP file or folder of a Slack workspace, or the text, CSV or ZIP files of one KakaoTalk chat
+    /// The export: the ZIP file or folder of a Slack workspace; the ZIP file, folder or JSONL file of a Mattermost bulk
+    /// export; or the text, CSV or ZIP files of one KakaoTalk chat
     #[arg(value_name = "FILE", required = true)]
     pub(super) files: Vec<PathBuf>,
 
@@ -34,7 +35,7 @@ pub(in crate::cli) struct ImportArgs {
 /// What the operator says of an export.
 #[derive(Debug, Default, clap::Args)]
 pub(super) struct ImportChoices {
-    /// Map a person in the export to an account; may be repeated. NAME is a user name or id in Slack, or a name in
+    /// Map a person in the export to an account; may be repeated. NAME is a user name, an id in Slack, or a name in
     /// KakaoTalk
     #[arg(long = "user", value_name = "NAME=ACCOUNT", value_parser = person_and_account)]
     pub(super) users: Vec<(String, UserId)>,
@@ -43,7 +44,7 @@ pub(super) struct ImportChoices {
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(super) taken_names: Option<TakenNamesChoice>,
 
-    /// The person in the export who becomes the owner of the KakaoTalk chat, or of public Slack channels that have no
+    /// The person in the export who becomes the owner of the KakaoTalk chat, or of public channels that have no
     /// members left
     #[arg(long, value_name = "NAME")]
     pub(super) owner: Option<String>,
@@ -76,7 +77,7 @@ pub(super) struct ImportChoices {
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
 
-    /// The maximum unpacked size of one file of the export, in MiB
+    /// The maximum unpacked size of one file of the export, or of one line of a JSONL file, in MiB
     #[arg(long, value_name = "MIB", default_value_t = 256, value_parser = clap::value_parser!(u64).range(1..=65_536))]
     unpacked_max: u64,
 }

@@ -7,7 +7,7 @@ use madang_model::id::{Cid, UserId};
 use madang_service::service::import::{PresentMessage, first_words};
 
 use super::present::PresentRoom;
-use crate::import::ExportedMessage;
+use crate::import::{ExportedMessage, TimedMessage, shifted_pairs};
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -15,8 +15,8 @@ const MINUTE_MS: u64 = 60_000;
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct ChatComparison {
     /// How many people have said the same in both, under the same account.
-    shared_authors: usize,
-    /// Messages that the room has under another cid: with the same minute and first words.
+    pub(super) shared_authors: usize,
+    /// Messages that the room has under another cid: with the same first words, at most a minute apart.
     pub(super) reworded: HashSet<Cid>,
     /// People of the chat whose messages the room has from another account.
     pub(super) renamed: BTreeMap<String, UserId>,
@@ -47,6 +47,13 @@ impl ChatComparison {
                 others.push(message);
             }
         }
+        for (message, present) in shifted((chat, &others), (room, &unmatched), &account) {
+            comparison.reworded.insert(message.cid.clone());
+            authors.insert(present.user.clone());
+            let alike = unmatched.0.get_mut(&(present.at_ms / MINUTE_MS, present.first_words.as_deref()));
+            alike.and_then(|alike| alike.get_mut(&present.user)?.pop_front());
+        }
+        others.retain(|message| !comparison.reworded.contains(&message.cid));
         comparison.shared_authors = authors.len();
         let (first_ms, last_ms) = room.span_ms().unwrap_or_default();
         others.retain(|message| {
@@ -89,6 +96,29 @@ impl ChatComparison {
         let agree = self.only_here + self.only_there == 0 && self.renamed.is_empty();
         self.shared_authors >= 2 || (agree && chat_title == room.head.title)
     }
+}
+
+/// The messages that are left over on both sides because two devices have given them different minutes.
+fn shifted<'a>(
+    (chat, others): (&'a [ExportedMessage], &[&ExportedMessage]),
+    (room, unmatched): (&'a PresentRoom, &UnmatchedMessages<'_>),
+    account: impl Fn(&str) -> Option<UserId>,
+) -> Vec<(&'a ExportedMessage, &'a PresentMessage)> {
+    let left_here = unmatched.0.values().flat_map(HashMap::values).flatten().map(|message| &message.cid);
+    let left: HashSet<&Cid> = left_here.chain(others.iter().map(|message| &message.cid)).collect();
+    let accounts: Vec<Option<UserId>> = chat.iter().map(|message| account(&message.by)).collect();
+    let there = chat.iter().zip(&accounts).map(|(message, user)| TimedMessage {
+        minute: message.at_ms / MINUTE_MS,
+        said: (user.as_ref().map(UserId::as_str), Some(first_words(&message.text))),
+        is_own: left.contains(&message.cid),
+    });
+    let here = room.messages.iter().map(|message| TimedMessage {
+        minute: message.at_ms / MINUTE_MS,
+        said: (Some(message.user.as_str()), message.first_words.as_deref()),
+        is_own: left.contains(&message.cid),
+    });
+    let pairs = shifted_pairs(&there.collect::<Vec<_>>(), &here.collect::<Vec<_>>());
+    pairs.into_iter().filter_map(|(there, here)| chat.get(there).zip(room.messages.get(here))).collect()
 }
 
 /// The minute of a message, and its first words unless it is deleted.
@@ -164,6 +194,8 @@ mod tests {
             root: None,
             is_in_room: true,
             reactions: Vec::new(),
+            root_by: None,
+            file: None,
         });
         let account = |key: &str| UserId::parse(key.trim_end_matches('2')).ok();
         let comparison = ChatComparison::of(&chat.collect::<Vec<_>>(), &room, account);
@@ -205,6 +237,18 @@ mod tests {
         }
         let (_, twice) = check(&[HELLO, HARU], &[HELLO, HARU, (10, "haru", "hi\nagain")], "t");
         assert!(twice.reworded.is_empty(), "the room's message stands for one of the chat");
+    }
+
+    #[test]
+    fn a_minute_later_is_the_same_message_only_beside_the_same_neighbour() {
+        let (later, other) = ((11, "haru", "hi"), (10, "minji", "what?"));
+        let known = |here: &[Line<'_>], there: &[Line<'_>]| check(here, there, "t").1.reworded.len();
+        assert_eq!(known(&[HELLO, HARU, BORA], &[HELLO, later, BORA]), 1);
+        assert_eq!(known(&[HELLO, later], &[HELLO, HARU, BORA]), 1, "the room's last message");
+        assert_eq!(known(&[HELLO, HARU, BORA], &[HELLO, (12, "haru", "hi"), BORA]), 0);
+        assert_eq!(known(&[HELLO, HARU], &[HELLO, HARU, later]), 0, "said twice");
+        assert_eq!(known(&[HELLO, HARU, other], &[other, later, BORA]), 0, "other neighbours");
+        assert_eq!(known(&[HARU, other], &[later, (11, "minji", "what?")]), 0, "a file that follows");
     }
 
     #[test]

@@ -2,12 +2,15 @@
 
 use std::collections::{HashMap, HashSet};
 
-use madang_model::id::{Cid, UserId};
+use madang_cluster::Operator;
+use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::command::{ImportedMessage, StandsIn};
-use madang_service::service::import::PresentMessage;
+use madang_service::service::import::{PresentMessage, client};
 
-use crate::import::ExportedMessage;
+use super::people::ImportedPeople;
+use crate::cli::operator::patiently;
+use crate::import::{ChatExport, ExportedMessage};
 
 /// The words of a root that is made for replies whose own is missing.
 const MADE_ROOT: &str = "(The beginning of this thread is not in the export.)";
@@ -21,6 +24,8 @@ pub(super) struct NewCounts {
     pub(super) reactions: u64,
     /// Roots that were made.
     pub(super) made_roots: u64,
+    /// The size of their files.
+    pub(super) file_bytes: u64,
 }
 
 /// The messages of one room so far.
@@ -29,20 +34,58 @@ pub(super) struct MessageDedup {
     authors: HashMap<Cid, UserId>,
     /// Messages that the room has under another cid.
     reworded: HashSet<Cid>,
+    /// Whether nothing is remembered, and the node is asked instead.
+    is_streamed: bool,
     operator: UserId,
     pub(super) counts: NewCounts,
 }
 
 impl MessageDedup {
     /// For a new room.
-    pub(super) fn new() -> anyhow::Result<Self> {
-        Self::behind(&[], HashSet::new())
+    pub(super) fn new(export: &ChatExport) -> anyhow::Result<Self> {
+        Self::behind(export, &[], HashSet::new())
     }
 
     /// For a room that has these messages.
-    pub(super) fn behind(present: &[PresentMessage], reworded: HashSet<Cid>) -> anyhow::Result<Self> {
-        let authors = present.iter().map(|message| (message.cid.clone(), message.user.clone())).collect();
-        Ok(Self { authors, reworded, operator: UserId::parse(OPERATOR_NAME)?, counts: NewCounts::default() })
+    pub(super) fn behind(
+        export: &ChatExport,
+        present: &[PresentMessage],
+        reworded: HashSet<Cid>,
+    ) -> anyhow::Result<Self> {
+        let is_streamed = export.is_streamed();
+        let authors = present
+            .iter()
+            .filter(|_| !is_streamed)
+            .map(|message| (message.cid.clone(), message.user.clone()))
+            .collect();
+        Ok(Self {
+            authors,
+            reworded,
+            is_streamed,
+            operator: UserId::parse(OPERATOR_NAME)?,
+            counts: NewCounts::default(),
+        })
+    }
+
+    /// A part of the export without the messages that the room has.
+    pub(super) async fn lacking(
+        &self,
+        (node, room): (&Operator, RoomId),
+        people: &ImportedPeople,
+        mut part: Vec<ExportedMessage>,
+    ) -> anyhow::Result<Vec<ExportedMessage>> {
+        if !self.is_streamed {
+            part.retain(|message| !self.has(&message.cid));
+            return Ok(part);
+        }
+        let account = |key: &str| people.account(key).unwrap_or_else(|| self.operator.clone());
+        let asked: Vec<_> = part.iter().map(|message| (account(&message.by), message.cid.clone())).collect();
+        let known = patiently(async || client::known(node, room, asked.clone()).await).await?;
+        Ok(part
+            .into_iter()
+            .zip(known)
+            .filter_map(|(message, is_known)| (!is_known).then_some(message))
+            .collect())
     }
 
     /// Like [`Self::new_messages`], where only the numbers matter.
@@ -56,22 +99,32 @@ impl MessageDedup {
         message: ExportedMessage,
         account: impl Fn(&str) -> Option<UserId>,
     ) -> Vec<ImportedMessage> {
-        let ExportedMessage { by, cid, at_ms, text, root, is_in_room, reactions } = message;
+        let ExportedMessage { by, cid, at_ms, text, root, is_in_room, reactions, root_by, file } = message;
         let mut sent = Vec::new();
-        if self.authors.contains_key(&cid) || self.reworded.contains(&cid) {
+        if self.has(&cid) {
             return sent;
         }
-        let root = root.and_then(|root| self.root(root, at_ms, &mut sent));
+        let root = match root_by {
+            Some(by) => account(&by).zip(root),
+            None => root.and_then(|root| self.root(root, at_ms, &mut sent)),
+        };
         let account = |key: &str| account(key).unwrap_or_else(|| self.operator.clone());
         let user = account(&by);
         let each = reactions.iter().flat_map(|(emoji, keys)| keys.iter().map(move |key| (emoji, key)));
         let reactions: Vec<_> = each.map(|(emoji, key)| (emoji.clone(), account(key))).collect();
         let stands_in = if root.is_none() || is_in_room { StandsIn::Room } else { StandsIn::Thread };
-        self.authors.insert(cid.clone(), user.clone());
+        if !self.is_streamed {
+            self.authors.insert(cid.clone(), user.clone());
+        }
+        self.counts.file_bytes += file.map_or(0, |file| file.bytes);
         self.counts.messages += 1;
         self.counts.reactions += reactions.len() as u64;
         sent.push(ImportedMessage { user, cid, at_ms, text, root, stands_in, reactions });
         sent
+    }
+
+    fn has(&self, cid: &Cid) -> bool {
+        self.authors.contains_key(cid) || self.reworded.contains(cid)
     }
 
     /// A root with its author. One that is made has a cid of its own, so that an older export still brings the real one.

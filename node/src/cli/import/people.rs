@@ -148,22 +148,23 @@ impl ImportedPeople {
 }
 
 /// Why the new account of such a person is suspended: any account can join every open room.
-pub(super) fn suspended_for(kind: PersonKind) -> Option<&'static str> {
-    match kind {
+pub(super) fn suspended_for(person: &ExportedPerson) -> Option<String> {
+    match person.kind {
         PersonKind::Ordinary | PersonKind::Program => None,
-        PersonKind::Guest => Some(GUEST_SUSPENSION),
-        PersonKind::Deactivated => Some("deactivated in Slack"),
+        PersonKind::Guest => Some(GUEST_SUSPENSION.replace("Slack", person.program)),
+        PersonKind::Deactivated => Some(format!("deactivated in {}", person.program)),
     }
 }
 
 fn request(person: &ExportedPerson, account: Option<UserId>) -> ImportedPerson {
-    let ExportedPerson { identity, user_name, display_name, kind } = person.clone();
+    let ExportedPerson { identity, user_name, display_name, subject, .. } = person.clone();
     ImportedPerson {
         identity,
         account,
         user_name,
         display_name,
-        suspended_for: suspended_for(kind).map(str::to_owned),
+        suspended_for: suspended_for(person),
+        subject,
     }
 }
 
@@ -178,8 +179,14 @@ mod tests {
         let user = |name: &str| UserId::parse(name).unwrap();
         let all = (0_u8..).zip(kinds).map(|(number, kind)| {
             let (user_name, display_name) = ("jun".to_owned(), "Jun".to_owned());
-            let person =
-                ExportedPerson { identity: IdentityId([number; 32]), user_name, display_name, kind: *kind };
+            let person = ExportedPerson {
+                identity: IdentityId([number; 32]),
+                user_name,
+                display_name,
+                kind: *kind,
+                subject: None,
+                program: "Slack",
+            };
             let free = vec![user("jun-1"), user("jun-2")];
             (number.to_string(), person, AccountForecast::None { same_name: Some(user("jun")), free })
         });

@@ -6,25 +6,32 @@ mod members;
 use std::collections::{BTreeSet, HashSet};
 
 use anyhow::bail;
+use jiff::tz::TimeZone;
 use madang_cluster::Operator;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{RoomKind, RoomLife};
 use madang_rules::direct_room::direct_room;
+use madang_rules::room::keyed_room;
+use madang_service::service::import::{ImportRequest, client};
 
 use super::args::ImportChoices;
 use super::comparison::ChatComparison;
 use super::dedup::{MessageDedup, NewCounts};
 use super::people::{AccountSource, ImportedPeople};
 use super::present::PresentRoom;
+use super::report::date;
 use super::survey::{ExportSurvey, SurveyedRoom};
+use crate::cli::operator::patiently;
 use crate::cli::output::{CommandEnd, note};
 use crate::import::{
-    ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, other_room_id, some_of,
+    ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, one_line, other_room_id, some_of,
 };
 pub(super) use members::MemberChanges;
 
 /// Rooms in the place of one: chats that begin with the same message, and rooms that come anew.
 const ALIKE_MAX: u32 = 10_000;
+/// Messages of one room that are named because they are out of order.
+const NAMED_MAX: usize = 10;
 /// What repairs a room.
 const ANEW: &str = "To repair the room, delete it and import with `--new-room`";
 
@@ -79,6 +86,8 @@ impl ImportPlan {
         choices: &ImportChoices,
     ) -> anyhow::Result<Self> {
         let ExportSurvey { rooms, people, chosen, remarks } = survey;
+        let bulk_node = node.filter(|_| export.is_streamed());
+        check_bulk(bulk_node, 0).await?;
         let people = ImportedPeople::forecast(node, people, &chosen, choices.taken_names).await?;
         let newest_ms = rooms.iter().filter_map(|room| Some(room.span_ms?.1)).max().unwrap_or_default();
         let plan = Self { rooms: Vec::new(), people, remarks, questions: Vec::new() };
@@ -88,6 +97,8 @@ impl ImportPlan {
             planner.plan.rooms.push(room);
         }
         let RoomPlanner { mut plan, export, newest_here_ms, .. } = planner;
+        let imported = plan.rooms.iter().filter(|room| room.is_imported());
+        check_bulk(bulk_node, imported.map(|room| room.new.file_bytes).sum()).await?;
         plan.doubt_member_changes(newest_ms < newest_here_ms);
         let is_unknown = |name: &&&str| plan.people.0.contains_key(**name) && !chosen.contains_key(**name);
         if let Some(name) = EXPORTER_NAMES.iter().find(is_unknown).filter(|_| !export.has_ids()) {
@@ -164,6 +175,14 @@ impl ImportPlan {
     }
 }
 
+/// Errors: the cluster takes no bulk export with so many bytes of files.
+async fn check_bulk(node: Option<&Operator>, file_bytes: u64) -> anyhow::Result<()> {
+    if let Some(node) = node {
+        patiently(async || client::carry_out(node, &ImportRequest::CheckBulk(file_bytes)).await).await?;
+    }
+    Ok(())
+}
+
 /// The id of the direct room of a room's two members, if they are two here as well.
 pub(super) fn direct_id(room: &ExportedRoom, people: &ImportedPeople) -> Option<RoomId> {
     let (RoomKind::Direct, [one, other]) = (room.kind, room.members.as_slice()) else { return None };
@@ -192,7 +211,7 @@ impl RoomPlanner<'_> {
             Some((present, _)) if present.head.life == RoomLife::Deleted => {
                 (RoomFate::Deleted, NewCounts::default())
             }
-            Some((present, reworded)) => self.present_room(index, room, &present, reworded)?,
+            Some((present, reworded)) => self.present_room(index, room, &present, reworded).await?,
             None => (self.new_room(room), surveyed.whole),
         };
         let plan = RoomPlan { surveyed, new, fate };
@@ -211,7 +230,7 @@ impl RoomPlanner<'_> {
         if room.kind == RoomKind::Direct && direct_id(room, people).is_none() {
             room.kind = RoomKind::Group;
         }
-        match (room.members.is_empty(), room.kind, room.life) {
+        match (room.members.is_empty() && room.keyed.is_none(), room.kind, room.life) {
             (false, ..) | (_, RoomKind::Open, RoomLife::Live) => RoomFate::New,
             (_, RoomKind::Open, _) => {
                 let what =
@@ -223,22 +242,55 @@ impl RoomPlanner<'_> {
         }
     }
 
-    fn present_room(
+    /// Counts what the room lacks, and names what will stand behind newer messages.
+    async fn count_new(
+        &mut self,
+        index: usize,
+        room: &ExportedRoom,
+        present: &PresentRoom,
+        reworded: HashSet<Cid>,
+    ) -> anyhow::Result<NewCounts> {
+        let Some(node) = self.node else { return Ok(NewCounts::default()) };
+        let mut dedup = MessageDedup::behind(self.export, &present.messages, reworded)?;
+        let (first_ms, last_ms) = present.span_ms().unwrap_or_default();
+        self.newest_here_ms = self.newest_here_ms.max(last_ms);
+        // The node remembers what retention has removed, and does not take it again.
+        let is_kept = |message: &ExportedMessage| !present.head.has_expired || message.at_ms >= first_ms;
+        let (zone, mut older, mut named) =
+            (self.choices.time_zone.clone().unwrap_or(TimeZone::UTC), 0, Vec::new());
+        let people = &self.plan.people;
+        for part in 0..room.parts {
+            let messages = self.export.messages(index, part, &mut Remarks::default())?;
+            let messages = dedup.lacking((node, present.id), people, messages).await?;
+            for message in messages.into_iter().filter(is_kept) {
+                older += usize::from(message.at_ms < last_ms);
+                if named.len() < older.min(NAMED_MAX) {
+                    let by = people.0.get(&message.by).map_or("", |planned| &planned.person.display_name);
+                    named.push(format!(
+                        "{} {by} `{}`",
+                        date(message.at_ms, &zone),
+                        one_line(&message.text, 30)
+                    ));
+                }
+                dedup.count(message);
+            }
+        }
+        if older > 0 {
+            let (title, named, more) =
+                (&room.title, named.join(", "), if older > NAMED_MAX { ", …" } else { "" });
+            self.plan.remarks.doubt(format!("{title}: {older} new messages are older than its last imported one, but come behind it: {named}{more}"));
+        }
+        Ok(dedup.counts)
+    }
+
+    async fn present_room(
         &mut self,
         index: usize,
         room: &mut ExportedRoom,
         present: &PresentRoom,
         reworded: HashSet<Cid>,
     ) -> anyhow::Result<(RoomFate, NewCounts)> {
-        let mut dedup = MessageDedup::behind(&present.messages, reworded.clone())?;
-        let (first_ms, last_ms) = present.span_ms().unwrap_or_default();
-        self.newest_here_ms = self.newest_here_ms.max(last_ms);
-        // The node remembers what retention has removed, and does not take it again.
-        let is_kept = |message: &ExportedMessage| !present.head.has_expired || message.at_ms >= first_ms;
-        for part in 0..room.parts {
-            let messages = self.export.messages(index, part, &mut Remarks::default())?;
-            messages.into_iter().filter(is_kept).for_each(|message| dedup.count(message));
-        }
+        let new = self.count_new(index, room, present, reworded.clone()).await?;
         room.id = present.id;
         let is_wider = present.head.kind == RoomKind::Open && room.kind != RoomKind::Open;
         let is_of_two = |user: &UserId| {
@@ -261,22 +313,21 @@ impl RoomPlanner<'_> {
             changes = MemberChanges::between(room, present, people);
             readers = present.head.has_expired.then(|| changes.hold_back(room, people, remarks)).flatten();
         }
-        let is_accepted =
-            self.choices.keep_members || self.choices.into.is_some() || dedup.counts.messages == 0;
+        let is_accepted = self.choices.keep_members || self.choices.into.is_some() || new.messages == 0;
         match readers {
             Some(why) if !is_accepted => {
                 let why = format!("{why}. `--keep-members` imports its new messages anyway");
-                return Ok((RoomFate::LeftOut(why), dedup.counts));
+                return Ok((RoomFate::LeftOut(why), new));
             }
             Some(why) => remarks.doubt(format!("{}: {why}", room.title)),
             None => {}
         }
-        Ok((RoomFate::Present { reworded, members: present.was_opened().then_some(changes) }, dedup.counts))
+        Ok((RoomFate::Present { reworded, members: present.was_opened().then_some(changes) }, new))
     }
 
     async fn read(&self, id: RoomId) -> anyhow::Result<Option<PresentRoom>> {
         match self.node {
-            Some(node) => PresentRoom::read(node, id).await,
+            Some(node) => PresentRoom::read(node, id, self.export).await,
             None => Ok(None),
         }
     }
@@ -287,7 +338,12 @@ impl RoomPlanner<'_> {
         &self,
         room: &mut ExportedRoom,
     ) -> anyhow::Result<Option<(PresentRoom, HashSet<Cid>)>> {
-        let found = match self.begin_alike(room).await?.pop() {
+        let mut alike = self.begin_alike(room).await?;
+        // A product that has deleted a room and used its key again does not want the old messages back.
+        if room.keyed.is_some() && !self.choices.new_room && alike.len() > 1 {
+            alike.pop_if(|last| last.span_ms().is_none());
+        }
+        let found = match alike.pop() {
             Some(last) if last.head.life != RoomLife::Deleted || !self.choices.new_room => Some(last),
             _ => match direct_id(room, &self.plan.people) {
                 Some(id) => self.read(id).await?,
@@ -304,12 +360,16 @@ impl RoomPlanner<'_> {
         index: usize,
         room: &mut ExportedRoom,
     ) -> anyhow::Result<Option<(PresentRoom, HashSet<Cid>)>> {
-        let mut alike = Vec::new();
+        let (mut alike, mut shifted) = (Vec::new(), Vec::new());
         if let Some(id) = self.choices.into.filter(|_| self.node.is_some()) {
             let Some(present) = self.read(id).await? else { bail!("--into: there is no room {id}") };
             alike.push(present);
         } else {
             alike = self.begin_alike(room).await?;
+            for id in self.export.shifted_ids().iter().filter(|id| !room.earlier_ids.contains(id)) {
+                alike.extend(self.read(*id).await?);
+                shifted.push(*id);
+            }
         }
         let mut chat = Vec::new();
         for part in (0..room.parts).filter(|_| !alike.is_empty()) {
@@ -318,6 +378,8 @@ impl RoomPlanner<'_> {
         let (people, is_named) = (&self.plan.people, self.choices.into.is_some());
         let compare = |present| (ChatComparison::of(&chat, &present, |key| people.account(key)), present);
         let mut compared: Vec<(ChatComparison, PresentRoom)> = alike.into_iter().map(compare).collect();
+        compared
+            .retain(|(comparison, present)| comparison.shared_authors >= 2 || !shifted.contains(&present.id));
         let same = compared.iter().position(|(comparison, present)| {
             present.head.life != RoomLife::Deleted && comparison.is_same_chat(&room.title, present)
         });
@@ -345,7 +407,10 @@ impl RoomPlanner<'_> {
         for number in 2..ALIKE_MAX {
             let Some(present) = self.read(room.id).await? else { return Ok(alike) };
             alike.push(present);
-            room.id = other_room_id(first, number);
+            room.id = match room.keyed.as_ref().and_then(|row| row.key.as_ref()) {
+                Some(key) => keyed_room(key, number - 1),
+                None => other_room_id(first, number),
+            };
         }
         bail!("{ALIKE_MAX} rooms were already created for `{}`, which is the maximum", room.title)
     }

@@ -8,12 +8,13 @@ use madang_model::row::RoomLife;
 use madang_service::service::import::{PresentHead, PresentMessage, client};
 
 use crate::cli::operator::patiently;
+use crate::import::ChatExport;
 
 /// What a room has, as far as it concerns an import.
 pub(super) struct PresentRoom {
     pub(super) id: RoomId,
     pub(super) head: PresentHead,
-    /// Imported messages, and all deleted ones.
+    /// Imported messages, and all deleted ones. For a streamed export only the oldest and the newest imported one.
     pub(super) messages: Vec<PresentMessage>,
     pub(super) members: Vec<UserId>,
     /// Who was invited or brought in, joined, left or was removed here. An import changes nothing for them.
@@ -22,7 +23,11 @@ pub(super) struct PresentRoom {
 
 impl PresentRoom {
     /// Reads it. `None`: there is no such room.
-    pub(super) async fn read(node: &Operator, id: RoomId) -> anyhow::Result<Option<Self>> {
+    pub(super) async fn read(
+        node: &Operator,
+        id: RoomId,
+        export: &ChatExport,
+    ) -> anyhow::Result<Option<Self>> {
         let page = async |after| patiently(async || client::log(node, id, after).await).await;
         let Some(mut log) = page(0).await? else { return Ok(None) };
         let (messages, members, came_or_went) = (Vec::new(), Vec::new(), HashSet::new());
@@ -39,6 +44,11 @@ impl PresentRoom {
         }
         loop {
             room.messages.extend(log.messages);
+            if export.is_streamed() {
+                let imported = room.messages.iter().filter(|message| message.first_words.is_some());
+                let ends = [imported.clone().min_by_key(|it| it.at_ms), imported.max_by_key(|it| it.at_ms)];
+                room.messages = ends.into_iter().flatten().cloned().collect();
+            }
             room.came_or_went.extend(log.came_or_went);
             let Some(after) = log.next else { break };
             let Some(next) = page(after).await? else { break };

@@ -102,6 +102,9 @@ fn room_line(planned: &RoomPlan, plan: &ImportPlan, zone: &TimeZone) -> String {
         _ => {
             parts.push(format!("{archived}{kind} {}", direct_id(room, people).unwrap_or(room.id)));
             match (room.kind, room.members.split_at_checked(1)) {
+                _ if room.keyed.is_some() => {
+                    parts.push(format!("of the product, with {}", accounts(&room.members)))
+                }
                 (RoomKind::Direct, _) => parts.push(format!("of {}", accounts(&room.members))),
                 (RoomKind::Group, Some((owner, others @ [_, ..]))) => {
                     parts.push(format!("owner {}, with {}", accounts(owner), accounts(others)));
@@ -116,7 +119,7 @@ fn room_line(planned: &RoomPlan, plan: &ImportPlan, zone: &TimeZone) -> String {
 
 fn person_line(planned: &PlannedPerson) -> String {
     let PlannedPerson { person, account, source } = planned;
-    let how = match (source, suspended_for(person.kind)) {
+    let how = match (source, suspended_for(person)) {
         (AccountSource::New, Some(why)) => {
             format!("new, suspended as {why} until `madang user restore {account}`")
         }
@@ -161,6 +164,7 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
     for (files, what) in [
         (remarks.linked_files, "files that stay at Slack, so download them before you close the workspace"),
         (remarks.lost_files, "files that Slack has deleted or hides, for which the export has no address"),
+        (remarks.missing_files, "files that are not in the export, of which messages get only the name"),
     ] {
         lines.extend((files > 0).then(|| format!("{what}: {files}")));
     }
@@ -180,7 +184,7 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
     lines
 }
 
-fn date(at_ms: u64, zone: &TimeZone) -> String {
+pub(super) fn date(at_ms: u64, zone: &TimeZone) -> String {
     let at = i64::try_from(at_ms).ok().and_then(|at_ms| Timestamp::from_millisecond(at_ms).ok());
     zone.to_datetime(at.unwrap_or(Timestamp::MAX)).date().to_string()
 }

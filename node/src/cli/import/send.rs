@@ -1,11 +1,14 @@
 //! Carries a plan out. Nobody sees a new room before all its messages are in it, except for a direct room.
 
 use std::collections::BTreeSet;
+use std::io::Read;
 
+use anyhow::Context;
 use madang_cluster::Operator;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::RoomKind;
+use madang_model::row::{RoomKind, RoomLife};
 use madang_rules::command::{ImportOp, ImportedMessage};
+use madang_service::service::import::ImportRequest;
 use madang_service::service::import::client::{self, ImportOutcome};
 
 use super::dedup::MessageDedup;
@@ -14,11 +17,13 @@ use super::plan::{ImportPlan, MemberChanges, RoomFate, RoomPlan, direct_id};
 use super::present::PresentRoom;
 use crate::cli::operator::{patiently, stopped};
 use crate::cli::output::note;
-use crate::import::{ChatExport, ExportedRoom, Remarks};
+use crate::import::{ChatExport, ExportedFile, ExportedRoom, Remarks};
 
 /// Messages, and about their bytes, in one request. One request is one write of the cluster.
 const MESSAGES_AT_ONCE: usize = 200;
 const BYTES_AT_ONCE: usize = 256 * 1024;
+/// Bytes of a file in one request, which may have 1 MiB.
+const FILE_BYTES_AT_ONCE: u64 = 768 * 1024;
 
 /// Makes the accounts, then the rooms. Afterwards the plan says what has happened.
 pub(super) async fn all(
@@ -38,7 +43,9 @@ pub(super) async fn all(
             RoomKind::Direct => room.members.first(),
             _ => room.creator.as_ref(),
         };
-        let by = by.and_then(|key| plan.people.account(key));
+        let by = by
+            .and_then(|key| plan.people.account(key))
+            .or_else(|| room.keyed.is_some().then(UserId::of_server));
         let sender = RoomSender { node, people: &plan.people, id: room.id, by };
         match sender.send(export, index, planned).await? {
             Some(added) => planned.new.messages = added,
@@ -69,11 +76,18 @@ impl RoomSender<'_> {
     ) -> anyhow::Result<Option<u64>> {
         let room = &plan.surveyed.room;
         let (mut dedup, changes) = match &plan.fate {
-            RoomFate::Present { reworded, members } => {
-                let present = PresentRoom::read(self.node, self.id).await?.map(|present| present.messages);
-                (MessageDedup::behind(&present.unwrap_or_default(), reworded.clone())?, members.as_ref())
+            RoomFate::Present { members, .. } if export.is_streamed() => {
+                (MessageDedup::new(export)?, members.as_ref())
             }
-            _ => (MessageDedup::new()?, None),
+            RoomFate::Present { reworded, members } => {
+                let present =
+                    PresentRoom::read(self.node, self.id, export).await?.map(|present| present.messages);
+                (
+                    MessageDedup::behind(export, &present.unwrap_or_default(), reworded.clone())?,
+                    members.as_ref(),
+                )
+            }
+            _ => (MessageDedup::new(export)?, None),
         };
         // Before the messages, which those who go must not get.
         match changes {
@@ -82,23 +96,39 @@ impl RoomSender<'_> {
         }
         let (mut batch, mut bytes, mut added) = (Vec::<ImportedMessage>::new(), 0, 0);
         for part in 0..room.parts {
-            for message in export.messages(index, part, &mut Remarks::default())? {
+            let mut messages = export.messages(index, part, &mut Remarks::default())?;
+            if !matches!(plan.fate, RoomFate::New) {
+                messages = dedup.lacking((self.node, self.id), self.people, messages).await?;
+            }
+            for mut message in messages {
+                let file = message.file.take();
                 for message in dedup.new_messages(message, |key| self.people.account(key)) {
                     let is_full =
                         batch.len() == MESSAGES_AT_ONCE || bytes + message.approx_bytes() > BYTES_AT_ONCE;
-                    if is_full && !batch.is_empty() {
+                    if is_full || file.is_some() {
                         let Some(new) = self.add(std::mem::take(&mut batch)).await? else { return Ok(None) };
                         (bytes, added) = (0, added + new);
                     }
-                    bytes += message.approx_bytes();
-                    batch.push(message);
+                    if let Some(file) = &file {
+                        let ImportOutcome::Added(new) = self.add_file(export, file, message).await? else {
+                            return Ok(None);
+                        };
+                        added += new.min(1);
+                    } else {
+                        bytes += message.approx_bytes();
+                        batch.push(message);
+                    }
                 }
             }
         }
         let Some(new) = self.add(batch).await? else { return Ok(None) };
         if changes.is_none() && room.kind != RoomKind::Direct {
             let (members, kind, life) = (self.accounts(&room.members), room.kind, room.life);
-            self.change(ImportOp::Admit { members, kind, life, sort_title: String::new() }).await?;
+            let admit = match room.keyed {
+                Some(_) => ImportOp::EnterKeyed { members, life },
+                None => ImportOp::Admit { members, kind, life, sort_title: String::new() },
+            };
+            self.change(admit).await?;
         }
         Ok(Some((added + new).saturating_sub(dedup.counts.made_roots)))
     }
@@ -107,16 +137,26 @@ impl RoomSender<'_> {
         let room = &plan.surveyed.room;
         let first_ms = plan.surveyed.span_ms.map_or(u64::MAX, |(first_ms, _)| first_ms);
         let created_ms = room.created_ms.unwrap_or(first_ms).min(first_ms);
+        let (title, topic) = (room.title.clone(), room.topic.clone());
+        if let Some(row) = room.keyed.clone().map(Box::new) {
+            return ImportOp::BeginKeyed { title, topic, created_ms, row };
+        }
         match room.members.last().and_then(|key| self.people.account(key)) {
             Some(with) if room.kind == RoomKind::Direct => ImportOp::BeginDirect { with, created_ms },
-            _ => ImportOp::Begin { title: room.title.clone(), topic: room.topic.clone(), created_ms },
+            _ => ImportOp::Begin { title, topic, created_ms },
         }
     }
 
     async fn change_members(&self, room: &ExportedRoom, changes: &MemberChanges) -> anyhow::Result<()> {
         let entering = self.accounts(&changes.entering);
         if !entering.is_empty() {
-            self.change(ImportOp::Enter(entering.clone())).await?;
+            let (members, life) = (entering.clone(), RoomLife::Live);
+            let enter = if room.keyed.is_some() {
+                ImportOp::EnterKeyed { members, life }
+            } else {
+                ImportOp::Enter(members)
+            };
+            self.change(enter).await?;
         }
         // If the owner goes: the export's choice, else anybody. The last one to go needs nobody.
         let inside: BTreeSet<&UserId> = changes.staying.iter().chain(&entering).collect();
@@ -139,6 +179,34 @@ impl RoomSender<'_> {
             ImportOutcome::Added(added) => Some(added.min(sent)),
             ImportOutcome::RoomGone => None,
         })
+    }
+
+    /// Uploads a file, and adds its message.
+    async fn add_file(
+        &self,
+        export: &mut ChatExport,
+        file: &ExportedFile,
+        message: ImportedMessage,
+    ) -> anyhow::Result<ImportOutcome> {
+        let changed =
+            || format!("{} has changed during the import. Run the same command again to resume", file.name);
+        let begin = async || {
+            client::begin_file(self.node, self.id, message.user.clone(), file.name.clone(), file.bytes).await
+        };
+        let id = patiently(begin).await.map_err(stopped)?;
+        let (mut reader, mut at) = (export.file(file).with_context(changed)?, 0);
+        while at < file.bytes {
+            let length = FILE_BYTES_AT_ONCE.min(file.bytes - at);
+            let mut bytes = vec![0; usize::try_from(length)?];
+            reader.read_exact(&mut bytes).with_context(changed)?;
+            self.ask(ImportRequest::WriteFile(self.id, id, at, bytes.into())).await?;
+            at += length;
+        }
+        self.ask(ImportRequest::SendFile(self.id, id, message)).await
+    }
+
+    async fn ask(&self, request: ImportRequest) -> anyhow::Result<ImportOutcome> {
+        patiently(async || client::carry_out(self.node, &request).await).await.map_err(stopped)
     }
 
     fn accounts(&self, keys: &[String]) -> Vec<UserId> {

@@ -44,7 +44,7 @@ impl ExportSurvey {
         choices: &ImportChoices,
     ) -> anyhow::Result<Self> {
         if export.has_ids() && choices.into.is_some() {
-            bail!("--into is for KakaoTalk: channels of Slack are known by their ids");
+            bail!("--into is for KakaoTalk: other exports name their channels");
         }
         let mut rooms = Vec::new();
         for index in 0..export.rooms().len() {
@@ -79,7 +79,7 @@ impl ExportSurvey {
 impl SurveyedRoom {
     fn read(export: &mut ChatExport, index: usize, remarks: &mut Remarks) -> anyhow::Result<Option<Self>> {
         let (mut dedup, mut people, mut span_ms) =
-            (MessageDedup::new()?, BTreeSet::new(), None::<(u64, u64)>);
+            (MessageDedup::new(export)?, BTreeSet::new(), None::<(u64, u64)>);
         for part in 0..export.rooms().get(index).map_or(0, |room| room.parts) {
             for message in export.messages(index, part, remarks)? {
                 let (first_ms, last_ms) = span_ms.unwrap_or((u64::MAX, 0));
@@ -101,7 +101,7 @@ impl SurveyedRoom {
 fn choose_members(room: &mut ExportedRoom, people: &BTreeMap<String, ExportedPerson>, remarks: &mut Remarks) {
     let kind = |key: &String| people.get(key).map_or(PersonKind::Ordinary, |person| person.kind);
     room.members.sort_by_key(kind);
-    if room.members.first().is_some_and(|best| kind(best) > PersonKind::Guest) {
+    if room.keyed.is_none() && room.members.first().is_some_and(|best| kind(best) > PersonKind::Guest) {
         room.members.clear();
     }
     if room.kind != RoomKind::Direct {

@@ -5,16 +5,16 @@
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use jiff::civil::{Date, DateTime};
+use jiff::civil::DateTime;
 
 use super::EXPORTER_NAMES;
 use super::chat::{ChatEntry, SavedChat, UNKNOWN_NAMES, excerpt};
 use super::heading::ChatHeading;
-use crate::import::ImportError;
 use crate::import::remarks::{LeftOut, Remarks};
+use crate::import::{ImportError, TimedMessage, shifted_pairs};
 
 /// A time without its seconds, which only macOS writes.
-type WallMinute = (Date, i8, i8);
+type WallMinute = u64;
 
 /// The files up to some time.
 #[derive(Default)]
@@ -120,11 +120,18 @@ impl<'a> MergedChat<'a> {
     ) -> Result<usize, ImportError> {
         let (known, added) = (span(&self.entries), span(&entries));
         let begins = entries.iter().map(|entry| minute(entry.at)).min();
-        let from = self.entries.iter().position(|entry| Some(minute(entry.at)) >= begins);
+        let from = self.entries.iter().position(|entry| Some(minute(entry.at) + 1) >= begins);
         let before = self.entries.split_off(from.unwrap_or(self.entries.len()));
-        let new = OverlapSide { entries: &entries, is_own: lacking(entries.iter(), &before) };
+        let mut new = OverlapSide { entries: &entries, is_own: lacking(entries.iter(), &before) };
         let mut old = OverlapSide { entries: &before, is_own: lacking(before.iter().rev(), &entries) };
         old.is_own.reverse();
+        for (one, other) in shifted_pairs(&new.timed(), &old.timed()) {
+            new.is_own
+                .get_mut(one)
+                .into_iter()
+                .chain(old.is_own.get_mut(other))
+                .for_each(|is_own| *is_own = false);
+        }
         let shared = new.is_own.iter().filter(|is_own| !**is_own).count();
 
         // While both files went on, each should have what the other has, unless somebody has deleted it since.
@@ -183,6 +190,15 @@ fn lacking<'e, 'a: 'e>(
 }
 
 impl<'a> OverlapSide<'_, 'a> {
+    fn timed(&self) -> Vec<TimedMessage<'_>> {
+        let timed = self.entries.iter().zip(&self.is_own).map(|(entry, is_own)| TimedMessage {
+            minute: minute(entry.at),
+            said: (entry.name.as_deref(), Some(entry.text.trim_end())),
+            is_own: *is_own,
+        });
+        timed.collect()
+    }
+
     /// The messages that the other side lacks, and whether each is behind an entry that both have.
     fn own_messages(&self) -> impl Iterator<Item = (&ChatEntry<'a>, bool)> {
         let mut is_later = false;
@@ -204,5 +220,5 @@ fn span(entries: &[ChatEntry<'_>]) -> Option<(WallMinute, WallMinute)> {
 }
 
 fn minute(at: DateTime) -> WallMinute {
-    (at.date(), at.hour(), at.minute())
+    at.duration_since(DateTime::MIN).as_mins().unsigned_abs()
 }

@@ -77,7 +77,7 @@ impl<'a> ChatTable<'a> {
     /// Reads all rows.
     ///
     /// # Errors
-    /// A cell is longer than people write, or a message has no date.
+    /// A cell is longer than people write or has lost a quote, or a message has no date.
     pub(super) fn read(&self, file: &'a str, remarks: &mut Remarks) -> Result<SavedChat<'a>, ImportError> {
         let heading = ChatHeading::read(file, "");
         let mut chat = SavedChat { heading, entries: Vec::new(), earlier_first: None };
@@ -97,6 +97,7 @@ impl<'a> ChatTable<'a> {
             place.line += above.matches(['\n', '\r']).count() - above.matches("\r\n").count();
             counted = start;
 
+            self.check_quotes(place, rest, &row, remarks)?;
             place.check_length(row.iter().map(str::len).max().unwrap_or_default())?;
             if row.iter().skip(self.width).any(|cell| !cell.trim().is_empty()) {
                 remarks.doubt(format!("{place}: cells behind the last column are left out"));
@@ -105,6 +106,62 @@ impl<'a> ChatTable<'a> {
             add_row(&mut chat, place, [date.trim(), name.trim(), text], remarks)?;
         }
         Ok(chat)
+    }
+
+    /// A cell that has lost its closing quote swallows what follows. `text` begins with the row. Rows within proper
+    /// quotes stop nothing, since anybody can paste them into a message.
+    fn check_quotes(
+        &self,
+        place: LineOfFile<'_>,
+        text: &str,
+        row: &csv::StringRecord,
+        remarks: &mut Remarks,
+    ) -> Result<(), ImportError> {
+        let (separator, [date, ..]) = (char::from(self.separator), self.columns);
+        let is_date = |cell: &str| {
+            date_and_time(cell.trim_matches(['"', ' '])).is_some_and(|(.., rest)| rest.trim().is_empty())
+        };
+        let is_row =
+            |line: &str| line.contains(separator) && line.split(separator).nth(date).is_some_and(is_date);
+        let further_lines = || row.iter().flat_map(|cell| cell.split(['\n', '\r']).skip(1));
+        let (quotes, has_rows) = (quotes_of_row(text, separator), further_lines().any(is_row));
+        if quotes == RowQuotes::Open || (quotes == RowQuotes::Stray && (has_rows || row.len() < self.width)) {
+            let why = "a cell begins with a quote but does not end with one; add it, or save the chat again";
+            return Err(ImportError::BadLine { place: place.to_string(), why: why.to_owned() });
+        }
+        if has_rows || (quotes == RowQuotes::Stray && further_lines().next().is_some()) {
+            remarks.doubt(format!(
+                "{place}: lines of this message may be rows of their own, but stay a part of it"
+            ));
+        }
+        Ok(())
+    }
+}
+
+#[derive(PartialEq, Eq)]
+enum RowQuotes {
+    Proper,
+    /// A cell goes on behind its closing quote.
+    Stray,
+    /// The file ends within quotes.
+    Open,
+}
+
+/// Examines the first row of a text. The library reads all three kinds without an error.
+fn quotes_of_row(mut text: &str, separator: char) -> RowQuotes {
+    let mut quotes = RowQuotes::Proper;
+    loop {
+        let is_quoted = text.starts_with('"');
+        while let Some(inside) = text.strip_prefix('"') {
+            let Some((_, behind)) = inside.split_once('"') else { return RowQuotes::Open };
+            text = behind;
+        }
+        let (bare, behind) = text.split_at(text.find([separator, '\n', '\r']).unwrap_or(text.len()));
+        if is_quoted && !bare.trim().is_empty() {
+            quotes = RowQuotes::Stray;
+        }
+        let Some(next) = behind.strip_prefix(separator) else { return quotes };
+        text = next;
     }
 }
 

@@ -51,5 +51,6 @@ pub(super) fn room(channel: &Value, id: &str, kind: RoomKind, names: &SlackNames
         member_list: if members.is_empty() { MemberList::Missing } else { MemberList::Whole },
         members,
         parts: 0,
+        keyed: None,
     }
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::PROGRAM;
 use super::people::{SLACKBOT, SlackNames, author};
 use super::value::{digits, list, number, string};
-use crate::import::export::TEXT_BYTES_MAX;
+use crate::import::export::{REACTIONS_MAX, TEXT_BYTES_MAX};
 use crate::import::{ExportedMessage, LeftOut, Remarks, names};
 use crate::webhooks::{emoji_of, slack_text};
 
@@ -23,8 +23,6 @@ const NOTICES: [&str; 9] = [
     "unpinned_item",
     "sh_room_",
 ];
-/// Reactions of one message. Slack itself names only the first 50 people of each emoji.
-const REACTIONS_MAX: usize = 1_000;
 
 /// Reads a message.
 ///
@@ -60,7 +58,17 @@ pub(super) fn read(
     }
     let root = digits(entry, "thread_ts").and_then(|root| cid(&root)).filter(|root| *root != own);
     let is_in_room = matches!(subtype, "thread_broadcast" | "reply_broadcast");
-    Ok(ExportedMessage { by, cid: own, at_ms, text, root, is_in_room, reactions: reactions(entry, remarks) })
+    Ok(ExportedMessage {
+        by,
+        cid: own,
+        at_ms,
+        text,
+        root,
+        is_in_room,
+        reactions: reactions(entry, remarks),
+        root_by: None,
+        file: None,
+    })
 }
 
 /// What a message says, with a line for each of its files.

@@ -168,5 +168,7 @@ fn person(key: &str, user_name: &str, shown: &str, kind: PersonKind) -> Exported
         user_name: user_name.to_owned(),
         display_name,
         kind,
+        subject: None,
+        program: "Slack",
     }
 }

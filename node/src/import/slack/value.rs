@@ -4,27 +4,27 @@
 use serde_json::Value;
 
 /// A text that is not empty.
-pub(super) fn string<'a>(of: &'a Value, name: &str) -> Option<&'a str> {
+pub(in crate::import) fn string<'a>(of: &'a Value, name: &str) -> Option<&'a str> {
     of.get(name).and_then(Value::as_str).filter(|text| !text.is_empty())
 }
 
 /// A whole number. A fraction is cut off.
-pub(super) fn number(of: &Value, name: &str) -> Option<u64> {
+pub(in crate::import) fn number(of: &Value, name: &str) -> Option<u64> {
     digits(of, name)?.split('.').next()?.parse().ok()
 }
 
 /// A number as it is written.
-pub(super) fn digits(of: &Value, name: &str) -> Option<String> {
+pub(in crate::import) fn digits(of: &Value, name: &str) -> Option<String> {
     match of.get(name)? {
         Value::Number(number) => Some(number.to_string()),
         _ => string(of, name).map(str::to_owned),
     }
 }
 
-pub(super) fn is_true(of: &Value, name: &str) -> bool {
+pub(in crate::import) fn is_true(of: &Value, name: &str) -> bool {
     of.get(name).is_some_and(|value| *value == true || *value == "true" || *value == 1)
 }
 
-pub(super) fn list<'a>(of: &'a Value, name: &str) -> &'a [Value] {
+pub(in crate::import) fn list<'a>(of: &'a Value, name: &str) -> &'a [Value] {
     of.get(name).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }

@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use super::{events, get, messages, room};
 
 /// One node, and people who have signed up.
-async fn with_people<const N: usize>(names: [&str; N]) -> (TestCluster, [HttpClient; N]) {
+pub(super) async fn with_people<const N: usize>(names: [&str; N]) -> (TestCluster, [HttpClient; N]) {
     let secret = vec![("MADANG_PEER__SECRET".to_owned(), SECRET.to_owned())];
     let cluster = TestCluster::form(1, Ground { settings: secret, ..Ground::default() }).await;
     let (url, mut people) = (&cluster.urls()[0], Vec::new());
@@ -26,7 +26,7 @@ async fn with_people<const N: usize>(names: [&str; N]) -> (TestCluster, [HttpCli
 }
 
 /// Writes a file, and answers its path.
-fn write(folder: &Path, name: &str, text: &str) -> String {
+pub(super) fn write(folder: &Path, name: &str, text: &str) -> String {
     let path = folder.join(name);
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     fs::write(&path, text).unwrap();
@@ -34,7 +34,7 @@ fn write(folder: &Path, name: &str, text: &str) -> String {
 }
 
 /// The texts of the room with this title, if it is in the caller's list.
-async fn texts(http: &HttpClient, title: &str) -> Option<Vec<String>> {
+pub(super) async fn texts(http: &HttpClient, title: &str) -> Option<Vec<String>> {
     let log = events(http, &room(http, title).await?).await;
     Some(messages(&log).iter().map(|message| message["text"].as_str().unwrap().to_owned()).collect())
 }

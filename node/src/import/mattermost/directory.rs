@@ -1,0 +1,327 @@
+//! The teams, channels and people of a bulk export.
+//!
+//! A line that names what only a later line describes is out of order. What no line describes is no error, since
+//! Mattermost's own exports can lack bots and archived channels; but it gives nobody a right.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use madang_model::id::RoomId;
+use madang_model::row::{CustomData, RoomKind, RoomLife, ServerRoomRow};
+use madang_protocol::custom::Custom;
+use madang_protocol::server::{ROOM_KEY_BYTES_MAX, SUBJECT_BYTES_MAX};
+use madang_rules::room::keyed_room;
+use madang_service::service::VouchedIdentity;
+use serde_json::Value;
+use serde_json::value::RawValue;
+
+use super::{PROGRAM, items, required};
+use crate::import::names::{self, one_line};
+use crate::import::slack::value::{digits, is_true, number, string};
+use crate::import::{ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks, some_of};
+
+#[derive(Default)]
+pub(in crate::import) struct BulkDirectory {
+    pub(in crate::import) rooms: Vec<ExportedRoom>,
+    /// The number of the line that is being read.
+    pub(super) line: u64,
+    pub(super) has_version: bool,
+    people: BTreeMap<String, ExportedPerson>,
+    teams: BTreeMap<String, BulkTeam>,
+    /// The indexes of the rooms, by the id that their names give.
+    indexes: HashMap<RoomId, usize>,
+    /// All that was named, such as "the user `jun`", with the first line that names it; `None` once it is described.
+    named: HashMap<String, Option<u64>>,
+    /// Who has each subject and each key.
+    holders: HashMap<(&'static str, String), String>,
+}
+
+#[derive(Default)]
+struct BulkTeam {
+    title: Option<String>,
+    /// Whether every account could join it.
+    is_open: bool,
+    members: HashSet<String>,
+    /// The indexes of its channels.
+    rooms: BTreeSet<usize>,
+}
+
+impl BulkDirectory {
+    pub(super) fn add_team(&mut self, entry: &Value) -> Result<(), String> {
+        let name = required(entry, "name")?;
+        self.describe(format!("the team `{name}`"))?;
+        let team = self.team(name);
+        team.title = string(entry, "display_name").map(str::to_owned);
+        team.is_open = is_true(entry, "allow_open_invite");
+        Ok(())
+    }
+
+    /// `line` has `custom` as it was written.
+    pub(super) fn add_channel(&mut self, entry: &Value, line: &str) -> Result<(), String> {
+        let (team, name) = (required(entry, "team")?, required(entry, "name")?);
+        let what = format!("the channel `{team}/{name}`");
+        let (key, custom) = (self.unique(entry, ("key", ROOM_KEY_BYTES_MAX), &what)?, custom_of(line)?);
+        if key.is_none() && custom.is_some() {
+            return Err("a channel with `custom` needs a `key`".to_owned());
+        }
+        self.describe(what)?;
+        let index = self.channel(team, name);
+        let Some(room) = self.rooms.get_mut(index) else { return Ok(()) };
+        let id = key.as_ref().map_or(room.id, |key| keyed_room(key, 0));
+        let is_public = string(entry, "type") == Some("O") && key.is_none();
+        let kind = if is_public { RoomKind::Open } else { RoomKind::Group };
+        if room.member_list == MemberList::Whole && (room.id, room.kind) != (id, kind) {
+            return Err(
+                "an earlier channel has the same `team` and `name`, but another `type` or `key`".to_owned()
+            );
+        }
+        (room.id, room.kind, room.member_list, room.topic) = (id, kind, MemberList::Whole, topic(entry));
+        room.title = one_line(string(entry, "display_name").unwrap_or(name), 128);
+        room.life = if is_deleted(entry) { RoomLife::Archived } else { RoomLife::Live };
+        if key.is_some() {
+            room.keyed = Some(ServerRoomRow { key, custom, is_ownerless: true, terms: Vec::new() });
+        }
+        Ok(())
+    }
+
+    /// `line_type` is `user` or `bot`.
+    pub(super) fn add_user(&mut self, entry: &Value, line_type: &str) -> Result<(), String> {
+        let name = required(entry, "username")?;
+        let what = format!("the user `{name}`");
+        let subject = self.unique(entry, ("subject", SUBJECT_BYTES_MAX), &what)?;
+        self.describe(what)?;
+        let kind = match line_type {
+            _ if is_deleted(entry) => PersonKind::Deactivated,
+            "bot" => PersonKind::Program,
+            _ if has_role(entry, "system_guest") => PersonKind::Guest,
+            _ => PersonKind::Ordinary,
+        };
+        let field = |name| string(entry, name).unwrap_or_default();
+        let full = format!("{} {}", field("first_name"), field("last_name"));
+        let person = person_called(name, &[field("display_name"), &full, field("nickname"), name]);
+        let earlier =
+            self.people.insert(name.to_owned(), ExportedPerson { kind, subject: subject.clone(), ..person });
+        if earlier.is_some_and(|earlier| earlier.subject != subject) {
+            return Err("an earlier user has the same `username`, but another `subject`".to_owned());
+        }
+        for membership in items(entry, "teams")? {
+            let team = required(membership, "name")?;
+            self.team(team).members.insert(name.to_owned());
+            for channel in items(membership, "channels")? {
+                let index = self.described_channel(team, required(channel, "name")?);
+                let Some(room) = index.and_then(|index| self.rooms.get_mut(index)) else { continue };
+                let place = if has_role(channel, "channel_admin") { 0 } else { room.members.len() };
+                room.members.insert(place, name.to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    /// Its posts name its members too, so they may stand before it.
+    pub(super) fn add_direct(&mut self, entry: &Value) -> Result<(), String> {
+        let index = self.direct(
+            entry,
+            if items(entry, "participants")?.is_empty() { "members" } else { "participants" },
+        )?;
+        if let Some(room) = self.rooms.get_mut(index) {
+            room.topic = topic(entry);
+        }
+        Ok(())
+    }
+
+    /// The index of the room of a `post` or `direct_post`.
+    pub(super) fn room_of_post(&mut self, entry: &Value, line_type: &str) -> Result<usize, String> {
+        if line_type == "direct_post" {
+            return self.direct(entry, "channel_members");
+        }
+        let (team, name) = (required(entry, "team")?, required(entry, "channel")?);
+        Ok(self.described_channel(team, name).unwrap_or_else(|| self.channel(team, name)))
+    }
+
+    /// The key of somebody whom the line names.
+    pub(super) fn user(&mut self, name: &str) -> String {
+        self.mention(format!("the user `{name}`"));
+        name.to_owned()
+    }
+
+    /// The key of a name under which a webhook has posted.
+    pub(super) fn webhook(&mut self, name: &str) -> String {
+        let key = format!("webhook/{name}");
+        let person = || ExportedPerson { user_name: name.to_owned(), ..person_called(&key, &[name]) };
+        self.people.entry(key.clone()).or_insert_with(person);
+        key
+    }
+
+    /// Closes the public channels that not everybody could join, and names what no line describes.
+    pub(super) fn finish(&mut self, remarks: &mut Remarks) {
+        for (name, team) in &self.teams {
+            let ordinary =
+                self.people.iter().filter(|(_, person)| person.kind == PersonKind::Ordinary && !team.is_open);
+            let outside = some_of(
+                ordinary
+                    .filter(|(key, _)| !team.members.contains(*key))
+                    .map(|(_, person)| &person.display_name),
+            );
+            let (title, mut closed) = (one_line(team.title.as_ref().unwrap_or(name), 64), 0);
+            for index in &team.rooms {
+                let Some(room) = self.rooms.get_mut(*index) else { continue };
+                let mut known = HashSet::new();
+                room.members.retain(|member| known.insert(member.clone()));
+                if self.teams.len() > 1 && room.keyed.is_none() {
+                    room.title = one_line(&format!("{title} / {}", room.title), 128);
+                }
+                if room.kind == RoomKind::Open && !outside.is_empty() {
+                    (room.kind, closed) = (RoomKind::Group, closed + 1);
+                }
+            }
+            if closed > 0 {
+                remarks.doubt(format!("{closed} public channels of {title} become groups, since these people could not join that team: {outside}"));
+            }
+        }
+        let missing: BTreeSet<_> = std::mem::take(&mut self.named)
+            .into_iter()
+            .filter_map(|(what, line)| Some((line?, what)))
+            .collect();
+        if !missing.is_empty() {
+            let names = missing.iter().map(|(line, what)| format!("{} (line {line})", one_line(what, 200)));
+            remarks.doubt(format!("the export names, but does not describe: {}", some_of(names)));
+        }
+    }
+
+    pub(in crate::import) fn person(&self, key: &str) -> ExportedPerson {
+        self.people.get(key).cloned().unwrap_or_else(|| person_called(key, &[key]))
+    }
+
+    pub(in crate::import) fn people(&self) -> Vec<String> {
+        self.people.keys().cloned().collect()
+    }
+
+    fn describe(&mut self, what: String) -> Result<(), String> {
+        let shown = one_line(&what, 200);
+        match self.named.insert(what, None).flatten() {
+            Some(line) => Err(format!(
+                "it is out of order, since line {line} already names {shown}; the order is version, teams, channels, users, posts"
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Answers whether it is described.
+    fn mention(&mut self, what: String) -> bool {
+        self.named.entry(what).or_insert(Some(self.line)).is_none()
+    }
+
+    /// The subject of a user, or the key of a channel.
+    fn unique(
+        &mut self,
+        entry: &Value,
+        (field, bytes_max): (&'static str, usize),
+        what: &str,
+    ) -> Result<Option<String>, String> {
+        if entry.get(field).is_none_or(Value::is_null) {
+            return Ok(None);
+        }
+        let value = digits(entry, field)
+            .filter(|value| value.len() <= bytes_max && !entry.get(field).is_some_and(Value::is_f64));
+        let value = value.ok_or_else(|| format!("`{field}` must be a string of 1 to {bytes_max} bytes"))?;
+        match self.holders.insert((field, value.clone()), what.to_owned()) {
+            Some(other) if other != what => Err(format!("{} has the same `{field}`", one_line(&other, 200))),
+            _ => Ok(Some(value)),
+        }
+    }
+
+    fn team(&mut self, name: &str) -> &mut BulkTeam {
+        self.mention(format!("the team `{name}`"));
+        self.teams.entry(name.to_owned()).or_default()
+    }
+
+    fn described_channel(&mut self, team: &str, name: &str) -> Option<usize> {
+        self.mention(format!("the channel `{team}/{name}`")).then(|| self.channel(team, name))
+    }
+
+    fn channel(&mut self, team: &str, name: &str) -> usize {
+        let id = names::room_id(PROGRAM, &[team, name]);
+        let index = *self.indexes.entry(id).or_insert(self.rooms.len());
+        if index == self.rooms.len() {
+            self.rooms.push(empty_group(id, name));
+            self.team(team).rooms.insert(index);
+        }
+        index
+    }
+
+    /// The conversation of the people in this list. Notes to oneself name the same person twice.
+    fn direct(&mut self, entry: &Value, list: &str) -> Result<usize, String> {
+        let mut members = BTreeSet::new();
+        for member in items(entry, list)? {
+            members.insert(self.user(member.as_str().map_or_else(|| required(member, "username"), Ok)?));
+        }
+        let people: Vec<ExportedPerson> = members.iter().map(|key| self.person(key)).collect();
+        let mut ids: Vec<&str> =
+            people.iter().map(|person| person.subject.as_deref().unwrap_or(&person.user_name)).collect();
+        ids.sort_unstable();
+        let id = names::room_id("mattermost direct", &ids);
+        let index = *self.indexes.entry(id).or_insert(self.rooms.len());
+        if index == self.rooms.len() {
+            let room = empty_group(id, &some_of(people.iter().map(|person| &person.display_name)));
+            let kind = if members.len() == 2 { RoomKind::Direct } else { RoomKind::Group };
+            self.rooms.push(ExportedRoom {
+                kind,
+                members: members.into_iter().collect(),
+                member_list: MemberList::Whole,
+                ..room
+            });
+        }
+        Ok(index)
+    }
+}
+
+fn empty_group(id: RoomId, title: &str) -> ExportedRoom {
+    ExportedRoom {
+        id,
+        earlier_ids: Vec::new(),
+        title: one_line(title, 128),
+        topic: String::new(),
+        kind: RoomKind::Group,
+        life: RoomLife::Live,
+        created_ms: None,
+        creator: None,
+        members: Vec::new(),
+        member_list: MemberList::Missing,
+        parts: 0,
+        keyed: None,
+    }
+}
+
+/// A program with the first of these names that can be seen.
+fn person_called(key: &str, shown: &[&str]) -> ExportedPerson {
+    let shown = shown.iter().map(|name| one_line(name, 64)).find(|name| !name.is_empty());
+    ExportedPerson {
+        identity: VouchedIdentity::id_of(PROGRAM, key),
+        user_name: key.to_owned(),
+        display_name: shown.unwrap_or_else(|| "Mattermost".to_owned()),
+        kind: PersonKind::Program,
+        subject: None,
+        program: "Mattermost",
+    }
+}
+
+fn custom_of(line: &str) -> Result<Option<CustomData>, String> {
+    let fields: BTreeMap<String, Box<RawValue>> =
+        serde_json::from_str(line).map_err(|error| error.to_string())?;
+    let channel = fields.get("channel").map_or("{}", |channel| channel.get());
+    let custom = Custom::written_in(channel.as_bytes()).map_err(|error| error.to_string())?;
+    custom.iter().try_for_each(Custom::check_size).map_err(|error| error.to_string())?;
+    Ok(custom.map(CustomData::from))
+}
+
+fn topic(entry: &Value) -> String {
+    one_line(string(entry, "header").or_else(|| string(entry, "purpose")).unwrap_or_default(), 512)
+}
+
+/// Users have the first field, and channels the second.
+fn is_deleted(entry: &Value) -> bool {
+    ["delete_at", "deleted_at"].iter().any(|field| number(entry, field).is_some_and(|at_ms| at_ms > 0))
+}
+
+fn has_role(entry: &Value, role: &str) -> bool {
+    string(entry, "roles").is_some_and(|roles| roles.split_whitespace().any(|it| it == role))
+}

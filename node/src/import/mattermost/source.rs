@@ -1,0 +1,205 @@
+//! The files of a bulk export. An attachment is read only from the export's ZIP file or folder. A file of lines that is
+//! named by itself may lie anywhere, so only the folder `data` beside it belongs to it.
+
+use std::collections::HashMap;
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+use crate::import::ImportError;
+use crate::import::export::is_of_kakaotalk;
+use crate::import::files::{ExportFiles, is_of_the_system, unreadable};
+use crate::import::names::one_line;
+use crate::import::slack::SlackExport;
+
+pub(in crate::import) struct BulkSource {
+    files: ExportFiles,
+    /// Which of them has the lines.
+    number: usize,
+    attachments: AttachmentPlace,
+    /// The most bytes of a line or an attachment.
+    bytes_max: u64,
+}
+
+enum AttachmentPlace {
+    /// The real path of the folder with the lines, and the part of it that may be read.
+    Folder(PathBuf, &'static str),
+    /// The numbers of the files in the ZIP file, by their paths from the folder of the lines.
+    Packed(HashMap<String, usize>),
+}
+
+pub(super) struct BulkLines<'a> {
+    reader: BufReader<Box<dyn Read + 'a>>,
+    file: String,
+    /// The byte order mark and the line feed, if the file is in UTF-16.
+    utf16: Option<([u8; 2], [u8; 2])>,
+    bytes_max: u64,
+    /// Of the last line that was read, from 1.
+    pub(super) number: u64,
+}
+
+impl BulkSource {
+    /// `None`: this is no bulk export.
+    pub(in crate::import) fn find(path: &Path, bytes_max: u64) -> Result<Option<Self>, ImportError> {
+        if path.is_dir() {
+            // The attachments are not listed: there may be millions, each in a folder of its own.
+            let within = |name: String| {
+                let mut names: Vec<String> =
+                    names_in(&path.join(&name)).iter().map(|inner| format!("{name}/{inner}")).collect();
+                names.push(name);
+                names
+            };
+            let names: Vec<String> = names_in(path).into_iter().flat_map(within).collect();
+            let found =
+                file_of_lines(&names)?.and_then(|number| names.get(number)).map(|name| path.join(name));
+            return found
+                .filter(|path| path.is_file())
+                .map(|path| Self::on_disk(&path, "", bytes_max))
+                .transpose();
+        }
+        let mut files = ExportFiles::new(bytes_max);
+        if !files.add(path)? {
+            return Self::in_zip(files, bytes_max);
+        }
+        if !is_named_so(&files.shown(0)) && !begins_like_json(path) {
+            return Ok(None);
+        }
+        Self::on_disk(path, "data", bytes_max).map(Some)
+    }
+
+    fn on_disk(path: &Path, within: &'static str, bytes_max: u64) -> Result<Self, ImportError> {
+        let mut files = ExportFiles::new(bytes_max);
+        files.add(path)?;
+        let folder = fs::canonicalize(path.with_file_name(".")).map_err(|error| unreadable(path, &error))?;
+        Ok(Self { files, number: 0, attachments: AttachmentPlace::Folder(folder, within), bytes_max })
+    }
+
+    pub(in crate::import) fn in_zip(files: ExportFiles, bytes_max: u64) -> Result<Option<Self>, ImportError> {
+        let Some(number) = file_of_lines(files.names())? else { return Ok(None) };
+        let folder = files.names().get(number).map_or("", |name| name.trim_end_matches(|c| c != '/'));
+        let others = files.names().iter().enumerate().filter(|(other, _)| *other != number);
+        let paths = others.filter_map(|(other, name)| Some((name.strip_prefix(folder)?.to_owned(), other)));
+        let attachments = AttachmentPlace::Packed(paths.collect());
+        Ok(Some(Self { files, number, attachments, bytes_max }))
+    }
+
+    pub(super) fn lines(&mut self) -> Result<BulkLines<'_>, ImportError> {
+        let file = self.files.shown(self.number);
+        let failed = |error: io::Error| unreadable(Path::new(&file), &error);
+        let mut reader = BufReader::new(self.files.reader(self.number).map_err(failed)?);
+        let utf16 = match reader.fill_buf().map_err(failed)? {
+            [0xff, 0xfe, ..] => Some(([0xff, 0xfe], *b"\n\0")),
+            [0xfe, 0xff, ..] => Some(([0xfe, 0xff], *b"\0\n")),
+            _ => None,
+        };
+        Ok(BulkLines { reader, file, utf16, bytes_max: self.bytes_max, number: 0 })
+    }
+
+    /// Mattermost's paths begin below `data`. Other programs write that folder too.
+    pub(in crate::import) fn attachment(&mut self, path: &str) -> io::Result<Box<dyn Read + '_>> {
+        let path = path.trim_start_matches("./");
+        let mut paths = [format!("data/{}", path.trim_start_matches('/')), path.to_owned()].into_iter();
+        match &self.attachments {
+            AttachmentPlace::Packed(numbers) => {
+                self.files.reader(*paths.find_map(|path| numbers.get(&path)).ok_or(io::ErrorKind::NotFound)?)
+            }
+            AttachmentPlace::Folder(folder, within) => {
+                let mut real = paths.filter_map(|path| folder.join(path).canonicalize().ok());
+                let inside = real.find(|path| path.starts_with(folder.join(within)) && path.is_file());
+                Ok(Box::new(File::open(inside.ok_or(io::ErrorKind::NotFound)?)?))
+            }
+        }
+    }
+
+    /// `None`: the export lacks this attachment. It is read to its end, so that damage is found before the import.
+    pub(super) fn size_of(&mut self, path: &str) -> Result<Option<u64>, ImportError> {
+        let (limit, file) = (self.bytes_max, one_line(path, 200));
+        match self.attachment(path).and_then(|reader| io::copy(&mut reader.take(limit + 1), &mut io::sink()))
+        {
+            Ok(bytes) if bytes > limit => Err(ImportError::TooLarge { file, limit_mib: limit >> 20 }),
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(unreadable(Path::new(&file), &error)),
+        }
+    }
+}
+
+impl BulkLines<'_> {
+    /// The next line that is not blank.
+    pub(super) fn read(&mut self) -> Result<Option<String>, ImportError> {
+        loop {
+            self.number += 1;
+            let mut bytes =
+                self.read_bytes().map_err(|error| self.refusal(format!("it cannot be read: {error}")))?;
+            if bytes.is_empty() {
+                return Ok(None);
+            }
+            if bytes.len() as u64 > self.bytes_max {
+                return Err(ImportError::TooLarge { file: self.place(), limit_mib: self.bytes_max >> 20 });
+            }
+            if let Some((mark, _)) = self.utf16 {
+                bytes = [mark.as_slice(), &bytes].concat();
+            }
+            let why = "it is cut off within a character, or the file is not saved as UTF-8";
+            let text = madang_text::decode(&bytes).map_err(|_| self.refusal(why.to_owned()))?;
+            if !madang_text::trim(&text).is_empty() {
+                return Ok(Some(text));
+            }
+        }
+    }
+
+    pub(super) fn refusal(&self, why: String) -> ImportError {
+        ImportError::BadLine { place: self.place(), why }
+    }
+
+    fn place(&self) -> String {
+        format!("{}, line {}", self.file, self.number)
+    }
+
+    fn read_bytes(&mut self) -> io::Result<Vec<u8>> {
+        let (mut reader, mut bytes) = ((&mut self.reader).take(self.bytes_max + 1), Vec::new());
+        let Some((_, end)) = self.utf16 else { return reader.read_until(b'\n', &mut bytes).map(|_| bytes) };
+        while reader.read_until(end[1], &mut bytes)? > 0
+            && bytes.chunks(2).next_back() != Some(end.as_slice())
+        {}
+        Ok(bytes)
+    }
+}
+
+/// Which file has the lines. In the exports of other programs such a file is one that somebody has sent.
+fn file_of_lines(names: &[String]) -> Result<Option<usize>, ImportError> {
+    let down_to =
+        |depth: usize| names.iter().enumerate().filter(move |(_, name)| name.matches('/').count() <= depth);
+    for depth in 0..2 {
+        let near: Vec<String> = down_to(depth).map(|(_, name)| name.clone()).collect();
+        if SlackExport::is_among(&near) || near.iter().any(|name| is_of_kakaotalk(name)) {
+            break;
+        }
+        let mut found = down_to(depth).filter(|(_, name)| is_named_so(name));
+        if let Some((number, _)) = found.next() {
+            return if found.next().is_some() { Err(ImportError::SeveralExports) } else { Ok(Some(number)) };
+        }
+    }
+    Ok(None)
+}
+
+fn is_named_so(path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or_default().to_ascii_lowercase();
+    name.ends_with(".jsonl") || name == "export.json"
+}
+
+/// A pipe is not looked into, since it can be read only once.
+fn begins_like_json(path: &Path) -> bool {
+    let mut head = Vec::new();
+    path.is_file()
+        && File::open(path).and_then(|file| file.take(64).read_to_end(&mut head)).is_ok()
+        && madang_text::decode_lossy(&head).split_whitespace().collect::<String>().starts_with("{\"")
+}
+
+fn names_in(folder: &Path) -> Vec<String> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .filter(|name| !is_of_the_system(name))
+        .collect()
+}
