@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use actix_web::http::header::{self, AcceptEncoding, ETag, Encoding, EntityTag, IfNoneMatch};
+use actix_web::http::header::{self, AcceptEncoding, ETag, Encoding, EntityTag, HeaderValue, IfNoneMatch};
 use actix_web::web::Bytes;
 use actix_web::{HttpMessage, HttpRequest, HttpResponse, web};
 use flate2::Compression;
@@ -15,6 +15,7 @@ use flate2::write::GzEncoder;
 use rust_embed::{EmbeddedFile, RustEmbed};
 use tokio::sync::Mutex;
 
+use crate::client::WebOrigin;
 use crate::http::not_found;
 use crate::http::state::HttpState;
 
@@ -35,16 +36,21 @@ const NAMED_BY_CONTENT: &str = "page/";
 /// The file that names the installed page.
 const MANIFEST: &str = "manifest.webmanifest";
 
+/// The script that defines `<madang-chat>` in a product's page.
+const ELEMENT: &str = "embed.js";
+/// What that element shows: the only page that may be framed. It has no login, and reads none of the browser.
+const FRAME: &str = "embed.html";
+
 /// The most addresses in the policy, since proxies limit the size of headers. A page skips the gateways beyond them.
 const POLICY_NODES_MAX: usize = 64;
 /// Scripts and styles may only come from the node itself. [`policy`] adds the other nodes.
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
-                   form-action 'self'; frame-ancestors 'none'";
+                   form-action 'self'";
 
 /// The embedded files that were requested as gzip, by the hash of their content.
 static GZIPPED: Mutex<BTreeMap<[u8; 32], Bytes>> = Mutex::const_new(BTreeMap::new());
 
-/// Registers `/`, `/cluster`, `/staff` and every path that no other service has taken.
+/// Registers `/`, `/cluster`, `/staff`, `/embed` and every path that no other service has taken.
 pub(crate) fn routes(config: &mut web::ServiceConfig) {
     config
         .service(web::resource("/{file:.*}").route(web::get().to(file)).default_service(web::to(not_found)));
@@ -55,6 +61,7 @@ async fn file(request: HttpRequest, path: web::Path<String>, state: web::Data<Ht
         "" => "index.html",
         "cluster" => "cluster.html",
         "staff" => "staff.html",
+        "embed" => FRAME,
         path => path,
     };
     // A page of another release may ask for files that this node lacks. It asks again elsewhere.
@@ -67,7 +74,25 @@ async fn file(request: HttpRequest, path: web::Path<String>, state: web::Data<Ht
         response.insert_header((header::CACHE_CONTROL, "no-cache")).content_type(file.metadata.mimetype());
         return response.body(named);
     }
-    answer(&request, path, &file, &policy(&(state.nodes)())).await
+    let policy = match path {
+        // Browsers ignore `X-Frame-Options` beside `frame-ancestors`. It stays, in case a proxy drops the policy.
+        FRAME => with_frame_script(&policy(&(state.nodes)(), &state.config.get().http.allowed_origins)),
+        // A closed button loads few bytes, and the policy of a script has no effect.
+        ELEMENT => "frame-ancestors 'none'".to_owned(),
+        _ => policy(&(state.nodes)(), &[]),
+    };
+    let mut response = answer(&request, path, &file, &policy).await;
+    if path == ELEMENT {
+        let everybody = HeaderValue::from_static("cross-origin");
+        response.headers_mut().insert(header::CROSS_ORIGIN_RESOURCE_POLICY, everybody);
+    }
+    response
+}
+
+/// The frame's first script stands in its page, and `make page` writes its hash.
+fn with_frame_script(policy: &str) -> String {
+    let hash = find("embed.hash").map(|file| file.data).unwrap_or_default();
+    policy.replacen("script-src", &format!("script-src {}", String::from_utf8_lossy(&hash)), 1)
 }
 
 /// The manifest with the team's name in every language; `None`: the team has no name.
@@ -83,10 +108,13 @@ fn named_manifest(manifest: &[u8], team_name: &str) -> Option<String> {
     serde_json::to_string(&fields).ok()
 }
 
-/// With `MADANG_BUNDLE` in the environment debug builds serve the bundle too.
+/// With `MADANG_BUNDLE` in the environment debug builds serve the bundle too. The element always runs from it.
 fn find(path: &str) -> Option<EmbeddedFile> {
     #[cfg(debug_assertions)]
-    if std::env::var_os("MADANG_BUNDLE").is_none() {
+    if std::env::var_os("MADANG_BUNDLE").is_none()
+        && !path.starts_with("embed")
+        && !path.starts_with(NAMED_BY_CONTENT)
+    {
         return PageSources::get(path);
     }
     Bundle::get(path)
@@ -172,8 +200,8 @@ fn bytes_of(file: &EmbeddedFile) -> Bytes {
 }
 
 /// The policy of the page. If its own node goes away, it uses the others: it opens WebSockets to them, sends
-/// them files, and shows files that they serve.
-fn policy(nodes: &[String]) -> String {
+/// them files, and shows files that they serve. Only `ancestors` may frame it.
+fn policy(nodes: &[String], ancestors: &[WebOrigin]) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || ".-_:/[]".contains(c);
     let nodes: Vec<&str> = nodes
         .iter()
@@ -184,8 +212,12 @@ fn policy(nodes: &[String]) -> String {
     let files = nodes.iter().fold(String::new(), |files, url| files + " " + url);
     let sockets = nodes.iter().filter_map(|url| url.strip_prefix("http"));
     let sockets = sockets.fold(String::new(), |sockets, rest| sockets + " ws" + rest);
+    let ancestors: Vec<&str> =
+        ancestors.iter().map(WebOrigin::as_str).filter(|url| url.chars().all(plain)).collect();
+    let ancestors = if ancestors.is_empty() { "'none'".to_owned() } else { ancestors.join(" ") };
     format!(
-        "{CSP}; img-src 'self' data: blob:{files}; media-src 'self' blob:{files}; connect-src 'self'{files}{sockets}"
+        "{CSP}; frame-ancestors {ancestors}; img-src 'self' data: blob:{files}; media-src 'self' blob:{files}; \
+         connect-src 'self'{files}{sockets}"
     )
 }
 
