@@ -1,11 +1,11 @@
 // Checks the requests of webhooks, as https://www.standardwebhooks.com specifies.
 
-import type { RoomEventsPost } from './api.js';
+import type { ReportPost, RoomEventsPost, RoomUnreadPost } from './api.js';
 import { MadangError } from './errors.js';
 import { fromBase64 } from './secret/base64.js';
 
 /** The body of a webhook's request. `type` says which it is. */
-export type WebhookPost = RoomEventsPost;
+export type WebhookPost = RoomEventsPost | RoomUnreadPost | ReportPost;
 
 type Body = string | Uint8Array | AsyncIterable<Uint8Array>;
 type HeaderList = Headers | Record<string, string | string[] | undefined>;

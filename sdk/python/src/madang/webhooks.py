@@ -5,10 +5,10 @@ from typing import cast
 
 from standardwebhooks.webhooks import Webhook, WebhookVerificationError
 
-from .api import RoomEventsPost, RoomEventsPostData
+from .api import ReportPost, RoomEventsPost, RoomEventsPostData, RoomUnreadPost
 from .errors import MadangError
 
-WebhookPost = RoomEventsPost
+WebhookPost = RoomEventsPost | RoomUnreadPost | ReportPost
 
 
 def verify_post(secret: str, body: bytes, headers: Mapping[str, str]) -> WebhookPost:
