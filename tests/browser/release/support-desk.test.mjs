@@ -58,6 +58,7 @@ async function say(page, text) {
 const shoot = (page, name) => page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
 async function check(page, name) {
   await shoot(page, name);
+  assert.equal(await page.locator('main > [role=alert]').textContent(), '');
   for (const frame of page.frames().toReversed()) await accessible({ page: frame });
 }
 
