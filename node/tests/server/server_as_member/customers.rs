@@ -1,7 +1,9 @@
 //! What a key does in rooms that it has not made, with reports, and for a customer who asks.
 
+use jsonwebtoken::Algorithm;
 use madang_model::row::BotScope;
 use madang_test_support::ask_until;
+use madang_test_support::issuer::{Issuer, claims_with, now_s};
 use serde_json::{Value, json};
 
 use super::{Backend, each, node_with};
@@ -122,6 +124,9 @@ async fn a_key_logs_a_customer_out_exports_her_and_forgets_her_with_her_messages
     let node = node_with(|_| {}).await;
     let (mut root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
     let (mut buyer, mut seller) = (shop.user("buyer").await, shop.user("seller").await);
+    // A token of the last five seconds counts as issued after the end, since its issuer's clock may be behind.
+    let token = Issuer::new(Algorithm::HS256).sign(&claims_with("buyer", json!({ "iat": now_s() - 60 })));
+    connected(&node, &token).await;
     let agent = shop.user("agent").await;
     root.ask("appoint", json!({ "user": "agent", "role": "moderator" })).await;
     let order = json!({ "title": "Order", "members": ["buyer", "seller"] });
@@ -141,7 +146,7 @@ async fn a_key_logs_a_customer_out_exports_her_and_forgets_her_with_her_messages
         shop.socket.ask("account", json!({ "user": "buyer" })).await["sessions"][0]["session"].take();
     shop.socket.ask("end_session", json!({ "user": "buyer", "session": session })).await;
     buyer.closed().await;
-    let again = json!({ "token": buyer.token });
+    let again = json!({ "token": token });
     assert_eq!(Client::open(&node).await.refused("connect", again).await, "unauthenticated");
     for (user, session, cause) in
         [("agent", &agent.session, "staff"), ("root", &root.session, "of the product")]
