@@ -194,6 +194,11 @@ test("the history of docs/operating/import.md has the product's subjects and key
   assert.equal((await server.get(`rooms/${closed}`)).archived, true);
   await assert.rejects(messages(closed), /404/);
 
+  await node.operate('user', 'delete', 'jun', '--yes');
+  assert.match(await run(example.replace('60000', '70000')), /were deleted here: 1\n.*1 imported \(0 new/s);
+  const direct = '{"type":"direct_channel","direct_channel":{"members":["minji","jun"]}}';
+  assert.match(await run(example.replace('\nEND', `\n${direct}\nEND`)), /^minji: 1 members/m);
+
   await server.delete(`rooms/${id}`);
   await order('order-3');
   assert.match(await run(example), /0 imported .* 2 left out/);

@@ -210,6 +210,14 @@ impl ChatExport {
         }
     }
 
+    /// From now on leaves out what these people, who have subjects, have written.
+    pub fn forget(&mut self, keys: Vec<String>) {
+        if let Self::Mattermost(export) = self {
+            export.forgotten.extend(keys);
+            export.directory.unname(&export.forgotten);
+        }
+    }
+
     /// Opens the file of a message.
     ///
     /// # Errors
@@ -260,7 +268,7 @@ impl ChatExport {
     ) -> Result<Vec<ExportedMessage>, ImportError> {
         match self {
             Self::Slack(export) => export.messages(index, part, remarks),
-            Self::Mattermost(export) => Ok(export.messages(index, part)?),
+            Self::Mattermost(export) => Ok(export.without_forgotten(export.messages(index, part)?, remarks)),
             Self::KakaoTalk(export) => Ok(export.messages(part, remarks)),
         }
     }

@@ -13,7 +13,7 @@ mod source;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fs::File;
 use std::io::{self, BufRead, BufWriter, Write};
 use std::ops::Range;
@@ -41,6 +41,8 @@ const PART_BYTES: u64 = 1 << 20;
 pub struct MattermostExport {
     pub(super) source: BulkSource,
     pub(super) directory: BulkDirectory,
+    /// The people whose messages and reactions are left out.
+    pub(super) forgotten: HashSet<String>,
     /// A temporary file with the messages by room and time, one a line.
     sorted: File,
     /// For each room, where its parts are in that file, and how many messages each has.
@@ -76,7 +78,8 @@ impl MattermostExport {
         drop(lines);
         directory.finish(remarks);
         let parts = vec![Vec::new(); directory.rooms.len()];
-        let mut export = Self { source, directory, sorted: tempfile::tempfile()?, parts };
+        let mut export =
+            Self { source, directory, forgotten: HashSet::new(), sorted: tempfile::tempfile()?, parts };
         export.store(sorter, remarks)?;
         Ok(export)
     }
@@ -85,6 +88,20 @@ impl MattermostExport {
         let part = self.parts.get(index).and_then(|parts| parts.get(part));
         let lines = read_range(&self.sorted, part.map_or(0..0, |(range, _)| range.clone())).lines();
         lines.map(|line| Ok(serde_json::from_str(&line?)?)).collect()
+    }
+
+    pub(super) fn without_forgotten(
+        &self,
+        messages: Vec<ExportedMessage>,
+        remarks: &mut Remarks,
+    ) -> Vec<ExportedMessage> {
+        let (gone, mut kept): (Vec<_>, Vec<_>) =
+            messages.into_iter().partition(|message| self.forgotten.contains(&message.by));
+        gone.iter().for_each(|_| remarks.leave_out(LeftOut::Forgotten));
+        for (_, users) in kept.iter_mut().flat_map(|message| &mut message.reactions) {
+            users.retain(|user| !self.forgotten.contains(user));
+        }
+        kept
     }
 
     fn store(&mut self, sorter: LineSorter, remarks: &mut Remarks) -> Result<(), ImportError> {
@@ -182,6 +199,12 @@ fn read_line(
             return post::read_thread(body()?, room, directory, remarks);
         }
         "role" | "scheme" | "emoji" => {}
+        _ if line.get(kind).is_none() => {
+            return Err(format!(
+                "the type {:?} is not known, and names no object of the line",
+                kind.chars().take(64).collect::<String>()
+            ));
+        }
         _ => {
             remarks.leave_out(LeftOut::UnknownLine);
             remarks.doubt(format!("line {}: the type `{}` is not known", directory.line, one_line(kind, 64)));

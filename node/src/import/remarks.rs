@@ -26,6 +26,8 @@ pub enum LeftOut {
     CanvasComment,
     /// Its `type` is not known.
     UnknownLine,
+    /// Its author is a user of the product whose account was deleted here.
+    Forgotten,
 }
 
 impl LeftOut {
@@ -40,6 +42,7 @@ impl LeftOut {
             Self::Repeated => "repeats of messages that the export has twice",
             Self::CanvasComment => "comments on canvases",
             Self::UnknownLine => "lines of unknown types",
+            Self::Forgotten => "messages of the product's users whose accounts were deleted here",
         }
     }
 }

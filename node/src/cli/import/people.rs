@@ -124,6 +124,12 @@ impl ImportedPeople {
             .map(|planned| planned.account.clone())
     }
 
+    /// The keys of the product's users whose accounts were deleted, perhaps because they asked to be forgotten.
+    pub(super) fn forgotten(&self) -> Vec<String> {
+        let deleted = self.0.iter().filter(|(_, planned)| planned.source == AccountSource::Deleted);
+        deleted.filter(|(_, planned)| planned.person.subject.is_some()).map(|(key, _)| key.clone()).collect()
+    }
+
     /// Makes the accounts of these people, and has the node remember those that were chosen.
     pub(super) async fn create(&mut self, node: &Operator, keys: &BTreeSet<&String>) -> anyhow::Result<()> {
         let wanted = self.0.iter_mut().filter(|(key, _)| keys.contains(key)).map(|(_, planned)| planned);

@@ -85,10 +85,17 @@ impl ImportPlan {
         survey: ExportSurvey,
         choices: &ImportChoices,
     ) -> anyhow::Result<Self> {
-        let ExportSurvey { rooms, people, chosen, remarks } = survey;
+        let ExportSurvey { mut rooms, people, chosen, mut remarks } = survey;
         let bulk_node = node.filter(|_| export.is_streamed());
         check_bulk(bulk_node, 0).await?;
         let people = ImportedPeople::forecast(node, people, &chosen, choices.taken_names).await?;
+        if !people.forgotten().is_empty() {
+            export.forget(people.forgotten());
+            for (index, room) in rooms.iter_mut().enumerate() {
+                let Some(again) = SurveyedRoom::read(export, index, &mut remarks)? else { continue };
+                (room.whole, room.room.title) = (again.whole, again.room.title);
+            }
+        }
         let newest_ms = rooms.iter().filter_map(|room| Some(room.span_ms?.1)).max().unwrap_or_default();
         let plan = Self { rooms: Vec::new(), people, remarks, questions: Vec::new() };
         let mut planner = RoomPlanner { node, export, choices, newest_here_ms: 0, plan };

@@ -53,9 +53,12 @@ pub(super) fn summary(plan: &ImportPlan) -> String {
     let imported = || plan.rooms.iter().filter(|room| room.is_imported());
     let messages: u64 = imported().map(|room| room.surveyed.whole.messages).sum();
     let added: u64 = imported().map(|room| room.new.messages).sum();
+    let advice = match plan.people.0.values().any(|planned| planned.person.subject.is_some()) {
+        true => "",
+        false => "`madang user reset-link NAME` lets somebody who has no password yet choose one\n",
+    };
     format!(
-        "{} rooms with {messages} messages, of which {added} are new, and {} people\n\
-         `madang user reset-link NAME` lets somebody who has no password yet choose one\n",
+        "{} rooms with {messages} messages, of which {added} are new, and {} people\n{advice}",
         imported().count(),
         plan.needed().len()
     )

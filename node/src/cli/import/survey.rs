@@ -77,7 +77,11 @@ impl ExportSurvey {
 }
 
 impl SurveyedRoom {
-    fn read(export: &mut ChatExport, index: usize, remarks: &mut Remarks) -> anyhow::Result<Option<Self>> {
+    pub(super) fn read(
+        export: &mut ChatExport,
+        index: usize,
+        remarks: &mut Remarks,
+    ) -> anyhow::Result<Option<Self>> {
         let (mut dedup, mut people, mut span_ms) =
             (MessageDedup::new(export)?, BTreeSet::new(), None::<(u64, u64)>);
         for part in 0..export.rooms().get(index).map_or(0, |room| room.parts) {

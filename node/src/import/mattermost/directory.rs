@@ -29,6 +29,8 @@ pub(in crate::import) struct BulkDirectory {
     teams: BTreeMap<String, BulkTeam>,
     /// The indexes of the rooms, by the id that their names give.
     indexes: HashMap<RoomId, usize>,
+    /// Those of the rooms that are called after their members.
+    conversations: Vec<usize>,
     /// All that was named, such as "the user `jun`", with the first line that names it; `None` once it is described.
     named: HashMap<String, Option<u64>>,
     /// Who has each subject and each key.
@@ -195,6 +197,16 @@ impl BulkDirectory {
         self.people.keys().cloned().collect()
     }
 
+    /// Takes these people out of the titles of conversations.
+    pub(in crate::import) fn unname(&mut self, keys: &HashSet<String>) {
+        for index in &self.conversations {
+            let Some(room) = self.rooms.get_mut(*index) else { continue };
+            let others = room.members.iter().filter(|key| !keys.contains(*key));
+            let names = others.map(|key| self.people.get(key).map_or(key, |person| &person.display_name));
+            room.title = one_line(&some_of(names), 128);
+        }
+    }
+
     fn describe(&mut self, what: String) -> Result<(), String> {
         let shown = one_line(&what, 200);
         match self.named.insert(what, None).flatten() {
@@ -262,6 +274,7 @@ impl BulkDirectory {
         let index = *self.indexes.entry(id).or_insert(self.rooms.len());
         if index == self.rooms.len() {
             let room = empty_group(id, &some_of(people.iter().map(|person| &person.display_name)));
+            self.conversations.push(index);
             let kind = if members.len() == 2 { RoomKind::Direct } else { RoomKind::Group };
             self.rooms.push(ExportedRoom {
                 kind,

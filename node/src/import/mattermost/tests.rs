@@ -50,6 +50,7 @@ fn a_wrong_line_is_refused_with_its_number() {
         (post(json!({ "user": null })), "line 6: `user`"),
         (channel("x", json!("k")), "line 6: the channel `t/c1` has the same `key`"),
         (channel("c0", Value::Null), "line 6: an earlier channel"),
+        (post(json!({})).replace(":\"post", ":\"Post"), "line 6: the type \"Post\""),
         (user("b", "1"), "line 6: the user `a` has the same `subject`"),
         (user("a", "2"), "line 6: an earlier user"),
     ] {
