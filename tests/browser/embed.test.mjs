@@ -256,6 +256,7 @@ test('the next user finds nothing of the last, also if only the token has change
   await element.evaluate((el) => Object.assign(el, { token: null }));
   await minji.part('button').waitFor({ state: 'hidden' });
   await until('the frame is gone', () => frame.isDetached());
+  await minji.hears('room', 'room', null);
 
   let user = 'jun';
   await page.exposeFunction('currentToken', () => tokenOf(user, 'counter'));
@@ -318,8 +319,10 @@ test("one room inline, in the product's look, beside a login on the ordinary pag
   await page.frames()[1].waitForFunction(() => [...document.fonts].some(({ family }) => family === 'product'));
   await set('room', other);
   await chat.locator('.message').getByText('received the teapot').waitFor();
+  await page.evaluate(watch);
   await shop.delete(`server/rooms/${other}/members/minji`);
-  await chat.getByText('You are not in this room').waitFor();
+  await chat.getByText('This conversation is not available.').waitFor();
+  await page.waitForFunction(() => window.heard.some(([, { name }]) => name === 'no_access'));
   await set('lang', 'ko');
   await chat
     .locator('.why-empty')

@@ -51,6 +51,7 @@ const elementClass = (server: string): CustomElementConstructor =>
     #knownUrls: readonly string[] = [];
     /** What `show` has asked for, until the frame has drawn the chat. */
     #sought: string | undefined;
+    #isInRoom = false;
     #isDue = false;
 
     constructor() {
@@ -136,6 +137,7 @@ const elementClass = (server: string): CustomElementConstructor =>
       this.#frame?.remove();
       this.#frame = undefined;
       this.#count(0);
+      if (this.#isInRoom) this.#hear({ room: { room: null } });
       this.#drawSoon();
     }
 
@@ -212,7 +214,8 @@ const elementClass = (server: string): CustomElementConstructor =>
     }
 
     #hear(message: FromFrame) {
-      const { wants, urls, isDrawn, unread, toggle } = message;
+      const { wants, urls, isDrawn, unread, toggle, room } = message;
+      if (room) this.#isInRoom = room.room !== null;
       if (wants === 'token') void this.#sendToken();
       if (wants === 'restart') this.#restart();
       if (wants === 'end') this.token = null;

@@ -12,6 +12,7 @@ const TEXT_KEYS = {
   placeholder: 'composer.placeholder',
   start: 'room.start',
   noRooms: 'start.waitText',
+  noAccess: 'room.noAccess',
   pickRoom: 'room.pick',
 };
 /** Items of menus that need the page's own address, its storage or its notifications. */
@@ -122,7 +123,11 @@ function follow(link, host, app) {
 function report({ tell }, host, app) {
   /** @type {{ count: number, room: string | null } | undefined} */
   let told;
-  app.store.subscribe((_, { type }) => (type === 'session_ended' ? tell({ wants: 'end' }) : tellChanges()));
+  app.store.subscribe((_, { type, room }) => {
+    if (type === 'session_ended') tell({ wants: 'end' });
+    if (type === 'room_refused') tell({ error: { name: 'no_access', message: `the user is not in the room ${room}` } });
+    tellChanges();
+  });
   addEventListener('sight-changed', tellChanges);
   function tellChanges() {
     const { state } = app.store;

@@ -7,7 +7,7 @@ export type ChatToken = () => string | null | Promise<string | null>;
 export type ChatColors = Partial<Record<'accent' | 'onAccent' | 'background' | 'text' | 'badge', string>>;
 
 export type ChatTexts = Partial<
-  Record<'title' | 'close' | 'connecting' | 'placeholder' | 'start' | 'noRooms' | 'pickRoom', string>
+  Record<'title' | 'close' | 'connecting' | 'placeholder' | 'start' | 'noRooms' | 'noAccess' | 'pickRoom', string>
 >;
 
 /** The `detail` of each event. Its type is the name with `madang-` in front. */

@@ -59,6 +59,7 @@ export default {
   'room.invite': 'Invite',
   'room.inviteMany': 'Invite',
   'room.invitedText': 'You are invited to this room.',
+  'room.noAccess': 'This conversation is not available.',
   'room.refused': 'You are not in this room, or it no longer exists. Unless you are banned, a member can invite you.',
   'room.notJoined': 'Not joined',
   'room.noPreview': 'Only members can read this room for now. You can change that in its settings.',

@@ -59,6 +59,7 @@ export default {
   'room.invite': '초대하기',
   'room.inviteMany': '초대할 사람',
   'room.invitedText': '이 대화방에 초대받았어요.',
+  'room.noAccess': '이 대화는 볼 수 없어요.',
   'room.refused': '참여하고 있지 않거나 없어진 대화방이에요. 차단된 게 아니라면 멤버에게 초대받을 수 있어요.',
   'room.notJoined': '들어가지 않은 방',
   'room.noPreview': '지금은 들어온 사람만 읽을 수 있어요. 대화방 설정에서 바꿀 수 있어요.',

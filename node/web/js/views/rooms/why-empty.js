@@ -2,6 +2,7 @@
 // Stands in for a room that the page does not know: it is loading, there is no connection, or the user is not in it.
 
 import { h } from '../../dom.js';
+import { host } from '../../host.js';
 import { t } from '../../i18n/index.js';
 
 /** @import { State, TextKey } from '../../types.js' */
@@ -13,7 +14,7 @@ import { t } from '../../i18n/index.js';
  */
 function reasonOf({ connection, refused, rooms }, id) {
   if (rooms.has(id)) return null;
-  if (refused === id) return 'room.refused';
+  if (refused === id) return host ? 'room.noAccess' : 'room.refused';
   return connection.state === 'waiting' || connection.state === 'stopped' ? 'room.offline' : 'room.loading';
 }
 
