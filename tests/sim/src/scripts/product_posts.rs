@@ -74,7 +74,7 @@ fn only_who_would_be_notified_is_posted_and_once_until_the_room_is_read() -> Scr
 }
 
 fn only_a_new_message_that_is_still_there_is_posted() -> Script {
-    setup(1).run(async |cluster| {
+    setup(1).set("limits.live_idle_ms", 30_000).run(async |cluster| {
         let mut shop = Product::new(cluster, cluster.any()).await;
         let ([minji, jun], both) = (cluster.people(["minji", "jun"]).await, ["minji", "jun"]);
         let hook = cluster.push_requests().urls[&shop.url].clone();
