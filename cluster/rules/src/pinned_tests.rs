@@ -18,7 +18,9 @@ fn sources() -> Vec<(PathBuf, String)> {
     let (mut paths, mut found) = (vec![root.join("src"), root.join("../../storage/model/src")], Vec::new());
     while let Some(path) = paths.pop() {
         let name = path.file_stem().unwrap().to_str().unwrap();
+        // The decoder decides nothing, and its own tests hold it to the results of `rmp_serde`.
         if name.contains("test")
+            || name == "msgpack"
             || ["meta", "strategies", "fault_switch", "pinned", "error", "reserved_names"].contains(&name)
         {
             continue;
