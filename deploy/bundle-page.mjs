@@ -225,14 +225,6 @@ function compressed(bytes, before) {
   return brotliCompressSync(bytes);
 }
 
-const anyNode = {
-  name: 'any-node',
-  setup(plugin) {
-    const file = { path: path.join(SOURCES, 'js/embed/any-node.js') };
-    plugin.onResolve({ filter: /\/(address-check|nearest-node|node-check)\.js$/ }, () => file);
-  },
-};
-
 /** The files of `<madang-chat>` by name. Its frame loads the chat `page`'s own. The node knows them by "embed". */
 async function embedded(page) {
   const contents = `import { defineMadangChat } from './element.js';
@@ -250,7 +242,7 @@ defineMadangChat(document.currentScript ? new URL('.', document.currentScript.sr
   };
   const data = Object.entries({ ...page, ...own }).map(([name, file]) => `data-${name}="${file}"`);
   // It stands in the page, which saves a closed button a request. The node's policy allows it by its hash.
-  const [{ text: start }] = await scripts('js/embed/start.js', { plugins: [anyNode] });
+  const [{ text: start }] = await scripts('js/embed/start.js');
   files['embed.hash'] = `'sha256-${createHash('sha256').update(start).digest('base64')}'`;
   files['embed.html'] = (await read('embed.html'))
     .toString()

@@ -23,7 +23,7 @@ import { needs } from './skip.mjs';
 const GUIDE = await readFile(new URL('../../docs/embed.md', import.meta.url), 'utf8');
 const SDK = fileURLToPath(new URL('../../sdk/typescript', import.meta.url));
 const SECRET = 'a secret of the shop, of at least 32 bytes';
-/** With the headers. */
+/** With the headers, and as gzip: without https browsers do not accept Brotli. */
 const CLOSED_BYTES = 10_000;
 const [ORDER, RETURN] = ['Order 7', 'Return of a teapot'];
 let folder, site, shopUrl, node, browser, shop, agent, order, other, minji;
@@ -58,7 +58,10 @@ before(async () => {
   const product = ['product.closed=true', 'product.name=Shop', `http.allowed_origins=${shopUrl}`];
   node = await startNode({ settings: [DEFAULT_SHARDS, ...product, ...jwt] });
   needs(node.canRestart, OWN_NODE);
-  shop = createClient(node.url, (await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send')).trim());
+  shop = createClient(
+    node.url,
+    (await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send,moderate')).trim(),
+  );
   for (const name of ['Minji', 'Haru', 'Jun'])
     await shop.post('server/users', { subject: name.toLowerCase(), user: name.toLowerCase(), name });
   const room = async (key, title, user) =>
@@ -147,9 +150,9 @@ test('the closed button of the guide loads at most 10 KB, and counts what is unr
   await minji.hears('unread', 'count', 1);
   let bytes = 0;
   for (const request of minji.requests) {
-    const response = await request.response();
-    bytes += Number(response.headers()['content-length']);
-    for (const { name, value } of await response.headersArray()) bytes += `${name}: ${value}\r\n`.length;
+    const { headers } = await fetch(request.url(), { headers: { 'accept-encoding': 'gzip' } });
+    bytes += Number(headers.get('content-length') ?? Infinity);
+    for (const [name, value] of headers) bytes += `${name}: ${value}\r\n`.length;
   }
   t.diagnostic(`${bytes} bytes`);
   assert.equal(minji.requests.length, 2);
@@ -165,6 +168,11 @@ test("it opens the user's rooms, with only what a closed server allows, and leav
   const item = minji.chat.locator('.room-item').filter({ hasText: ORDER });
   await item.waitFor();
   assert.equal(await minji.chat.locator('button:visible:not(.room-groups *)').count(), 0);
+  const done = await shop.post('server/rooms', { key: 'done', title: 'Order 4', members: ['minji'] });
+  const archived = minji.chat.locator(`[data-room="${done.room}"]`);
+  await archived.waitFor();
+  await shop.post(`rooms/${done.room}/archive`);
+  await archived.getByText('Archived').waitFor();
   await check(minji, 'list');
   await item.click();
   await minji.hears('room', 'room', order);
@@ -272,15 +280,23 @@ test('the next user finds nothing of the last, also if only the token has change
 });
 
 test('the page hears why it has no chat, and the element tries again', async () => {
-  await minji.element.evaluate((el, good) => {
-    const tries = [() => Promise.reject(new Error('down')), () => 'not a token'];
-    window.heard.length = 0;
-    el.open = false;
-    el.token = () => tries.shift()?.() ?? good;
-  }, served['/chat-token']);
+  await minji.element.evaluate(
+    (el, [once, good]) => {
+      const tries = [() => Promise.reject(new Error('down')), () => 'not a token', () => once];
+      window.heard.length = 0;
+      el.open = false;
+      el.token = () => tries.shift()?.() ?? good;
+    },
+    [tokenOf('minji', 'once'), served['/chat-token']],
+  );
   await minji.hears('ready', 'user', 'minji');
   const names = (await minji.heard('error')).map(({ name }) => name);
   assert.deepEqual(names.slice(-2), ['no_token', 'unauthenticated']);
+  // The closed button outlives its session and its node.
+  await createClient(node.url, tokenOf('minji', 'once')).post('logout');
+  await (await node.kill())();
+  await say(other, 'The refund is on its way.');
+  await minji.hears('unread', 'count', 1);
   // The files of the chat are missing once, as during an upgrade.
   await minji.page.route('**/page/embed-chat-*', (route) => route.abort(), { times: 1 });
   await minji.part('button').click();

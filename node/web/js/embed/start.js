@@ -1,8 +1,8 @@
 // @ts-check
 // The first script of the frame of `<madang-chat>`. It connects and counts unread messages, and loads the chat page only
-// when that is to be shown: a closed button may cost 10 KB in all. So it has only the connection of the SDK.
+// when that is to be shown: a closed button may cost 10 KB in all.
 
-import { Connection } from '../../../../sdk/typescript/src/connection/connection.js';
+import { pause, stayConnected } from './connection.js';
 
 /** @import { ElementLink, RenewToken, ToFrame } from './types.js' */
 /** @import { Room, Unread } from '../sdk.js' */
@@ -15,8 +15,6 @@ const CHANGES_COUNT = ['event', 'head', 'shed', 'read', 'room_added', 'room_remo
 const files = /** @type {Record<'embed' | 'page' | 'chat' | 'en' | 'ko' | 'style' | 'look', string>} */ (
   document.body.dataset
 );
-
-const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 // The browser lets only the origins in `frame-ancestors` be the parent. A window that another page has opened has none.
 addEventListener('message', function greeted({ source, data, ports: [port] }) {
@@ -91,7 +89,7 @@ async function run(link) {
     const styles = [files.style, files.look].map((file) => load('stylesheet', file));
     const [{ prepare }] = await Promise.all([evaluate(files.embed), user, ...styles]);
     connection.stop();
-    prepare(link, await user, connection.token, connection.addresses.all);
+    prepare(link, await user, connection.token, connection.urls);
     await evaluate(files.page);
   } catch {
     // The node has gone, or has another release by now.
@@ -108,24 +106,18 @@ function countUnread(link) {
   const user = new Promise((resolve) => {
     userKnown = resolve;
   });
-  const connection = new Connection({
-    urls: [new URL('.', location.href).href],
-    WebSocket,
-    renewToken: link.renewToken,
-    onState(now) {
-      link.report(now, connection.addresses.all);
-      if (now.state === 'online') userKnown(now.server.user);
-      void recount();
-    },
-    onPush: (name) => void (CHANGES_COUNT.includes(name) && recount()),
-  });
+  const online = (/** @type {string} */ name) => {
+    userKnown(name);
+    void recount();
+  };
+  const connection = stayConnected(link, online, (name) => void (CHANGES_COUNT.includes(name) && recount()));
 
   /** Resolves with whether the count is current. */
   async function count() {
     const { room } = link.settings;
     const response = /** @type {Partial<Room & Unread>} */ (
-      await connection
-        .command(room ? 'room' : 'unread', room ? { room } : {}, WAIT_MAX_MS)
+      await connection.socket
+        ?.command(room ? 'room' : 'unread', room ? { room } : {}, WAIT_MAX_MS)
         .catch((error) => (error.temporary ? null : {}))
     );
     if (!response) return false;
@@ -138,7 +130,7 @@ function countUnread(link) {
     isDue = true;
     if (isCounting) return;
     isCounting = true;
-    for (let waitMs = COUNT_EVERY_MS; isDue && connection.state.state === 'online' && !link.settings.isShown; ) {
+    for (let waitMs = COUNT_EVERY_MS; isDue && connection.socket && !link.settings.isShown; ) {
       isDue = false;
       const isCurrent = await count();
       isDue ||= !isCurrent;
@@ -148,16 +140,5 @@ function countUnread(link) {
     isCounting = false;
   }
 
-  async function connect() {
-    for (let waitMs = 500; ; waitMs = Math.min(WAIT_MAX_MS, waitMs * 2)) {
-      const response = await link.renewToken(/** @type {never} */ ({}));
-      connection.addresses.recommend(link.urls);
-      if (typeof response === 'object') return connection.start('', response.token);
-      await pause(waitMs);
-    }
-  }
-
-  void connect();
-  addEventListener('online', () => connection.check());
   return { connection, user, recount };
 }

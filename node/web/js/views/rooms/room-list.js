@@ -184,6 +184,7 @@ function roomRow(app, { room, isCompact, name, here, isOpen, isQuiet, draft, lin
         { class: 'room-item-name' },
         v('span', {}, name),
         room.secret && v(Hosted, { build: secretMark }),
+        room.archived && v('small', { class: 'archived-mark' }, t('room.archived')),
         room.my.pinned && sign('pin', t('rooms.pinned')),
         isQuiet && sign('quiet', t('rooms.dnd')),
         isCompact && draft !== '' && sign('pen', t('rooms.draft')),
