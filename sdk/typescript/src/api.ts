@@ -1671,6 +1671,14 @@ export interface LoginProvider {
   url: string;
 }
 
+/** What became of a test mail. */
+export interface MailTested {
+  /** Whether the SMTP server has accepted it. */
+  accepted: boolean;
+  /** The reply of that server, or why there is none. */
+  reply: string;
+}
+
 /** A file that was uploaded to the room (`file`), or that is stored elsewhere: at `url`, or under the id `media` in the clients' media service. For an uploaded file, the node fills in the name, type and size. */
 export interface Media {
   /** The size in bytes. */
@@ -1855,12 +1863,16 @@ export interface MyWebhook {
   /** When it was set. */
   created_ms: number;
   refused_reply?: DroppedReply;
+  /** Present and true if reports are posted. */
+  reports?: boolean;
   /** The secret with which requests are signed, as in Standard Webhooks. Only `set_my_webhook` returns it. */
   secret?: string;
   /** Since when it has failed or been off. */
   since_ms?: number;
   /** Whether events reach `url`. */
   state: WebhookState;
+  /** After how long unread messages are posted. Absent if they are not. */
+  unread_after_ms?: number;
   /** Where events are posted to. */
   url: string;
   /** What went wrong last. */
@@ -1871,7 +1883,7 @@ export interface MyWebhook {
 export interface NewBotToken {
   /** The id of the token. */
   session: string;
-  /** The token. It is shown only now. */
+  /** The token. Without a `secret` it is shown only now. */
   token: string;
 }
 
@@ -2253,7 +2265,7 @@ export interface Profile {
 }
 
 /** A push. As JSON it is an object without `id` whose only key is the name of the push. */
-export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushMyNotifications | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
+export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushMyNotifications | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushProfileChanged | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
 
 /** The user blocked or unblocked somebody on another device. */
 export interface PushBlock {
@@ -2403,6 +2415,17 @@ export interface PushPartData {
 export interface PushPresence {
   /** The presence of a contact, or of a member of one of the user's rooms, changed. */
   presence: Presence;
+}
+
+/** The name, picture or custom data of a user has changed. A client that shows them reads `profile` again. */
+export interface PushProfileChanged {
+  profile_changed: PushProfileChangedData;
+}
+
+/** The name, picture or custom data of a user has changed. A client that shows them reads `profile` again. */
+export interface PushProfileChangedData {
+  /** The user. */
+  user: string;
 }
 
 /** A read marker of the user moved, on any device, or the user has begun to follow a thread. */
@@ -2687,6 +2710,24 @@ export interface Report {
   user: string;
 }
 
+/** What `reports` asks for. */
+export interface ReportPost {
+  data: ReportPostData;
+  type: 'report.created';
+}
+
+/** A new report. */
+export interface ReportPostData {
+  report: Report;
+  room_custom?: Custom;
+  /** Only for the product's webhook: the room's `key`. */
+  room_key?: string;
+  /** The subjects of the report's `by` and `user`, by user id. */
+  subjects: Record<string, string>;
+  /** The id of the webhook. */
+  webhook: string;
+}
+
 /** The reason of a report. */
 export type ReportReason = 'spam' | 'harassment' | 'hate' | 'violence' | 'sexual' | 'other';
 
@@ -2891,6 +2932,27 @@ export interface RoomSection {
   name: string;
   /** Its rooms. Those that the user has left stay here until a client removes them. */
   rooms: Array<string>;
+}
+
+/** What `unread_after_ms` asks for. */
+export interface RoomUnreadPost {
+  data: RoomUnreadPostData;
+  type: 'room.unread';
+}
+
+/** Unread messages. */
+export interface RoomUnreadPostData {
+  /** The messages that `users` name, oldest first. */
+  messages: Array<Event>;
+  /** The room. */
+  room: string;
+  room_custom?: Custom;
+  /** Only for the product's webhook: the room's `key`. */
+  room_key?: string;
+  /** Who has not read. */
+  users: Array<UnreadUser>;
+  /** The id of the webhook. */
+  webhook: string;
 }
 
 /** A page of rooms. */
@@ -3314,6 +3376,16 @@ export interface Unread {
   unread_in_threads?: number;
 }
 
+/** A member who has not read a message. */
+export interface UnreadUser {
+  /** The oldest message that has been unread for too long. */
+  seq: number;
+  /** What the product calls the member. */
+  subject?: string;
+  /** The member. */
+  user: string;
+}
+
 /** A file that was uploaded. */
 export interface UploadedFile {
   /** Its size in bytes. */
@@ -3695,6 +3767,8 @@ export interface Operations {
       name?: string;
       /** Its scopes. */
       scopes: Array<Scope>;
+      /** A random text of 32 to 256 bytes, which makes the request repeatable. Keep it as secret as the token. */
+      secret?: string;
     };
     answer: NewBotToken;
   };
@@ -4605,6 +4679,8 @@ export interface Operations {
   /** Lists the caller's rooms: pinned rooms first, then the others by their newest message. */
   rooms: {
     request: {
+      /** `false` leaves out archived rooms. Give it for each page. */
+      archived?: boolean;
       /** Rooms on the page, 1 to 100; 50 if absent. */
       limit?: number;
       /** `next` of the previous page. */
@@ -4750,6 +4826,8 @@ export interface Operations {
   /** Deletes the account of a user of the product permanently. */
   server_delete_user: {
     request: {
+      /** `true` also deletes the user's messages and their files, in the background. */
+      messages?: boolean;
       /** The user. */
       user: string;
     };
@@ -4934,6 +5012,12 @@ export interface Operations {
   /** Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key. */
   set_my_webhook: {
     request: {
+      /** Only with a server key that has the scope `moderate`: `report.created` is posted for each new report. */
+      reports?: boolean;
+      /** The secret with which requests are signed: `whsec_`, and then 32 random bytes in base64. */
+      secret?: string;
+      /** Only with a server key: `room.unread` is posted when a message has been unread for this long. */
+      unread_after_ms?: number;
       /** An https address to which events are posted. */
       url: string;
     };
@@ -5100,6 +5184,14 @@ export interface Operations {
       next?: string;
     };
     answer: Suspensions;
+  };
+  /** Sends a test mail from this node, and waits up to 8 seconds for the SMTP server's reply. */
+  test_mail: {
+    request: {
+      /** The recipient, in ASCII. */
+      address: string;
+    };
+    answer: MailTested;
   };
   /** Returns a page of the replies in a thread. Paging works as in `history`. */
   thread: {
@@ -5282,6 +5374,8 @@ export interface Pushes {
   block: PushBlockData;
   /** The user saved a message or took it out of the saved ones, on any device. */
   saved: PushSavedData;
+  /** The name, picture or custom data of a user has changed. A client that shows them reads `profile` again. */
+  profile_changed: PushProfileChangedData;
   /** The presence of a contact, or of a member of one of the user's rooms, changed. */
   presence: Presence;
   /** The user changed their own presence settings, on any device. */
@@ -5384,6 +5478,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   commands: true,
   commit: true,
   contacts: true,
+  create_bot_token: 'secret',
   default_rooms: true,
   delete: true,
   delete_my_webhook: true,
@@ -5455,6 +5550,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   server_user: true,
   sessions: true,
   set_commands: true,
+  set_my_webhook: true,
   set_sections: true,
   sign_up_invitations: true,
   sign_up_policy: true,

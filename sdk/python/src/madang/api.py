@@ -110,6 +110,7 @@ LiveText = TypedDict("LiveText", {"length": int, "live": "LiveState", "text": st
 LoggedCommit = TypedDict("LoggedCommit", {"commit": NotRequired[str], "roster": dict[str, list[str]], "welcome": NotRequired[str]})
 LoggedIn = TypedDict("LoggedIn", {"device_key": NotRequired[str], "nodes": list[str], "session": str, "token": str, "user": str})
 LoginProvider = TypedDict("LoginProvider", {"label": str, "url": str})
+MailTested = TypedDict("MailTested", {"accepted": bool, "reply": str})
 Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
 Members = TypedDict("Members", {"members": "list[Member]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -118,7 +119,7 @@ MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]
 My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "notify_all": NotRequired[bool], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
 MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool, "pending": NotRequired[str]})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
-MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
+MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "reports": NotRequired[bool], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "unread_after_ms": NotRequired[int], "url": str, "why": NotRequired[str]})
 NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
@@ -154,6 +155,8 @@ ReceivedMark = TypedDict("ReceivedMark", {"received_seq": int})
 RecoveryCodes = TypedDict("RecoveryCodes", {"recovery_codes": list[str]})
 RenewedPassword = TypedDict("RenewedPassword", {"password": str})
 Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "room_title": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "unverified": NotRequired[bool], "user": str})
+ReportPost = TypedDict("ReportPost", {"data": "ReportPostData", "type": Literal['report.created']})
+ReportPostData = TypedDict("ReportPostData", {"report": "Report", "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "subjects": dict[str, str], "webhook": str})
 ReportStep = TypedDict("ReportStep", {"at_ms": int, "by": str, "note": str, "state": "ReportState"})
 Reported = TypedDict("Reported", {"report": str})
 Reports = TypedDict("Reports", {"next": NotRequired[str], "reports": "list[Report]"})
@@ -167,6 +170,8 @@ RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "
 RoomListener = TypedDict("RoomListener", {"by": str, "name": str})
 RoomListeners = TypedDict("RoomListeners", {"listeners": "list[RoomListener]"})
 RoomSection = TypedDict("RoomSection", {"folded": bool, "id": str, "name": str, "rooms": list[str]})
+RoomUnreadPost = TypedDict("RoomUnreadPost", {"data": "RoomUnreadPostData", "type": Literal['room.unread']})
+RoomUnreadPostData = TypedDict("RoomUnreadPostData", {"messages": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "users": "list[UnreadUser]", "webhook": str})
 Rooms = TypedDict("Rooms", {"next": str | None, "partial": NotRequired[bool], "rooms": "list[Room]", "stale": NotRequired[bool]})
 SavedMessage = TypedDict("SavedMessage", {"at_ms": int, "message": NotRequired["Event"], "room": str, "seq": int})
 SavedMessages = TypedDict("SavedMessages", {"next": str | None, "partial": NotRequired[bool], "saved": "list[SavedMessage]", "stale": NotRequired[bool]})
@@ -196,6 +201,7 @@ ThreadReadMark = TypedDict("ThreadReadMark", {"mentions": int, "read_seq": int, 
 Tunable = TypedDict("Tunable", {"default": int, "max": int, "min": int, "name": str, "value": int, "what": str})
 TunedSettings = TypedDict("TunedSettings", {"changes": "list[SettingChange]", "configured": NotRequired["ConfiguredSettings"], "tunables": "list[Tunable]"})
 Unread = TypedDict("Unread", {"mentions": int, "partial": NotRequired[bool], "rooms": int, "stale": NotRequired[bool], "threads": NotRequired[int], "unread": int, "unread_in_threads": NotRequired[int]})
+UnreadUser = TypedDict("UnreadUser", {"seq": int, "subject": NotRequired[str], "user": str})
 UploadedFile = TypedDict("UploadedFile", {"bytes": int, "duration_ms": NotRequired[int], "file": str, "height": NotRequired[int], "may_have_location": NotRequired[bool], "mime": str, "name": str, "type": "SentAs", "width": NotRequired[int]})
 Version = TypedDict("Version", {"at_ms": int, "content": NotRequired["Content"], "text": str})
 WebPageCard = TypedDict("WebPageCard", {"picture": NotRequired[str], "site": str, "text": str, "title": str, "url": str})
@@ -245,9 +251,9 @@ StateAsked: TypeAlias = Literal['online', 'idle', 'invisible']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
 
-REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
+REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
 """The operations that are safe to retry."""
-REPEATABLE_WITH = {"edit": "cid", "server_room": "key"}
+REPEATABLE_WITH = {"create_bot_token": "secret", "edit": "cid", "server_room": "key"}
 """These are safe to retry if the request has that field."""
 
 
@@ -365,7 +371,7 @@ class Calls(ABC):
         """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
         return await self._call("create_bot", "POST", "/v1/me/bots", locals())
 
-    async def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None) -> NewBotToken:
+    async def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> NewBotToken:
         """Creates a token for one of the caller's bots."""
         return await self._call("create_bot_token", "POST", "/v1/me/bots/{bot}/tokens", locals())
 
@@ -737,7 +743,7 @@ class Calls(ABC):
         """Returns a room."""
         return await self._call("room", "GET", "/v1/rooms/{room}", locals())
 
-    async def rooms(self, *, limit: int | None = None, next: str | None = None) -> Rooms:
+    async def rooms(self, *, archived: bool | None = None, limit: int | None = None, next: str | None = None) -> Rooms:
         """Lists the caller's rooms: pinned rooms first, then the others by their newest message."""
         return await self._call("rooms", "GET", "/v1/rooms", locals())
 
@@ -785,7 +791,7 @@ class Calls(ABC):
         """Adds a user to a room without an invitation, or changes a member's role."""
         return await self._call("server_add_member", "POST", "/v1/server/rooms/{room}/members/{user}", locals())
 
-    async def server_delete_user(self, user: str) -> Empty:
+    async def server_delete_user(self, user: str, *, messages: bool | None = None) -> Empty:
         """Deletes the account of a user of the product permanently."""
         return await self._call("server_delete_user", "DELETE", "/v1/server/users/{user}", locals())
 
@@ -841,7 +847,7 @@ class Calls(ABC):
         """Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list."""
         return await self._call("set_my_room", "PATCH", "/v1/rooms/{room}/my", locals())
 
-    async def set_my_webhook(self, *, url: str) -> MyWebhook:
+    async def set_my_webhook(self, *, url: str, reports: bool | None = None, secret: str | None = None, unread_after_ms: int | None = None) -> MyWebhook:
         """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
         return await self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
 
@@ -904,6 +910,10 @@ class Calls(ABC):
     async def suspensions(self, *, limit: int | None = None, next: str | None = None) -> Suspensions:
         """Lists the suspended users, ordered by user id."""
         return await self._call("suspensions", "GET", "/v1/suspensions", locals())
+
+    async def test_mail(self, *, address: str) -> MailTested:
+        """Sends a test mail from this node, and waits up to 8 seconds for the SMTP server's reply."""
+        return await self._call("test_mail", "POST", "/v1/community/test-mail", locals())
 
     async def thread(self, room: str, seq: int, *, after: int | None = None, before: int | None = None, limit: int | None = None) -> Page:
         """Returns a page of the replies in a thread. Paging works as in `history`."""
@@ -1084,7 +1094,7 @@ class SyncCalls(ABC):
         """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
         return self._call("create_bot", "POST", "/v1/me/bots", locals())
 
-    def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None) -> NewBotToken:
+    def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> NewBotToken:
         """Creates a token for one of the caller's bots."""
         return self._call("create_bot_token", "POST", "/v1/me/bots/{bot}/tokens", locals())
 
@@ -1456,7 +1466,7 @@ class SyncCalls(ABC):
         """Returns a room."""
         return self._call("room", "GET", "/v1/rooms/{room}", locals())
 
-    def rooms(self, *, limit: int | None = None, next: str | None = None) -> Rooms:
+    def rooms(self, *, archived: bool | None = None, limit: int | None = None, next: str | None = None) -> Rooms:
         """Lists the caller's rooms: pinned rooms first, then the others by their newest message."""
         return self._call("rooms", "GET", "/v1/rooms", locals())
 
@@ -1504,7 +1514,7 @@ class SyncCalls(ABC):
         """Adds a user to a room without an invitation, or changes a member's role."""
         return self._call("server_add_member", "POST", "/v1/server/rooms/{room}/members/{user}", locals())
 
-    def server_delete_user(self, user: str) -> Empty:
+    def server_delete_user(self, user: str, *, messages: bool | None = None) -> Empty:
         """Deletes the account of a user of the product permanently."""
         return self._call("server_delete_user", "DELETE", "/v1/server/users/{user}", locals())
 
@@ -1560,7 +1570,7 @@ class SyncCalls(ABC):
         """Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list."""
         return self._call("set_my_room", "PATCH", "/v1/rooms/{room}/my", locals())
 
-    def set_my_webhook(self, *, url: str) -> MyWebhook:
+    def set_my_webhook(self, *, url: str, reports: bool | None = None, secret: str | None = None, unread_after_ms: int | None = None) -> MyWebhook:
         """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
         return self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
 
@@ -1623,6 +1633,10 @@ class SyncCalls(ABC):
     def suspensions(self, *, limit: int | None = None, next: str | None = None) -> Suspensions:
         """Lists the suspended users, ordered by user id."""
         return self._call("suspensions", "GET", "/v1/suspensions", locals())
+
+    def test_mail(self, *, address: str) -> MailTested:
+        """Sends a test mail from this node, and waits up to 8 seconds for the SMTP server's reply."""
+        return self._call("test_mail", "POST", "/v1/community/test-mail", locals())
 
     def thread(self, room: str, seq: int, *, after: int | None = None, before: int | None = None, limit: int | None = None) -> Page:
         """Returns a page of the replies in a thread. Paging works as in `history`."""
