@@ -108,7 +108,25 @@ test('a ticket outlives a token, the gateway, a worker and a node, and the next 
   await phone.unroute('**/api/login');
   await sees(phone, 'It arrives today.');
 
+  // A closed button that was given only the gateway's address.
+  const server = createClient(nodes.urls[1], key);
+  const sora = await visit();
+  const ready = await sora.locator('madang-chat').evaluateHandle((el, url) => {
+    el.setAttribute('server', url);
+    el.setAttribute('button', '');
+    const known = {};
+    el.addEventListener('madang-ready', ({ detail }) => Object.assign(known, detail));
+    return known;
+  }, gateway.url);
+  await enter(sora.getByLabel('Your name'), 'Sora');
+  const members = [await until('the button is connected', () => ready.evaluate(({ user }) => user))];
+
   await gateway.end('SIGKILL');
+  const news = await server.post('server/rooms', { key: 'news', title: 'News', members });
+  await server.post(`server/rooms/${news.room}/messages`, { cid: 'sale', text: 'The sale begins.' });
+  await button(sora, 'Tickets, 1 unread').click();
+  await chat(sora).getByText('The sale begins.').waitFor();
+  await sora.close();
   await say(phone, 'Thank you!');
   await sees(haru, 'Thank you!');
   await check(haru, '4-agent');
@@ -134,7 +152,6 @@ test('a ticket outlives a token, the gateway, a worker and a node, and the next 
   await button(chat(phone), 'Talk to a person').waitFor();
   await shoot(phone, '8-without-a-node');
 
-  const server = createClient(nodes.urls[1], key);
   const transcript = async (status) => {
     const [{ room }] = (await server.get(`server/rooms?field=status&value=${status}`)).rooms;
     const { events } = await server.get(`rooms/${room}/messages`);
