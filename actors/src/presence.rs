@@ -88,6 +88,8 @@ use wire::PresenceUpdate;
 
 /// How often devices are checked for inactivity.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
+/// How often a data node with `only_watched` compares its boards with its votes.
+const REVIEW_EVERY: Duration = Duration::from_millis(250);
 
 /// The handle of presence. Clones share it.
 #[derive(Clone)]
@@ -119,12 +121,15 @@ impl PresenceHandle {
             Arc::new(PresenceShared { core: core.clone(), thread, registry, tasks: Mutex::default() });
         cluster.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
         let supervisor = cluster.supervisor();
-        let tasks = vec![
+        let mut tasks = vec![
             homes::follow_links(&inner),
             homes::follow_shards(&inner),
             supervisor.start("presence notices", move || announcer.clone().run(core.clone())),
             supervisor.start_on("idle devices", &inner, sweep),
         ];
+        if inner.core.options.only_watched == OnOff::On && !cluster.is_gateway() {
+            tasks.push(supervisor.start_on("presence boards", &inner, follow_votes));
+        }
         *inner.tasks.lock() = tasks;
         Ok(Self { connected_users, inner: Some(inner) })
     }
@@ -242,14 +247,22 @@ impl PresenceHandle {
     }
 }
 
-/// Checks devices for inactivity, and which boards this node needs, as long as presence exists.
+/// Checks devices for inactivity, as long as presence exists.
 async fn sweep(inner: std::sync::Weak<PresenceShared>) {
     loop {
         let Some(every) = inner.upgrade().map(|inner| inner.core.options.idle_after_ms / 4) else { return };
         tokio::time::sleep(Duration::from_millis(every.max(1)).min(SWEEP_EVERY)).await;
         let Some(inner) = inner.upgrade() else { return };
-        inner.core.review_boards();
         let now_ms = inner.core.now_ms();
         inner.core.connected_users.sweep(now_ms).iter().for_each(|user| inner.report(user));
+    }
+}
+
+/// Keeps the boards of the shards in which this node votes, as long as presence exists.
+async fn follow_votes(inner: std::sync::Weak<PresenceShared>) {
+    loop {
+        tokio::time::sleep(REVIEW_EVERY).await;
+        let Some(inner) = inner.upgrade() else { return };
+        inner.core.review_boards();
     }
 }

@@ -108,7 +108,8 @@ impl PresenceCore {
         self.cluster.is_gateway() || is_wanted && self.cluster.supports(Since::Gateways)
     }
 
-    /// Follows this node's votes with its boards. A delay does no harm, because presence is right with or without a board.
+    /// Follows this node's votes with its boards. A new voter needs its board soon: if the home dies while no other node
+    /// has one, nobody knows whom to announce as offline.
     pub(super) fn review_boards(&self) {
         if !self.may_lack_boards() {
             return;

@@ -204,7 +204,6 @@ fn with_only_watched_a_board_comes_and_goes_with_the_vote() {
         assert_eq!(read(&second, &minji).await, Some(Availability::Online));
 
         second.1.is_voter.store(true, Ordering::Relaxed);
-        core(&second).review_boards();
         wait_until("it has the board", LIMIT, || state(&second.0, &minji) == Availability::Online).await;
         home.0.actors.presence().attend(&minji, PHONE, Attention::Away);
         hears(&mut jun, &["minji online", "minji idle"]).await;
