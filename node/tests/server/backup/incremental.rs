@@ -118,6 +118,14 @@ async fn a_backup_after_few_messages_in_many_rooms_reads_and_writes_little() {
     fill(&node, 0..400, 0..20, 100).await;
     // The outbox has emptied then.
     back_up(&node, &TempDir::new().unwrap(), 1).unwrap();
+    // Notifications gather messages for a while, and then read rows of each room, which would count too.
+    let (reader, mut newest) = (node.cluster().reader_of_room(&room_id(0)).await.unwrap(), 0_u64);
+    for room in (0..400).map(room_id) {
+        let seq = reader.room(&room).await.unwrap().unwrap().last_seq;
+        newest = newest.max(reader.event(&room, seq).await.unwrap().unwrap().row.pos);
+    }
+    let are_done = async || reader.noticed().await.unwrap() >= Some(newest);
+    ask_until("the notifications to be done", LIMIT, are_done).await;
     let rows = node.cluster().state_store().row_counts();
     let cost = || {
         let before = (bytes(&folder), rows.read());
