@@ -32,7 +32,7 @@ const shown = (what, avatar) =>
   );
 const ofMember = (page, name) => page.locator(`.members li[data-user="${id(name)}"] .avatar`);
 
-test('a picture is shown to its owner at once, and to others once they read the profile', async () => {
+test('a picture is shown to its owner and to others at once', async () => {
   const { minji, haru, url, rooms } = people;
   const otherTab = await minji.context.newPage();
   await otherTab.goto(`${url}/#${rooms[0]}`);
@@ -49,12 +49,11 @@ test('a picture is shown to its owner at once, and to others once they read the 
   await minji.closeDialogs();
 
   const row = haru.rowOf('hello from Minji');
-  assert.equal(await row.locator('.avatar').textContent(), '민');
+  await shown('beside the message', row.locator('.avatar'));
   await row.locator('[data-do=person]').click();
   await shown('on the card', haru.page.locator('.person-card .avatar'));
   await checkView(haru, 'person-card-with-picture');
   await haru.closeDialogs();
-  await shown('beside the message', row.locator('.avatar'));
   await shown('in the list of members', ofMember(haru.page, 'minji'));
   await haru.shot('room-with-picture');
 });
