@@ -130,22 +130,22 @@ export function communityList(app, configured) {
 
 /** @param {StaffApp} app */
 function testMailRow(app) {
-  const { el, input } = field(t('testMail.to'), { name: 'address', type: 'email', autocomplete: 'email' });
+  const { el, input } = field(t('testmail.to'), { name: 'address', type: 'email', autocomplete: 'email' });
   const result = h('p', { class: 'hint', role: 'status' });
   const action = async () => {
     result.textContent = '';
     try {
       const { accepted, reply } = await app.call('test_mail', { address: input.value });
-      result.textContent = t(accepted ? 'testMail.accepted' : 'testMail.failed', { reply });
+      result.textContent = t(accepted ? 'testmail.accepted' : 'testmail.failed', { reply });
     } catch (error) {
       if (!(error instanceof MadangError && error.name === 'switched_off')) throw error;
-      result.textContent = t('testMail.off');
+      result.textContent = t('testmail.off');
     }
   };
   return h(
     'li',
     { data: { configured: 'test_mail' } },
-    form({ fields: [el], submit: t('testMail.send'), action }),
+    form({ fields: [el], submit: t('testmail.send'), action }),
     result,
   );
 }
