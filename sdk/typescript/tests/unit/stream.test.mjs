@@ -165,7 +165,8 @@ test('after a timeout only what is harmless is repeated', async (t) => {
   assert.equal(named('press')[0].cid, named('press')[1].cid);
   assert.ok(await isRepeated(() => client.call('server_room', { key: 'order-7', title: '7' })));
   assert.ok(!(await isRepeated(() => client.call('server_room', { title: '7' }))));
-  assert.ok(!(await isRepeated(() => client.call('set_my_webhook', { url: 'https://bot.example' }))));
+  assert.ok(await isRepeated(() => client.call('set_my_webhook', { url: 'https://bot.example' })));
+  assert.ok(!(await isRepeated(() => client.call('create_bot_token', { bot: 'helper', scopes: ['read'] }))));
 });
 
 test('wrong_offset keeps its length on the way to another tab', () => {
