@@ -30,6 +30,8 @@ const FILE_BYTES: usize = 80_000;
 const PURGING_ENTRIES: usize = 1_550;
 /// A compaction of the eight newest files leaves at least so many fewer.
 const MERGED_FILES_MIN: usize = 4;
+/// The files of a compacted raft log. Before that, each run of the node has left one.
+const LOG_FILES_MAX: usize = 3;
 /// A node reads a little for each request of its metrics.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
@@ -111,20 +113,24 @@ impl History {
     /// Sends short messages until the history has left the raft log, and RocksDB has just merged its files. Stops the node.
     async fn compact(&mut self) {
         self.original.start(&[("RAFT__CHECKPOINT_MS", "1000")]).await;
-        let (http, state) =
-            (self.http(&self.original), self.original.cluster.node(0).data_dir().join("state"));
+        let (http, data) = (self.http(&self.original), self.original.cluster.node(0).data_dir());
+        let tables_in = |folder: &str| {
+            let files = fs::read_dir(data.join(folder)).unwrap().flatten();
+            files.filter(|file| file.path().extension().is_some_and(|end| end == "sst")).count()
+        };
         let connection = self.minji.connect(&self.original.url()).await.unwrap();
         for cid in (0..PURGING_ENTRIES).map(|number| number.to_string()) {
             let message = || SendMessage { room: &self.rooms[0], cid: &cid, text: "ok", after: None };
             patiently(LIMIT, || connection.send(message(), LIMIT)).await.unwrap();
         }
         connection.cut().await;
+        // That happens after ten checkpoints. If the node stopped sooner, each job's start would do it.
+        ask_until("the log is compacted", WHOLE_WITHIN, async || tables_in("log") <= LOG_FILES_MAX).await;
         let mut most = 0;
         ask_until("the rows are compacted", WHOLE_WITHIN, async || {
             send(&http, &self.rooms[0], "ok").await;
             sleep(LOOK_EVERY).await;
-            let files = fs::read_dir(&state).unwrap().flatten();
-            let tables = files.filter(|file| file.path().extension().is_some_and(|end| end == "sst")).count();
+            let tables = tables_in("state");
             most = tables.max(most);
             tables + MERGED_FILES_MIN <= most
         })
