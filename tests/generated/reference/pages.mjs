@@ -9,6 +9,10 @@ import { Schemas, table } from './schemas.mjs';
 export const ROOT = new URL('../../../', import.meta.url);
 const MARK = '<!-- `make docs` generates the rest of this page from the comments in node/protocol. -->';
 const LINE_MAX = 110;
+/** Operations whose page is not that of their tag. The tag must stay: generated clients name their modules after it. */
+const MOVED_TO = { set_my_room: 'Rooms', sections: 'Rooms', set_sections: 'Rooms', unread: 'Messages' };
+/** The general meaning of an error whose name says as much. A condition follows the name without a colon. */
+const OBVIOUS_MEANING = /(?<=^- `(?:forbidden|not_found)`):.*/gm;
 
 /** Resolves with the text of each file, by its path from the root of the repository. */
 export async function referenceFiles({ document, examples }) {
@@ -26,7 +30,7 @@ export async function referenceFiles({ document, examples }) {
   const text = JSON.stringify(document);
   const isShared = ({ $ref }) => text.indexOf(`"${$ref}"`) !== text.lastIndexOf(`"${$ref}"`);
   for (const { name, description: title = name } of document.tags) {
-    const operations = ordered.filter(({ tags }) => tags.includes(name));
+    const operations = ordered.filter(({ operationId, tags }) => (MOVED_TO[operationId] ?? tags[0]) === name);
     if (operations.length === 0) continue;
     const others = routes.filter((route) => route.tags.includes(name) && !isOperation(route));
     const entries = operations.flatMap((route) => entry(route, examples[route.operationId], schemas, isShared));
@@ -62,7 +66,9 @@ function entry(route, example, schemas, isShared) {
     isShared(response) ? ` ${schemas.link(response)}` : `\n\n${schemas.fields(schemas.resolve(response))}`;
   const errors = statuses
     .filter(([status]) => status >= 400)
-    .map(([status, { description }]) => description.replace(/^- `\w+`/gm, `$& (${status})`));
+    .map(([status, { description }]) =>
+      description.replace(OBVIOUS_MEANING, '').replace(/^- `\w+`/gm, `$& (${status})`),
+    );
   const canBeRetry = status !== '200' && route.responses[200];
   return [
     `### \`${route.operationId}\``,
