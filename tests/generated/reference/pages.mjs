@@ -70,13 +70,16 @@ function entry(route, example, schemas, isShared) {
       description.replace(OBVIOUS_MEANING, '').replace(/^- `\w+`/gm, `$& (${status})`),
     );
   const canBeRetry = status !== '200' && route.responses[200];
+  const keyNote = route.parameters?.some(isIdempotencyKey)
+    ? ' The header `Idempotency-Key` can take the place of `cid`.'
+    : '';
   return [
     `### \`${route.operationId}\``,
     route.summary,
     route.description,
     retryNote(route),
     exchange(route, example, status),
-    canBeRetry && 'A retry returns the status 200. The header `Idempotency-Key` can take the place of `cid`.',
+    canBeRetry && `A retry returns the status 200.${keyNote}`,
     hasFields(request) && `**Request:**\n\n${schemas.fields(request)}`,
     hasFields(response) && `**Response:**${responseFields()}`,
     errors.length > 0 && `**Errors:**\n\n${errors.join('\n')}`,
@@ -89,12 +92,14 @@ function retryNote({ method, 'x-repeatable': repeatable }) {
   return `It is safe to retry${repeatable === true ? '' : ` if it has a \`${repeatable}\``}.`;
 }
 
+const isIdempotencyKey = ({ name }) => name === 'Idempotency-Key';
+
 /** All fields of a request as one object, as WebSocket has them. */
 function requestSchema({ parameters = [], requestBody }) {
   const body = requestBody?.content[JSON_TYPE].schema ?? {};
   const fields = parameters.filter((parameter) => parameter.in !== 'header');
   const required = fields.filter(({ required }) => required).map(({ name }) => name);
-  if (parameters.some(({ name }) => name === 'Idempotency-Key')) required.push('cid');
+  if (parameters.some(isIdempotencyKey)) required.push('cid');
   return {
     properties: { ...Object.fromEntries(fields.map(({ name, schema }) => [name, schema])), ...body.properties },
     required: [...required, ...(body.required ?? [])],
