@@ -6,7 +6,7 @@ import { moving, noQuorum, well } from './cluster-reports.mjs';
 import { after, before, test } from './harness.mjs';
 import { browser, node, shown, start, stop, tilesFit, walk } from './layouts/cluster.mjs';
 import { EVERYDAY_LOOKS } from './layouts/looks.mjs';
-import { startNodes } from './node.mjs';
+import { folderWithSpace, startNodes } from './node.mjs';
 import { personAt, until } from './person.mjs';
 
 before(start);
@@ -69,7 +69,7 @@ test('under another host name the page asks for the secret', async (t) => {
 });
 
 test('the page of a cluster shows the nodes that were killed', async () => {
-  const nodes = await startNodes(3);
+  const nodes = await startNodes(3, { parent: await folderWithSpace() });
   try {
     const person = await personAt(browser, `${nodes.urls[0]}/cluster`, {});
     // A node that does not know the others yet reports that it is healthy on its own.

@@ -3,7 +3,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -36,10 +36,10 @@ process.on('exit', () => {
  * Returns `{ url, canRestart, folder, kill(), freeze(), stop() }`. `folder`, where the node keeps its data, `kill` and
  * `freeze` need a node that the test started.
  */
-export async function startNode({ settings = [] } = {}) {
+export async function startNode({ settings = [], parent = tmpdir() } = {}) {
   if (process.env.MADANG_URL) return runningNode(process.env.MADANG_URL);
   const bin = binary();
-  const dir = await mkdtemp(path.join(tmpdir(), 'madang-browser-'));
+  const dir = await mkdtemp(path.join(parent, 'madang-browser-'));
   const more = [SEVERAL_SHARDS, ...TEST_SETTINGS, ...settings].flatMap((pair) => ['--set', pair]);
   const [listen] = await freeAddresses(1);
   let running = await spawnNode(bin, dir, listen, more);
@@ -84,9 +84,9 @@ export async function startNode({ settings = [] } = {}) {
  * keeps its data. `isWhole` resolves once the cluster can lose a node. `kill` returns a function that starts the node again with the same data and port. `restart` stops it in order
  * and starts it again.
  */
-export async function startNodes(count, { settings = [] } = {}) {
+export async function startNodes(count, { settings = [], parent = tmpdir() } = {}) {
   const bin = binary();
-  const dir = await mkdtemp(path.join(tmpdir(), 'madang-browser-'));
+  const dir = await mkdtemp(path.join(parent, 'madang-browser-'));
   const peers = await freeAddresses(count);
   const listens = await freeAddresses(count);
   const start = (index) =>
@@ -146,6 +146,13 @@ export async function startNodes(count, { settings = [] } = {}) {
     },
     stop,
   };
+}
+
+/** The `parent` folder for nodes that must not warn, however full this machine's disk is: memory, if that has room. */
+export async function folderWithSpace() {
+  const memory = '/dev/shm';
+  const space = await statfs(memory).catch(() => null);
+  return space && space.bavail > space.blocks / 2 && space.bavail * space.bsize > 2 ** 30 ? memory : tmpdir();
 }
 
 function runningNode(url) {

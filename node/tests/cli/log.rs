@@ -32,7 +32,7 @@ fn a_node_whose_log_nobody_reads_serves_and_ends() {
 
 #[test]
 fn a_node_that_starts_and_stops_has_nothing_to_complain_of() {
-    let mut node = Serving::start_with(madang, &[], Stdio::piped());
+    let mut node = Serving::start_with_space(Stdio::piped());
     assert!(node.terminate().success());
     let log = node.log();
     assert!(log.contains("madang starts") && log.trim_end().ends_with("stopped"), "{log}");

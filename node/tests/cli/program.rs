@@ -13,6 +13,8 @@ pub(crate) const LIMIT: Duration = Duration::from_secs(90);
 
 pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_madang");
 
+const MEMORY_FOLDER: &str = "/dev/shm";
+
 /// The output of a command and its exit code.
 pub(crate) struct Said {
     pub(crate) code: Option<i32>,
@@ -69,7 +71,23 @@ impl Serving {
 
     /// The same, with its log sent to `log`.
     pub(crate) fn start_with(command: impl Fn(&Path, &[&str]) -> Command, more: &[&str], log: Stdio) -> Self {
-        let folder = TempDir::new().unwrap();
+        Self::start_in(TempDir::new().unwrap(), command, more, log)
+    }
+
+    /// A node that must not warn, however full this machine's disk is: its data is in memory, if that has room.
+    pub(crate) fn start_with_space(log: Stdio) -> Self {
+        let has_room = rustix::fs::statvfs(MEMORY_FOLDER)
+            .is_ok_and(|it| it.f_bavail > it.f_blocks / 2 && it.f_bavail * it.f_frsize > (1 << 30));
+        let folder = if has_room { TempDir::new_in(MEMORY_FOLDER) } else { TempDir::new() };
+        Self::start_in(folder.unwrap(), madang, &[], log)
+    }
+
+    fn start_in(
+        folder: TempDir,
+        command: impl Fn(&Path, &[&str]) -> Command,
+        more: &[&str],
+        log: Stdio,
+    ) -> Self {
         let ready = folder.path().join("ready");
         let mut line = vec!["serve", "--http-listen", "127.0.0.1:0", "--peer-listen", "127.0.0.1:0"];
         line.extend(["--set", "raft.shards=2", "--ready-file", ready.to_str().unwrap()]);

@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { launch } from '../chromium.mjs';
 import { busy, moving, noQuorum, well } from '../cluster-reports.mjs';
 import { accessible, fits, readable } from '../layout-checks.mjs';
-import { startNode } from '../node.mjs';
+import { folderWithSpace, startNode } from '../node.mjs';
 import { personAt } from '../person.mjs';
 
 export let node;
 export let browser;
 
 export async function start() {
-  node = await startNode({ settings: ['peer.secret=open-sesame'] });
+  node = await startNode({ settings: ['peer.secret=open-sesame'], parent: await folderWithSpace() });
   browser = await launch();
 }
 
