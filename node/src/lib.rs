@@ -29,6 +29,7 @@ pub mod mail;
 pub mod nodes;
 pub mod operations;
 mod outgoing_http;
+mod plural;
 pub mod public_http;
 pub mod push_services;
 pub mod rate_limit;

@@ -197,7 +197,7 @@ test("the history of docs/operating/import.md has the product's subjects and key
   await node.operate('user', 'delete', 'jun', '--yes');
   assert.match(await run(example.replace('60000', '70000')), /were deleted here: 1\n.*1 imported \(0 new/s);
   const direct = '{"type":"direct_channel","direct_channel":{"members":["minji","jun"]}}';
-  assert.match(await run(example.replace('\nEND', `\n${direct}\nEND`)), /^minji: 1 members/m);
+  assert.match(await run(example.replace('\nEND', `\n${direct}\nEND`)), /^minji: 1 member,/m);
 
   await server.delete(`rooms/${id}`);
   await order('order-3');

@@ -23,6 +23,7 @@ use super::operator::contact::OperatorContact;
 use super::operator::wait;
 use super::output::{CommandEnd, note, print};
 use crate::import::{ChatExport, Remarks};
+use crate::plural::counted;
 pub(super) use args::ImportArgs;
 use plan::ImportPlan;
 use survey::ExportSurvey;
@@ -89,8 +90,9 @@ fn too_old(export: &mut ChatExport, days: u32) -> anyhow::Result<Option<String>>
         }
     }
     Ok((old > 0).then(|| {
+        let (all, are) = (counted(all, "message", "messages"), if old == 1 { "is" } else { "are" });
         format!(
-            "{old} of {all} messages are older than retention.days={days}. Retention removes them permanently, and no \
+            "{old} of {all} {are} older than retention.days={days}. Retention removes them permanently, and no \
              later import brings them back. `madang tune retention.days=0` before the import keeps them."
         )
     }))

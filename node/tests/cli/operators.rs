@@ -1,12 +1,14 @@
 //! `madang status` and similar commands, with and without a running node.
 
+use std::process::Stdio;
+
 use serde_json::Value;
 
 use crate::program::{Serving, run};
 
 #[test]
 fn a_well_node_is_shown_and_ends_the_command_with_0() {
-    let node = Serving::start(&[]);
+    let node = Serving::start_with_space(Stdio::null());
     let status = run(&["status", "--node", node.peer(), "--exit-when-healthy"]);
     assert_eq!(status.code, Some(0), "{}", status.err);
     assert!(
@@ -160,7 +162,7 @@ fn without_a_setting_a_node_has_one_shard_and_chooses_their_number_until_one_is_
     assert!(text.contains("shards  1; ") && text.contains("splits  automatic, when nodes join"), "{text}");
     assert_eq!(automatic()["needed_shards"], 1);
     let text = ask("shards 1 --timeout 60s");
-    assert!(text.contains("the cluster has 1 shards") && text.contains("splitting is now off"), "{text}");
+    assert!(text.contains("the cluster has 1 shard,") && text.contains("splitting is now off"), "{text}");
     assert_eq!(automatic(), Value::Null);
     assert!(!ask("shards 1 --timeout 60s").contains("splitting is now off"));
 }

@@ -162,5 +162,5 @@ test('the secret and the authority are replaced under traffic, and a gateway tha
   await writeFile(join(c.dir, 'tls_key'), 'no key');
   await shows(/certificates between nodes stay in force.*waits for SIGHUP/s);
   c.child.kill('SIGHUP');
-  await shows(/is running, so do not replace it: the cluster secrets differ/);
+  await shows(/Not well:\n {2}- node \d is running, so do not replace it: the cluster secrets differ/);
 });

@@ -24,6 +24,7 @@ use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::contact::{ContactError, ContactFlags};
 use crate::cli::operator::{self, patiently, wait};
 use crate::cli::output::{CommandEnd, note, print};
+use crate::plural::counted;
 
 const AFTER_DAMAGE: &str = "If the damaged node is the only one, stop it and run `madang recover`, which also corrects \
                             single flipped bits: see docs/operating/damage.md";
@@ -280,10 +281,14 @@ impl RunningBackup<'_> {
             ),
         };
         let bytes = HumanBytes(manifest.objects().values().sum());
-        let (rows, files, missing) = (manifest.rows(), manifest.files.len(), manifest.missing.len());
-        let missing = if missing == 0 { String::new() } else { format!("; {missing} files are MISSING") };
+        let rows = counted(manifest.rows(), "row", "rows");
+        let files = counted(manifest.files.len(), "file", "files");
+        let missing = match manifest.missing.len() {
+            0 => String::new(),
+            missing => format!("; {} MISSING", counted(missing, "file is", "files are")),
+        };
         format!(
-            "{name}: {rows} rows and {files} files, {bytes}, of which {} are new{missing}\n{lost}",
+            "{name}: {rows} and {files}, {bytes}, of which {} are new{missing}\n{lost}",
             HumanBytes(self.written)
         )
     }

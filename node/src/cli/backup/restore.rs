@@ -16,6 +16,7 @@ use crate::cli::output::{CommandEnd, note, print};
 use crate::cli::replaces::ReplacesFlag;
 use crate::cli::set_aside::SetAsideFlag;
 use crate::config::{Config, unused_shards};
+use crate::plural::counted;
 use crate::serve::{data_disk, open_stores};
 
 #[derive(Debug, clap::Args)]
@@ -108,9 +109,11 @@ async fn restore_files(
 }
 
 fn report(name: &str, manifest: &BackupManifest, data_dir: &Path) -> String {
-    let (rows, files, data_dir) = (manifest.rows(), manifest.files.len(), data_dir.display());
+    let rows = counted(manifest.rows(), "row", "rows");
+    let files = counted(manifest.files.len(), "file", "files");
+    let data_dir = data_dir.display();
     format!(
-        "{name} is restored into {data_dir}: {rows} rows and {files} files\n\
+        "{name} is restored into {data_dir}: {rows} and {files}\n\
          Accounts are as they were then: old passwords and used recovery codes work again, and so do server keys that \
          were revoked since. Tell the users, and revoke those keys again.\n\
          Start this node, then those that join it, with empty folders. Everybody has to log in again.\n"

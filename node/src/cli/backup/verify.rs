@@ -16,6 +16,7 @@ use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
 use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, print};
+use crate::plural::counted;
 
 /// After so many objects in a row that could not be read, the rest is not tried: each may take a minute.
 const UNREAD_IN_A_ROW_MAX: usize = 5;
@@ -146,6 +147,10 @@ fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[Str
     } else if !manifest.losses().is_empty() {
         format!("{name} is INCOMPLETE. The cluster could not read rows of:\n{}{list}", manifest.losses())
     } else {
-        format!("{name} is good: {rows} rows and {files} files\n{list}")
+        format!(
+            "{name} is good: {} and {}\n{list}",
+            counted(rows, "row", "rows"),
+            counted(files, "file", "files")
+        )
     }
 }

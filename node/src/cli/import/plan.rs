@@ -26,6 +26,7 @@ use crate::cli::output::{CommandEnd, note};
 use crate::import::{
     ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, one_line, other_room_id, some_of,
 };
+use crate::plural::counted;
 pub(super) use members::MemberChanges;
 
 /// Rooms in the place of one: chats that begin with the same message, and rooms that come anew.
@@ -223,9 +224,9 @@ impl RoomPlanner<'_> {
         };
         let plan = RoomPlan { surveyed, new, fate };
         if plan.is_imported() && new.made_roots > 0 {
-            let (title, roots) = (&plan.surveyed.room.title, new.made_roots);
+            let (title, roots) = (&plan.surveyed.room.title, counted(new.made_roots, "thread", "threads"));
             self.plan.remarks.doubt(format!(
-                "{title}: {roots} threads began before the export, and get a placeholder as their first message"
+                "{title}: {roots} began before the export; a placeholder stands for each missing first message"
             ));
         }
         Ok(plan)
@@ -285,7 +286,10 @@ impl RoomPlanner<'_> {
         if older > 0 {
             let (title, named, more) =
                 (&room.title, named.join(", "), if older > NAMED_MAX { ", …" } else { "" });
-            self.plan.remarks.doubt(format!("{title}: {older} new messages are older than its last imported one, but come behind it: {named}{more}"));
+            let older = counted(older, "new message is", "new messages are");
+            self.plan.remarks.doubt(format!(
+                "{title}: {older} older than its last imported one, but will come behind it: {named}{more}"
+            ));
         }
         Ok(dedup.counts)
     }
@@ -427,8 +431,9 @@ impl RoomPlanner<'_> {
         let (id, title) = (present.id, &present.head.title);
         let ChatComparison { renamed, only_there, only_here, .. } = comparison;
         let differ = format!(
-            "{only_there} messages of the export are missing from the room although it covers their time, and \
-             {only_here} messages of the room are not in the export"
+            "{} missing from the room although it covers that time, and {} not in the export",
+            counted(only_there, "message of the export is", "messages of the export are"),
+            counted(only_here, "message of the room is", "messages of the room are")
         );
         if is_open && renamed.is_empty() {
             self.plan.questions.push(format!(

@@ -10,6 +10,7 @@ use super::args::ImportChoices;
 use super::people::{AccountSource, PlannedPerson, suspended_for};
 use super::plan::{ImportPlan, RoomFate, RoomPlan, direct_id};
 use crate::import::{Remarks, some_of};
+use crate::plural::counted;
 
 /// Rooms, people, what is left out, what was guessed, the sum, and what is to be answered.
 pub(super) fn whole(plan: &ImportPlan, choices: &ImportChoices) -> String {
@@ -31,8 +32,9 @@ pub(super) fn whole(plan: &ImportPlan, choices: &ImportChoices) -> String {
         section("Left out", left_out(plan)),
         doubts(&plan.remarks),
         format!(
-            "{} entries: {came} imported ({new} new, with {reactions} reactions), {left} left out\n",
-            came + left
+            "{}: {came} imported ({new} new, with {}), {left} left out\n",
+            counted(came + left, "entry", "entries"),
+            counted(reactions, "reaction", "reactions")
         ),
         section(
             "To be answered before the import",
@@ -58,9 +60,11 @@ pub(super) fn summary(plan: &ImportPlan) -> String {
         false => "`madang user reset-link NAME` lets somebody who has no password yet choose one\n",
     };
     format!(
-        "{} rooms with {messages} messages, of which {added} are new, and {} people\n{advice}",
-        imported().count(),
-        plan.needed().len()
+        "{} with {}, of which {} new, and {}\n{advice}",
+        counted(imported().count(), "room", "rooms"),
+        counted(messages, "message", "messages"),
+        counted(added, "is", "are"),
+        counted(plan.needed().len(), "person", "people")
     )
 }
 
@@ -77,9 +81,9 @@ fn room_line(planned: &RoomPlan, plan: &ImportPlan, zone: &TimeZone) -> String {
         .surveyed
         .span_ms
         .map(|(first, last)| format!(", {} to {}", date(first, zone), date(last, zone)));
-    let (members, messages) = (room.members.len(), planned.surveyed.whole.messages);
-    let mut parts =
-        vec![format!("{}: {members} members, {messages} messages{}", room.title, span.unwrap_or_default())];
+    let members = counted(room.members.len(), "member", "members");
+    let messages = counted(planned.surveyed.whole.messages, "message", "messages");
+    let mut parts = vec![format!("{}: {members}, {messages}{}", room.title, span.unwrap_or_default())];
     let kind = match room.kind {
         RoomKind::Direct => "direct room",
         RoomKind::Group => "group",
@@ -150,19 +154,23 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
             RoomFate::New | RoomFate::Present { .. } => continue,
         };
         lines.push(format!(
-            "{} messages of the room {}: {why}",
-            room.surveyed.whole.messages, room.surveyed.room.title
+            "{} of the room {}: {why}",
+            counted(room.surveyed.whole.messages, "message", "messages"),
+            room.surveyed.room.title
         ));
     }
     let folders = remarks.folders.iter();
-    lines.extend(
-        folders.map(|folder| {
-            format!("{} entries of the folder {}: {}", folder.entries, folder.name, folder.why)
-        }),
-    );
+    lines.extend(folders.map(|folder| {
+        format!(
+            "{} of the folder {}: {}",
+            counted(folder.entries, "entry", "entries"),
+            folder.name,
+            folder.why
+        )
+    }));
     if remarks.lost_reactions > 0 {
         let why = "the export does not say who added them, or their message has too many reactions";
-        lines.push(format!("{} reactions: {why}", remarks.lost_reactions));
+        lines.push(format!("{}: {why}", counted(remarks.lost_reactions, "reaction", "reactions")));
     }
     for (files, what) in [
         (remarks.linked_files, "files that stay at Slack, so download them before you close the workspace"),

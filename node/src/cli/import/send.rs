@@ -18,6 +18,7 @@ use super::present::PresentRoom;
 use crate::cli::operator::{patiently, stopped};
 use crate::cli::output::note;
 use crate::import::{ChatExport, ExportedFile, ExportedRoom, Remarks};
+use crate::plural::counted;
 
 /// Messages, and about their bytes, in one request. One request is one write of the cluster.
 const MESSAGES_AT_ONCE: usize = 200;
@@ -52,8 +53,9 @@ pub(super) async fn all(
             None => planned.fate = RoomFate::Deleted,
         }
         let RoomPlan { surveyed, new, .. } = planned;
-        let (title, messages) = (&surveyed.room.title, surveyed.whole.messages);
-        note(&format!("{}/{total} {title}: {messages} messages, {} new\n", index + 1, new.messages));
+        let (title, messages) =
+            (&surveyed.room.title, counted(surveyed.whole.messages, "message", "messages"));
+        note(&format!("{}/{total} {title}: {messages}, {} new\n", index + 1, new.messages));
     }
     Ok(())
 }

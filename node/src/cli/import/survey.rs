@@ -9,6 +9,7 @@ use madang_model::row::RoomKind;
 use super::args::ImportChoices;
 use super::dedup::{MessageDedup, NewCounts};
 use crate::import::{ChatExport, ExportedPerson, ExportedRoom, PersonKind, Remarks};
+use crate::plural::counted;
 
 /// Members whom a room gets at most. Others can join by themselves or be invited.
 const MEMBERS_MAX: usize = 20_000;
@@ -112,11 +113,12 @@ fn choose_members(room: &mut ExportedRoom, people: &BTreeMap<String, ExportedPer
         room.members.retain(|member| kind(member) != PersonKind::Deactivated);
     }
     if room.members.len() > MEMBERS_MAX {
-        let more = room.members.len() - MEMBERS_MAX;
-        remarks.doubt(format!(
-            "{}: {more} people are not made members, since an import adds at most {MEMBERS_MAX}",
-            room.title
-        ));
+        let more = counted(
+            room.members.len() - MEMBERS_MAX,
+            "person is not made a member",
+            "people are not made members",
+        );
+        remarks.doubt(format!("{}: {more}, since an import adds at most {MEMBERS_MAX}", room.title));
         room.members.truncate(MEMBERS_MAX);
     }
 }

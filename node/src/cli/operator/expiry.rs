@@ -4,6 +4,7 @@ use madang_cluster::{ClocksBefore, ExpiryCount};
 use madang_model::row::DefaultRetention;
 
 use super::contact::OperatorContact;
+use crate::plural::counted;
 
 /// Says how many messages would go with these limits, and after this agreement to a jump of the clocks. `None`: none.
 pub(super) async fn warning(
@@ -20,9 +21,8 @@ fn warning_text(count: ExpiryCount) -> Option<String> {
     let how_many = match (count.messages, count.is_complete) {
         (0, true) => return None,
         (0, false) => "Messages that could not be counted may".to_owned(),
-        (1, true) => "1 message would".to_owned(),
-        (messages, true) => format!("{messages} messages would"),
-        (messages, false) => format!("At least {messages} messages would"),
+        (messages, true) => format!("{} would", counted(messages, "message", "messages")),
+        (messages, false) => format!("At least {} would", counted(messages, "message", "messages")),
     };
     Some(format!("{how_many} be removed permanently by retention, at once or when they are an hour old."))
 }

@@ -10,6 +10,7 @@ use super::{refuse_gateway, wait};
 use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, print};
 use crate::cli::time_limit::TimeLimit;
+use crate::plural::counted;
 
 /// How often the progress is checked.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -176,7 +177,7 @@ fn left_to_move(node: &NodeView, overview: &Overview) -> String {
 }
 
 fn groups(count: usize) -> String {
-    if count == 1 { "1 group".to_owned() } else { format!("{count} groups") }
+    counted(count, "group", "groups")
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use super::contact::ContactFlags;
 use super::{refuse_gateway, wait};
 use crate::cli::confirmation::is_yes;
 use crate::cli::output::{CommandEnd, note, print};
+use crate::plural::counted;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct RemoveArgs {
@@ -68,8 +69,9 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
 fn unfound_files(node: &NodeView, overview: &Overview) -> Option<String> {
     let files = overview.health.as_ref()?.storage.as_ref()?.unfound_files;
     (files > 0 && !node.reachable).then(|| {
+        let files = counted(files, "uploaded file is", "uploaded files are");
         format!(
-            "{files} uploaded files are on no running node. If the disk of node {} can still be read, copy its \
+            "{files} on no running node. If the disk of node {} can still be read, copy its \
              `files/complete` into the data folder of another node\n",
             node.node
         )
@@ -80,8 +82,9 @@ fn unfound_files(node: &NodeView, overview: &Overview) -> Option<String> {
 fn confirmation_text(node: &NodeView, overview: &Overview) -> String {
     let NodeView { node: id, state, reachable, votes, peer, .. } = node;
     let (nodes, wanted) = (overview.nodes.len().saturating_sub(1), usize::from(overview.replication));
+    let votes = counted(votes, "replica is", "replicas are");
     let mut text = format!(
-        "Removing node {id} at {peer} ({state}) is permanent: its {votes} replicas are rebuilt from the data on the \
+        "Removing node {id} at {peer} ({state}) is permanent: its {votes} rebuilt from the data on the \
          other nodes,\nand its data folder can never join again; a machine at its address joins as a new node, with \
          an empty folder.\n"
     );
@@ -91,8 +94,9 @@ fn confirmation_text(node: &NodeView, overview: &Overview) -> String {
         ));
     }
     if nodes < wanted {
+        let stay = counted(nodes, "node stays", "nodes stay");
         text.push_str(&format!(
-            "{nodes} nodes stay; with fewer than {wanted} each shard has fewer replicas until another node joins.\n"
+            "{stay}; with fewer than {wanted} each shard has fewer replicas until another node joins.\n"
         ));
     }
     text.push_str(&format!("Remove node {id}? [y/N] "));

@@ -15,6 +15,7 @@ use super::{tables, wait};
 use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, note, print};
 use crate::cli::time_limit::TimeLimit;
+use crate::plural::counted;
 
 /// How often the progress is checked.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -80,7 +81,8 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
             }
             contact.want_shards(shards).await?;
             say(&format!(
-                "the cluster will have {shards} shards; it continues even if you interrupt this command\n"
+                "the cluster will have {}; it continues even if you interrupt this command\n",
+                counted(shards, "shard", "shards")
             ))?;
             if overview.automatic_shards.is_some() {
                 say("automatic splitting is now off for good; use `madang shards N` to add shards\n")?;
@@ -119,10 +121,11 @@ fn cost(overview: &Overview, shards: u16) -> Option<String> {
     let per_node =
         |shards: u16| (usize::from(shards) * usize::from(overview.replication).min(nodes)).div_ceil(nodes);
     Some(format!(
-        "The cluster has {now} shards and would have {shards}. This cannot be undone: shards are never merged, and \
-         later backups keep their number.\nA node would hold about {} replicas instead of {}. Each costs processor time \
+        "The cluster has {} and would have {shards}. This cannot be undone: shards are never merged, and \
+         later backups keep their number.\nA node would hold about {} instead of {}. Each costs processor time \
          and memory, even when it is idle. Two shards for each node are usually enough, which is {} here.",
-        per_node(shards),
+        counted(now, "shard", "shards"),
+        counted(per_node(shards), "replica", "replicas"),
         per_node(now),
         2 * nodes
     ))
@@ -141,7 +144,8 @@ async fn finish(
                 Some(wanted) if wanted == shards => {
                     was_wanted = true;
                     let Some(what) = remaining(&overview) else {
-                        return say(&format!("the cluster has {shards} shards, all where they should be\n"));
+                        let shards = counted(shards, "shard", "shards");
+                        return say(&format!("the cluster has {shards}, all where they should be\n"));
                     };
                     what
                 }

@@ -117,6 +117,20 @@ Not well:
     assert!(text.contains("    3  up     NO  "), "{text}");
 }
 
+#[test]
+fn only_a_node_that_does_not_run_is_to_be_started_or_replaced() {
+    let refusals = std::collections::BTreeMap::from([(3, "the secrets differ".to_owned())]);
+    let shown =
+        |overview: &Overview| status_text::with_refusals(status_text::status(overview), overview, &refusals);
+    let running = "  - node 3 is running, so do not replace it: the secrets differ\n";
+    let mut overview = example::one_away();
+    let text = shown(&overview);
+    assert!(text.contains(running) && !text.contains("start or replace"), "{text}");
+    overview.nodes[1].reachable = false;
+    let text = shown(&overview);
+    assert!(text.contains(running) && text.contains("  - start or replace node 2: "), "{text}");
+}
+
 fn with_health(health: ClusterHealth) -> (String, bool) {
     let overview = Overview { health: Some(health), ..well() };
     (status_text::status(&overview), overview.ailments().is_empty())

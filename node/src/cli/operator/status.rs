@@ -1,5 +1,6 @@
 //! `madang status`: shows whether the cluster is healthy, once or repeatedly.
 
+use std::collections::BTreeMap;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
@@ -106,8 +107,9 @@ async fn refresh(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Res
             let ailments = overview.ailments();
             if ailments.is_empty() || !matches!(show, ShowStatus::AtTheEnd) {
                 print(&shown(contact, &overview, show).await?)?;
+                return Ok(ailments.join("; "));
             }
-            Ok(ailments.join("; "))
+            Ok(with_refusals(ailments.join("; "), contact, &overview).await)
         }
         Err(error) if error.may_pass() => {
             match show {
@@ -146,20 +148,21 @@ async fn shown(
     let backlogs = backlogs::text(&ages) + backlogs::jobs_text(&jobs).as_str();
     Ok(format!(
         "{clear}{}\n{backlogs}{}{upgrade}",
-        with_refusals(contact, overview).await,
+        with_refusals(status_text::status(overview), contact, overview).await,
         releases::text(&releases)
     ))
 }
 
-/// The text of the overview. A node that seems to be down may only have another secret or a wrong certificate.
-async fn with_refusals(contact: &OperatorContact, overview: &Overview) -> String {
+/// Corrects a text about the overview: a node that seems to be down may only have another secret or a wrong certificate.
+async fn with_refusals(text: String, contact: &OperatorContact, overview: &Overview) -> String {
     let ask = async |node: &NodeView| {
         let why =
             tokio::time::timeout(LOOK_EVERY, contact.release_at(&node.peer)).await.ok()?.err()?.distrust()?;
-        Some(format!("Node {} is running, so do not replace it: {why}\n", node.node))
+        Some((node.node, why))
     };
     let refusals = join_all(overview.nodes.iter().filter(|node| !node.reachable).map(ask)).await;
-    std::iter::once(status_text::status(overview)).chain(refusals.into_iter().flatten()).collect()
+    let refusals: BTreeMap<u64, String> = refusals.into_iter().flatten().collect();
+    status_text::with_refusals(text, overview, &refusals)
 }
 
 fn print(text: &str) -> anyhow::Result<()> {

@@ -8,6 +8,7 @@ use madang_model::Since;
 use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::{gateways, nodes};
+use crate::plural::counted;
 
 /// The name of META's group in an overview.
 const META: &str = "meta";
@@ -16,7 +17,11 @@ const META: &str = "meta";
 pub(super) fn status(overview: &Overview) -> String {
     let Overview { cluster, node, version, replication, .. } = overview;
     let is_alone = overview.nodes.len() == 1;
-    let copies = if is_alone { "one copy only".to_owned() } else { format!("{replication} replicas wanted") };
+    let copies = if is_alone {
+        "one copy only".to_owned()
+    } else {
+        counted(replication, "replica wanted", "replicas wanted")
+    };
     let mut text =
         format!("cluster {cluster}, as node {node} sees it (META version {version}, {copies})\n\n");
     text.push_str(&nodes(overview));
@@ -50,6 +55,24 @@ pub(super) fn status(overview: &Overview) -> String {
         );
     }
     text
+}
+
+/// Corrects the advice in `text` for unreachable nodes that run, and refuse connections for the given reasons.
+pub(super) fn with_refusals(text: String, overview: &Overview, refusals: &BTreeMap<u64, String>) -> String {
+    // The first ailment names all nodes that cannot be reached.
+    let advice = |overview: &Overview| {
+        let is_any_missing = overview.nodes.iter().any(|node| !node.reachable);
+        overview.ailments().into_iter().next().filter(|_| is_any_missing)
+    };
+    let Some(given) = advice(overview) else { return text };
+    let mut running = overview.clone();
+    for node in &mut running.nodes {
+        node.reachable |= refusals.contains_key(&node.node);
+    }
+    let refusing =
+        refusals.iter().map(|(node, why)| format!("node {node} is running, so do not replace it: {why}"));
+    let lines: Vec<String> = refusing.chain(advice(&running)).collect();
+    text.replace(given.as_str(), &lines.join("\n  - "))
 }
 
 /// Says which format the cluster writes, and what prevents a switch to the newest one.
@@ -164,7 +187,7 @@ fn a_move(group: &GroupView) -> Option<String> {
         format!("{name} from nodes {voters} to {}", join_ids(&placed))
     };
     let coming = group.learners.iter().map(|node| match group.behind.get(node) {
-        Some(behind) => format!("node {node} is {behind} entries behind"),
+        Some(behind) => format!("node {node} is {} behind", counted(behind, "entry", "entries")),
         None => format!("node {node} has not answered yet"),
     });
     let coming: Vec<String> = coming.collect();
@@ -182,7 +205,7 @@ fn lag(overview: &Overview) -> String {
         .flat_map(|group| group.behind.iter().map(move |(node, behind)| (*behind, group_name(group), *node)));
     match all.max_by_key(|(behind, ..)| *behind) {
         Some((behind, group, node)) if behind > 0 => {
-            format!("at most {behind} entries ({group} on node {node})")
+            format!("at most {} ({group} on node {node})", counted(behind, "entry", "entries"))
         }
         _ => "none".to_owned(),
     }

@@ -12,6 +12,7 @@ use super::chat::{ChatEntry, SavedChat, UNKNOWN_NAMES, excerpt};
 use super::heading::ChatHeading;
 use crate::import::remarks::{LeftOut, Remarks};
 use crate::import::{ImportError, TimedMessage, shifted_pairs};
+use crate::plural::counted;
 
 /// A time without its seconds, which only macOS writes.
 type WallMinute = u64;
@@ -157,7 +158,8 @@ impl<'a> MergedChat<'a> {
             if *is_stranger || missed.len() > shared {
                 return Err(other_chat(file, format!("{what}, or has another name there")));
             }
-            remarks.doubt(format!("{what}; all {} such messages are imported, deleted or not", missed.len()));
+            let such = counted(missed.len(), "such message is", "such messages are");
+            remarks.doubt(format!("{what}; {such} imported, deleted or not"));
         }
 
         (0..shared).for_each(|_| remarks.leave_out(LeftOut::Repeated));

@@ -18,6 +18,7 @@ use super::{PROGRAM, items, required};
 use crate::import::names::{self, one_line};
 use crate::import::slack::value::{digits, is_true, number, string};
 use crate::import::{ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks, some_of};
+use crate::plural::counted;
 
 #[derive(Default)]
 pub(in crate::import) struct BulkDirectory {
@@ -176,7 +177,11 @@ impl BulkDirectory {
                 }
             }
             if closed > 0 {
-                remarks.doubt(format!("{closed} public channels of {title} become groups, since these people could not join that team: {outside}"));
+                let fate = if closed == 1 { "becomes a group" } else { "become groups" };
+                let closed = counted(closed, "public channel", "public channels");
+                remarks.doubt(format!(
+                    "{closed} of {title} {fate}, since these people could not join that team: {outside}"
+                ));
             }
         }
         let missing: BTreeSet<_> = std::mem::take(&mut self.named)

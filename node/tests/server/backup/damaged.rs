@@ -98,6 +98,6 @@ async fn a_backup_passes_over_a_damaged_upload_and_names_its_room() {
     send(&mut minji, &room, "a", "file", &file["file"]).await;
     flip_bit(&node.folder().path().join("data/files/complete"));
     let said = back_up(&node, &folder, 1).unwrap_err();
-    assert!(said.contains("1 files are MISSING") && said.contains(&room), "{said}");
+    assert!(said.contains("1 file is MISSING") && said.contains(&room), "{said}");
     run(&["verify", text(&folder)]).unwrap();
 }

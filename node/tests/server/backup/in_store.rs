@@ -52,7 +52,7 @@ impl StoreAndNode {
 async fn a_bucket_with_object_lock_takes_a_backup_from_a_machine_without_temporary_files() {
     let both = StoreAndNode::start(LARGE).await;
     both.back_up("s3://b/m").unwrap();
-    assert!(both.run(&["verify", "s3://b/m"]).unwrap().contains("1 files"));
+    assert!(both.run(&["verify", "s3://b/m"]).unwrap().contains("1 file\n"));
     let data = both.node.folder().path().join("restored");
     both.run(&["restore", "s3://b/m", "--data-dir", data.to_str().unwrap()]).unwrap();
 }

@@ -41,7 +41,7 @@ async fn backups_in_a_store_have_the_files_that_are_there() {
     let checksums = "--set=files.s3_checksums=true";
     let back_up = || run(&store, &["backup", PLACE, "--keep", "1", "--node", &peer, checksums]);
     let first = tokio::task::block_in_place(back_up);
-    assert!(first.contains("1 files"), "{first}");
+    assert!(first.contains("1 file,"), "{first}");
     let second = tokio::task::block_in_place(back_up);
     assert!(second.contains("1 older backup was removed"), "{second}");
     let objects: Vec<BucketObject> = store.bucket("backups/night").list().try_collect().await.unwrap();

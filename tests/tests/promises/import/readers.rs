@@ -118,10 +118,7 @@ async fn a_workspace_lets_in_who_could_read_there_and_a_later_export_follows_its
     ]);
     let april = workspace(folder.path(), "april", &["bora", "guest", "minji", "sol"], &replies);
     let said = node.ask(&["import", &april, "--taken-names", "use"]).unwrap();
-    assert!(
-        said.contains("coming: bora; leaving: haru") && said.contains("1 threads began before"),
-        "{said}"
-    );
+    assert!(said.contains("coming: bora; leaving: haru") && said.contains("1 thread began before"), "{said}");
     let log = events(&bora, &team).await;
     let [root, rice, made, late] = messages(&log)[..] else { panic!("{log:?}") };
     assert_eq!((&rice["thread"], &late["thread"]), (&root["seq"], &made["seq"]));
