@@ -4,9 +4,11 @@
 #   deploy/setup.sh build          what compiling needs (libclang for RocksDB's bindings, a C++ compiler)
 #   deploy/setup.sh node           the node packages: the linter, what drives the browser in tests, and the SDK's compiler
 #   deploy/setup.sh python         the Python packages: linters, pytest, what the SDK needs, and a generator of clients
-#   deploy/setup.sh lint           what `make lint` and `make check` need: all three
+#   deploy/setup.sh lint           what `make lint` and `make check` need: all three, and ShellCheck
+#   deploy/setup.sh helm           Helm, which packs the chart and renders deploy/kubernetes
+#   deploy/setup.sh dist           what `make dist` needs (Helm, and tools for the Debian package and the image)
 #   deploy/setup.sh test           also what `make test` needs (nextest, Chromium, fonts, tools for faults, generators of clients)
-#   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd)
+#   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -52,12 +54,20 @@ from_conda_forge() {
   shift 2
   [ ! -d "$dir/conda-meta" ] || return 0
   if ! command -v micromamba >/dev/null; then
-    echo "not installed: $*, for the tests of $purpose. It needs micromamba (https://mamba.readthedocs.io)" >&2
+    echo "not installed: $*, for $purpose. It needs micromamba (https://mamba.readthedocs.io)" >&2
     return 0
+  fi
+  # The folder may be a link to another disk, whose target is gone. If that cannot be made again, the link goes.
+  if [ -L "$dir" ]; then
+    if mkdir -p "$(dirname "$(readlink -m "$dir")")"; then dir=$(readlink -m "$dir"); else rm "$dir"; fi
   fi
   echo "installing $* from conda-forge" >&2
   micromamba create -y -q -p "$dir" --override-channels -c conda-forge "$@" >&2 ||
-    echo "not installed: $*, for the tests of $purpose" >&2
+    echo "not installed: $*, for $purpose" >&2
+}
+
+helm_program() {
+  command -v helm >/dev/null || from_conda_forge helm deploy/chart kubernetes-helm=4
 }
 
 # Goes to the cache folder, with a copy of the list by which it was installed.
@@ -88,21 +98,34 @@ for_tests() {
   python_packages
 }
 
+for_dist() {
+  build
+  node_packages
+  python_packages
+  install dpkg-dev mmdebstrap uidmap umoci jq
+  helm_program
+}
+
 case "${1:-build}" in
   build) build ;;
   node) node_packages ;;
   python) python_packages ;;
+  helm) helm_program ;;
   lint)
     build
     node_packages
     python_packages
+    install shellcheck
     ;;
+  dist) for_dist ;;
   test) for_tests ;;
   test-release)
     for_tests
-    install firefox-esr haproxy dpkg-dev man-db pebble systemd-container
-    from_conda_forge seaweedfs files.s3_endpoint seaweedfs
-    from_conda_forge proxies deploy/proxy nginx caddy
+    for_dist
+    install firefox-esr haproxy man-db pebble skopeo systemd-container
+    from_conda_forge seaweedfs "the tests of files.s3_endpoint" seaweedfs
+    from_conda_forge proxies "the tests of deploy/proxy" nginx caddy
+    from_conda_forge kubernetes "the tests of deploy/chart" kubernetes-server=1.34 kubernetes-client=1.34 etcd
     ;;
-  *) sed -n '2,9p' "$0" >&2; exit 2 ;;
+  *) sed -n '2,11p' "$0" >&2; exit 2 ;;
 esac

@@ -1,10 +1,18 @@
 # Gateways for the cluster of madang.yaml: they hold the connections, and their number follows the load. Write your image
-# and address below, then point your Ingress at the service `madang-gateways` instead of `madang`:
-#
-#   kubectl apply -f gateways.yaml
+# and address below, then lead the path / of ingress.yaml to the service `madang-gateways`.
 #
 # The autoscaler needs the metrics server.
 
+# The clients of a gateway that stops reconnect to the others.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: madang-gateways
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: madang-gateway }
+---
 # Clients.
 apiVersion: v1
 kind: Service
@@ -15,16 +23,6 @@ spec:
   selector: { app: madang-gateway }
   ports:
     - { name: http, port: 80, targetPort: http }
----
-# The clients of a gateway that stops reconnect to the others.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: madang-gateways
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app: madang-gateway }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -40,9 +38,24 @@ spec:
     metadata:
       # Not the label of the nodes: their disruption budget and their names must not count gateways.
       labels: { app: madang-gateway }
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7300"
     spec:
       # Time to send the clients away: drain.limit_ms and node.shutdown_grace_ms, and some more.
       terminationGracePeriodSeconds: 60
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: madang-gateway } }
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector: { matchLabels: { app: madang-gateway } }
       # Variables such as MADANG_PORT would look like settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -51,25 +64,40 @@ spec:
         runAsUser: 7300
         runAsGroup: 7300
         fsGroup: 7300
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: { app: madang-gateway }
+      volumes:
+        - emptyDir: {}
+          name: scratch
+        - name: secret
+          secret: { secretName: "madang-secret", defaultMode: 0440 }
       containers:
         - name: madang
           image: madang:0.4.0
-          # Only what is this machine's own. Gateways take sign-up, single sign-on, limits and mail from the nodes.
+          resources:
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 1Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: scratch, mountPath: /var/lib/madang }
+            - { name: secret, mountPath: /etc/madang, readOnly: true }
+          # The image sets the data folder and the address for clients.
           env:
-            - { name: MADANG_GATEWAY__ENABLED, value: "true" }
             - name: MADANG_PEER__SEEDS
               value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
             - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
+            - { name: MADANG_LOG__FORMAT, value: "json" }
+            # Gateways take sign-up, single sign-on, limits and mail from the nodes.
+            - { name: MADANG_GATEWAY__ENABLED, value: "true" }
+            # Where clients reach the chat, and from where the proxy in front of it calls.
             - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
-            - { name: MADANG_HTTP__TRUSTED_PROXIES, value: 10.0.0.0/8 }
-            - { name: MADANG_LOG__FORMAT, value: json }
+            - { name: MADANG_HTTP__TRUSTED_PROXIES, value: "10.0.0.0/8" }
           ports:
             - { name: http, containerPort: 7300 }
           livenessProbe:
@@ -82,22 +110,6 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
-          resources:
-            requests: { cpu: "1", memory: 1Gi }
-            limits: { memory: 2Gi }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: scratch, mountPath: /var/lib/madang }
-            - { name: secret, mountPath: /etc/madang, readOnly: true }
-      volumes:
-        # Uploads are prepared here, and stay for about an hour.
-        - name: scratch
-          emptyDir: {}
-        - name: secret
-          secret: { secretName: madang-secret, defaultMode: 0440 }
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -120,3 +132,4 @@ spec:
       stabilizationWindowSeconds: 600
       policies:
         - { type: Pods, value: 1, periodSeconds: 120 }
+# Generated from deploy/chart by `make docs` (c035334882af6bdc). Edit a copy.

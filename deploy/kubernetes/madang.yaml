@@ -2,9 +2,21 @@
 #
 #   kubectl create secret generic madang-secret --from-literal=secret="$(openssl rand -hex 32)"
 #   kubectl apply -f madang.yaml
+#   kubectl rollout status statefulset madang
 #
-# docs/operating/cluster.md, "Kubernetes", tells how to change it.
+# Each node needs a machine of its own, or its pod stays Pending: see `affinity` below.
+# docs/operating/kubernetes.md tells how to run the cluster.
 
+# Draining machines takes one node at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: madang
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: madang }
+---
 # The names of the nodes: madang-0.madang-nodes and so on.
 apiVersion: v1
 kind: Service
@@ -30,21 +42,12 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
-# Draining machines takes one node at a time.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: madang
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app: madang }
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: madang
   labels: { app: madang }
+  annotations: { madang/storage: 20Gi }
 spec:
   serviceName: madang-nodes
   replicas: 3
@@ -57,9 +60,32 @@ spec:
   template:
     metadata:
       labels: { app: madang }
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7300"
+        madang/if-pending: Each node needs a machine of its own, unless you allow sharing. See docs/operating/kubernetes.md.
     spec:
       # Time to hand over leadership and send the clients away: drain.limit_ms and node.shutdown_grace_ms, and some more.
       terminationGracePeriodSeconds: 60
+      affinity:
+        podAntiAffinity:
+          # Two nodes on one machine are a majority. For a trial on fewer machines than nodes, delete the next three lines.
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector: { matchLabels: { app: madang } }
+          # Not required: machines may have no zone, and a claim cannot leave its own.
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector: { matchLabels: { app: madang } }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          # Otherwise a control plane counts as an empty machine.
+          nodeTaintsPolicy: Honor
+          labelSelector: { matchLabels: { app: madang } }
       # Variables such as MADANG_PORT would look like settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -70,51 +96,18 @@ spec:
         fsGroup: 7300
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels: { app: madang }
+      volumes:
+        - name: secret
+          secret: { secretName: "madang-secret", defaultMode: 0440 }
       containers:
         - name: madang
           image: madang:0.4.0
-          # The image sets the data folder and the address for clients.
-          env:
-            - name: POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - { name: MADANG_PEER__LISTEN, value: "0.0.0.0:7400" }
-            - { name: MADANG_PEER__ADVERTISE, value: "$(POD_NAME).madang-nodes:7400" }
-            - name: MADANG_PEER__SEEDS
-              value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
-            - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
-            # Where clients reach all nodes, and from where the proxy before them calls.
-            - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
-            - { name: MADANG_HTTP__PUBLIC_URL, value: "https://chat.example.org" }
-            - { name: MADANG_HTTP__TRUSTED_PROXIES, value: 10.0.0.0/8 }
-            - { name: MADANG_LOG__FORMAT, value: json }
-          ports:
-            - { name: http, containerPort: 7300 }
-            - { name: peer, containerPort: 7400 }
-          # A start reads the log: up to an hour.
-          startupProbe:
-            httpGet: { path: /livez, port: http }
-            periodSeconds: 5
-            failureThreshold: 720
-          livenessProbe:
-            httpGet: { path: /livez, port: http }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # Ready, and has caught up in all its groups since its start: only then may an update stop the next node.
-          readinessProbe:
-            httpGet: { path: "/readyz?replicas", port: http }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 2
           resources:
-            requests: { cpu: "1", memory: 1Gi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -122,9 +115,44 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/madang }
             - { name: secret, mountPath: /etc/madang, readOnly: true }
-      volumes:
-        - name: secret
-          secret: { secretName: madang-secret, defaultMode: 0440 }
+          # The image sets the data folder and the address for clients.
+          env:
+            - name: MADANG_PEER__SEEDS
+              value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
+            - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
+            - { name: MADANG_LOG__FORMAT, value: "json" }
+            - name: POD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - { name: MADANG_PEER__LISTEN, value: "0.0.0.0:7400" }
+            - { name: MADANG_PEER__ADVERTISE, value: "$(POD_NAME).madang-nodes:7400" }
+            - name: MADANG_PEER__ZONE
+              # At most 64 bytes. Since Kubernetes 1.35 the real zone is "metadata.labels['topology.kubernetes.io/zone']".
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            # Where clients reach the chat, and from where the proxy in front of it calls.
+            - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
+            - { name: MADANG_HTTP__TRUSTED_PROXIES, value: "10.0.0.0/8" }
+            - { name: MADANG_HTTP__PUBLIC_URL, value: "https://chat.example.org" }
+          ports:
+            - { name: http, containerPort: 7300 }
+            - { name: peer, containerPort: 7400 }
+          # Has caught up in all its groups: only then may an update stop the next node. It never gives up, since a restart
+          # helps no node that copies data or waits for a majority. Afterwards the Service follows /readyz alone.
+          startupProbe:
+            httpGet: { path: "/readyz?replicas", port: http }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 1000000000
+          livenessProbe:
+            httpGet: { path: /livez, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 2
+  # Kubernetes refuses changes here. docs/operating/kubernetes.md shows how to enlarge the claims.
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -133,7 +161,7 @@ spec:
         resources:
           requests: { storage: 20Gi }
 ---
-# A backup every night, into an S3-compatible store. Write your store below, make its secret, and remove `suspend`:
+# Backups into an S3-compatible store. Write your store below, make its secret, and remove `suspend`:
 #
 #   kubectl create secret generic madang-backup --from-literal=access-key=… --from-literal=secret-key=…
 apiVersion: batch/v1
@@ -150,12 +178,17 @@ spec:
     spec:
       # Each try goes on where the one before has stopped.
       backoffLimit: 3
+      # 3: the backup is written, but lacks damaged rows. More of those would only push older ones out.
+      podFailurePolicy:
+        rules:
+          - { action: FailJob, onExitCodes: { operator: In, values: [3] } }
       template:
         metadata:
           # Not the label of the nodes: the services would send clients here.
           labels: { app: madang-backup }
         spec:
           restartPolicy: Never
+          # Variables such as MADANG_PORT would look like settings.
           enableServiceLinks: false
           automountServiceAccountToken: false
           securityContext:
@@ -163,31 +196,37 @@ spec:
             runAsUser: 7300
             runAsGroup: 7300
             fsGroup: 7300
+            fsGroupChangePolicy: OnRootMismatch
             seccompProfile: { type: RuntimeDefault }
+          volumes:
+            - name: secret
+              secret: { secretName: "madang-secret", defaultMode: 0440 }
           containers:
             - name: backup
-              image: madang:0.4.0
               args: [backup, "s3://chat-backups/madang", --keep, "14"]
-              env:
-                - name: MADANG_PEER__SEEDS
-                  value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
-                - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
-                - { name: MADANG_FILES__S3_ENDPOINT, value: "https://s3.eu-central-1.amazonaws.com" }
-                - { name: MADANG_FILES__S3_REGION, value: eu-central-1 }
-                - { name: MADANG_FILES__S3_BUCKET, value: chat-backups }
-                - name: MADANG_FILES__S3_ACCESS_KEY
-                  valueFrom: { secretKeyRef: { name: madang-backup, key: access-key } }
-                - name: MADANG_FILES__S3_SECRET_KEY
-                  valueFrom: { secretKeyRef: { name: madang-backup, key: secret-key } }
+              image: madang:0.4.0
               resources:
-                requests: { cpu: 200m, memory: 256Mi }
-                limits: { memory: 1Gi }
+                limits:
+                  memory: 1Gi
+                requests:
+                  cpu: 200m
+                  memory: 256Mi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: { drop: [ALL] }
               volumeMounts:
                 - { name: secret, mountPath: /etc/madang, readOnly: true }
-          volumes:
-            - name: secret
-              secret: { secretName: madang-secret, defaultMode: 0440 }
+              # The image sets the data folder and the address for clients.
+              env:
+                - name: MADANG_PEER__SEEDS
+                  value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
+                - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
+                - { name: MADANG_FILES__S3_BUCKET, value: "chat-backups" }
+                - { name: MADANG_FILES__S3_ENDPOINT, value: "https://s3.eu-central-1.amazonaws.com" }
+                - { name: MADANG_FILES__S3_REGION, value: "eu-central-1" }
+                - name: MADANG_FILES__S3_ACCESS_KEY
+                  valueFrom: { secretKeyRef: { name: "madang-backup", key: access-key } }
+                - name: MADANG_FILES__S3_SECRET_KEY
+                  valueFrom: { secretKeyRef: { name: "madang-backup", key: secret-key } }
+# Generated from deploy/chart by `make docs` (7a21478192302565). Edit a copy.

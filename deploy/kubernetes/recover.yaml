@@ -1,17 +1,19 @@
-# Begins a new cluster on the claim of a stopped node: with the data on that claim, or with a backup. The old data is moved into
-# a folder old-TIME on the claim. Write your image below, and the claim of the node that is left:
+# Begins a new cluster on the claim of a stopped node. The old data is moved into a folder old-TIME on the claim. Write your
+# image below, and as claimName the claim that is left: that of madang-0, madang-1 or madang-2.
+#
+# If the nodes keep uploaded files in a store, copy their MADANG_FILES__… variables here. To restore a backup, copy those of
+# the CronJob in madang.yaml, and write `args: [restore, "s3://chat-backups/madang", --set-aside]`.
 #
 #   kubectl scale statefulset madang --replicas=0
 #   kubectl wait --for=delete pod -l app=madang --timeout=5m
 #   kubectl apply -f recover.yaml
 #   kubectl logs -f job/madang-recover --pod-running-timeout=5m
 #
-# The Job also counts as failed if it has saved all but damaged data (exit code 3).
-# Once the log says that the new cluster is written, give the other nodes empty claims and start all:
+# The Job also counts as failed if it has saved all but damaged data (exit code 3). If the new cluster is written, the log
+# ends with the commands that delete the other claims. Run them, and then:
 #
-#   kubectl delete -f recover.yaml
-#   kubectl delete pvc data-madang-1 data-madang-2
 #   kubectl scale statefulset madang --replicas=3
+
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -26,6 +28,7 @@ spec:
       labels: { app: madang-recover }
     spec:
       restartPolicy: Never
+      # Variables such as MADANG_PORT would look like settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
@@ -35,22 +38,55 @@ spec:
         fsGroup: 7300
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      volumes:
+        - name: data
+          persistentVolumeClaim:
+            claimName: data-madang-0
+        - name: secret
+          secret: { secretName: "madang-secret", defaultMode: 0440 }
       containers:
         - name: recover
+          args: ["recover","/var/lib/madang","--set-aside"]
+          # The printed commands ask the Job for its claim, so they stay right if you edit it. Kubernetes reads $$ as $.
+          command:
+            - sh
+            - -c
+            - |
+              madang "$@"
+              code=$?
+              case $code in
+                0) ;;
+                3) echo 'Damaged data was left out. Take snapshots of the other claims before you go on.' ;;
+                *) echo 'Delete no claim.'; exit $code ;;
+              esac
+              cat <<'END'
+              The new cluster is written. These commands delete the claims of all other nodes. Then start the nodes.
+                kept=$$(kubectl -n $(POD_NAMESPACE) get job madang-recover -o 'jsonpath={.spec.template.spec.volumes[?(@.name=="data")]..claimName}') &&
+                kubectl -n $(POD_NAMESPACE) delete job madang-recover &&
+                kubectl -n $(POD_NAMESPACE) delete pvc -l app=madang --field-selector 'metadata.name!='"${kept:?}"
+              END
+              exit $code
+            - madang
           image: madang:0.4.0
-          # If the nodes keep uploaded files in a store, copy their MADANG_FILES__… variables here.
-          # For a backup, copy those of the CronJob in madang.yaml, and write:
-          #   args: [restore, "s3://chat-backups/madang", --set-aside]
-          args: [recover, /var/lib/madang, --set-aside]
           resources:
-            requests: { cpu: "1", memory: 1Gi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/madang }
-      volumes:
-        - name: data
-          persistentVolumeClaim: { claimName: data-madang-0 }
+            - { name: secret, mountPath: /etc/madang, readOnly: true }
+          # The image sets the data folder and the address for clients.
+          env:
+            - name: MADANG_PEER__SEEDS
+              value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
+            - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
+            - { name: MADANG_LOG__FORMAT, value: "json" }
+            - name: POD_NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+# Generated from deploy/chart by `make docs` (7ffa0fd35cbb2c2a). Edit a copy.
