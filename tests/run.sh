@@ -5,7 +5,7 @@
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
 #   sdk       the SDKs, the code in the manual, and the clients and the API reference that are generated from the OpenAPI document
-#   release   what needs older releases or other people's programs, or takes long; the load tester and the image
+#   release   what needs older releases or other people's programs, or takes long; the load tester, the packages and the chart
 #
 # All parts run, also after a failure. The run ends with the 20 slowest tests.
 set -uo pipefail
@@ -13,7 +13,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 # Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
-release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs:: further_seeds::
+release_modules=(older_releases:: with_pebble:: with_seaweedfs:: further_seeds::
   load_test::further_runs:: replay::a_replay_ live_cost:: container::)
 skip_release=()
 for module in "${release_modules[@]}"; do skip_release+=(--skip "$module"); done
@@ -120,6 +120,8 @@ for part; do
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       TEST_DEFAULT_SHARDS=1 step "server, with the default shards" cargo_tests --test server -- "${skip_release[@]}"
       step "browser, for a release" node_tests tests/browser test:release
+      step "what make dist packs" node_tests tests/generated test:release
+      MADANG_SKIPPED="$work/node.skipped" step "Kubernetes" tests/generated/kubernetes/run.sh
       step "openmls client" build_openmls
       step "SDK, for a release" node_tests sdk/typescript test:release
       if [ -n "${MADANG_MLS_VECTORS:-}" ]; then

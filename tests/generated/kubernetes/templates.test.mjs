@@ -1,0 +1,56 @@
+// What Helm alone makes of the chart.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import yaml from 'js-yaml';
+import { MANIFESTS, pathOf, render } from '../../../deploy/render-manifests.mjs';
+import { before, test } from '../../browser/harness.mjs';
+import { folderFor, ROOT } from '../programs.mjs';
+import { needsPrograms, PUBLIC_URL, rendered, shell, ZONE } from './tools.mjs';
+
+before(() => needsPrograms('helm'));
+
+test('the manifests are what Helm renders', () => {
+  for (const name of Object.keys(MANIFESTS)) assert.equal(readFileSync(pathOf(name), 'utf8'), render(name));
+});
+
+test('the packaged chart has the alerts and the dashboard, and its objects find each other under any name', async (t) => {
+  const folder = await folderFor(t);
+  await shell(`helm lint --strict deploy/chart ${PUBLIC_URL}; helm package deploy/chart -d ${folder}`);
+  const values = {
+    gateways: { enabled: true },
+    ingress: { enabled: true },
+    monitoring: { operator: true, dashboard: true },
+  };
+  const objects = await rendered(values, `chat ${folder}/*.tgz --kube-version 1.35.0`);
+  const source = (name) => readFileSync(join(ROOT, 'deploy/monitoring', name), 'utf8');
+  assert.deepEqual(objects['PrometheusRule chat'].spec, yaml.load(source('alerts.yml')));
+  assert.equal(objects['ConfigMap chat-dashboard'].data['madang.json'], source('dashboard.json'));
+  assert.doesNotMatch(JSON.stringify(objects), /madang-(\d|nodes|secret|backup|gateway)/);
+
+  const [node, gateway] = ['StatefulSet chat', 'Deployment chat-gateways'].map((name) => objects[name].spec.template);
+  const [scraped] = objects['PodMonitor chat'].spec.selector.matchExpressions;
+  assert.deepEqual(scraped.values, [node.metadata.labels.app, gateway.metadata.labels.app]);
+  assert.ok(JSON.stringify(node.spec.containers[0].env).includes(ZONE));
+  const routes = objects['Ingress chat'].spec.rules[0].http.paths.map(({ path, backend }) => {
+    const { selector, ports } = objects[`Service ${backend.service.name}`].spec;
+    assert.deepEqual(selector, gateway.metadata.labels);
+    return `${path} ${ports[0].targetPort}`;
+  });
+  assert.deepEqual(routes, ['/metrics 9', '/ http']);
+});
+
+test('values that cannot work are refused by name', async () => {
+  for (const [value, reason] of [
+    ['publicUrl=', /Set publicUrl/],
+    ['publicUrl=chat.example.org', /publicUrl.*pattern/],
+    ['nodes.replica=4', /replica.*not allowed/],
+    ['nodes.storage=20GB', /storage.*pattern/],
+    ['nodes.settings.sign_up=closed', /sign_up.*object/],
+    ['nodes.settings.peer.secret=x', /Remove nodes.settings.peer.secret/],
+    ['gateways.minReplicas=65', /more than gateways.maxReplicas/],
+    ['recovery.claim=data-madang-3', /three empty seeds/],
+  ])
+    await assert.rejects(shell(`helm template madang deploy/chart ${PUBLIC_URL} --set ${value}`), { stderr: reason });
+});
