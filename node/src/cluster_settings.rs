@@ -18,5 +18,6 @@ mod stored;
 mod strictest;
 mod values;
 
+pub(crate) use disagreements::SECRET_CHANGE;
 pub(crate) use exchange::SettingsExchange;
 pub(crate) use values::{FollowedFiles, OwnSettings, SettingsInForce};

@@ -11,6 +11,7 @@ mod prometheus_text;
 mod readiness;
 pub(crate) mod traces;
 
+pub(crate) use log::unknown_level;
 pub use log::{LogFilter, LogGuard, start_logging};
 pub use metric_tables::MeasuredParts;
 pub use metrics::{HttpMetrics, Metrics, OperationTimes};

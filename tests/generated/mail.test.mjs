@@ -160,5 +160,5 @@ test('a test mail goes out with settings as providers write them, and never to a
   assert.match(await send(`host=ssl://${wrapped}`), /250 OK/);
   await assert.rejects(send(...login, 'password=another'), /not sent.*535/);
   await assert.rejects(send(...login, 'ca_file=smtp.pem'), /own certificate is not in/);
-  await assert.rejects(send(`host=${plain}`, 'security=tls'), /not sent.*STARTTLS/);
+  await assert.rejects(send(`host=${plain}`, 'security=tls'), /not sent.*STARTTLS.*mail\.security/);
 });

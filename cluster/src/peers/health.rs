@@ -169,7 +169,8 @@ impl StorageHealth {
             self.copying.iter().filter(|(node, copying)| copying.missing > 0 && !is_full(**node))
         {
             let remedy = if copying.is_out_of_room { "free space or enlarge the disk" } else { "wait" };
-            found.push(format!("{remedy}: node {node} has yet to copy {} uploaded files", copying.missing));
+            let files = if copying.missing == 1 { "file" } else { "files" };
+            found.push(format!("{remedy}: node {node} has yet to copy {} uploaded {files}", copying.missing));
         }
         found
     }
@@ -177,9 +178,10 @@ impl StorageHealth {
     fn warnings(&self) -> Vec<String> {
         let mut found = Vec::new();
         if self.unfound_files > 0 {
+            let files_are = if self.unfound_files == 1 { "file is" } else { "files are" };
             found.push(format!(
-                "copy `files/complete` from an old data folder into that of any node: {} uploaded files are on no \
-                 running node. If they are permanently lost, delete their messages",
+                "copy `files/complete` from an old data folder into that of any node: {} uploaded {files_are} on no \
+                 running node. If a file is permanently lost, delete its message",
                 self.unfound_files
             ));
         }

@@ -11,6 +11,8 @@ use crate::config::{SettingScope, Strictest, ValueShape};
 
 /// How many machines a list names.
 const NAMED_MAX: usize = 8;
+/// How the concern of a machine with two secrets begins.
+pub(crate) const SECRET_CHANGE: &str = "the secret is being changed";
 
 /// A setting that needs an operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,11 +68,21 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
     found
 }
 
-/// What machines say of their certificates and secrets: each sentence once, with all that say it.
+/// What machines say of their certificates and secrets: each sentence once, with all that say it. During a change of
+/// the secret, also the running machines that take no part in it.
 pub(super) fn concerns(machine: &SettingsMachine) -> Vec<String> {
     let mut said = BTreeMap::<&str, Vec<u64>>::new();
     for (id, deviation) in machine.deviations() {
         deviation.concerns.iter().for_each(|concern| said.entry(concern).or_default().push(id));
+    }
+    let changing = said.iter().filter(|(concern, _)| concern.starts_with(SECRET_CHANGE));
+    let changing: BTreeSet<u64> = changing.flat_map(|(_, machines)| machines.iter().copied()).collect();
+    let running: BTreeSet<u64> =
+        machine.deviations().into_keys().chain(machine.facts.linked.iter().copied()).collect();
+    if !changing.is_empty() && changing != running {
+        let concern =
+            "there is only one secret: unless it is the new one, add the `accept` line before you go on";
+        said.insert(concern, running.difference(&changing).copied().collect());
     }
     said.iter().map(|(concern, machines)| format!("on {}, {concern}", names(machines.iter()))).collect()
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use madang_link::{GATEWAY_IDS, is_gateway};
 use serde_json::{Value, json};
 
-use super::disagreements::disagreements;
+use super::disagreements::{SECRET_CHANGE, concerns, disagreements};
 use super::machine::{ClusterFacts, Declaration, SettingsMachine};
 use super::stored::StoredRules;
 use super::values::{SettingValues, shared};
@@ -212,4 +212,19 @@ fn after_a_lost_message_everything_is_told_again_in_the_same_bytes() {
         "summary": { "is_informed": false, "deviations": { "1": { "named": {}, "outdated": ["mail.host"] } } },
     });
     assert_eq!(json!(machine.message_for(2)), expected);
+}
+
+#[test]
+fn machines_that_miss_a_change_of_the_secret_are_named() {
+    let mut world = World::new(json!({}));
+    assert!(concerns(&world.running[&1]).is_empty());
+    let mut change = |id: u64| {
+        world.running.get_mut(&id).unwrap().deviation.concerns = vec![SECRET_CHANGE.to_owned()];
+        world.settle();
+        concerns(&world.running[&1])
+    };
+    change(2);
+    assert!(change(3)[1].starts_with(&format!("on node 1 + gateway {GATEWAY}, there is only one secret")));
+    assert!(change(1)[1].starts_with(&format!("on gateway {GATEWAY}, there is only one secret")));
+    assert_eq!(change(GATEWAY).len(), 1);
 }

@@ -45,6 +45,9 @@ pub(crate) fn url(text: &str) -> Result<Url, String> {
 /// # Errors
 /// What is wrong, as the end of a sentence that begins with the text itself.
 pub(crate) fn host_and_port(text: &str) -> Result<(&str, u16), &'static str> {
+    if text.contains("://") {
+        return Err("is a URL; write only host:port, such as \"a.example.org:7400\"");
+    }
     let Some((host, port)) = text.rsplit_once(':') else {
         return Err("has no port; write host:port, such as \"a.example.org:7400\"");
     };
@@ -181,7 +184,7 @@ mod tests {
             ("a:70000", "no port"),
             ("a:0", "port 0"),
             (":7400", "no host name"),
-            ("http://a:7400", "brackets"),
+            ("http://a:7400", "is a URL"),
             ("a b:7400", "no host name"),
             ("::1:7400", "brackets"),
             ("[::g]:7400", "IPv6"),

@@ -164,6 +164,7 @@ fn the_port_for_other_nodes_says_what_it_needs() {
         (&[secret, everywhere], "set peer.advertise to the host:port"),
         (&[("MADANG_PEER__SEEDS", "a:7400,b")], "peer.seeds: `b` has no port; write host:port"),
         (&[("MADANG_PEER__ADVERTISE", "a")], "peer.advertise: `a` has no port"),
+        (&[("MADANG_HTTP__ADVERTISE", "a")], "a.example.org:7300"),
         (&[("MADANG_HTTP__ADVERTISE", "a:b:1")], "http.advertise: `a:b:1` is not host:port"),
         (&[("MADANG_HTTP__ADVERTISE", "https://a/b")], "http.advertise: `https://a/b` is neither host:port"),
         (&[("MADANG_HTTP__TLS_KEY", "key.pem")], "set http.tls_key, missing http.tls_certificate"),

@@ -10,6 +10,7 @@ use super::choice::MailSecurity;
 use super::section::{Config, MailSettings};
 use super::setting::ValueShape;
 use crate::content_filter::links;
+use crate::telemetry::unknown_level;
 
 /// The size of the response to a short command.
 const ANSWER_BYTES: usize = 512;
@@ -22,6 +23,9 @@ pub fn unusable_settings(config: &Config) -> Vec<String> {
         let value = all.pointer(&setting.pointer())?;
         let text = value.as_str().filter(|text| !text.is_empty())?;
         let why = match setting.shape {
+            ValueShape::Url if matches!(text.split("://").nth(1), Some("http" | "https")) => {
+                "write `http://` or `https://` only once".to_owned()
+            }
             ValueShape::Url => address::url(text).err()?,
             // Not quoted, since it may have a password in it.
             ValueShape::Host if !matches!(address::host(text), Some((_, None))) => {
@@ -68,7 +72,34 @@ pub fn setting_warnings(config: &Config) -> Vec<String> {
     let private_hosts = config.safety.private_hosts.iter().filter(|host| !host.trim().is_empty());
     let wrong = private_hosts.filter_map(|host| crate::public_http::private_host(host).err());
     let ignored = ignored.chain(wrong.map(|why| format!("ignored: {why}")));
-    rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned()).chain(ignored).collect()
+    let level = unknown_level(&config.log.filter).map(|word| {
+        format!("log.filter: `{word}` is no level; write error, warn, info, debug or trace, or MODULE=LEVEL")
+    });
+    let broken = rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned());
+    broken.chain(ignored).chain(level).chain(address_warnings(config)).collect()
+}
+
+/// Addresses that do not lead where they should. On a single machine, or with other seeds, the node still works.
+fn address_warnings(Config { http, peer, .. }: &Config) -> Vec<String> {
+    let mut found = Vec::new();
+    for (key, text) in [
+        ("peer.advertise", &peer.advertise),
+        ("http.advertise", &http.advertise),
+        ("http.public_url", &http.public_url),
+    ] {
+        let url = address::url(text).or_else(|_| address::url(&format!("http://{text}")));
+        if url.is_ok_and(|url| matches!(url.host_str(), Some("0.0.0.0" | "[::]"))) {
+            found.push(format!(
+                "{key}: no other machine can reach `{text}`; write this one's name or address"
+            ));
+        }
+    }
+    for seed in &peer.seeds {
+        if address::listen(seed, 0) == Ok(address::reachable(http.listen)) {
+            found.push(format!("peer.seeds: `{seed}` is the port for clients; write that of peer.listen"));
+        }
+    }
+    found
 }
 
 /// Says that `raft.shards` has no effect, if it is `set` to a number with which the cluster did not begin and which it does
@@ -122,5 +153,21 @@ mod tests {
             assert!(caution.contains(setting), "{caution}");
         }
         assert_eq!(said.len(), 4);
+    }
+
+    #[test]
+    fn mistaken_addresses_and_levels_are_named_and_fail_only_if_they_cannot_work() {
+        let mut config = Config::default();
+        config.log.filter = "inof".to_owned();
+        config.peer.advertise = "0.0.0.0:7400".to_owned();
+        config.http.advertise = "[::]:7300".to_owned();
+        config.http.public_url = "http://0.0.0.0:7300".to_owned();
+        config.peer.seeds = vec!["127.0.0.1:7300".to_owned(), "127.0.0.1:7400".to_owned()];
+        let said = setting_warnings(&config);
+        let keys: Vec<&str> = said.iter().map(|it| it.split_once(':').unwrap().0).collect();
+        assert_eq!(keys, ["log.filter", "peer.advertise", "http.advertise", "http.public_url", "peer.seeds"]);
+        assert!(unusable_settings(&config).is_empty());
+        config.http.public_url = "https://https://chat.example.org".to_owned();
+        assert!(unusable_settings(&config).concat().ends_with("only once"));
     }
 }

@@ -49,7 +49,7 @@ pub fn parse_host(item: &str) -> Result<String, String> {
     let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
     let rest = rest.strip_prefix("*.").or_else(|| rest.strip_prefix('.')).unwrap_or(rest);
     let name = rest.strip_suffix('/').unwrap_or(rest);
-    let is_one = !name.contains(|c: char| c.is_whitespace() || c == '*');
+    let is_one = !name.contains(|c: char| c.is_whitespace() || matches!(c, '*' | ';' | ','));
     match normal(host(name)).filter(|_| is_one) {
         Some(host) if self::host(name).len() == name.len() => Ok(host),
         Some(host) => Err(format!(
@@ -178,6 +178,7 @@ mod tests {
             ("example.org:8080", "write \"example.org\""),
             ("exa mple.org", "is no host"),
             ("", "is no host"),
+            ("a.example;b.example", "is no host"),
             ("*", "is no host"),
             ("example.*", "is no host"),
         ] {

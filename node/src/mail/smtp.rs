@@ -171,7 +171,11 @@ fn failure(error: SmtpError) -> MailFailure {
         .filter_map(|cause| cause.downcast_ref::<io::Error>())
         .any(|cause| cause.kind() == io::ErrorKind::InvalidData);
     let why = error.to_string();
-    if error.is_permanent() || error.is_client() || error.is_tls() || is_untrusted {
+    if error.is_client() && why.contains("STARTTLS is not supported") {
+        let advice = "the server offers neither TLS nor STARTTLS on this port: name one that does (usually 587 or \
+                      465), or set `mail.security` to `none` for a relay on a network that you trust";
+        MailFailure::Refused(advice.to_owned())
+    } else if error.is_permanent() || error.is_client() || error.is_tls() || is_untrusted {
         MailFailure::Refused(why)
     } else if error.status().is_some_and(|code| u16::from(code) != 421) {
         MailFailure::Later(why)

@@ -14,6 +14,7 @@ use rustls::server::WebPkiClientVerifier;
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 use x509_parser::parse_x509_certificate;
 
+use super::advertise;
 use crate::config::Config;
 use crate::config::address::host_and_port;
 use crate::edge::{Tls, Validity};
@@ -24,7 +25,9 @@ pub(super) struct CertificateTable {
     /// By setting.
     pub(super) rows: BTreeMap<&'static str, Validity>,
     chain: Vec<CertificateDer<'static>>,
-    authorities: Vec<CertificateDer<'static>>,
+    pub(super) authorities: Vec<CertificateDer<'static>>,
+    /// The `host:port` that other nodes dial. Empty: the certificate's host is not checked.
+    pub(super) advertised: String,
 }
 
 impl CertificateTable {
@@ -37,6 +40,9 @@ impl CertificateTable {
             table.rows.extend(last_to_end(certificates(file).iter()).map(|valid| (setting, valid)));
         }
         table.read_peer(config);
+        if !table.chain.is_empty() {
+            table.advertised = advertise::for_nodes(&config.peer).unwrap_or_default();
+        }
         table
     }
 
@@ -94,7 +100,7 @@ impl CertificateTable {
             .build()?
             .verify_client_cert(own, between, now)?;
         if !config.gateway.enabled
-            && let Ok((host, _)) = host_and_port(&config.peer.advertise)
+            && let Ok((host, _)) = host_and_port(&self.advertised)
         {
             let verifier = WebPkiServerVerifier::builder_with_provider(roots, provider).build()?;
             verifier.verify_server_cert(own, between, &ServerName::try_from(host)?, &[], now)?;

@@ -50,7 +50,15 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
 /// Also warns of those that end soon.
 fn certificate_errors(config: &Config) -> Vec<String> {
     let mut table = CertificateTable::read(config);
+    let refusal = table.refusal(config);
+    // A node that may stay alone works with a certificate for any host.
+    if config.peer.advertise.is_empty() && config.peer.seeds.iter().all(|seed| *seed == table.advertised) {
+        table.advertised.clear();
+    }
     let mut wrong = Vec::from_iter(table.refusal(config));
+    if let Some(why) = refusal.filter(|_| wrong.is_empty()) {
+        tracing::warn!("{why}");
+    }
     match options::client_tls(config) {
         Ok(tls) => table.note_for_clients(config, tls.as_deref()),
         Err(error) => wrong.push(error.to_string()),
@@ -64,8 +72,9 @@ fn certificate_errors(config: &Config) -> Vec<String> {
 
 /// Checks the options of the links to other nodes.
 fn peer(config: &Config) -> Result<(), String> {
-    let secret = SecretForms::read(config).map_err(|error| error.to_string())?.plain;
-    let link = options::link(config, secret.as_ref()).map_err(|error| error.to_string())?;
+    let secret = SecretForms::read(config).map_err(|error| error.to_string())?;
+    secret.warn_of_mistakes();
+    let link = options::link(config, secret.plain.as_ref()).map_err(|error| error.to_string())?;
     let files = link.tls.as_ref().map_or(Ok(()), LinkTls::check);
     link.check().and(files).map_err(|error| error.to_string())
 }
@@ -154,5 +163,19 @@ mod tests {
             ("a.pem".into(), "b.pem".into(), "/nowhere/ca.pem".into());
         let said = check(&config).unwrap_err().to_string();
         assert!(said.contains("/nowhere/ca.pem cannot be used: No such file"), "{said}");
+    }
+
+    #[test]
+    fn a_certificate_must_fit_the_address_that_is_advertised_by_default() {
+        let (file, key) = (tempfile::NamedTempFile::new().unwrap(), rcgen::KeyPair::generate().unwrap());
+        let params = rcgen::CertificateParams::new(vec!["127.0.0.2".to_owned()]).unwrap();
+        std::fs::write(&file, params.self_signed(&key).unwrap().pem()).unwrap();
+        let mut config = Config::default();
+        [config.peer.tls_certificate, config.peer.tls_ca] = [file.path(); 2].map(std::path::PathBuf::from);
+        assert_eq!(certificate_errors(&config), [""; 0]);
+        config.peer.seeds = vec!["127.0.0.3:7400".to_owned()];
+        assert!(certificate_errors(&config).concat().contains("not valid for name"));
+        config.peer.listen = "127.0.0.2:7400".parse().unwrap();
+        assert_eq!(certificate_errors(&config), [""; 0]);
     }
 }

@@ -64,6 +64,15 @@ impl SecretForms {
         }
     }
 
+    /// Any text is a valid secret, so what looks like a mistake is only logged.
+    pub(super) fn warn_of_mistakes(&self) {
+        for why in
+            self.plain.iter().chain(&self.accepted).filter_map(|secret| likely_mistake(secret.reveal()))
+        {
+            tracing::warn!("the cluster's secret {why}");
+        }
+    }
+
     /// The form that the reachable nodes use: the older one only if they refuse the plain one and accept it.
     pub(super) async fn choose_accepted(self, config: &Config) -> Option<SecretText> {
         let Self { plain, older: Some(before), .. } = self else { return self.plain };
@@ -76,6 +85,26 @@ impl SecretForms {
              node, until it starts while they are all down"
         );
         Some(before)
+    }
+}
+
+/// The end of a sentence, which never quotes the secret.
+fn likely_mistake(secret: &str) -> Option<&'static str> {
+    let is_wrapped_base64 =
+        |line: &str| matches!(line.len(), 64 | 76) && !line.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let has_lines = secret.contains("\\n") || !secret.lines().rev().skip(1).all(is_wrapped_base64);
+    if has_lines || secret.to_lowercase().contains("accept") {
+        Some(
+            "looks like two, but counts as one: write the one in use first, and `accept OTHER` on the next line",
+        )
+    } else if matches!(secret, "NEW" | "OLD") {
+        Some(
+            "is a placeholder from the manual, which anybody can guess: `openssl rand -hex 32` makes a real one",
+        )
+    } else if secret.trim_start_matches(['.', '~']).starts_with('/') && !secret.contains(char::is_uppercase) {
+        Some("looks like a path, but no file is read for it: name the file in `peer.secret_file`")
+    } else {
+        None
     }
 }
 
@@ -181,6 +210,20 @@ mod tests {
             let chosen = SecretForms::read(&config).unwrap().choose_accepted(&config).await;
             assert_eq!(chosen.unwrap().reveal(), agreed, "{theirs:?}");
             links.shutdown().await;
+        }
+    }
+
+    #[test]
+    fn likely_mistakes_are_told_from_generated_secrets() {
+        let (hex, base64) = ("0f".repeat(32), "/xY9".repeat(16));
+        let (two, wrapped) = (format!("{hex}\n{hex}"), format!("{base64}\nxY=="));
+        for text in [two.as_str(), "A\nB", "A\nAccept B", "A\naccept: B", "A accept B", "A\\nB", "accept B"] {
+            assert!(likely_mistake(text).unwrap().contains("counts as one"), "{text}");
+        }
+        assert!(likely_mistake("NEW").unwrap().contains("placeholder"));
+        assert!(likely_mistake("/etc/madang/secret").unwrap().contains("peer.secret_file"));
+        for text in [hex, base64, wrapped] {
+            assert_eq!(likely_mistake(&text), None, "{text}");
         }
     }
 }

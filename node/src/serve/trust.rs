@@ -17,7 +17,7 @@ use super::background::BackgroundTasks;
 use super::certificate_table::CertificateTable;
 use super::options;
 use super::secret::SecretForms;
-use crate::cluster_settings::SettingsExchange;
+use crate::cluster_settings::{SECRET_CHANGE, SettingsExchange};
 use crate::config::{Config, LiveConfig, SecretText};
 use crate::edge::Tls;
 
@@ -59,6 +59,7 @@ impl TrustKeeper {
         let config = live.get();
         let (stamps, table) = (stamps(&config), CertificateTable::read(&config));
         let state = TrustState { table, stamps, ..TrustState::default() };
+        forms.warn_of_mistakes();
         let first = forms.plain.clone().zip(forms.clone().choose_accepted(&config).await);
         let (links, starts, ends) = Default::default();
         let keeper = Self {
@@ -149,6 +150,7 @@ impl TrustKeeper {
 
     fn reload_secret(&self, config: &Config, cause: ReloadCause) -> Result<(), String> {
         let forms = SecretForms::read(config).map_err(|error| error.to_string())?;
+        forms.warn_of_mistakes();
         let (old, new) = (self.links.secret(), self.for_links(&forms));
         if old.is_empty() != new.is_empty() {
             return Err("adding the first secret, or removing the last, needs a restart".to_owned());
@@ -186,7 +188,11 @@ impl TrustKeeper {
         let secret = self.links.secret();
         concerns.extend(secret.each().nth(1).map(|accepted| {
             let (used, accepted) = (fingerprint(&secret), fingerprint(&accepted));
-            format!("the secret is being changed: {used} is used, and {accepted} is accepted")
+            let authorities = match state.table.authorities.len() {
+                0 => String::new(),
+                number => format!("; authorities in `peer.tls_ca`: {number}"),
+            };
+            format!("{SECRET_CHANGE}: {used} is used, and {accepted} is accepted{authorities}")
         }));
         if concerns != state.reported {
             concerns.iter().filter(|it| !state.reported.contains(it)).for_each(|it| tracing::warn!("{it}"));

@@ -12,7 +12,7 @@ use std::time::Duration;
 use anyhow::Context;
 use tracing::{Dispatch, Level, Metadata};
 use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
-use tracing_subscriber::filter::{FilterExt, filter_fn};
+use tracing_subscriber::filter::{FilterExt, LevelFilter, ParseError, filter_fn};
 use tracing_subscriber::layer::{Filter, Layered, SubscriberExt};
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, fmt, reload};
@@ -42,7 +42,7 @@ impl LogFilter {
     /// # Errors
     /// The text is not a valid filter; the old one stays in force.
     pub fn set_filter(&self, filter: &str) -> anyhow::Result<()> {
-        self.0.reload(EnvFilter::try_new(with_moved_modules(filter))?)?;
+        self.0.reload(parse_filter(filter)?)?;
         Ok(())
     }
 }
@@ -64,7 +64,7 @@ impl Drop for LogGuard {
 /// # Errors
 /// The filter or the address for traces is invalid, or logging was already started.
 pub fn start_logging(log: &Log, traces: &Traces) -> anyhow::Result<(LogFilter, LogGuard)> {
-    let (filter, handle) = reload::Layer::new(EnvFilter::try_new(with_moved_modules(&log.filter))?);
+    let (filter, handle) = reload::Layer::new(parse_filter(&log.filter)?);
     // Not `io::stderr()`, whose lock would block other writers.
     let (writer, mut end) =
         writer(File::from(io::stderr().as_fd().try_clone_to_owned()?), log.lines_waiting_max);
@@ -87,6 +87,22 @@ pub fn start_logging(log: &Log, traces: &Traces) -> anyhow::Result<(LogFilter, L
         tracing::error!(thread, place, "panicked: {why}\n{backtrace}");
     }));
     Ok((LogFilter(handle), end))
+}
+
+/// A word that stands where a level would, but is none. The filter takes it for a module.
+pub(crate) fn unknown_level(filter: &str) -> Option<&str> {
+    filter.split(',').map(str::trim).find(|word| {
+        !word.is_empty()
+            && !word.contains(['=', '[', ':', '_'])
+            && *word != "madang"
+            && word.parse::<LevelFilter>().is_err()
+    })
+}
+
+/// A misspelled level does not silence warnings, one of which is about it.
+fn parse_filter(filter: &str) -> Result<EnvFilter, ParseError> {
+    let fallback = if unknown_level(filter).is_some() { "warn," } else { "" };
+    EnvFilter::try_new(format!("{fallback}{}", with_moved_modules(filter)))
 }
 
 /// What of the log `filter` can let through.
@@ -218,5 +234,15 @@ mod tests {
         drop(end);
         let log = String::from_utf8(taken.lock().unwrap().clone()).unwrap();
         assert!(log.contains("an event") && log.contains("a detail") && !log.contains("a message"), "{log}");
+    }
+
+    #[test]
+    fn a_misspelled_level_does_not_silence_warnings() {
+        for (filter, warns) in
+            [("warning", true), ("inof,a=off", true), ("error", false), ("madang_link", false)]
+        {
+            let parsed = parse_filter(filter).unwrap().to_string();
+            assert_eq!(parsed.split(',').any(|it| it.eq_ignore_ascii_case("warn")), warns, "{parsed}");
+        }
     }
 }

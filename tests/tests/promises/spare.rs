@@ -76,7 +76,7 @@ async fn the_first_node_may_fail_only_once_the_others_have_its_files() {
         whole == ROOMS - 1
     })
     .await;
-    wait_said(cluster.node(1), "1 uploaded files are on no running node").await;
+    wait_said(cluster.node(1), "1 uploaded file is on no running node").await;
     ask_until("the dead node is removed", WHOLE_WITHIN, async || {
         cluster.node(1).try_operate(&["remove", "1", "--yes"]).is_ok()
     })

@@ -198,6 +198,7 @@ fn files_and_room_are_named_with_their_remedies() {
     };
     for (storage, words, is_healthy) in [
         (copying(0, false), "- wait: uploaded files are being counted on node 2\n", false),
+        (copying(1, false), "- wait: node 2 has yet to copy 1 uploaded file\n", false),
         (copying(9, false), "- wait: node 2 has yet to copy 9 uploaded files\n", false),
         (copying(9, true), "- free space or enlarge the disk: node 2 has yet to copy 9", false),
         (

@@ -3,7 +3,6 @@
 use std::net::IpAddr;
 use std::path::Path;
 
-use super::peer;
 use crate::config::Http;
 use crate::config::address::host_and_port;
 
@@ -15,7 +14,9 @@ pub(super) fn errors(http: &Http) -> impl Iterator<Item = String> {
 /// Checks the address at which clients reach this node, if it is set.
 fn advertise_error(address: &str) -> Option<String> {
     let Some((scheme, authority)) = address.split_once("://") else {
-        return peer::advertise_error("http.advertise", address);
+        let reason = host_and_port(address).err().filter(|_| !address.is_empty())?;
+        // The examples have the port for nodes.
+        return Some(format!("http.advertise: `{address}` {}", reason.replace(":7400", ":7300")));
     };
     let is_host = host_and_port(authority).is_ok() || host_and_port(&format!("{authority}:1")).is_ok();
     (!matches!(scheme, "http" | "https") || !is_host).then(|| {

@@ -6,7 +6,7 @@ use crate::config::section::{GatewaySettings, Peer};
 /// All errors, each as a sentence that says what to do.
 pub(super) fn errors(peer: &Peer) -> Vec<String> {
     let mut wrong: Vec<String> = peer.seeds.iter().filter_map(|seed| seed_error(seed)).collect();
-    wrong.extend(advertise_error("peer.advertise", &peer.advertise));
+    wrong.extend(advertise_error(&peer.advertise));
     wrong.extend(secret_error(peer));
     wrong.extend(tls_error(peer));
     if needs_advertise(peer) {
@@ -25,13 +25,13 @@ pub(super) fn gateway_error(gateway: &GatewaySettings, peer: &Peer) -> Option<St
     (gateway.enabled && peer.seeds.is_empty()).then(|| why.to_owned())
 }
 
-/// Checks an address that other nodes or clients get to know, if it is set.
-pub(super) fn advertise_error(key: &str, address: &str) -> Option<String> {
+/// Checks an address that other nodes get to know, if it is set.
+fn advertise_error(address: &str) -> Option<String> {
     if address.is_empty() {
         return None;
     }
     let reason = host_and_port(address).err()?;
-    Some(format!("{key}: `{address}` {reason}"))
+    Some(format!("peer.advertise: `{address}` {reason}"))
 }
 
 fn seed_error(seed: &str) -> Option<String> {
