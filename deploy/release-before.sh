@@ -2,7 +2,7 @@
 # Builds the programs of an earlier commit, once, and prints the folder that holds them.
 #
 #   deploy/release-before.sh f1c2bb5           debug builds of madang and madang-loadtest, for the tests of upgrades
-#   deploy/release-before.sh f1c2bb5 release   madang alone with today's profile `release` (or `dist`), to be measured
+#   deploy/release-before.sh f1c2bb5 release   madang alone with today's profile `release`, to be measured; `dist` gives the same
 #
 # It shares the target folder, and so most dependencies. Its own packages get a version that no other tree has: cargo would
 # take those of one release for those of another.
@@ -11,6 +11,7 @@ case "$#:${2:-debug}" in [12]:debug | 2:release | 2:dist) ;; *) sed -n 2,5p "$0"
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/.."
 commit=$1 profile=${2:-debug}
+profile=${profile/dist/release}
 # A name such as HEAD~3 means another commit tomorrow.
 [[ $commit =~ ^[0-9a-f]{7,}$ ]] || commit=$(git rev-parse --quiet --verify --short=8 "$commit^{commit}" || true)
 [ -n "$commit" ] || { echo "$1 names no commit: git log --oneline lists them" >&2; exit 2; }

@@ -22,11 +22,6 @@ pub(super) enum Optimised {
     No,
 }
 
-/// The optimised profile that the Makefile has built the programs with.
-fn profile() -> &'static str {
-    if std::env::var("MADANG_PROFILE").is_ok_and(|profile| profile == "dist") { "dist" } else { "release" }
-}
-
 impl CargoBench {
     /// Runs it and answers the rows of its tables, without their heads.
     pub(super) async fn rows(
@@ -39,7 +34,7 @@ impl CargoBench {
         let mut command = Command::new("cargo");
         command.args(["--quiet", "bench", "--locked"]);
         match optimised {
-            Optimised::Yes => command.args(["--profile", profile(), "-p", self.package]),
+            Optimised::Yes => command.args(["--profile", "release", "-p", self.package]),
             Optimised::No => command.args(["--profile", "dev", "--workspace"]),
         };
         command.args(["--bench", self.name, "--"]).args(words).envs(settings.iter().copied());

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Builds the programs of `make dist` into $CARGO_TARGET_DIR/dist: deploy/with-env.sh deploy/dist/guided-build.sh
+#
+# It compiles the workspace's crates with counters, puts loads on nodes of that program, and compiles them again with the
+# counts. The dependencies and the load tester are those of `make build`. Nothing is done twice for the same sources.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+cd "$here/../.."
+target=$(realpath --canonicalize-missing "$CARGO_TARGET_DIR")
+export CARGO_TARGET_DIR=$target
+out=$target/dist
+mkdir -p "$out"
+exec 9> "$out/.lock"
+flock 9
+
+cargo build --release --locked --workspace --bin madang-loadtest
+install -m 755 "$target/release/madang-loadtest" "$out"
+
+sources=(Cargo.toml Cargo.lock .cargo actors cluster node storage)
+sum=$({
+  rustc -vV
+  printenv RUSTFLAGS || true
+  find "${sources[@]}" deploy/dist/guided-* -type f -not -path 'node/tests/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
+} | sha256sum)
+if [ -x "$out/madang" ] && [ "$(cat "$out/.sources" 2> /dev/null)" = "$sum" ]; then exit 0; fi
+
+# It must be of the compiler's own version of LLVM.
+profdata=${LLVM_PROFDATA:-$(rustc --print target-libdir)/../bin/llvm-profdata}
+command -v "$profdata" > /dev/null || { rustup component add llvm-tools && [ -x "$profdata" ]; } || {
+  echo "$profdata is missing: install the llvm-profdata of the LLVM that \`rustc -vV\` names, and set LLVM_PROFDATA" >&2
+  exit 1
+}
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tar -c --exclude node_modules "${sources[@]}" loadtest tests | tar -x -C "$work"
+cd "$work"
+# Under its own name, the program would replace that of `make run`.
+sed -i '/^\[\[bin\]\]/{n;s/.*/name = "madang-guided"/}' node/Cargo.toml
+program=$target/release/madang-guided
+
+# Takes flags for rustc. Cargo does not see them, so new file times make it compile again.
+compile() {
+  find . -name lib.rs -exec touch {} +
+  GUIDED_FLAGS=$(printf '%s\n' -Copt-level=3 "$@") RUSTC_WORKSPACE_WRAPPER="$here/guided-rustc.sh" \
+    cargo build --release --locked --workspace --bin madang-guided
+}
+
+# Takes a command of the load tester. A program with counters may miss that command's goals of speed, but must have counted.
+train() {
+  local counts
+  counts=$(mktemp -d "$work/counts/XXXXXX")
+  echo "training with madang-loadtest $*" >&2
+  LLVM_PROFILE_FILE="$counts/%p.profraw" MADANG_BIN=$program "$out/madang-loadtest" "$@" >&2 || [ $? = 1 ]
+  [ -n "$(find "$counts" -type f -size +0)" ] || { echo "no node has written its counts: see the errors above" >&2; exit 1; }
+}
+
+# The counters are placed before inlining and vectorising, so this build saves the time for both. With counters, rustc
+# leaves out --gc-sections, without which the program does not link.
+compile --cfg=profiling -Cprofile-generate -Clink-arg=-Wl,--gc-sections \
+  -Cllvm-args=-inline-threshold=15 -Cllvm-args=-inlinehint-threshold=15 -Cno-vectorize-loops -Cno-vectorize-slp
+mkdir counts
+train drill life --duration 24 --periods 3 --rate 600
+train measure peers --without-page --without-nats --turns 1 --seconds 4 acks-ring acks deliveries
+"$profdata" merge --output counts.profdata counts
+compile "-Cprofile-use=$work/counts.profdata"
+install -m 755 "$program" "$out/madang"
+echo "$sum" > "$out/.sources"
