@@ -6,7 +6,8 @@ CARGO := $(ENV) cargo
 TESTS := $(ENV) tests/run.sh
 BIOME := tests/browser/node_modules/.bin/biome
 PYTHON := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/madang/python
-PYTHON_CODE := sdk/python/src sdk/python/tests sdk/examples/support-desk/server.py tests/generated/shop.py tests/generated/smtp.py
+SHELL_CODE := deploy/dist/*.sh deploy/debian/*.sh deploy/container/*.sh tests/generated/{kubernetes,release}/*.sh
+PYTHON_CODE := deploy/dist/licences.py sdk/python/src sdk/python/tests sdk/examples/support-desk/server.py tests/generated/shop.py tests/generated/smtp.py
 RUFF := $(PYTHON)/bin/ruff --config sdk/python/pyproject.toml
 BUNDLE_PAGE = node deploy/bundle-page.mjs
 ARGS ?=
@@ -16,6 +17,7 @@ SCENARIOS ?=
 TARGETS ?=
 # Which build measures, simulates and plays back: release, dist (for published figures) or debug.
 PROFILE = $(or $(MADANG_PROFILE),release)
+CARGO_PROFILE = $(patsubst dist,release,$(PROFILE:debug=dev))
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
 .PHONY: help run dev desk build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
@@ -39,10 +41,13 @@ build-node:
 
 build: ## the release binaries: madang and madang-loadtest
 	@deploy/setup.sh build
-	@$(CARGO) build --profile $(PROFILE:debug=dev) --locked --workspace --bins
+	@$(if $(filter dist,$(PROFILE)),$(ENV) deploy/dist/guided-build.sh,$(CARGO) build --profile $(CARGO_PROFILE) --locked --workspace --bins)
 
 dist: PROFILE = dist
-dist: build ## the same optimised across crates, for packages, images and published figures; slow
+dist: build ## all that a release publishes, in the folder dist: archive, Debian package, image, chart and SDKs; slow
+	@deploy/setup.sh dist
+	@rm -f dist/madang[-_]* dist/SHA256SUMS
+	@$(ENV) bash -c 'exec deploy/dist/pack.sh "$$CARGO_TARGET_DIR/$(PROFILE)/madang" dist'
 
 # Never a debug build, which has switches that break promises.
 install: PROFILE = $(or $(filter dist,$(MADANG_PROFILE)),release)
@@ -62,7 +67,7 @@ test: ## also the tests with servers, clusters, processes and a browser; what CI
 	@deploy/setup.sh test
 	@$(TESTS) rust browser sdk
 
-test-release: ## also older releases, the Debian package, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
+test-release: ## also older releases, the packages, the chart, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
 	@deploy/setup.sh test-release
 	@$(TESTS) rust browser sdk release
 
@@ -72,7 +77,7 @@ test-rust test-browser test-sdk:
 
 sim: ## the whole cluster in simulated time: new seeds for a minute (SECONDS=600), or one seed with its timeline (SEED=7)
 	@deploy/setup.sh build
-	@$(CARGO) test --profile $(PROFILE:debug=dev) --locked --workspace --test sim -- run \
+	@$(CARGO) test --profile $(CARGO_PROFILE) --locked --workspace --test sim -- run \
 	  $(if $(SEED),--seed $(SEED)) $(if $(SECONDS),--seconds $(SECONDS)) $(ARGS)
 
 fault: ## random faults against three to five nodes, while clients resume and lose rights (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SEED=18)
@@ -93,12 +98,14 @@ screenshot: page build-node ## take the README's picture of the chat page again:
 	@deploy/setup.sh test
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec node tests/browser/screenshot.mjs'
 
-lint: ## formatting, clippy, tsc, mypy, ruff and the page's linter with warnings as errors; whether the bundled page is fresh
+lint: ## formatting, clippy, tsc, mypy, ruff, shellcheck and the page's linter with warnings as errors; whether the bundled page is fresh
 	@deploy/setup.sh lint
 	@$(BUNDLE_PAGE) --check
 	@$(BIOME) check --error-on-warnings
 	@npm --prefix sdk/typescript run --silent check
 	@sdk/typescript/node_modules/.bin/tsc -p node/web
+	@sdk/typescript/node_modules/.bin/tsc -p tests/generated/release
+	@shellcheck $(SHELL_CODE)
 	@$(RUFF) format --no-cache --quiet --check $(PYTHON_CODE)
 	@$(RUFF) check --no-cache --quiet $(PYTHON_CODE)
 	@$(PYTHON)/bin/mypy --config-file sdk/python/pyproject.toml --cache-dir $(PYTHON)/mypy-cache $(PYTHON_CODE)
@@ -151,8 +158,10 @@ bench-compare: build ## the scenarios at small sizes, compared with the run befo
 scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3); writes docs/benchmarks.md
 	@$(LOADTEST) measure scenarios --nodes $(or $(NODES),1) $(SCENARIOS)
 
-docs: ## regenerate docs/madang.toml, the API reference in docs/api and the Python package's calls from the code
+docs: ## regenerate docs/madang.toml, the API reference in docs/api, the Python package's calls and deploy/kubernetes
 	@deploy/setup.sh node
 	@$(CARGO) run --quiet --locked -p madang-node --bin madang -- config print --defaults > docs/madang.toml
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/reference/write.mjs'
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/write-python-api.mjs'
+	@deploy/setup.sh helm
+	@node deploy/render-manifests.mjs

@@ -1,5 +1,5 @@
 # A node in a container. `deploy/container/build.sh` builds the image, from a binary that was built on the same release of
-# Debian or an older one.
+# Debian or an older one. `make dist` reads this file too (deploy/dist/image.sh), and understands no quotes or variables in ENV.
 FROM debian:12-slim
 
 RUN apt-get update \

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Makes a Debian package from the built binaries: deploy/debian/build.sh MADANG FOLDER, with madang-loadtest beside madang.
-# Prints the path of the package. DEBFULLNAME and DEBEMAIL name its maintainer.
+# Makes a Debian package from the built binaries: deploy/debian/build.sh MADANG FOLDER [DOCUMENT…], with madang-loadtest
+# beside madang. Prints the path of the package. DEBFULLNAME and DEBEMAIL name its maintainer.
 set -euo pipefail
-[ $# = 2 ] || { sed -n 2,3p "$0" >&2; exit 2; }
+[ $# -ge 2 ] || { sed -n 2,3p "$0" >&2; exit 2; }
 command -v dpkg-shlibdeps > /dev/null || { echo "please install dpkg-dev" >&2; exit 1; }
 here=$(cd "$(dirname "$0")" && pwd)
 binary=$1 out=$2
@@ -25,6 +25,7 @@ put 644 "$here/madang.service" lib/systemd/system/madang.service
 put 644 "$here/madang.toml" etc/madang/madang.toml
 put 644 "$here/needrestart.conf" etc/needrestart/conf.d/madang.conf
 put 644 "$here/../../LICENSE" usr/share/doc/madang/copyright
+for document in "${@:3}"; do put 644 "$document" "usr/share/doc/madang/$(basename "$document")"; done
 for script in postinst prerm postrm; do put 755 "$here/$script" "DEBIAN/$script"; done
 printf '/etc/madang/madang.toml\n/etc/needrestart/conf.d/madang.conf\n' > "$root/DEBIAN/conffiles"
 

@@ -29,7 +29,6 @@ mod offline_cost;
 mod older_releases;
 mod once_in_order;
 mod own_webhooks;
-mod package;
 mod placement;
 mod power_cut;
 mod presence;
