@@ -290,7 +290,7 @@ section! {
         /// How large a share of the cluster's replicas this node should hold, relative to the other nodes.
         weight: u16 = 100, number("percent", 1, 10_000), Restart, Machine;
         /// A node sends a heartbeat to another node when it has sent that node nothing for this long. After three
-        /// missed heartbeats, the two reconnect.
+        /// missed heartbeats, the two reconnect, so give all nodes and gateways the same value.
         heartbeat_ms: u64 = 250, number("milliseconds", 50, 60_000), Restart, Machine;
         /// How long after the last node was upgraded the cluster switches to the new data format. After that no node
         /// can be downgraded. 0: switch only when you run `madang upgrade --finish`.
