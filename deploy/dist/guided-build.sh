@@ -46,22 +46,14 @@ compile() {
     cargo build --release --locked --workspace --bin madang-guided
 }
 
-# Takes a command of the load tester. A program with counters may miss that command's goals of speed, but must have counted.
-train() {
-  local counts
-  counts=$(mktemp -d "$work/counts/XXXXXX")
-  echo "training with madang-loadtest $*" >&2
-  LLVM_PROFILE_FILE="$counts/%p.profraw" MADANG_BIN=$program "$out/madang-loadtest" "$@" >&2 || [ $? = 1 ]
-  [ -n "$(find "$counts" -type f -size +0)" ] || { echo "no node has written its counts: see the errors above" >&2; exit 1; }
-}
-
 # The counters are placed before inlining and vectorising, so this build saves the time for both. With counters, rustc
 # leaves out --gc-sections, without which the program does not link.
 compile --cfg=profiling -Cprofile-generate -Clink-arg=-Wl,--gc-sections \
   -Cllvm-args=-inline-threshold=15 -Cllvm-args=-inlinehint-threshold=15 -Cno-vectorize-loops -Cno-vectorize-slp
-mkdir counts
-train drill life --duration 24 --periods 3 --rate 600
-train measure peers --without-page --without-nats --turns 1 --seconds 4 acks-ring acks deliveries
+# A node writes its counts when it stops cleanly, which those of a drill do not.
+LLVM_PROFILE_FILE="$work/counts/%p.profraw" "$out/madang-loadtest" measure peers --madang "$program" \
+  --without-page --without-nats --turns 1 --seconds 8 life-ring life acks-ring acks deliveries >&2
+[ -n "$(find counts -type f -size +0)" ] || { echo "no node has written its counts: see the errors above" >&2; exit 1; }
 "$profdata" merge --output counts.profdata counts
 compile "-Cprofile-use=$work/counts.profdata"
 install -m 755 "$program" "$out/madang"
