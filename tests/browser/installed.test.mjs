@@ -125,6 +125,10 @@ test('a first visit stays within its budget of bytes, and a reload takes 2 reque
   // The worker has only English so far, which is better than no page.
   await line.cut();
   await minji.page.evaluate(() => localStorage.setItem('madang.language', 'ko'));
+  // A browser may drop what a page writes as it goes.
+  await minji.page.evaluate(() => {
+    IDBObjectStore.prototype.put = () => ({});
+  });
   await minji.page.reload();
   await minji.hears('soup is ready');
   await minji.page.evaluate(() => localStorage.removeItem('madang.language'));
@@ -293,7 +297,7 @@ test('without https the page works and says what is missing', async () => {
   await plain.closeDialogs();
   await plain.openAccount('settings');
   await plain.applyLanguage('en');
-  await plain.page.locator('[aria-label="Rooms"]').waitFor();
+  await plain.page.getByRole('navigation', { name: 'Rooms' }).waitFor();
   assert.match(await version(plain), /-next/);
   line.answers.clear();
   await plain.context.close();

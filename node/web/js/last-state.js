@@ -16,8 +16,13 @@ export function createLastState(store, isCurrent) {
   let details = {};
   let saved = store.state;
   let timer = 0;
+  let wasOnline = false;
 
   store.subscribe((state) => {
+    // The browser may drop a write at the page's end, so the first list and the last one do not wait for that.
+    const isOnline = state.connection.state === 'online';
+    if ((saved.rooms.size === 0 && state.rooms.size > 0) || (wasOnline && !isOnline)) save();
+    wasOnline = isOnline;
     if (session === null || timer !== 0 || SAVED.every((part) => state[part] === saved[part])) return;
     timer = setTimeout(save, SAVE_EVERY_MS);
   });
