@@ -47,8 +47,9 @@ for program in node:madang loadtest:madang-loadtest; do
   sed -i "/^\[\[bin\]\]/{n;s/.*/name = \"${program#*:}-$commit\"/}" "${program%:*}/Cargo.toml"
 done
 if [ "$profile" = debug ]; then
-  # With a test among the targets, the dependencies have the features that `make test` has built them with.
-  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy
+  # With a test among the targets and these two settings of today's profile, the dependencies are those of `make test`.
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy \
+    --config 'profile.dev.lto="off"' --config 'profile.dev.package."*".codegen-units=1'
 else
   rest=$(awk '/^\[/ { inside = /^\[profile\./ } !inside' Cargo.toml)
   printf '%s\n\n%s\n' "$rest" "$profiles" > Cargo.toml
