@@ -16,6 +16,8 @@ use crate::world::World;
 pub(crate) const SECRET: &str = "the secret of the simulated cluster";
 /// How long the cluster may take for anything once the faults are over.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+/// Replicas move a few at a time, so many shards take longer than that. Then one more must be in place this often.
+const NEXT_SHARD_WITHIN: Duration = Duration::from_secs(10);
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
 /// After this it asks another node.
 pub(crate) const OVERVIEW_WITHIN: Duration = Duration::from_secs(3);
@@ -133,18 +135,27 @@ impl SimOperator {
     /// Waits until the cluster is whole, has each machine that runs as a node and all shards, and drains no node. Answers
     /// whether it is.
     pub(crate) async fn wait_until_whole(&mut self) -> bool {
-        let patience = PATIENCE * self.world.plan.times_larger();
-        let deadline = Instant::now() + patience;
+        let began = Instant::now();
+        let mut deadline = began + PATIENCE * self.world.plan.times_larger();
+        let mut settled_max = 0;
         loop {
             let ailments = match self.overview().await {
-                Ok(overview) => self.tidy_up(&overview).await,
+                Ok(overview) => {
+                    let settled = overview.groups.iter().filter(|group| group.settled).count();
+                    if settled > settled_max {
+                        settled_max = settled;
+                        deadline = deadline.max(Instant::now() + NEXT_SHARD_WITHIN);
+                    }
+                    self.tidy_up(&overview).await
+                }
                 Err(error) => vec![error.to_string()],
             };
             if ailments.is_empty() {
                 return true;
             }
             if Instant::now() > deadline {
-                complain(format!("the cluster is not whole after {patience:?}: {}", ailments.join("; ")));
+                let waited = began.elapsed();
+                complain(format!("the cluster is not whole after {waited:.0?}: {}", ailments.join("; ")));
                 return false;
             }
             sleep(AGAIN_AFTER).await;
