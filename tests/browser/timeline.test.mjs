@@ -115,6 +115,33 @@ test('a link to the newest reply leaves the earlier ones unread, and offers the 
   await page.locator('[data-do=close-thread]').click();
 });
 
+for (const view of ['.thread', '.room-column'])
+  test(`a link leaves earlier messages unread in ${view}, also if responses are faster than frames`, async (t) => {
+    let last;
+    const room = await roomWith(async (room) => {
+      const place = view === '.thread' ? { thread: await say(room, 'Who has the drill?') } : {};
+      await guest.post(`rooms/${room}/messages`, { cid: 'own', text: 'Not me', ...place });
+      await Promise.all(
+        Array.from({ length: 10 }, async () => {
+          for (let n = 0; n < 30; n++) await say(room, 'Nor me', place);
+        }),
+      );
+      last = await say(room, 'I have it', place);
+    });
+    await page.evaluate(() => {
+      window.inNextFrame = requestAnimationFrame;
+      window.requestAnimationFrame = (paint) => setTimeout(paint, 500);
+    });
+    t.after(() => page.evaluate(() => void Object.assign(window, { requestAnimationFrame: window.inNextFrame })));
+    await page.evaluate((address) => location.assign(address), `#${room}/${last}`);
+    await inSight(page.locator(`${view} .message`).filter({ hasText: 'I have it' }));
+    await page.locator(`${view} [data-do=first-unread]`).click();
+    await inSight(page.locator(`${view} .divider + .message`));
+    assert.ok((await my(room)).unread > 200);
+    await open(scene.rooms[0]);
+    await readOnServer(room);
+  });
+
 test('what is marked as unread stays so after a reload, until the user chooses the room', async () => {
   const room = await roomWith();
   await open(room);

@@ -43,6 +43,7 @@ export function createLastState(store, isCurrent) {
   async function open(token) {
     session = null;
     details = {};
+    saved = store.state;
     // The connection may come first, and end the user's claim.
     const butUnsent = displacedUser.read() !== null;
     const [known, last] = await Promise.all([read(SESSION), read(LAST_STATE)]);
@@ -52,7 +53,11 @@ export function createLastState(store, isCurrent) {
     if (!isCurrent()) return null;
     session = { ...(isSame && known), token };
     void describe({});
-    if (!isSame || last === null) return null;
+    if (!isSame || last === null) {
+      // The first list may have come before the database answered.
+      save();
+      return null;
+    }
     const kept = stillKept(last, Date.now());
     void write(LAST_STATE, kept);
     return kept;

@@ -11,7 +11,7 @@ import {
   withOwnVote,
 } from '../sdk.js';
 import { isWriting, newsAt, withPresses } from './messages.js';
-import { AT_END, atFirstUnread, openPlaces, placesIn, windowOf, withWindow } from './reading.js';
+import { AT_END, atFirstUnread, openPlaces, placesIn, unreadAt, windowOf, withWindow } from './reading.js';
 import { unreadInRoom } from './rooms.js';
 import { changesDevices } from './secret.js';
 import { isOnlyInThread, messageAt } from './thread.js';
@@ -178,7 +178,9 @@ export const timelines = {
       if (where === 'newest') return opened;
       const isAtUnread = where === 'first' && log.opensAt === 'unread';
       const { divider, unseen } = isAtUnread ? atFirstUnread(state, { room, thread }) : AT_END;
-      return { ...opened, divider, unseen, following: where === 'first' && newest };
+      // A view that has drawn no page yet opens this one at its end, which must not mark everything as read.
+      const skipped = log.skipped || (where === 'around' && unreadAt(state, { room, thread }) > 0);
+      return { ...opened, divider, unseen, skipped, following: where === 'first' && newest };
     };
     return inWindows(state, [{ room, thread }], (log) => ({
       ...changed(log, rulesOf(state, log)),

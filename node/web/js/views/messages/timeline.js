@@ -224,7 +224,11 @@ export function timelineView(app, room, thread) {
     const divider = readMarks.readSeq(place);
     readMarks.release(place);
     scroll.focus({ preventScroll: true });
-    if (drawn?.older && drawn.from > divider + 1) return void app.sync.load(place, 'first');
+    if (drawn?.older && drawn.from > divider + 1) {
+      void app.sync.load(place, 'first');
+      // The page may arrive before the next frame, and the view opens anew only after it has drawn the empty window.
+      return draw(store.state);
+    }
     store.dispatch({ type: 'unread_marked', place, divider });
     draw(store.state);
     scrollToDivider();
