@@ -137,7 +137,9 @@ for (const view of ['.thread', '.room-column'])
     await inSight(page.locator(`${view} .message`).filter({ hasText: 'I have it' }));
     await page.locator(`${view} [data-do=first-unread]`).click();
     await inSight(page.locator(`${view} .divider + .message`));
-    assert.ok((await my(room)).unread > 200);
+    const { unread } = await my(room);
+    // The count of a thread stops at 100.
+    assert.ok(unread >= 100, `${unread} unread`);
     await open(scene.rooms[0]);
     await readOnServer(room);
   });
