@@ -113,7 +113,7 @@ case "${1:-build}" in
   helm) helm_program ;;
   lint)
     build
-    node_packages
+    node_packages tests/generated
     python_packages
     install shellcheck
     ;;
