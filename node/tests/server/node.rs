@@ -156,6 +156,19 @@ impl TestNode {
         self.folder
     }
 
+    /// Also waits until the stores are closed, for a test that copies or changes their files. Until then they may compact.
+    pub(crate) async fn stop_and_close(self) -> Arc<TempDir> {
+        let folder = self.stop().await;
+        let path = folder.path().canonicalize().unwrap();
+        ask_until("the stores to be closed", LIMIT, async || {
+            let descriptors = std::fs::read_dir("/proc/self/fd").unwrap().flatten();
+            let mut files = descriptors.flat_map(|descriptor| descriptor.path().read_link());
+            !files.any(|file| file.starts_with(&path) && file.ends_with("LOCK"))
+        })
+        .await;
+        folder
+    }
+
     pub(crate) fn cluster(&self) -> &Cluster {
         self.node.cluster()
     }

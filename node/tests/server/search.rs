@@ -151,7 +151,7 @@ async fn an_index_that_was_lost_is_made_again_from_the_log() {
         minji.send(&room, &format!("c{number}"), &format!("word {number}")).await;
     }
     drop(minji);
-    let folder = node.stop().await;
+    let folder = node.stop_and_close().await;
     std::fs::remove_dir_all(folder.path().join("data/search")).unwrap();
     let node = TestNode::start_in(folder, |_| {}).await;
     let mut minji = node.again("minji").await;

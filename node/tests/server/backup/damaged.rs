@@ -35,7 +35,7 @@ async fn a_backup_passes_over_a_damaged_block_names_its_rooms_and_leaves_the_las
     node.newcomer("minji").await;
     fill(&node, 0..40, 0..50, 900).await;
     let whole = back_up(&node, &folder, 1).unwrap();
-    let home = node.stop().await;
+    let home = node.stop_and_close().await;
     flip_bit(&home.path().join("data/state"));
     let node = TestNode::start_in(home, one_shard).await;
     let (peer, noted) = (node.peer(), last_backup_s(&node).await);

@@ -201,7 +201,7 @@ async fn go_through(meanwhile: Meanwhile, node: TestNode, folder: &TempDir) -> T
             return restored(folder).await;
         }
         Meanwhile::OlderFolder => {
-            let (home, older) = (node.stop().await, Arc::new(TempDir::new().unwrap()));
+            let (home, older) = (node.stop_and_close().await, Arc::new(TempDir::new().unwrap()));
             let _ = fs::remove_file(home.path().join("data/reserve"));
             for (path, bytes) in files(home.path()) {
                 let path = older.path().join(path.strip_prefix(home.path()).unwrap());
