@@ -136,16 +136,17 @@ impl SimOperator {
     /// whether it is.
     pub(crate) async fn wait_until_whole(&mut self) -> bool {
         let began = Instant::now();
-        let mut deadline = began + PATIENCE * self.world.plan.times_larger();
-        let mut settled_max = 0;
+        let patience = PATIENCE * self.world.plan.times_larger();
+        let (mut deadline, latest) = (began + patience, began + patience + PATIENCE);
+        let mut settled_before = 0;
         loop {
             let ailments = match self.overview().await {
                 Ok(overview) => {
                     let settled = overview.groups.iter().filter(|group| group.settled).count();
-                    if settled > settled_max {
-                        settled_max = settled;
-                        deadline = deadline.max(Instant::now() + NEXT_SHARD_WITHIN);
+                    if settled > settled_before {
+                        deadline = (Instant::now() + NEXT_SHARD_WITHIN).clamp(deadline, latest);
                     }
+                    settled_before = settled;
                     self.tidy_up(&overview).await
                 }
                 Err(error) => vec![error.to_string()],
