@@ -139,7 +139,7 @@ for (const view of ['.thread', '.room-column'])
     await inSight(page.locator(`${view} .divider + .message`));
     const { unread } = await my(room);
     // The count of a thread stops at 100.
-    assert.ok(unread >= 100, `${unread} unread`);
+    assert.ok(view === '.thread' ? unread >= 100 : unread > 200, `${unread} unread`);
     await open(scene.rooms[0]);
     await readOnServer(room);
   });
