@@ -47,7 +47,7 @@ for program in node:madang loadtest:madang-loadtest; do
   sed -i "/^\[\[bin\]\]/{n;s/.*/name = \"${program#*:}-$commit\"/}" "${program%:*}/Cargo.toml"
 done
 if [ "$profile" = debug ]; then
-  # With a test among the targets and these two settings of today's profile, the dependencies are those of `make test`.
+  # With a test among the targets and these two settings of today's profile, most dependencies are those of `make test`.
   CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy \
     --config 'profile.dev.lto="off"' --config 'profile.dev.package."*".codegen-units=1'
 else
