@@ -37,12 +37,23 @@ export function before(prepare) {
   });
 }
 
+async function recorded(name, run) {
+  try {
+    await run();
+  } catch (error) {
+    throw await withRecordings(error, name);
+  }
+}
+
 export function test(name, run) {
   const own = scope;
   return runner.test(name, async (t) => {
     running = name;
     // The first hook, so that nodes and browsers are still there. It also sees what an event handler has thrown.
     t.after(() => t.error && withRecordings(t.error.cause instanceof Error ? t.error.cause : t.error, name));
+    // The hook does not see the error of a subtest, and the next subtest changes the page.
+    const subtest = t.test.bind(t);
+    t.test = (step, runStep) => subtest(step, (inner) => recorded(step, () => runStep(inner)));
     try {
       for (let at = own; at; at = at.outer) if (at.missing) throw at.missing;
       await run(t);
