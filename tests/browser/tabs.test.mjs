@@ -123,6 +123,19 @@ const onCopies = (page, method) =>
     return JSON.stringify(await done(values[name](IDBKeyRange.bound('unsent.', 'unsent/'))));
   }, method);
 
+/** Keeps the database busy, as a slow disk does. Resolves with a function that ends this. */
+async function stallDatabase(page) {
+  await page.evaluate(async () => {
+    const request = indexedDB.open('madang');
+    await new Promise((resolve) => request.addEventListener('success', resolve));
+    const values = request.result.transaction('values', 'readwrite').objectStore('values');
+    request.result.close();
+    const stall = () => globalThis.isStallOver || values.count().addEventListener('success', stall);
+    stall();
+  });
+  return () => page.evaluate(() => void Object.assign(globalThis, { isStallOver: true }));
+}
+
 test('no unsent message is lost in silence', async (t) => {
   const { first, open, line, room, minji, haru } = await minjisTabs(t);
   const [closed, full, reloaded] = [await open(), await open(), await open()];
@@ -155,7 +168,13 @@ test('no unsent message is lost in silence', async (t) => {
 
   await t.test('a full database is reported, closing asks first, and the loss is told', async () => {
     await fillUp(full, 'IDBObjectStore');
+    // A hidden tab saves its empty outbox. That succeeds only after saving the message has failed.
+    const resume = await stallDatabase(page);
+    await show(full, 'hidden');
+    await show(full, 'visible');
     await Promise.all([full.getByText('Keep this page open').waitFor(), say(full, 'lost')]);
+    await resume();
+    assert.doesNotMatch(await onCopies(full, 'getAll'), /lost/);
     const [question] = await Promise.all([full.waitForEvent('dialog'), full.close({ runBeforeUnload: true })]);
     await question.accept();
     await page.getByRole('dialog', { name: 'Unsent messages' }).waitFor();

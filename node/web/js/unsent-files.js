@@ -10,10 +10,11 @@ const AGE_MAX_MS = 14 * 86_400_000;
 const URLS_MAX = 100;
 
 /**
- * Keeps files by id: the cid of their message. `onKept(kept)` tells whether a file would outlive a reload.
+ * Keeps files by id: the cid of their message. `onKept(kept)` tells whether all of them would outlive a reload.
  */
 export function createUnsentFiles(onKept = () => {}) {
   const here = new Map();
+  const notStored = new WeakSet();
   /** File id → object URL. After the upload the server's id leads to the same one. */
   const urls = new Map();
   let user = null;
@@ -22,7 +23,9 @@ export function createUnsentFiles(onKept = () => {}) {
 
   async function put(id, blob) {
     here.set(id, blob);
-    onKept((await attempt('readwrite', (table) => table.put({ id, user, at_ms: Date.now(), blob }))) !== false);
+    const stored = await attempt('readwrite', (table) => table.put({ id, user, at_ms: Date.now(), blob }));
+    if (stored === false) notStored.add(blob);
+    onKept(![...here.values()].some((file) => notStored.has(file)));
   }
 
   /** Resolves with the bytes, or with null if they are lost. */

@@ -23,12 +23,17 @@ export function createUnsentStorage(store, files, backup, onRisk) {
   const inTab = { outbox: true, drafts: true };
   let isCopied = true;
   let hasWarned = false;
+  let saves = 0;
 
   const isAtRisk = () =>
     waiting(seen.outbox).some(([, entries]) => !isCopied || (!seen.keepsFiles && entries.some(({ file }) => file)));
 
   async function copy() {
-    isCopied = Boolean(await backup.save());
+    const save = ++saves;
+    const isSaved = Boolean(await backup.save());
+    // A slow save may succeed after a newer one has failed.
+    if (isSaved && save < saves) return;
+    isCopied = isSaved;
     const warns = isAtRisk() && seen.connection.state !== 'online';
     if (warns && !hasWarned) onRisk();
     hasWarned = warns;
