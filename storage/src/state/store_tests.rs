@@ -117,6 +117,8 @@ fn a_read_from_memory_never_waits_for_the_disk() {
     store.flush().unwrap();
     drop(store);
     let store = open(dir.path());
+    // The end of a snapshot starts a compaction, whose new file would not be in the cache.
+    store.db().set_options(&[("disable_auto_compactions", "true")]).unwrap();
     store.write(batch(&[("c", "3")])).unwrap();
     let (in_memory, key) = (store.in_memory(), [b"a".to_vec()]);
     let range = KeyRange { from: b"a".to_vec(), to: b"z".to_vec() };
