@@ -15,21 +15,21 @@ from .errors import MadangError
 from .events import Listener, Position, frames
 from .paging import turn_page
 from .stream import Streamed, StreamOptions, Writer
-from .transport import Transport, parse
+from .transport import PATIENCE_S, Transport, parse
 
 P = ParamSpec("P")
 PageT = TypeVar("PageT", bound=Mapping[str, object])
 
 DEFAULT_TEXT_BYTES_MAX = 16_384
-PATIENCE_S = 30
 
 
 class Madang(Calls):
     """A client with a server's `key`, or with a bot's `token`. Each operation is a method.
 
-    A call tries one node of `urls` after the other, and starts no further try after `patience_s`. `text_bytes_max` is
-    the server's limit of that name. Without it, the first `stream` connects once to learn it. `proxy` is the address
-    of an HTTP proxy, or says whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY count.
+    A call tries one node of `urls` after the other, and starts no further try after `patience_s`: by default 30
+    seconds, and 10 minutes while nodes are overloaded. `text_bytes_max` is the server's limit of that name. Without it,
+    the first `stream` connects once to learn it. `proxy` is the address of an HTTP proxy, or says whether HTTP_PROXY,
+    HTTPS_PROXY and NO_PROXY count.
     """
 
     def __init__(
@@ -38,7 +38,7 @@ class Madang(Calls):
         *,
         key: str | None = None,
         token: str | None = None,
-        patience_s: float = PATIENCE_S,
+        patience_s: float | None = None,
         text_bytes_max: int | None = None,
         proxy: str | bool = False,
     ) -> None:
@@ -64,7 +64,7 @@ class Madang(Calls):
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
         request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
-        transport = Transport(urls, "", PATIENCE_S, proxy)
+        transport = Transport(urls, "", PATIENCE_S if code else None, proxy)
         try:
             login: LoggedIn = parse(await transport.request(request, {}))
         finally:

@@ -18,6 +18,10 @@ class Request(NamedTuple):
     repeatable: bool
     body: bytes | None = None
     content_type: str = "application/json"
+    ordered_in: str | None = None
+    """The room, if this writes to its log with a `cid`."""
+    droppable: bool = False
+    """Nobody wants it later, so `overloaded` ends it without an error."""
 
 
 def of_operation(words: PlainWords, operation: str, method: str, path: str, arguments: Mapping[str, Any]) -> Request:
@@ -27,9 +31,11 @@ def of_operation(words: PlainWords, operation: str, method: str, path: str, argu
     if "cid" in arguments:
         fields.setdefault("cid", uuid.uuid4().hex)
     repeatable = operation in REPEATABLE or REPEATABLE_WITH.get(operation) in fields
+    room = fields.get("room") if "cid" in fields else None
     target = "/".join(_segment(fields.pop(part[1:-1], "")) if "{" in part else part for part in path.split("/"))
     if method not in ("GET", "DELETE"):
-        return Request(method, target, repeatable, _json(fields).encode(errors="replace"))
+        body = _json(fields).encode(errors="replace")
+        return Request(method, target, repeatable, body, ordered_in=room, droppable=operation == "typing")
     if fields:
         query = {name: value if isinstance(value, str) else _json(value) for name, value in fields.items()}
         target += f"?{urlencode(query, quote_via=quote)}"

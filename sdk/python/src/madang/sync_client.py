@@ -11,11 +11,11 @@ from typing import Any, Self, Unpack
 
 from . import requests
 from .api import LoggedIn, SyncCalls, UploadedFile
-from .client import PATIENCE_S, Madang, P, PageT
+from .client import Madang, P, PageT
 from .paging import turn_page
 from .stream import Streamed, StreamOptions
 from .sync_transport import SyncTransport
-from .transport import Transport, parse
+from .transport import PATIENCE_S, Transport, parse
 
 
 class SyncMadang(SyncCalls):
@@ -27,7 +27,7 @@ class SyncMadang(SyncCalls):
         *,
         key: str | None = None,
         token: str | None = None,
-        patience_s: float = PATIENCE_S,
+        patience_s: float | None = None,
         text_bytes_max: int | None = None,
         proxy: str | bool = True,
     ) -> None:
@@ -50,7 +50,7 @@ class SyncMadang(SyncCalls):
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
         request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
-        with closing(SyncTransport(Transport(urls, "", PATIENCE_S, proxy))) as transport:
+        with closing(SyncTransport(Transport(urls, "", PATIENCE_S if code else None, proxy))) as transport:
             login: LoggedIn = parse(transport.request(request, {}))
         return login
 

@@ -4,12 +4,14 @@ import os
 import ssl
 import time
 from collections.abc import Mapping
+from concurrent.futures import wait
+from threading import TIMEOUT_MAX
 
 import httpx
 
 from .errors import MadangError
 from .requests import Request
-from .transport import CONNECT_S, SILENCE_S, Transport, Tries, refusal
+from .transport import CONNECT_S, SILENCE_S, Transport, Tries, content_or_raise
 
 LIMITS = httpx.Limits(max_connections=100, keepalive_expiry=15)
 """As aiohttp has them."""
@@ -31,10 +33,12 @@ class SyncTransport:
 
     def request(self, request: Request, headers: Mapping[str, str]) -> bytes:
         headers = self._shared.headers_of(request, headers)
-        with self._shared.under_way(request):
+        with self._shared.under_way(request, headers) as turn:
             line_s = self._shared.line_s
-            tries = Tries(self._shared, repeatable=request.repeatable, line_s=line_s)
+            tries = Tries(self._shared, repeatable=request.repeatable, line_s=line_s, turn=turn)
             while True:
+                while earlier := tries.earlier_or_raise():
+                    wait([earlier], min(tries.left_s, TIMEOUT_MAX))
                 url = self._shared.addresses.current
                 try:
                     return self._attempt(url, request, headers, SILENCE_S + line_s)
@@ -58,9 +62,7 @@ class SyncTransport:
             raise MadangError("unreachable", f"{url}: {error}", temporary=True) from error
         except httpx.RequestError as error:
             raise MadangError("no_response", f"{url}: {error!r}", temporary=True) from error
-        if response.status_code >= 300:
-            raise refusal(url, response.status_code, content)
-        return content
+        return content_or_raise(url, request, response.status_code, content)
 
     def _pool(self, url: str) -> httpx.HTTPTransport:
         key = (os.getpid(), proxy := self._shared.proxy_for(url))

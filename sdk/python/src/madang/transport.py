@@ -5,7 +5,8 @@ import json
 import random
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from concurrent.futures import Future
+from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
 from urllib.request import getproxies, proxy_bypass
 
@@ -16,12 +17,13 @@ from .addresses import Addresses
 from .errors import MadangError
 from .plain_words import PlainWords
 from .requests import Request
+from .send_order import SendOrder, Turn
 
 T = TypeVar("T")
 
 NOTHING_DONE = frozenset({"unreachable", "rate_limited", "overloaded", "slow_mode"})
 """After these errors every request can be repeated."""
-SAME_NODE = frozenset({"rate_limited", "slow_mode", "out_of_order", "draining"})
+SAME_NODE = frozenset({"rate_limited", "overloaded", "slow_mode", "out_of_order", "draining"})
 """Temporary errors that say nothing against the node. With `draining` it has named the next one."""
 NOT_CONNECTED = (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.ClientHttpProxyError)
 SILENCE_S = 10
@@ -30,17 +32,23 @@ CONNECT_S = 3
 SLOW_BYTES_PER_S = 8_000
 """The system takes a body long before the line has carried it. A node counts as silent once this line would have."""
 LINE_MAX_S = 300
+OVERLOAD_TRIES_PER_NODE = 4
+PATIENCE_S = 30
+OVERLOAD_PATIENCE_S = 600
+"""Unless the application has set a patience, each `overloaded` renews it, up to this time in all."""
 
 
 class Transport:
     """The nodes, the connections to them, and the credential. A client shares it with its `as_user` views."""
 
     def __init__(
-        self, urls: str | Sequence[str], credential: str, patience_s: float, proxy: str | bool = False
+        self, urls: str | Sequence[str], credential: str, patience_s: float | None, proxy: str | bool = False
     ) -> None:
         self.addresses = Addresses([urls] if isinstance(urls, str) else urls)
         self.credential = credential
-        self.patience_s = patience_s
+        self.patience_s = PATIENCE_S if patience_s is None else patience_s
+        self.overload_patience_s = OVERLOAD_PATIENCE_S if patience_s is None else patience_s
+        self._order = SendOrder()
         self.text_bytes_max: int | None = None
         self.plain_words = PlainWords()
         self._bytes_under_way = 0
@@ -78,11 +86,12 @@ class Transport:
         return headers if request.body is None else headers | {"content-type": request.content_type}
 
     @contextmanager
-    def under_way(self, request: Request) -> Iterator[None]:
+    def under_way(self, request: Request, headers: Mapping[str, str]) -> Iterator[Turn]:
         size = len(request.body or b"")
         self._bytes_under_way += size
         try:
-            yield
+            with self._order.turn(headers.get("madang-user"), request.ordered_in) as turn:
+                yield turn
         finally:
             self._bytes_under_way -= size
 
@@ -91,10 +100,15 @@ class Transport:
         """What a slow line needs for the requests under way."""
         return min(self._bytes_under_way / SLOW_BYTES_PER_S, LINE_MAX_S)
 
-    async def retry(self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool, line_s: float = 0) -> T:
+    async def retry(
+        self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool, line_s: float = 0, turn: Turn | None = None
+    ) -> T:
         """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over."""
-        tries = Tries(self, repeatable=repeatable, line_s=line_s)
+        tries = Tries(self, repeatable=repeatable, line_s=line_s, turn=turn)
         while True:
+            while earlier := tries.earlier_or_raise():
+                with suppress(TimeoutError):
+                    await asyncio.wait_for(asyncio.wrap_future(earlier), tries.left_s)
             url = self.addresses.current
             try:
                 return await attempt(url)
@@ -121,15 +135,13 @@ class Transport:
                 raise unreachable(url, error) from error
             except (aiohttp.ClientError, TimeoutError) as error:
                 raise MadangError("no_response", f"{url}: {error!r}", temporary=True) from error
-            if response.status >= 300:
-                raise refusal(url, response.status, content)
-            return content
+            return content_or_raise(url, request, response.status, content)
 
-        with self.under_way(request):
+        with self.under_way(request, headers) as turn:
             # Requests that begin together share the line, so all are counted first.
             await asyncio.sleep(0)
             line_s = self.line_s
-            return await self.retry(attempt, repeatable=request.repeatable, line_s=line_s)
+            return await self.retry(attempt, repeatable=request.repeatable, line_s=line_s, turn=turn)
 
     async def _close_sessions(self, is_over: Callable[[asyncio.AbstractEventLoop], bool]) -> None:
         for loop in filter(is_over, self._sessions.copy()):
@@ -140,15 +152,40 @@ class Transport:
 class Tries:
     """Decides whether and when one request is tried again, for both clients."""
 
-    def __init__(self, transport: Transport, *, repeatable: bool, line_s: float) -> None:
+    def __init__(self, transport: Transport, *, repeatable: bool, line_s: float, turn: Turn | None) -> None:
         self._addresses, self._repeatable, self._line_s = transport.addresses, repeatable, line_s
         self._end = time.monotonic() + transport.patience_s
+        self._overload_end = time.monotonic() + transport.overload_patience_s
+        self._patience_s, self._turn = transport.patience_s, turn
+        self._has_waited = False
         self._failures = 0
+        self._error = MadangError("overloaded", "an earlier message to the room still waits", temporary=True)
+
+    @property
+    def left_s(self) -> float:
+        """How long it may still wait for an earlier message."""
+        return self._overload_end - time.monotonic()
+
+    def earlier_or_raise(self) -> Future[None] | None:
+        """What to wait for before the next try."""
+        if self._has_waited:
+            if self.left_s <= 0:
+                raise self._error
+            self._renew_patience()
+        earlier = self._turn.earlier() if self._turn else None
+        self._has_waited = earlier is not None
+        return earlier
 
     def pause_or_raise(self, url: str, error: MadangError, *, was_silent: bool) -> float:
         """The seconds until the next try. The `line_s` that a silent node got leave the next node its turn."""
-        if error.temporary and error.name not in SAME_NODE:
+        # A node that has no place for one more connection says `overloaded` too.
+        has_stayed_enough = error.name == "overloaded" and (self._failures + 1) % OVERLOAD_TRIES_PER_NODE == 0
+        if (error.temporary and error.name not in SAME_NODE) or has_stayed_enough:
             self._addresses.give_up(url)
+        if error.name == "overloaded":
+            self._renew_patience()
+            if self._turn:
+                self._turn.refuse()
         if was_silent:
             self._end, self._line_s = self._end + self._line_s, 0
         pause_s = pause_after(error, self._failures)
@@ -156,7 +193,11 @@ class Tries:
         if not may_repeat or time.monotonic() + pause_s > self._end:
             raise error
         self._failures += 1
+        self._error = error
         return pause_s
+
+    def _renew_patience(self) -> None:
+        self._end = max(self._end, min(time.monotonic() + self._patience_s, self._overload_end))
 
 
 async def _hold_session() -> AsyncGenerator[aiohttp.ClientSession]:
@@ -192,6 +233,15 @@ def parse(content: bytes) -> Any:
         return json.loads(content)
     except ValueError as error:
         raise MadangError("bad_response", "the response is not JSON: is this the address of a node?") from error
+
+
+def content_or_raise(url: str, request: Request, status: int, content: bytes) -> bytes:
+    if status < 300:
+        return content
+    error = refusal(url, status, content)
+    if request.droppable and error.name == "overloaded":
+        return b"{}"
+    raise error
 
 
 def refusal(url: str, status: int, content: bytes) -> MadangError:
