@@ -123,8 +123,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
 
   /** Creates a user and connects. */
   signUp(fields: Operations['sign_up']['request'], enrolment?: Enrolment): Promise<Session> {
-    // An answer may have got lost: to repeat it would find the name taken.
-    return this.#enterAs('users', fields, () => false, enrolment);
+    // After other errors an answer may have got lost: to repeat it would find the name taken.
+    return this.#enterAs('users', fields, ({ name }) => name === 'overloaded', enrolment);
   }
 
   /**
@@ -391,8 +391,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
         // What a `reset` needs happens once.
         await this.synchronise(attempt === 0 ? online.resume : 'ok');
         return this.#ready.resolve();
-      } catch {
-        await new Promise((resolve) => setTimeout(resolve, reconnectDelayMs(attempt, Date.now() - began)));
+      } catch (error) {
+        const delayMs = asMadangError(error).retryAfterMs || reconnectDelayMs(attempt, Date.now() - began);
+        await new Promise((resolve) => setTimeout(resolve, delayMs));
       }
     }
   }

@@ -34,7 +34,7 @@ export interface ClientOptions {
   callsMax?: number;
   /** Messages that wait to be sent. One more is `outbox_full`. Default: 1,000. */
   outboxMax?: number;
-  /** How often the server may fail to take a message before `send` rejects. Its rate limits do not count. Default: 10. */
+  /** How often the server may fail to take a message before `send` rejects. Rate limits and `overloaded` do not count. Default: 10. */
   sendTries?: number;
   /** Missed events of a room that are read after an absence. If there were more, `skipped` says so. Default: 1,000. */
   catchUpMax?: number;

@@ -30,7 +30,7 @@ const WHOLE_BYTES_MAX = 1_000_000;
 const SLICE_BYTES = 4 * 1024 * 1024;
 /** Enough for a slice at 14 kB a second. */
 const SLICE_MS = 300_000;
-/** Tries without any progress. */
+/** Tries in a row without any progress. An overloaded server is waited for without a limit. */
 const TRIES_MAX = 6;
 const TUS = { 'tus-resumable': '1.0.0' };
 /** Answers about an upload that the server no longer has. */
@@ -54,7 +54,7 @@ export async function upload(
     } catch (thrown) {
       options.signal?.throwIfAborted();
       const error = asMadangError(thrown);
-      tries = transfer.offset > before ? 0 : tries + 1;
+      tries = transfer.offset > before || isOverload(error) ? 0 : tries + 1;
       if (!error.temporary || tries >= TRIES_MAX) throw error;
       await new Promise((resolve) => setTimeout(resolve, error.retryAfterMs || reconnectDelayMs(tries)));
     }
@@ -109,8 +109,8 @@ class Transfer {
       const body = this.#blob.slice(this.offset, this.offset + SLICE_BYTES);
       return this.#progress(await this.#ask('PATCH', path, headers, body));
     } catch (thrown) {
-      this.#unsure = true;
       const error = asMadangError(thrown);
+      this.#unsure ||= !isOverload(error);
       // The server is elsewhere in the file, or has forgotten it: the next try finds out.
       if (error.name === 'conflict') throw interrupted();
       if (!FORGOTTEN.has(error.name)) throw error;
@@ -160,6 +160,9 @@ class Transfer {
     });
   }
 }
+
+/** With another status, an earlier request still writes to the upload. */
+const isOverload = ({ name, status }: MadangError) => name === 'overloaded' && status === 503;
 
 const interrupted = () =>
   new MadangError({ name: 'unavailable', message: 'the upload was interrupted', temporary: true });

@@ -75,3 +75,45 @@ test('a change of the user is not repeated, and fails at once without a connecti
   await assert.rejects(asked, { name: 'offline' });
   await assert.rejects(call('join', { room: 'yard' }), { name: 'offline' });
 });
+
+const OVERLOADED = { name: 'overloaded', message: 'busy', temporary: true, retry_after_ms: 5_000 };
+const idle = () => new Promise(setImmediate);
+
+/** Refuses the newest command so many times, and each time lets the wait pass. */
+async function refuse(t, socket, times) {
+  for (let n = 0; n < times; n++) {
+    await idle();
+    socket.say({ id: socket.sent.at(-1).id, error: OVERLOADED });
+    await idle();
+    t.mock.timers.tick(OVERLOADED.retry_after_ms);
+  }
+  await idle();
+}
+
+test('an edit outlasts an overload, and the next one does not overtake it', async (t) => {
+  const { call, last } = await online(t);
+  const edits = ['a', 'b'].map((cid) => call('edit', { room: 'yard', seq: 1, text: cid, cid }));
+  await refuse(t, last(), 60);
+  for (const edit of edits) {
+    last().say({ id: last().sent.at(-1).id, edit: {} });
+    await Promise.all([edit, idle()]);
+  }
+  const cids = last().sent.map(({ edit }) => edit?.cid);
+  assert.equal(cids.join(''), `${'a'.repeat(61)}b`);
+});
+
+test('refused forwards do not go on in the next session', async (t) => {
+  const { client, call, last } = await online(t);
+  const ends = ['a', 'b'].map((cid) => assert.rejects(call('forward', { room: 'yard', cid }), { name: 'offline' }));
+  await idle();
+  last().say({ id: last().sent.at(-1).id, error: OVERLOADED });
+  await idle();
+  client.connect({ user: 'haru', token: 'md1.y' }).catch(() => {});
+  await Promise.all(ends);
+});
+
+test('a refused read of the user is repeated, but not for ever', async (t) => {
+  const { call, last } = await online(t);
+  await Promise.all([assert.rejects(call('open_rooms'), { name: 'overloaded' }), refuse(t, last(), 4)]);
+  assert.equal(last().sent.filter((sent) => 'open_rooms' in sent).length, 4);
+});

@@ -2,14 +2,18 @@
 
 import { deviceKeys } from '../browser-storage.js';
 import { post, request } from '../sdk.js';
+import { despiteOverload } from './overload.js';
 
 /** @import { Call, RequestOf, ResponseOf } from '../types.js' */
 
 const LIMIT_MS = 20_000;
+/** For so long a login waits for an overloaded server, unless it has a code, which expires. */
+const PATIENCE_MS = 120_000;
 
 /** Opens a session, and keeps the key with which this browser can log in while strangers guess the password. */
 async function openSession(url, fields) {
-  const session = await post(url, fields, LIMIT_MS);
+  const untilMs = Date.now() + (fields.code ? LIMIT_MS : PATIENCE_MS);
+  const session = await despiteOverload(() => post(url, fields, LIMIT_MS), untilMs);
   if (session.device_key) deviceKeys.write(session.user, session.device_key);
   return session;
 }

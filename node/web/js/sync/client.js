@@ -3,6 +3,7 @@
 import { host } from '../host.js';
 import { BaseClient, MadangError, READS } from '../sdk.js';
 import { wipeIfAsked } from '../secret-storage.js';
+import { despiteOverload } from './overload.js';
 
 /** The close code of a session that had to make room for a newer one. */
 const DEVICE_LIMIT = 3503;
@@ -69,18 +70,25 @@ export const createCall =
 /**
  * The same for what the user asks for, which nothing would ask again. A read waits for the connection, and is repeated
  * after a break. A change waits only for a connection that is being made: the user must learn at once that it failed.
+ * What has a `cid`, such as a forward or an edit, waits out an overload as a message does, and keeps its order.
  */
 export function createUserCall(client) {
   const call = createCall(client);
+  // After `closed` the next try fails at once, before another user can be connected.
+  const wait = (ms) => nextState(client, ['closed'], Date.now() + ms);
+  let lastWritten = Promise.resolve();
   return async (operation, fields) => {
     const untilMs = Date.now() + CALL_TIMEOUT_MS;
+    const attempt = () => call(operation, fields);
     if (!READS.includes(operation)) {
       if (client.state.state === 'connecting') await nextState(client, ['online', 'waiting', 'closed'], untilMs);
-      return call(operation, fields);
+      if (!fields?.cid) return attempt();
+      lastWritten = lastWritten.catch(() => {}).then(() => despiteOverload(attempt, Infinity, wait));
+      return lastWritten;
     }
     for (;;) {
       try {
-        return await call(operation, fields);
+        return await despiteOverload(attempt, untilMs, wait);
       } catch (error) {
         if (error.name !== 'offline' || client.state.state === 'closed') throw error;
         // After `closed` the next connection may be that of another user.

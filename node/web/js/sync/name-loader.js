@@ -1,6 +1,7 @@
 // Loads the profiles of users that the page shows but does not know, or knows only from an earlier visit.
 
 import { SYSTEM, systemName } from '../state/profiles.js';
+import { despiteOverload } from './overload.js';
 
 const AT_ONCE = 8;
 /** Lists of members and contacts arrive soon after the page has opened, and bring most names. */
@@ -42,7 +43,7 @@ export function createNameLoader(store, call) {
     if (user !== SYSTEM && isKnown(user)) return loadNext();
     inFlight++;
     try {
-      store.dispatch({ type: 'names_loaded', profiles: [await call('profile', { user })] });
+      store.dispatch({ type: 'names_loaded', profiles: [await despiteOverload(() => call('profile', { user }))] });
     } catch (error) {
       if (error.temporary) requested.delete(user);
     } finally {

@@ -17,7 +17,7 @@ export function createSavedMarks(store, call) {
     } catch (error) {
       // An older server refuses for good.
       if (error.temporary && error.name !== 'offline')
-        setTimeout(() => store.state.connection.state === 'online' && load(), RETRY_MS);
+        setTimeout(() => store.state.connection.state === 'online' && load(), Math.max(RETRY_MS, error.retryAfterMs));
     }
     if (heard === mine) heard = null;
   }

@@ -46,6 +46,7 @@ export function createSync(
     members: new Reread(async () => store.state.open !== null && loadMembers(store.state.open)),
   };
 
+  const ifOverloaded = (reread) => (error) => error.name === 'overloaded' && reread.schedule(error.retryAfterMs);
   const onStale = () => rereads.rooms.schedule();
   const markCall = (operation, fields) => (waitsForConnection(operation) ? userCall : call)(operation, fields);
   const readMarks = createReadMarks(store, markCall, { isOutdated: () => outdated, sees, onStale });
@@ -81,7 +82,7 @@ export function createSync(
       if (!error.temporary) throw error;
       setTimeout(
         () => store.state.connection.state === 'online' && connected(resume, attempt + 1),
-        reconnectDelayMs(attempt),
+        error.retryAfterMs || reconnectDelayMs(attempt),
       );
     }
   }
@@ -93,7 +94,7 @@ export function createSync(
     if (store.state.open !== null) void openRoom(store.state.open, true);
     for (const room of store.state.timelines.keys()) void fillGap(room);
     loadPeers();
-    loadRelations().catch(ignore);
+    loadRelations().catch(ifOverloaded(rereads.relations));
   }
 
   /** Also loads what has happened in rooms that are back: the cursor may have passed it. */
@@ -148,10 +149,10 @@ export function createSync(
     if (roomsStatus !== 'current' || [...rooms.values()].some(({ stale }) => stale)) onStale();
     if (open !== null) void openRoom(open);
     for (const room of timelines.keys()) void fillGap(room);
-    for (const room of missedRooms) loadRoom(room).catch(ignore);
+    for (const room of missedRooms) loadRoom(room).catch(ifOverloaded(rereads.rooms));
     missedRooms.clear();
     loadPeers();
-    loadRelations().catch(ignore);
+    loadRelations().catch(ifOverloaded(rereads.relations));
   }
 
   function loadPeers() {
@@ -185,7 +186,7 @@ export function createSync(
 
   /** Missed events arrive before the page may send commands. */
   function loadMissedRoom(room) {
-    if (store.state.connection.state === 'online') loadRoom(room).catch(ignore);
+    if (store.state.connection.state === 'online') loadRoom(room).catch(ifOverloaded(rereads.rooms));
     else missedRooms.add(room);
   }
 
@@ -241,7 +242,7 @@ export function createSync(
       scheduled.delete(room);
       if (store.state.connection.state !== 'online') return;
       void fillGap(room);
-      loadRoom(room).catch(ignore);
+      loadRoom(room).catch(ifOverloaded(rereads.rooms));
     }, spread_ms * Math.random());
   }
 
@@ -258,7 +259,7 @@ export function createSync(
     refreshing.add(room);
     setTimeout(() => {
       refreshing.delete(room);
-      loadRoom(room).catch(ignore);
+      loadRoom(room).catch(ifOverloaded(rereads.rooms));
       if (store.state.open === room) loadMembers(room).catch(ignore);
     }, 150);
   }
@@ -282,7 +283,8 @@ export function createSync(
       store.dispatch({ type: 'room_loaded', room });
       if (room.stale) foundStale(room.room);
       if (store.state.open === room.room) void openRoom(room.room);
-      if (room.my?.state === 'invited' && store.state.connection.state === 'online') loadRelations().catch(ignore);
+      if (room.my?.state === 'invited' && store.state.connection.state === 'online')
+        loadRelations().catch(ifOverloaded(rereads.relations));
     },
     room_removed({ room }) {
       listChanges.heard([room, false]);

@@ -18,7 +18,7 @@ const RETRY_MS = 1_500;
 /** The event of a reaction may follow its response. */
 const EVENT_LATE_MS = 2_000;
 /** The server has not decided on these. */
-const UNDECIDED = new Set(['offline', 'timeout', 'rate_limited']);
+const UNDECIDED = new Set(['offline', 'timeout', 'rate_limited', 'overloaded']);
 
 /** What each operation sets in its room. @type {Partial<Record<OperationName, (request: Request) => string>>} */
 const SUBJECTS = {

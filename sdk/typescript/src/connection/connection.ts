@@ -66,6 +66,10 @@ const RENEW_TOKEN_MS = 20_000;
 const PING_LATE_MS = 5_000;
 /** A connection that ends earlier does not start the back-off anew. */
 const STABLE_MS = 1_000;
+/** Repeats of a refused `connect` on its socket, which spare a busy node the handshakes. Then another may have room. */
+const CONNECT_REPEATS_MAX = 3;
+/** The close code for a late `connect`. It can come while a repeat waits. */
+const AUTH_DEADLINE = 3501;
 
 export class Connection {
   readonly addresses: NodeAddresses;
@@ -206,13 +210,17 @@ export class Connection {
     return socket;
   }
 
-  async #connect(socket: Socket): Promise<void> {
+  async #connect(socket: Socket, repeats = 0): Promise<void> {
     const request = { token: this.#token, ...(this.#cursor !== undefined && { cursor: this.#cursor }) };
     try {
       const answer = (await socket.command('connect', request, RESUME_MS)) as Connected;
       if (socket === this.#socket) this.#connected(socket, answer);
-    } catch (error) {
-      if (socket === this.#socket) this.#refused(asMadangError(error));
+    } catch (thrown) {
+      if (socket !== this.#socket) return;
+      const error = asMadangError(thrown);
+      const mayStay = error.name === 'overloaded' && error.retryAfterMs > 0 && error.retryAfterMs < OPEN_MS;
+      if (!mayStay || repeats >= CONNECT_REPEATS_MAX) return this.#refused(error);
+      this.#retryTimer = setTimeout(() => void this.#connect(socket, repeats + 1), error.retryAfterMs);
     }
   }
 
@@ -267,7 +275,7 @@ export class Connection {
   #ended(code: number): void {
     if (this.#onlineAt === 0) void this.#stopAtWrongAddresses();
     const next = afterClose(code);
-    if (next === 'again') this.#lost();
+    if (next === 'again' || code === AUTH_DEADLINE) this.#lost();
     else if (next === 'login') void this.#renew(closedBy('logged_out', code));
     else this.stop(closedBy('refused', code));
   }

@@ -8,7 +8,7 @@ const DELAY_MIN_MS = 1_000;
 /** After these errors the read is not repeated: the next connection reads again, or the user has lost the right to. */
 const FINAL = new Set(['offline', 'closed', 'forbidden', 'not_found']);
 
-/** @internal Runs one read at a time, after a random delay that grows to at most 31 s. */
+/** @internal Runs one read at a time, after a random delay that grows to 31 s, or more if the server asks for it. */
 export class Reread {
   readonly #read: () => Promise<unknown>;
   #attempt = 0;
@@ -27,10 +27,11 @@ export class Reread {
     else this.stop();
   }
 
-  schedule(): void {
+  schedule(retryAfterMs = 0): void {
     this.#isDue = true;
     if (this.#isReading) return;
-    this.#timer ??= setTimeout(() => void this.#run(), DELAY_MIN_MS + reconnectDelayMs(this.#attempt++));
+    const leastMs = Math.max(DELAY_MIN_MS, retryAfterMs);
+    this.#timer ??= setTimeout(() => void this.#run(), leastMs + reconnectDelayMs(this.#attempt++));
   }
 
   stop(): void {
@@ -44,12 +45,14 @@ export class Reread {
     this.#timer = undefined;
     this.#isDue = false;
     this.#isReading = true;
+    let retryAfterMs = 0;
     try {
       await this.#read();
     } catch (error) {
       this.#isDue ||= !FINAL.has(asMadangError(error).name);
+      retryAfterMs = asMadangError(error).retryAfterMs;
     }
     this.#isReading = false;
-    if (this.#isDue) this.schedule();
+    if (this.#isDue) this.schedule(retryAfterMs);
   }
 }

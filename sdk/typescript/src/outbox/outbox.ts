@@ -23,6 +23,8 @@ const ROOM_IN_FLIGHT_MAX = 16;
 export class Outbox {
   readonly #rooms = new Map<string, Entry[]>();
   #inFlight = 0;
+  /** How many may be in flight now. */
+  #window = IN_FLIGHT_MAX;
   size = 0;
 
   get messages(): UnsentMessage[] {
@@ -46,7 +48,7 @@ export class Outbox {
       let after: string | undefined;
       for (const entry of entries.slice(0, ROOM_IN_FLIGHT_MAX)) {
         if (!entry.sending) {
-          if (this.#inFlight >= IN_FLIGHT_MAX) return out;
+          if (this.#inFlight >= this.#window) return out;
           out.push({ ...entry.message, ...(after !== undefined && { after }) });
           entry.sending = true;
           this.#inFlight += 1;
@@ -65,6 +67,7 @@ export class Outbox {
     this.#rest(entries[at]);
     entries.splice(at, 1);
     this.size -= 1;
+    this.#window = Math.min(IN_FLIGHT_MAX, this.#window + 1);
     if (entries.length === 0) this.#rooms.delete(room);
   }
 
@@ -75,6 +78,17 @@ export class Outbox {
     this.#rest(entry);
     entry.tries += counts ? 1 : 0;
     return entry.tries;
+  }
+
+  /**
+   * The server is overloaded: one message at a time, and one more with each that ends, as in TCP's slow start. This room
+   * goes last, since only its shard may be busy.
+   */
+  slowDown(room: string): void {
+    this.#window = 1;
+    const entries = this.#rooms.get(room);
+    this.#rooms.delete(room);
+    if (entries) this.#rooms.set(room, entries);
   }
 
   /** A message and all behind it: if it may have arrived, they must not overtake it. */

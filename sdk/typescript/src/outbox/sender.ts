@@ -42,6 +42,8 @@ interface Waiting {
 const WAIT_MAX_MS = 60_000;
 /** These are no failures of the server: the sender is too fast, or the message before is not there yet. */
 const NO_FAILURES = new Set(['rate_limited', 'slow_mode', 'out_of_order']);
+/** In the place of a room: a node that has refused one send refuses the next ones of the connection too. */
+const ALL_ROOMS = '*';
 
 export class Sender {
   readonly #options: SenderOptions;
@@ -179,7 +181,8 @@ export class Sender {
     if (!this.#online) return;
     const now = Date.now();
     for (const [room, untilMs] of this.#pauses) if (untilMs <= now) this.#pauses.delete(room);
-    for (const request of this.#outbox.next((room) => this.#pauses.has(room))) void this.#transmit(request);
+    if (!this.#pauses.has(ALL_ROOMS))
+      for (const request of this.#outbox.next((room) => this.#pauses.has(room))) void this.#transmit(request);
     if (this.#pauses.size === 0) return;
     clearTimeout(this.#pauseTimer);
     this.#pauseTimer = setTimeout(() => this.#pump(), Math.min(...this.#pauses.values()) - now);
@@ -200,6 +203,11 @@ export class Sender {
     // The next connection goes on.
     if (error.name === 'offline') return void this.#outbox.again(message, { counts: false });
     if (!error.temporary || error.retryAfterMs > WAIT_MAX_MS) return this.#fail(message, error);
+    if (error.name === 'overloaded') {
+      this.#outbox.again(message, { counts: false });
+      this.#outbox.slowDown(message.room);
+      return this.#pause(ALL_ROOMS, error.retryAfterMs || reconnectDelayMs(2));
+    }
     const tries = this.#outbox.again(message, { counts: !NO_FAILURES.has(error.name) });
     if (tries < this.#options.sendTries)
       return this.#pause(message.room, Math.max(error.retryAfterMs, reconnectDelayMs(tries)));

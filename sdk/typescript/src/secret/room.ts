@@ -54,9 +54,9 @@ interface Attempt {
   mayBeClosed: boolean;
 }
 
-/** Failures in a row, after which sends reject. Waiting for a connection or a rate limit does not count. */
+/** Failures in a row, after which sends reject. Waiting for a connection, a rate limit or an overload does not count. */
 const FAILURES_MAX = 10;
-const WAITS = new Set(['offline', 'rate_limited', 'slow_mode']);
+const WAITS = new Set(['offline', 'overloaded', 'rate_limited', 'slow_mode']);
 const NO_DEVICE_MS = 10_000;
 const AGAIN_MS = 200;
 /** A held send looks this often whether another tab has accepted. It rejects no sooner, so that a listener can accept. */
