@@ -8,6 +8,7 @@
 mod args;
 mod comparison;
 mod dedup;
+mod patience;
 mod people;
 mod plan;
 mod present;

@@ -8,8 +8,8 @@ use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::command::{ImportedMessage, StandsIn};
 use madang_service::service::import::{PresentMessage, client};
 
+use super::patience::patiently;
 use super::people::ImportedPeople;
-use crate::cli::operator::patiently;
 use crate::import::{ChatExport, ExportedMessage};
 
 /// The words of a root that is made for replies whose own is missing.

@@ -9,7 +9,8 @@ use madang_service::service::import::{
 };
 
 use super::args::TakenNamesChoice;
-use crate::cli::operator::{patiently, stopped};
+use super::patience::patiently;
+use crate::cli::operator::stopped;
 use crate::import::{ExportedPerson, PersonKind};
 
 /// Everybody in an export, by key.

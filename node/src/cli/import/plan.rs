@@ -17,11 +17,11 @@ use madang_service::service::import::{ImportRequest, client};
 use super::args::ImportChoices;
 use super::comparison::ChatComparison;
 use super::dedup::{MessageDedup, NewCounts};
+use super::patience::patiently;
 use super::people::{AccountSource, ImportedPeople};
 use super::present::PresentRoom;
 use super::report::date;
 use super::survey::{ExportSurvey, SurveyedRoom};
-use crate::cli::operator::patiently;
 use crate::cli::output::{CommandEnd, note};
 use crate::import::{
     ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, one_line, other_room_id, some_of,

@@ -7,7 +7,7 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::RoomLife;
 use madang_service::service::import::{PresentHead, PresentMessage, client};
 
-use crate::cli::operator::patiently;
+use super::patience::patiently;
 use crate::import::ChatExport;
 
 /// What a room has, as far as it concerns an import.

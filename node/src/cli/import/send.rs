@@ -12,10 +12,11 @@ use madang_service::service::import::ImportRequest;
 use madang_service::service::import::client::{self, ImportOutcome};
 
 use super::dedup::MessageDedup;
+use super::patience::patiently;
 use super::people::ImportedPeople;
 use super::plan::{ImportPlan, MemberChanges, RoomFate, RoomPlan, direct_id};
 use super::present::PresentRoom;
-use crate::cli::operator::{patiently, stopped};
+use crate::cli::operator::stopped;
 use crate::cli::output::note;
 use crate::import::{ChatExport, ExportedFile, ExportedRoom, Remarks};
 use crate::plural::counted;
