@@ -213,6 +213,9 @@ impl Actor for Audience {
 impl AudienceState {
     fn fed(&mut self, events: &[ShardEvent], myself: &ActorRef<AudienceMessage>) {
         self.parts.audiences.followed().fed(events);
+        // The positions may be from after a split, and do not hold for the rooms that it has taken.
+        self.parts.audiences.slots();
+        self.audience.table.lock().begin_batch(self.fed_pos());
         self.progress.begin_batch(events);
         let mut skipped = false;
         let (mut receipts, mut resized, mut heals) = (Vec::new(), Vec::new(), Vec::new());
@@ -295,8 +298,12 @@ impl AudienceState {
 
     /// To be called before the first event after a skip, and before a look-up of all rooms, which must heal these too.
     fn begin_at_offered_heads(&self) {
-        let fed_pos = self.progress.heard_pos().max(self.audience.reached.load(Ordering::Acquire));
-        self.audience.table.lock().begin_at_offered_heads(fed_pos);
+        self.audience.table.lock().begin_at_offered_heads(self.fed_pos());
+    }
+
+    /// How far the feed has come, also under an earlier instance of this actor or before a split.
+    fn fed_pos(&self) -> u64 {
+        self.progress.heard_pos().max(self.audience.reached.load(Ordering::Acquire))
     }
 
     /// The feed's position is known: looks the rooms up in chunks.

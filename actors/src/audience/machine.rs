@@ -2,6 +2,9 @@
 //!
 //! No event waits in memory: while a room is being healed, its new events only move the target, and are read
 //! from the log in their turn.
+//!
+//! Invariant: a room does not begin with an event that the feed had already passed. A session may have it from the log, and
+//! recognises repeats only until the hub's positions cover them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -62,6 +65,10 @@ pub(super) struct AudienceMachine {
     rooms: BTreeMap<RoomId, HeardRoom>,
     /// How many rooms are being healed.
     healing: usize,
+    /// The feed was complete up to this position before the current batch.
+    complete_pos: u64,
+    /// The position behind the last event of the feed.
+    next_pos: u64,
 }
 
 #[derive(Debug)]
@@ -119,9 +126,11 @@ impl AudienceMachine {
     /// it, because a second read means that the feed has skipped.
     pub(super) fn add_listener(&mut self, hub: HubId, room: RoomId, head: Option<u64>) -> bool {
         let begins = !self.rooms.contains_key(&room);
+        // The feed may have passed an event of the room since `head` was read.
+        let first_pos = self.next_pos;
         let entry = self.rooms.entry(room).or_insert_with(|| {
             let state = if head.is_some() { ListenState::Live } else { ListenState::Unknown { head } };
-            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos: 0, wait: None }
+            HeardRoom { listeners: Vec::new(), state, target: head.unwrap_or(0), first_pos, wait: None }
         });
         if entry.listeners.iter().all(|listener| listener.hub != hub) {
             let passed = entry.listeners.iter().map(|listener| listener.delivered_seq).max();
@@ -166,9 +175,9 @@ impl AudienceMachine {
         let (given, kept) = std::mem::take(&mut self.rooms).into_iter().partition(|(room, _)| is_given(room));
         let of = |rooms: BTreeMap<RoomId, HeardRoom>| {
             let healing = rooms.values().filter(|room| room.state == ListenState::Healing).count();
-            Self { rooms, healing }
+            Self { rooms, healing, ..Self::default() }
         };
-        *self = of(kept);
+        *self = Self { complete_pos: self.complete_pos, next_pos: self.next_pos, ..of(kept) };
         of(given)
     }
 
@@ -224,8 +233,18 @@ impl AudienceMachine {
         self.rooms.get(room).into_iter().flat_map(|room| room.listeners.iter().map(|listener| listener.hub))
     }
 
+    /// The feed is complete up to this position, but its next batch may go back: a replica that is split off late
+    /// publishes all events since the split, also those that another node's feed has brought or left out meanwhile.
+    pub(super) fn begin_batch(&mut self, complete_pos: u64) {
+        self.complete_pos = complete_pos;
+    }
+
     /// Takes an event from the feed.
     pub(super) fn fed(&mut self, event: &Arc<RoomEvent>, sink: &mut impl Sink) -> Option<Heal> {
+        self.next_pos = event.row.pos.saturating_add(1);
+        if event.row.pos <= self.complete_pos && self.rooms.get(&event.room)?.awaits_first_event() {
+            return None;
+        }
         let full = self.extend(event.as_run())?.offer(event, sink);
         self.settle(event.room, full)
     }
@@ -313,7 +332,7 @@ impl AudienceMachine {
             self.remove(&id);
             return None;
         };
-        if matches!(room.state, ListenState::Unknown { .. } | ListenState::Offered { .. }) {
+        if room.awaits_first_event() {
             return None;
         }
         let healed = room.state == ListenState::Healing;
@@ -345,6 +364,11 @@ enum HubFull {
 }
 
 impl HeardRoom {
+    /// Whether the feed has yet to show where listening began.
+    fn awaits_first_event(&self) -> bool {
+        matches!(self.state, ListenState::Unknown { .. } | ListenState::Offered { .. })
+    }
+
     /// All events up to this seq count as delivered.
     fn begin_at(&mut self, seq: u64) {
         self.listeners.iter_mut().for_each(|listener| listener.delivered_seq = seq);
