@@ -155,6 +155,43 @@ fn a_room_that_was_looked_up_late_misses_nothing_behind_what_was_found() {
 }
 
 #[test]
+fn a_room_does_not_begin_with_what_a_feed_that_goes_back_had_passed() {
+    let looked_up = |head: Option<u64>| {
+        let mut machine = AudienceMachine::default();
+        machine.add_listener(ONE, ROOM, None);
+        assert_eq!(head.and_then(|head| machine.head(ROOM, head)), None);
+        (machine, Hubs::default())
+    };
+    for (mut machine, mut hubs) in [offered(), looked_up(None), looked_up(Some(11))] {
+        machine.begin_batch(11);
+        for seq in 9..=13 {
+            assert_eq!(machine.fed(&at(seq), &mut hubs), None);
+        }
+        assert_eq!(hubs.heard[&ONE], [12, 13]);
+    }
+}
+
+#[test]
+fn a_room_that_has_begun_takes_what_it_lacks_from_a_feed_that_goes_back() {
+    let (mut machine, mut hubs) = live();
+    machine.begin_batch(12);
+    for seq in 9..=13 {
+        assert_eq!(machine.fed(&at(seq), &mut hubs), None);
+    }
+    assert_eq!(hubs.heard[&ONE], [11, 12, 13]);
+}
+
+#[test]
+fn what_the_feed_passed_between_the_look_and_the_listening_is_not_delivered_later() {
+    let (mut machine, mut hubs) = (AudienceMachine::default(), Hubs::default());
+    machine.fed(&at(11), &mut hubs);
+    machine.add_listener(ONE, ROOM, Some(10));
+    assert_eq!(machine.fed(&at(13), &mut hubs), read(10));
+    assert_eq!(machine.page(ROOM, &page(11..=13), &mut hubs), None);
+    assert_eq!(hubs.heard[&ONE], [12, 13]);
+}
+
+#[test]
 fn a_hole_is_healed_from_the_log_while_later_events_wait_there() {
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.fed(&at(13), &mut hubs), read(10));

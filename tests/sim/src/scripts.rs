@@ -31,6 +31,7 @@ mod far_gateway;
 mod forwarding;
 mod gateway_cache;
 mod gateways;
+mod late_split;
 mod lead_region;
 mod leaving_in_resume;
 mod life;
@@ -72,6 +73,7 @@ const FILES: &[&[NamedScript]] = &[
     forwarding::SCRIPTS,
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
+    late_split::SCRIPTS,
     lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
     life::SCRIPTS,

@@ -197,6 +197,12 @@ impl SimCluster {
         self.world.machines.iter().for_each(|node| *node.sync_takes.lock() = takes);
     }
 
+    /// The same on one node.
+    pub(crate) fn slow_syncs_of(self, node: &Machine, takes: Duration) {
+        note(format_args!("== syncs of {node} take {takes:?} more"));
+        *node.sync_takes.lock() = takes;
+    }
+
     fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {
         let outside = self.world.all_machines().filter(|other| !inside.contains(other));
         let links = outside.flat_map(|to| inside.iter().map(move |from| (*from, to))).collect();
