@@ -212,11 +212,7 @@ impl Actor for Audience {
 
 impl AudienceState {
     fn fed(&mut self, events: &[ShardEvent], myself: &ActorRef<AudienceMessage>) {
-        self.parts.audiences.followed().fed(events);
-        // The positions may be from after a split, and do not hold for the rooms that it has taken.
-        self.parts.audiences.slots();
-        self.audience.table.lock().begin_batch(self.fed_pos());
-        self.progress.begin_batch(events);
+        self.begin_batch(events);
         let mut skipped = false;
         let (mut receipts, mut resized, mut heals) = (Vec::new(), Vec::new(), Vec::new());
         let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
@@ -285,6 +281,14 @@ impl AudienceState {
         if skipped {
             self.skipped(myself);
         }
+    }
+
+    fn begin_batch(&mut self, events: &[ShardEvent]) {
+        self.parts.audiences.followed().fed(events);
+        // The positions may be from after a split, and do not hold for the rooms that it has taken.
+        self.parts.audiences.slots();
+        self.audience.table.lock().begin_batch(self.fed_pos());
+        self.progress.begin_batch(events);
     }
 
     /// Looks all rooms up again, then all users: until that is done, it is unknown what was missed.
