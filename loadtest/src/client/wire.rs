@@ -108,7 +108,7 @@ impl Wire {
     async fn speak(&mut self, first: Option<Outgoing>) -> Result<(), CloseReason> {
         let mut next = first;
         let mut batch = String::new();
-        for _ in 0..BATCH_MAX {
+        for taken in 1.. {
             match next {
                 Some(Outgoing::Command { id, line, reply }) => {
                     self.remember(id, reply);
@@ -125,6 +125,9 @@ impl Wire {
                     self.flush(batch).await?;
                     return self.last_words(other).await;
                 }
+            }
+            if taken == BATCH_MAX {
+                break;
             }
             match self.commands.try_recv() {
                 Ok(outgoing) => next = Some(outgoing),
