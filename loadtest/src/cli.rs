@@ -85,7 +85,8 @@ enum ScenarioArgs {
     Idle(Scene<IdleArgs>),
     /// Cut all connections at once, and measure how soon the clients reconnect, beside normal rooms
     ReconnectStorm(Scene<ReconnectStormArgs>),
-    /// Simulate a company's day: teams, direct rooms, read receipts, typing, reactions, presence and lost connections
+    /// Simulate a company's day: teams, direct rooms, read receipts, typing, reactions, presence and lost connections.
+    /// With `--spike`, thousands of users make requests at a rate that does not wait for responses
     MixedDay(Scene<MixedDayArgs>),
     /// Upload and download many pictures and files at once, beside normal rooms. Exits with 1 if a download differs
     /// from its upload

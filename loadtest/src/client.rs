@@ -39,6 +39,7 @@ mod http;
 mod door;
 
 pub use backoff::Backoff;
+pub(crate) use connection::open_socket;
 pub use connection::{AwaitedReply, ClientConnection, Goodbye, PushFeed, Pushes, ServerReply};
 pub use door::{Door, DoorConnection, DoorNews, Greeting};
 pub use error::{ClientError, CloseReason, ServerError};
@@ -55,4 +56,5 @@ pub use nodes::{NodeTurn, NodeUrls, NotANode, Rotation};
 pub(crate) use operations::history_fields;
 pub use operations::{FindMessages, NewRoomOptions, SendMessage};
 pub use reconnecting::{NewConnection, ReconnectingClient, Restarts, RetryCounts, RetryPolicy};
+pub(crate) use transport::ClientSocket;
 pub use trust::{http_builder, trust, trusted_files};

@@ -47,6 +47,7 @@ pub mod report;
 pub mod run_outcome;
 pub mod scenario;
 pub mod search;
+pub mod spike;
 pub mod user_socket;
 mod words;
 

@@ -3,7 +3,7 @@
 
 mod chart;
 
-pub(crate) use chart::{Across, plot};
+pub(crate) use chart::{Across, plot, plot_over_time};
 
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -7,7 +7,7 @@ use crate::client::NodeUrls;
 use crate::scenario::{Knob, Steering, knob};
 
 /// Of what is run, not how: it differs between runs that are to be compared.
-const NOT_KNOBS: [&str; 5] = ["server_pid", "keep", "ca", "help", "version"];
+const NOT_KNOBS: [&str; 7] = ["spike_metrics", "spike_svg", "server_pid", "keep", "ca", "help", "version"];
 
 /// All knobs of the scenario or drill that was chosen, in their order.
 pub(super) fn knobs(cli: &Command, matches: &ArgMatches) -> Vec<Knob> {
@@ -25,7 +25,8 @@ pub(super) fn knobs(cli: &Command, matches: &ArgMatches) -> Vec<Knob> {
     };
     let own = scenario.get_arguments().filter(|arg| {
         let id = arg.get_id().as_str();
-        !is_common(id) && !NOT_KNOBS.contains(&id) && !is_replaced(arg)
+        let is_unused = id.starts_with("spike_") && !matches.contains_id("spike");
+        !is_unused && !is_common(id) && !NOT_KNOBS.contains(&id) && !is_replaced(arg)
     });
     // How many there are matters, not where.
     let started = matches.try_get_one::<u32>("own_nodes").ok().flatten().map(|count| knob("nodes", count));

@@ -19,7 +19,7 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use super::error::{ClientError, CloseReason, ServerError};
 use super::frame::{Answer, Heard, ServerPush};
 use super::model::Welcome;
-use super::transport::open_websocket;
+use super::transport::{ClientSocket, open_websocket};
 use super::wire::{ConnectionNews, Outgoing, Traffic, Wire};
 
 /// Commands waiting to be written; the next caller waits until there is room.
@@ -124,15 +124,7 @@ pub struct ClientConnection {
 impl ClientConnection {
     /// Opens a WebSocket to the node at `url` (`http://…` or `https://…`) without saying who we are.
     pub async fn open(url: &str, pushes: Pushes, limit: Duration) -> Result<(Self, PushFeed), ClientError> {
-        let mut request = websocket_url(url, "ws")?
-            .into_client_request()
-            .map_err(|error| ClientError::Local(format!("{url}: {error}")))?;
-        request.headers_mut().insert("Sec-WebSocket-Protocol", HeaderValue::from_static("madang.v1+json"));
-        // The defaults would cost a quarter of a megabyte per connection.
-        let config = WebSocketConfig::default().read_buffer_size(2048).write_buffer_size(0);
-        let connecting = tokio::time::timeout(limit, open_websocket(request, Some(config)));
-        let socket = connecting.await.map_err(|_| ClientError::TimedOut { limit })??;
-
+        let socket = open_socket(url, limit).await?;
         let (outgoing, commands) = mpsc::channel(OUTGOING_MAX);
         let (ended, closed) = watch::channel(None);
         let feed_max = match pushes {
@@ -158,17 +150,26 @@ impl ClientConnection {
         Ok((connection, PushFeed { pushes: received }))
     }
 
-    /// Opens a WebSocket and proves the session of `token`.
+    /// Opens a WebSocket and proves the session of `token`. After `overloaded` it waits as long as it is told and tries
+    /// again, unless `limit` would be over by then.
     pub async fn connect(
         url: &str,
         token: &str,
         pushes: Pushes,
         limit: Duration,
     ) -> Result<(Self, PushFeed, Welcome), ClientError> {
-        Self::resume(url, token, None, pushes, limit).await
+        let begun = tokio::time::Instant::now();
+        loop {
+            let error = match Self::resume(url, token, None, pushes, limit).await {
+                Err(error) if error.is("overloaded") => error,
+                other => return other,
+            };
+            let pause = error.retry_after().filter(|pause| begun.elapsed() + *pause < limit).ok_or(error)?;
+            tokio::time::sleep(pause).await;
+        }
     }
 
-    /// Like [`Self::connect`], and goes on from the [cursor](Self::cursor) of a connection before: what was
+    /// One attempt to connect, which goes on from the [cursor](Self::cursor) of a connection before: what was
     /// missed is in the feed before the answer, if [`Welcome::resume`] says so.
     pub async fn resume(
         url: &str,
@@ -261,6 +262,18 @@ impl ClientConnection {
     async fn enqueue(&self, outgoing: Outgoing) -> Result<(), ClientError> {
         self.outgoing.send(outgoing).await.map_err(|_| ClientError::Disconnected(reason_of(&self.closed)))
     }
+}
+
+/// The bare WebSocket of the node at `url`.
+pub(crate) async fn open_socket(url: &str, limit: Duration) -> Result<ClientSocket, ClientError> {
+    let mut request = websocket_url(url, "ws")?
+        .into_client_request()
+        .map_err(|error| ClientError::Local(format!("{url}: {error}")))?;
+    request.headers_mut().insert("Sec-WebSocket-Protocol", HeaderValue::from_static("madang.v1+json"));
+    // The defaults would cost a quarter of a megabyte per connection.
+    let config = WebSocketConfig::default().read_buffer_size(2048).write_buffer_size(0);
+    let connecting = tokio::time::timeout(limit, open_websocket(request, Some(config)));
+    connecting.await.map_err(|_| ClientError::TimedOut { limit })?
 }
 
 fn reason_of(closed: &watch::Receiver<Option<CloseReason>>) -> CloseReason {

@@ -46,7 +46,7 @@ struct ServerProblem {
 
 impl ServerError {
     /// Reads a refusal over HTTP; `None`: these bytes are none.
-    pub(super) fn read_problem(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn read_problem(bytes: &[u8]) -> Option<Self> {
         let ServerProblem { code, title, detail, temporary, retry_after_ms } =
             serde_json::from_slice(bytes).ok()?;
         Some(Self { code, name: title, message: detail, temporary, retry_after_ms })

@@ -15,7 +15,7 @@ use super::error::ClientError;
 use super::trust;
 
 /// An open WebSocket.
-pub(super) type ClientSocket = WebSocketStream<MaybeTlsStream<Socket>>;
+pub(crate) type ClientSocket = WebSocketStream<MaybeTlsStream<Socket>>;
 
 /// Connects and upgrades. The caller limits the time.
 pub(super) async fn open_websocket(

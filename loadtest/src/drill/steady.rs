@@ -1,5 +1,5 @@
-//! Drill `steady`: a node is busy for a long time, but not at its limit. Then it gets more than it can take, and at once
-//! the old load again.
+//! Drill `steady`: a node is busy for a long time, but not at its limit. Then it gets more than it can take, in a
+//! spike, and then the old load again.
 
 use std::time::Duration;
 
@@ -15,12 +15,15 @@ use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::report::milliseconds;
+use crate::spike::{Spike, SpikeKind, SpikeOptions, SpikePhase, SpikeReport, SpikeRetries};
 
-/// How long the best rate is measured, and how long the overload lasts.
+/// How long the best rate is measured.
 const SHORT: Duration = Duration::from_secs(10);
 const WARM_UP: Duration = Duration::from_secs(3);
 /// The overload, of the best rate.
 const OVERLOAD: f64 = 1.5;
+/// Users of the spike for each sender, up to its usual number.
+const SPIKE_USERS_EACH: usize = 15;
 /// At most so many times the p50 may the p99 be.
 const P99_TIMES: f64 = 10.0;
 
@@ -49,7 +52,7 @@ pub struct SteadyFigures {
     /// The long load.
     pub steady: ChatReport,
     /// More than the node can take.
-    pub overload: ChatReport,
+    pub overload: SpikeReport,
     /// The same load as before the overload.
     pub after: ChatReport,
 }
@@ -65,14 +68,22 @@ pub async fn run(args: &SteadyArgs, setting: &DrillSetting) -> anyhow::Result<Dr
     let best = talk('b', Load::Closed { in_flight: 1 }, WARM_UP, SHORT).await?;
     let rate = best.acks_per_s * args.percent as f64 / 100.0;
     let steady = talk('s', Load::Open { rate }, WARM_UP, args.duration).await?;
-    let overload = talk('o', Load::Open { rate: best.acks_per_s * OVERLOAD }, Duration::ZERO, SHORT).await?;
+    let usual = SpikeOptions::new(cluster.nodes(1)?);
+    let users = usual.users.min(args.senders * SPIKE_USERS_EACH);
+    let spike = Spike::prepare(SpikeOptions { users, server_pids: cluster.pids(), ..usual }).await?;
+    #[expect(clippy::cast_possible_truncation, reason = "whole sends a second are enough")]
+    let too_many = (best.acks_per_s * OVERLOAD) as u32;
+    let overload =
+        spike.phase(SpikePhase { kind: SpikeKind::Send, rate: too_many, retries: SpikeRetries::Never }).await;
+    eprintln!("{}", overload.text());
     let after = talk('a', Load::Open { rate }, Duration::ZERO, args.after).await?;
     let mut wrong = Wrong::default();
-    // Under the overload sends may be refused, and then they are counted.
+    wrong.add_complaints(&spike.check().await?.wrong());
     [&best, &steady, &after].into_iter().for_each(|chat| wrong.add_chat(chat));
     let times = |chat: &ChatReport| chat.intended.p99_us as f64 / chat.intended.p50_us.max(1) as f64;
     let goals = vec![
         Goal::below("p99 of acks", P99_TIMES, times(&steady), "times p50"),
+        Goal::below("normal again", 2.0, overload.normal_after_s.unwrap_or(f64::INFINITY), "s"),
         Goal::below("p99 of acks right after the overload", P99_TIMES, times(&after), "times p50"),
     ];
     let figures = SteadyFigures { percent: args.percent, best, steady, overload, after };
@@ -97,8 +108,13 @@ impl DrillFigures for SteadyFigures {
         vec![
             load("highest rate", &self.best),
             load(&steady, &self.steady).headline(&["acks", "ack p50", "ack p99", "failed sends"]),
-            load("overload", &self.overload),
             load("right after the overload", &self.after).headline(&["ack p50", "ack p99"]),
+            row("overload")
+                .figure("offered", self.overload.rate(|second| second.offered), "/s")
+                .figure("in time", self.overload.rate(|second| second.in_time), "/s")
+                .figure("late", self.overload.rate(|second| second.late), "/s")
+                .figure("refused", self.overload.rate(|second| second.refused), "/s")
+                .times("response", &self.overload.responses),
         ]
     }
 }

@@ -16,6 +16,7 @@ use crate::chat::Plan;
 use crate::client::{NodeUrls, ReconnectingClient};
 use crate::flag_values::seconds;
 use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting, Steering};
+use crate::spike::SpikeArgs;
 
 /// The knobs.
 #[derive(Debug, Clone, Args)]
@@ -35,7 +36,7 @@ pub struct MixedDayArgs {
     /// Seconds that the day takes
     #[arg(long, default_value = "60", value_name = "S", value_parser = seconds)]
     pub(super) day_seconds: Duration,
-    /// Seconds that people then have to end level
+    /// Seconds that people then have to end level; in a spike, to end their retries after each phase
     #[arg(long, default_value = "30", value_name = "S", value_parser = seconds)]
     drain: Duration,
     /// What chance decides is the same for the same number
@@ -43,6 +44,8 @@ pub struct MixedDayArgs {
     seed: u64,
     #[command(flatten)]
     pub(super) steering: Steering,
+    #[command(flatten)]
+    spike: SpikeArgs,
 }
 
 impl MixedDayArgs {
@@ -66,6 +69,9 @@ pub(super) struct DayCompany {
 
 /// Runs it.
 pub async fn run(args: &MixedDayArgs, setting: &Setting) -> anyhow::Result<Record> {
+    if args.spike.is_wanted() {
+        return args.spike.run(setting, args.drain).await;
+    }
     if args.steering.is_wanted() {
         return super::steered::run(args, setting).await;
     }

@@ -43,6 +43,8 @@ enum ChartLook {
     OnPage,
     /// As a file of its own: with its title, and each point with its value.
     Alone(Across),
+    /// As a file of its own with many points: its unit and the names of its lines stand above it.
+    OverTime,
 }
 
 /// A chart of few points as a file of its own, for light and for dark paper; `None` when there is no point to draw.
@@ -52,7 +54,15 @@ pub(crate) fn plot(chart: &Chart, across: Across) -> Option<String> {
         let points = chart.lines.iter_mut().flat_map(|line| &mut line.points);
         points.for_each(|(place, _)| *place = place.log10());
     }
-    let svg = drawn(&chart, &[], ChartLook::Alone(across))?;
+    on_paper(&drawn(&chart, &[], ChartLook::Alone(across))?)
+}
+
+/// The same for a chart with a point for each second.
+pub(crate) fn plot_over_time(chart: &Chart, marks: &[Mark]) -> Option<String> {
+    on_paper(&drawn(chart, marks, ChartLook::OverTime)?)
+}
+
+fn on_paper(svg: &str) -> Option<String> {
     let (head, body) = svg.split_once('>')?;
     let paper = r#"<rect width="100%" height="100%" style="fill: var(--ground)"/>"#;
     Some(format!("{head}>\n<style>{COLOURS_BY_NAME}</style>\n{paper}{body}"))
@@ -88,8 +98,16 @@ fn draw(
     (across, up): (Range, Range),
     look: ChartLook,
 ) -> Drawn {
-    let mut builder = ChartBuilder::on(area);
-    if look != ChartLook::OnPage {
+    let mut area = area.clone();
+    if look == ChartLook::OverTime {
+        area.draw(&Text::new(chart.unit.as_str(), (70, 6), FONT.into_font().color(&INK)))?;
+        for ((line, colour), left) in lines.iter().zip(&COLOURS).zip((280..).step_by(105)) {
+            area.draw(&Text::new(format!("— {}", line.name), (left, 6), FONT.into_font().color(colour)))?;
+        }
+        area = area.margin(24, 0, 0, 0);
+    }
+    let mut builder = ChartBuilder::on(&area);
+    if matches!(look, ChartLook::Alone(_)) {
         builder.caption(format!("{}, {}", chart.title, chart.unit), FONT.into_font().color(&INK));
     }
     let mut context = builder
@@ -102,7 +120,7 @@ fn draw(
     let font = FONT.into_font().color(&INK);
     let place_text = |place: &f64| match look {
         ChartLook::Alone(Across::Decades) => short(10_f64.powf(*place)),
-        ChartLook::Alone(Across::Even) | ChartLook::OnPage => short(*place),
+        ChartLook::Alone(Across::Even) | ChartLook::OnPage | ChartLook::OverTime => short(*place),
     };
     context
         .configure_mesh()
@@ -131,7 +149,7 @@ fn draw(
             context.draw_series([Circle::new(*only, 3, colour.filled())])?;
         }
         context.draw_series(LineSeries::new(line.points.iter().copied(), colour.stroke_width(2)))?;
-        if look != ChartLook::OnPage {
+        if matches!(look, ChartLook::Alone(_)) {
             context.draw_series(line.points.iter().map(|point| Circle::new(*point, 3, colour.filled())))?;
             let font = FONT.into_font().color(&colour);
             context.draw_series(values(line, lines.len(), &across).into_iter().map(

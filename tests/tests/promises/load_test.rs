@@ -6,10 +6,12 @@ use std::net::SocketAddrV4;
 use std::process::{Child, Command};
 use std::time::Duration;
 
+use madang_loadtest::client::NodeUrls;
 use madang_loadtest::goose::GooseAttack;
 use madang_loadtest::goose::config::GooseConfiguration;
 use madang_loadtest::local::SCENARIO_SETTINGS;
 use madang_loadtest::meters::counted;
+use madang_loadtest::spike::{Spike, SpikeOptions};
 use madang_test_support::{ask_until, wait_until};
 use madang_tests::address::own_address;
 use madang_tests::node::Node;
@@ -36,6 +38,27 @@ async fn a_chat_follows_a_test_plan_and_goose_counts_every_ack() {
     assert_eq!([done(&goose, "send"), rows(&goose, "send")], [acked, acked]);
     assert_eq!(report["heard"], rows(&goose, "hear"));
     assert!(rows(&goose, "hear") > acked, "nobody heard the others: {report}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_spike_of_each_kind_is_counted_and_its_acks_are_found() {
+    let data = tempfile::tempdir().unwrap();
+    let node = Node::start(data.path(), &SCENARIO_SETTINGS).await;
+    let usual = SpikeOptions::new(NodeUrls::one(&node.url));
+    let options = SpikeOptions { users: 6, bystanders: 3, length_s: 1, drain: WITHIN, ..usual };
+    let spike = Spike::prepare(options).await.unwrap();
+    // Four requests fit into one user's outbox, so none is withheld however slow the node is.
+    let run = async |kind: &str, requests: u64| {
+        let report = spike.phase(format!("{kind}:4:retry").parse().unwrap()).await;
+        let partial = report.errors.get("partial").unwrap_or(&0);
+        assert_eq!(report.total.in_time + report.total.late + partial, requests, "{}", report.text());
+    };
+    for kind in ["send", "http-send", "history", "rooms", "search", "login"] {
+        run(kind, 4).await;
+    }
+    run("crowd", 16).await;
+    let check = spike.check().await.unwrap();
+    assert!(check.acked >= 12 && check.wrong().is_empty(), "{check:?}");
 }
 
 /// Only `make test-release` runs these.
