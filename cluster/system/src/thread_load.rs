@@ -34,8 +34,7 @@ pub struct ThreadLoadMeter {
 impl ThreadLoadMeter {
     /// Measures from now on.
     pub fn start() -> Self {
-        let schedstat = if is_simulated() { None } else { File::open("/proc/thread-self/schedstat").ok() };
-        let mut meter = Self { schedstat, read_at: Instant::now(), busy: Duration::ZERO };
+        let mut meter = Self { schedstat: open_schedstat(), read_at: Instant::now(), busy: Duration::ZERO };
         meter.take();
         meter
     }
@@ -51,13 +50,23 @@ impl ThreadLoadMeter {
         load
     }
 
-    /// The second of the file's three numbers.
     fn waited(&self) -> Option<Duration> {
-        let mut line = [0; 64];
-        let bytes = self.schedstat.as_ref()?.read_at(&mut line, 0).ok()?;
-        let waited_ns = str::from_utf8(line.get(..bytes)?).ok()?.split(' ').nth(1)?;
-        waited_ns.parse().ok().map(Duration::from_nanos)
+        Some(ran_and_waited(self.schedstat.as_ref()?)?.1)
     }
+}
+
+/// The file with the times of the current thread.
+pub(crate) fn open_schedstat() -> Option<File> {
+    if is_simulated() { None } else { File::open("/proc/thread-self/schedstat").ok() }
+}
+
+/// The first two of the file's three numbers.
+pub(crate) fn ran_and_waited(schedstat: &File) -> Option<(Duration, Duration)> {
+    let mut line = [0; 64];
+    let bytes = schedstat.read_at(&mut line, 0).ok()?;
+    let mut numbers = str::from_utf8(line.get(..bytes)?).ok()?.split(' ');
+    let mut next = || numbers.next()?.parse().ok().map(Duration::from_nanos);
+    Some((next()?, next()?))
 }
 
 #[cfg(test)]
