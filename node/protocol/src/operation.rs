@@ -6,8 +6,8 @@ mod types;
 mod written;
 
 pub use marks::{
-    Access, AnswerSize, BotAccess, ChangedHistory, ClosedRule, KeyRule, OperationPlace, Pace, Repeatable,
-    WayIn,
+    Access, AnswerSize, BotAccess, ChangedHistory, ClosedRule, KeyRule, OperationPlace, Pace, Priority,
+    Repeatable, WayIn,
 };
 pub use types::{Operation, Request, Response, Schemas};
 pub use written::{ResponseSummary, WrittenRequest, WrittenResponse};
@@ -32,6 +32,7 @@ pub use written::{ResponseSummary, WrittenRequest, WrittenResponse};
 /// | `size:` | `Small` | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | `place:` | `Data`; `Entry` with `Public` or `Passwords` | where it runs: see [`OperationPlace`] |
 /// | `history:` | `OfItsRoom` | which pages in a gateway's cache it outdates: see [`ChangedHistory`] |
+/// | `priority:` | `Write`; with `only_reads` `Read`, or `List` if it has pages | when an overloaded node refuses it: see [`Priority`] |
 /// | `in_room` | | its path has `{room}`, which a macro cannot see inside a string |
 /// | `filtered` | | other people see words of the request, so the content filter checks them |
 /// | `only_reads` | with `GET` | it changes nothing that is stored, and tells nobody else anything |
@@ -48,10 +49,11 @@ macro_rules! for_each_operation {
             "Connecting" {
                 /// Opens a session on this connection.
                 Connect "connect" [] (Connect => Connected)
-                    accounts::connect { closed: Nothing, way_in: Proves, access: Public, bots: Read + AnyKey + OwnToken };
+                    accounts::connect
+                    { closed: Nothing, way_in: Proves, access: Public, bots: Read + AnyKey + OwnToken, priority: Read };
                 /// Replaces the token of this connection before it expires.
                 RenewToken "renew_token" [] (RenewToken => TokenRenewed)
-                    accounts::renew_token { closed: Nothing, way_in: Proves, place: Entry, only_reads };
+                    accounts::renew_token { closed: Nothing, way_in: Proves, place: Entry, only_reads, priority: Always };
             }
             "Accounts" {
                 /// Creates an account and logs in.
@@ -66,7 +68,7 @@ macro_rules! for_each_operation {
                 /// `archived` if the link's room is archived; `banned`; `bad_request` if the new password is weak and
                 /// `auth.strong_passwords` is on.
                 SignUp "sign_up" [POST "/v1/users" 201] (SignUp => LoggedIn)
-                    accounts::sign_up { closed: Nothing, way_in: Proves, access: Public, filtered };
+                    accounts::sign_up { closed: Nothing, way_in: Proves, access: Public, filtered, priority: Read };
                 /// Returns who may sign up here, and checks an invitation.
                 ///
                 /// Errors: `link_expired` if the invitation is no longer valid; `sign_up_closed` if the code does not
@@ -84,7 +86,7 @@ macro_rules! for_each_operation {
                 /// changed during the login; `code_required` if the password is right, the account has a second factor
                 /// and `code` is absent; `wrong_code`; `rate_limited` after too many wrong codes.
                 Login "login" [POST "/v1/login" 200] (Login => LoggedIn)
-                    accounts::login { closed: Nothing, way_in: Proves, access: Public };
+                    accounts::login { closed: Nothing, way_in: Proves, access: Public, priority: Read };
                 /// Returns the nodes that the caller can connect to, and the limits for clients.
                 Nodes "nodes" [GET "/v1/connect" 200] (Empty => Nodes)
                     accounts::nodes { closed: Nothing, way_in: No, bots: Any + AnyKey, place: Entry };
@@ -93,7 +95,7 @@ macro_rules! for_each_operation {
                     Service::stream_ticket { closed: Nothing, way_in: WithSession, bots: Read + OwnToken, only_reads };
                 /// Ends the caller's session.
                 Logout "logout" [POST "/v1/logout" 200] (Empty => Empty)
-                    Service::logout { closed: Nothing, way_in: WithSession, bots: Any, without_factor };
+                    Service::logout { closed: Nothing, way_in: WithSession, bots: Any, without_factor, priority: Always };
                 /// Returns the caller's profile.
                 Me "me" [GET "/v1/me" 200] (Empty => Profile)
                     Service::me { closed: Nothing, way_in: No, bots: Any, without_factor };
@@ -112,7 +114,7 @@ macro_rules! for_each_operation {
                 /// time; `bad_request` if the account has no password; `code_required` if the account has a second factor and
                 /// `code` is absent; `wrong_code`; `rate_limited` after too many wrong passwords or codes.
                 Reauthenticate "reauthenticate" [POST "/v1/me/reauthenticate" 200] (Reauthenticate => Empty)
-                    Service::reauthenticate { closed: Nothing, way_in: Proves, pace: Passwords, without_factor };
+                    Service::reauthenticate { closed: Nothing, way_in: Proves, pace: Passwords, without_factor, priority: Always };
                 /// Says whether a password is too weak to be chosen.
                 ///
                 /// It looks at no account. With `auth.strong_passwords`, the operations that set a password refuse a weak one.
@@ -213,7 +215,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Errors: `not_found`.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
-                    Service::revoke { closed: Nothing, way_in: WithSession };
+                    Service::revoke { closed: Nothing, way_in: WithSession, priority: Always };
                 /// Returns whether the caller has a second factor, and whether the server demands one.
                 ///
                 /// If it is `required` and not `enabled`, the account can run only this operation, `me`, `logout`,
@@ -338,7 +340,7 @@ macro_rules! for_each_operation {
                 /// Who: Moderators and above, for members with a lower role.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Kick "kick" [POST "/v1/rooms/{room}/kick" 200] (UserInRoom => Empty)
-                    Service::kick { closed: Nothing, way_in: No, bots: Rooms, in_room };
+                    Service::kick { closed: Nothing, way_in: No, bots: Rooms, in_room, priority: Always };
                 /// Changes a member's role.
                 ///
                 /// The role `owner` transfers ownership, and the former owner becomes an admin.
@@ -369,7 +371,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if the room has
                 /// 10,000 bans.
                 Ban "ban" [POST "/v1/rooms/{room}/bans" 200] (Ban => Empty)
-                    Service::ban { closed: SeesUser, way_in: No, bots: Rooms, in_room, filtered };
+                    Service::ban { closed: SeesUser, way_in: No, bots: Rooms, in_room, filtered, priority: Always };
                 /// Lifts a user's ban from a room.
                 ///
                 /// Who: Moderators and above.
@@ -390,7 +392,7 @@ macro_rules! for_each_operation {
                 /// Who: Moderators and above, for members with a lower role.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Mute "mute" [POST "/v1/rooms/{room}/mutes" 200] (Mute => Empty)
-                    Service::mute { closed: Nothing, way_in: No, bots: Rooms, in_room };
+                    Service::mute { closed: Nothing, way_in: No, bots: Rooms, in_room, priority: Always };
                 /// Unmutes a member.
                 ///
                 /// Who: Moderators and above, for members with a lower role.
@@ -417,7 +419,7 @@ macro_rules! for_each_operation {
                 /// Who: The member who created the link, and admins.
                 /// Errors: `not_found`; `forbidden`.
                 RevokeLink "revoke_link" [DELETE "/v1/rooms/{room}/links/{link}" 200] (RevokeLink => Empty)
-                    Service::revoke_link { closed: Nothing, way_in: No, bots: Rooms, in_room };
+                    Service::revoke_link { closed: Nothing, way_in: No, bots: Rooms, in_room, priority: Always };
                 /// Returns the room that an invitation link leads to, without joining it.
                 ///
                 /// Errors: `link_expired`; `banned`.
@@ -517,7 +519,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
                 /// Errors: `not_found`; `forbidden`.
                 History "history" [GET "/v1/rooms/{room}/messages" 200] (History => Page)
-                    Service::history { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room };
+                    Service::history { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room, priority: Read };
                 /// Forwards a text or media message from a room that the caller has joined.
                 ///
                 /// The server adds the original author, so that cannot be forged. A forwarded message cannot be edited.
@@ -629,7 +631,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`.
                 Thread "thread" [GET "/v1/rooms/{room}/messages/{seq}/thread" 200] (ThreadPage => Page)
-                    Service::thread { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room };
+                    Service::thread { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room, priority: Read };
                 /// Lists the messages that mention the caller in all joined rooms, newest first.
                 ///
                 /// Each message is listed once, and messages from users whom the caller has blocked are left out. The
@@ -642,7 +644,8 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`; `bad_request` if `thread` is not the root of a thread.
                 MarkRead "mark_read" [POST "/v1/rooms/{room}/read" 200] (MarkRead => ReadMark)
-                    Service::mark_read { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged };
+                    Service::mark_read
+                    { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged, priority: Read };
                 /// Marks a message, and the messages after it, as unread for the caller.
                 ///
                 /// Who: Members of the room.
@@ -683,7 +686,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `gone`; `overloaded` if the request has waited for 5 seconds,
                 /// because a node fetches up to four pages at a time for one user.
                 WebPreview "web_preview" [GET "/v1/rooms/{room}/messages/{seq}/web-preview" 200] (GetWebPreview => WebPreview)
-                    web_previews::preview { closed: Nothing, way_in: No, bots: Read, pace: WebPreviews, in_room };
+                    web_previews::preview { closed: Nothing, way_in: No, bots: Read, pace: WebPreviews, in_room, priority: List };
             }
             "Files and search" {
                 /// Returns signed paths at which a browser can load a room's files without a token.
@@ -712,7 +715,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`.
                 MarkReceived "mark_received" [POST "/v1/rooms/{room}/received" 200] (MarkReceived => ReceivedMark)
                     Service::mark_received
-                    { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged };
+                    { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged, priority: Read };
                 /// Returns how far each member of a room has read and received its messages.
                 ///
                 /// Who: Members of the room.
@@ -723,7 +726,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Rooms whose notifications are turned off count like all others.
                 Unread "unread" [GET "/v1/me/unread" 200] (Empty => Unread)
-                    Service::unread { closed: Nothing, way_in: No, bots: Read };
+                    Service::unread { closed: Nothing, way_in: No, bots: Read, priority: List };
                 /// Lists the caller's pending invitations to rooms, newest first.
                 ///
                 /// An invitation is pending until the user calls `join` or `decline`.
@@ -778,7 +781,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Errors: `not_found`; `too_large` if the caller has 5,000 blocks.
                 Block "block" [POST "/v1/me/blocks/{user}" 200] (OfUser => Empty)
-                    Service::block { closed: KnowsUser, way_in: No };
+                    Service::block { closed: KnowsUser, way_in: No, priority: Always };
                 /// Unblocks a user.
                 Unblock "unblock" [DELETE "/v1/me/blocks/{user}" 200] (OfUser => Empty)
                     Service::unblock { closed: Nothing, way_in: No };
@@ -876,7 +879,8 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found`.
                 DeleteReported "delete_reported" [DELETE "/v1/reports/{report}/message" 200] (OfReport => Empty)
-                    Service::delete_reported { closed: Nothing, way_in: No, bots: Never + KeyModerate, history: OfAnyRoom };
+                    Service::delete_reported
+                    { closed: Nothing, way_in: No, bots: Never + KeyModerate, history: OfAnyRoom, priority: Always };
                 /// Lists the staff of the cluster.
                 ///
                 /// Who: Staff.
@@ -898,7 +902,7 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
                 /// first.
                 Suspend "suspend" [POST "/v1/suspensions/{user}" 200] (Suspend => Empty)
-                    Service::suspend { closed: Staff, way_in: Fresh, bots: Never + KeyAccounts };
+                    Service::suspend { closed: Staff, way_in: Fresh, bots: Never + KeyAccounts, priority: Always };
                 /// Lifts a user's suspension; a server key only one by a key.
                 ///
                 /// Who: Staff.
@@ -932,7 +936,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff admins.
                 /// Errors: `forbidden`.
                 RevokeSignUpInvitation "revoke_sign_up_invitation" [DELETE "/v1/sign-up/invitations/{link}" 200] (RevokeSignUpInvitation => Empty)
-                    Service::revoke_sign_up_invitation { closed: Nothing, way_in: No };
+                    Service::revoke_sign_up_invitation { closed: Nothing, way_in: No, priority: Always };
                 /// Returns a page of the audit log, newest first.
                 ///
                 /// The log records what the staff, the moderators of rooms and server keys have done. Each entry is
@@ -961,7 +965,7 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, or if a moderator or a server
                 /// key names a staff member.
                 EndSession "end_session" [DELETE "/v1/accounts/{user}/sessions/{session}" 200] (EndSession => Empty)
-                    Service::end_session { closed: Staff, way_in: Fresh, bots: Never + KeyAccounts };
+                    Service::end_session { closed: Staff, way_in: Fresh, bots: Never + KeyAccounts, priority: Always };
                 /// Gives another user a generated password, and logs all of that user's devices out.
                 ///
                 /// The response is the only place that shows the new password. The user's mail address is removed. With
@@ -1004,7 +1008,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
                 ArchiveAnyRoom "archive_any_room" [POST "/v1/all-rooms/{room}/archive" 200] (InRoom => Empty)
-                    Service::archive_any_room { closed: Nothing, way_in: No, in_room };
+                    Service::archive_any_room { closed: Nothing, way_in: No, in_room, priority: Always };
                 /// Unarchives any group or open room.
                 ///
                 /// Who: Staff.
@@ -1039,13 +1043,13 @@ macro_rules! for_each_operation {
                 /// Who: Staff admins.
                 /// Errors: `forbidden`.
                 Tunables "tunables" [GET "/v1/tunables" 200] (Empty => TunedSettings)
-                    tunables::list { closed: Nothing, way_in: No, size: Large, place: Entry };
+                    tunables::list { closed: Nothing, way_in: No, size: Large, place: Entry, priority: Always };
                 /// Changes a setting on all nodes.
                 ///
                 /// Who: Staff admins.
                 /// Errors: `forbidden`.
                 Tune "tune" [PATCH "/v1/tunables" 200] (TuneSetting => TunedSettings)
-                    tunables::tune { closed: Nothing, way_in: No, size: Large, place: Entry };
+                    tunables::tune { closed: Nothing, way_in: No, size: Large, place: Entry, priority: Always };
                 /// Changes the team's name and the settings of the community, on all nodes and without a restart.
                 ///
                 /// A value that a node's own settings name wins on that node, and is listed in `configured.fixed`. The audit
@@ -1055,7 +1059,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff admins.
                 /// Errors: `forbidden`, also if an admin who has a password and no second factor demands one.
                 SetCommunity "set_community" [PATCH "/v1/community" 200] (SetCommunity => TunedSettings)
-                    tunables::set_community { closed: Nothing, way_in: Fresh, size: Large, place: Entry };
+                    tunables::set_community { closed: Nothing, way_in: Fresh, size: Large, place: Entry, priority: Always };
                 /// Removes the team's logo. `PUT` on the same path uploads one.
                 ///
                 /// Who: Staff admins.
@@ -1108,7 +1112,7 @@ macro_rules! for_each_operation {
                 /// Who: The bot's owner.
                 /// Errors: `not_found`.
                 RevokeBotToken "revoke_bot_token" [DELETE "/v1/me/bots/{bot}/tokens/{session}" 200] (RevokeBotToken => Empty)
-                    Service::revoke_bot_token { closed: Nothing, way_in: WithSession, bots: Never + KeyBots };
+                    Service::revoke_bot_token { closed: Nothing, way_in: WithSession, bots: Never + KeyBots, priority: Always };
                 /// Creates a webhook for a room.
                 ///
                 /// Programs post messages to the `url` in the response. If the request has an `address`, the room's
@@ -1131,7 +1135,7 @@ macro_rules! for_each_operation {
                 /// Who: Admins and the owner of the room.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 DeleteWebhook "delete_webhook" [DELETE "/v1/rooms/{room}/webhooks/{webhook}" 200] (OfWebhook => Empty)
-                    Service::delete_webhook { closed: Nothing, way_in: No, bots: Rooms, in_room };
+                    Service::delete_webhook { closed: Nothing, way_in: No, bots: Rooms, in_room, priority: Always };
                 /// Turns a webhook on again.
                 ///
                 /// A webhook that is `off` continues with the event at which it stopped, and one that is `failing` is
@@ -1172,7 +1176,7 @@ macro_rules! for_each_operation {
                 /// more than 100 members; `rate_limited` above one request a second in a room, with bursts of five.
                 Typing "typing" [POST "/v1/rooms/{room}/typing" 200] (SetTyping => Empty)
                     Service::typing
-                    { closed: Nothing, way_in: No, bots: Send + AsUser, place: RoomOwner, in_room, history: Unchanged };
+                    { closed: Nothing, way_in: No, bots: Send + AsUser, place: RoomOwner, in_room, history: Unchanged, priority: Typing };
             }
             "Server keys" {
                 /// Lists the server keys, without their secrets.
@@ -1186,7 +1190,7 @@ macro_rules! for_each_operation {
                 /// Who: Staff admins.
                 /// Errors: `forbidden`; `not_found`.
                 RevokeServerKey "revoke_server_key" [DELETE "/v1/server-keys/{id}" 200] (OfServerKey => Empty)
-                    Service::revoke_server_key { closed: Nothing, way_in: Fresh };
+                    Service::revoke_server_key { closed: Nothing, way_in: Fresh, priority: Always };
                 /// Creates or updates the user who logs in with the product's tokens for this subject.
                 ///
                 /// Set `jwt.issuer` before you create users, because the same subject with another issuer is another
@@ -1242,7 +1246,8 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `conflict` if it is a direct room, or if the user owns a room that has other
                 /// members.
                 ServerRemoveMember "server_remove_member" [DELETE "/v1/server/rooms/{room}/members/{user}" 200] (UserInRoom => Empty)
-                    Service::server_remove_member { closed: Nothing, way_in: No, bots: OnlyKeys + KeyRooms, in_room, repeatable };
+                    Service::server_remove_member
+                    { closed: Nothing, way_in: No, bots: OnlyKeys + KeyRooms, in_room, repeatable, priority: Always };
                 /// Sends a message as a member of the room, or as the system.
                 ///
                 /// With `user`, the message is sent as that member and with that member's rights. Without it, the
@@ -1333,7 +1338,8 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
                 /// `bad_request` if it is not a live message.
                 Finish "finish" [POST "/v1/rooms/{room}/messages/{seq}/finish" 200] (FinishMessage => Sent)
-                    Service::finish { closed: Nothing, way_in: No, bots: Send + KeySend, in_room, filtered, repeatable };
+                    Service::finish
+                    { closed: Nothing, way_in: No, bots: Send + KeySend, in_room, filtered, repeatable, priority: Always };
                 /// Returns the text that a live message has so far.
                 ///
                 /// Who: Members of the room. A server key can read the messages that a server key has sent.
@@ -1357,7 +1363,7 @@ macro_rules! for_each_operation {
             "Secret rooms" {
                 /// Returns the device of the caller's session, and how many of its key packages are left.
                 SecretDevice "secret_device" [GET "/v1/me/secret-device" 200] (Empty => OwnSecretDevice)
-                    Service::secret_device { closed: Nothing, way_in: No };
+                    Service::secret_device { closed: Nothing, way_in: No, priority: Write };
                 /// Publishes key packages, with which others add the caller's device to secret rooms.
                 ///
                 /// All packages have the same signature key. A new key makes the session a new device, and ends the device that it
@@ -1375,7 +1381,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`; `conflict` if the room is not secret.
                 SecretRoom "secret_room" [GET "/v1/rooms/{room}/secret" 200] (InRoom => SecretRoomState)
-                    Service::secret_room { closed: Nothing, way_in: No, size: Large, in_room };
+                    Service::secret_room { closed: Nothing, way_in: No, size: Large, in_room, priority: Write };
                 /// Hands out a key package of each of these devices, for the caller's next commit.
                 ///
                 /// The request takes the room's turn for 10 seconds, or until the next commit, so that members do not use up packages
@@ -1411,7 +1417,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found` if there is no such room or commit, or retention has removed the commit; `forbidden`;
                 /// `conflict` if the room is not secret.
                 SecretCommit "secret_commit" [GET "/v1/rooms/{room}/commits/{seq}" 200] (AtCommit => LoggedCommit)
-                    Service::secret_commit { closed: Nothing, way_in: No, size: Large, in_room };
+                    Service::secret_commit { closed: Nothing, way_in: No, size: Large, in_room, priority: Write };
                 /// Sends an encrypted message, edit or reaction to a secret room.
                 ///
                 /// Without `target` it is logged as a message whose content is `opaque`, with the scheme `mls`. With `target` it is

@@ -230,6 +230,21 @@ pub enum Repeatable {
     With(&'static str),
 }
 
+/// How important an operation is. An overloaded node refuses the least important first, which is the first here.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Priority {
+    /// Worthless a moment later.
+    Typing,
+    /// Searches and lists.
+    List,
+    /// History, other reads, read markers, logins and new connections.
+    Read,
+    /// Sends, what a send needs, and other changes.
+    Write,
+    /// Never refused: it takes a right away, steers the cluster, or completes what was accepted.
+    Always,
+}
+
 /// The marks that have a default, named as in a row.
 struct RowMarks {
     access: Access,
@@ -238,6 +253,7 @@ struct RowMarks {
     size: AnswerSize,
     place: OperationPlace,
     history: ChangedHistory,
+    priority: Option<Priority>,
     in_room: bool,
     filtered: bool,
     only_reads: bool,
@@ -253,6 +269,7 @@ const USUAL: RowMarks = RowMarks {
     size: AnswerSize::Small,
     place: OperationPlace::Data,
     history: ChangedHistory::OfItsRoom,
+    priority: None,
     in_room: false,
     filtered: false,
     only_reads: false,
@@ -277,6 +294,7 @@ macro_rules! value {
     (size $value:ident $($items:literal)?) => { AnswerSize::$value$(($items))? };
     (place $value:ident) => { OperationPlace::$value };
     (history $value:ident) => { ChangedHistory::$value };
+    (priority $value:ident) => { Some(Priority::$value) };
     (repeatable_with $field:ident) => { Some(stringify!($field)) };
     ($flag:ident) => { true };
 }
@@ -355,6 +373,16 @@ impl Operation {
     /// Which history it may change.
     pub const fn changed_history(self) -> ChangedHistory {
         if self.only_reads() { ChangedHistory::Unchanged } else { self.marks().history }
+    }
+
+    /// When an overloaded node refuses it.
+    pub const fn priority(self) -> Priority {
+        match (self.marks().priority, self.only_reads(), self.answer_size()) {
+            (Some(priority), ..) => priority,
+            (None, true, AnswerSize::Pages(_)) => Priority::List,
+            (None, true, _) => Priority::Read,
+            (None, false, _) => Priority::Write,
+        }
     }
 
     /// Whether the content filter checks its request.
