@@ -1,18 +1,30 @@
 //! Hashes and checks passwords with argon2id (RFC 9106), on blocking threads, few at a time.
 //!
 //! A hash takes a core and megabytes of memory by design. The number of running and of waiting hashes is
-//! therefore bounded; above it the caller gets [`PasswordError::Overloaded`] at once.
+//! therefore bounded; above it the caller gets [`PasswordError::Overloaded`] at once. A burst may fill that
+//! queue. Once the queue has proved too long, hashes wait only briefly until the crowd is gone.
 //!
 //! A password is normalized before it is hashed, so that it is the same from every keyboard. Hashes of the
 //! bytes as typed are still accepted.
 
+use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 
 use argon2::password_hash::phc::{Ident, ParamsString, PasswordHash};
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use argon2::{Algorithm, Argon2, Params, Version};
 use madang_text::unicode;
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::{Instant, timeout};
+
+/// How long a hash of a burst may wait.
+const BURST_WAIT_MAX: Duration = Duration::from_secs(3);
+/// How long one may wait in a crowd.
+const CROWD_WAIT_MAX: Duration = Duration::from_millis(400);
+/// The crowd is gone after so long without a refusal.
+const CROWD_GONE_AFTER: Duration = Duration::from_secs(2);
 
 /// The cost of one hash, and how many run at a time.
 #[derive(Debug, Clone, Copy)]
@@ -73,6 +85,7 @@ struct PasswordsShared {
     places: Arc<Semaphore>,
     /// One permit for each running hash.
     turns: Arc<Semaphore>,
+    refused_at: Mutex<Option<Instant>>,
 }
 
 /// The permits of one hash. They are released when the work ends, not when the caller gives up.
@@ -89,7 +102,7 @@ impl Passwords {
         let turns = options.concurrency_max.clamp(1, Semaphore::MAX_PERMITS / 2);
         let places = turns + options.waiting_max.min(Semaphore::MAX_PERMITS / 2);
         let (places, turns) = (Arc::new(Semaphore::new(places)), Arc::new(Semaphore::new(turns)));
-        Ok(Self(Arc::new(PasswordsShared { argon2, decoy, places, turns })))
+        Ok(Self(Arc::new(PasswordsShared { argon2, decoy, places, turns, refused_at: Mutex::default() })))
     }
 
     /// The password's hash as a PHC string, with a fresh salt.
@@ -137,10 +150,26 @@ impl Passwords {
     }
 
     async fn turn(&self) -> Result<HashPermit, PasswordError> {
-        let place = Arc::clone(&self.0.places).try_acquire_owned().map_err(|_| PasswordError::Overloaded)?;
-        let turn = Arc::clone(&self.0.turns).acquire_owned().await.map_err(broken)?;
-        Ok((place, turn))
+        let refuse = || {
+            *self.0.refused_at.lock() = Some(Instant::now());
+            PasswordError::Overloaded
+        };
+        let place = Arc::clone(&self.0.places).try_acquire_owned().map_err(|_| refuse())?;
+        let (arrived, mut turn) = (Instant::now(), pin!(Arc::clone(&self.0.turns).acquire_owned()));
+        loop {
+            if let Ok(turn) = timeout(CROWD_WAIT_MAX, &mut turn).await {
+                return Ok((place, turn.map_err(broken)?));
+            }
+            let since_refusal = self.0.refused_at.lock().map(|at| at.elapsed());
+            if arrived.elapsed() >= wait_max(since_refusal) {
+                return Err(refuse());
+            }
+        }
     }
+}
+
+fn wait_max(since_refusal: Option<Duration>) -> Duration {
+    if since_refusal.is_some_and(|since| since < CROWD_GONE_AFTER) { CROWD_WAIT_MAX } else { BURST_WAIT_MAX }
 }
 
 fn hash(argon2: &Argon2<'_>, password: &[u8]) -> Result<PasswordHash, PasswordError> {
@@ -219,6 +248,12 @@ mod tests {
         assert_eq!(passwords.hash("too late", Opaque).await, Err(PasswordError::Overloaded));
         drop(working);
         assert!(waiting.await.unwrap().is_ok());
+    }
+
+    #[test]
+    fn a_burst_may_wait_for_long_and_a_crowd_only_briefly() {
+        let since_refusal = [None, Some(1), Some(2)].map(|seconds| seconds.map(Duration::from_secs));
+        assert_eq!(since_refusal.map(|since| wait_max(since).as_millis()), [3_000, 400, 3_000]);
     }
 
     #[test]
