@@ -6,7 +6,7 @@ use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::task::{Context as TaskContext, Poll};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use actix::fut::ActorFuture;
 use actix::{Actor, AsyncContext, Context, Handler, MessageResult};
@@ -27,6 +27,9 @@ use crate::outbound::CoarseTime;
 
 /// Writes to sessions in one turn, before the thread's other tasks run.
 const TURN_WRITES: u32 = 64;
+/// The hub is one task among thousands of connections. So that it does not fall behind their new requests, it makes that
+/// many writes for each millisecond that it has waited, up to this many times.
+const CATCH_UP_TIMES_MAX: u32 = 32;
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the deliveries of rooms are reported, and the thread's load is measured.
 const COUNT_INTERVAL: Duration = Duration::from_millis(100);
@@ -88,7 +91,7 @@ impl Hub {
     /// Starts the turns, unless they are running.
     fn start_turns(&mut self, ctx: &mut Context<Self>) {
         if !std::mem::replace(&mut self.has_turns, true) {
-            ctx.spawn(Pump);
+            ctx.spawn(Pump { yielded_at: None });
         }
     }
 
@@ -150,22 +153,27 @@ impl Drop for Hub {
 
 /// Runs turns until all work is done. Between two turns the thread's other tasks run, and new messages are
 /// received.
-struct Pump;
+struct Pump {
+    yielded_at: Option<Instant>,
+}
 
 impl ActorFuture<Hub> for Pump {
     type Output = ();
 
     fn poll(
-        self: Pin<&mut Self>,
+        mut self: Pin<&mut Self>,
         hub: &mut Hub,
         ctx: &mut Context<Hub>,
         task: &mut TaskContext<'_>,
     ) -> Poll<()> {
-        let turn = hub.machine.borrow_mut().turn(TURN_WRITES);
+        let waited_ms = self.yielded_at.map_or(0, |at| at.elapsed().as_millis());
+        let times = u32::try_from(waited_ms).unwrap_or(u32::MAX).clamp(1, CATCH_UP_TIMES_MAX);
+        let turn = hub.machine.borrow_mut().turn(TURN_WRITES * times);
         // A room whose run has ended may have frames that wait for a tick.
         hub.tick_later(ctx);
         match turn {
             TurnEnd::More => {
+                self.yielded_at = Some(Instant::now());
                 // Yields behind all ready tasks, and has the runtime poll for new IO before the next turn,
                 // which it otherwise does once in dozens of turns.
                 let _ = pin!(tokio::task::yield_now()).poll(task);
