@@ -7,15 +7,20 @@
 
 use std::cell::{Cell, RefCell};
 use std::future::{Future, poll_fn};
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::rc::{Rc, Weak};
 use std::task::{Context, Poll, Waker};
+use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 
-/// How many futures may complete before other tasks of the thread get their turn.
-const ENDS_PER_TURN: usize = 64;
+/// How many futures may complete between two looks at the clock.
+const ENDS_AT_ONCE: usize = 16;
+/// This is one task among thousands of connections, which begin new requests while it waits. So it runs for as long as it has
+/// waited, within these limits. Without the upper one, requests would wait in their sockets, where nothing refuses them.
+const RUN_MIN: Duration = Duration::from_millis(2);
+const RUN_MAX: Duration = Duration::from_millis(50);
 
 type PendingReplyTask = Pin<Box<dyn Future<Output = ()>>>;
 
@@ -29,6 +34,8 @@ thread_local! {
 struct TaskBoard {
     new: Cell<Vec<PendingReplyTask>>,
     task: Cell<Option<Waker>>,
+    /// When the task last stopped with work left.
+    yielded_at: Cell<Option<Instant>>,
 }
 
 /// Runs a future on this thread, concurrently with all others. It must not panic.
@@ -46,7 +53,8 @@ pub(super) fn spawn(work: impl Future<Output = ()> + 'static) {
 
 async fn run(board: Rc<TaskBoard>) {
     let mut under_way = FuturesUnordered::new();
-    poll_fn(|cx| board.turn(&mut under_way, cx)).await
+    // Tokio's budget would stop it after 128 responses.
+    tokio::task::unconstrained(poll_fn(|cx| board.turn(&mut under_way, cx))).await
 }
 
 impl TaskBoard {
@@ -61,7 +69,15 @@ impl TaskBoard {
 
     /// Never ready: more work may come as long as the thread runs.
     fn turn(&self, under_way: &mut FuturesUnordered<PendingReplyTask>, cx: &mut Context<'_>) -> Poll<()> {
-        for _ in 0..ENDS_PER_TURN {
+        let (waited, mut until) = (self.yielded_at.take().map(|at| at.elapsed()), None);
+        for count in 1_usize.. {
+            if count.is_multiple_of(ENDS_AT_ONCE) {
+                let now = Instant::now();
+                if now >= *until.get_or_insert(now + waited.unwrap_or_default().clamp(RUN_MIN, RUN_MAX)) {
+                    self.yielded_at.set(Some(now));
+                    break;
+                }
+            }
             // Includes futures that the work itself has spawned.
             under_way.extend(self.new.take());
             if !matches!(under_way.poll_next_unpin(cx), Poll::Ready(Some(()))) {
@@ -73,15 +89,14 @@ impl TaskBoard {
                 self.new.set(new);
             }
         }
-        cx.waker().wake_by_ref();
+        // Unlike a plain wake, this has the runtime look for new input first.
+        let _ = pin!(tokio::task::yield_now()).poll(cx);
         Poll::Pending
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use tokio::sync::oneshot;
 
     use super::*;
@@ -133,6 +148,19 @@ mod tests {
             }
         };
         tokio::time::timeout(Duration::from_secs(20), all).await.unwrap();
+    }
+
+    #[actix_rt::test]
+    async fn responses_that_take_long_let_connections_be_read_in_between() {
+        let ended = Rc::new(Cell::new(0));
+        for _ in 0..100 {
+            let ended = Rc::clone(&ended);
+            spawn(async move {
+                std::thread::sleep(RUN_MIN);
+                ended.set(ended.get() + 1);
+            });
+        }
+        assert_eq!(actix_rt::spawn(async move { ended.get() }).await.unwrap(), 2 * ENDS_AT_ONCE - 1);
     }
 
     #[test]
