@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::latency::LatencySummary;
 
 /// A chat's result.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub struct ChatReport {
     /// `chat`.
     pub scenario: &'static str,

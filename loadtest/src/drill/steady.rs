@@ -15,7 +15,7 @@ use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::report::milliseconds;
-use crate::spike::{Spike, SpikeKind, SpikeOptions, SpikePhase, SpikeReport, SpikeRetries};
+use crate::spike::{Spike, SpikeCheck, SpikeKind, SpikeOptions, SpikePhase, SpikeReport, SpikeRetries};
 
 /// How long the best rate is measured.
 const SHORT: Duration = Duration::from_secs(10);
@@ -52,7 +52,9 @@ pub struct SteadyFigures {
     /// The long load.
     pub steady: ChatReport,
     /// More than the node can take.
-    pub overload: SpikeReport,
+    pub overload: ChatReport,
+    /// The same, with all figures of a spike.
+    pub spike: SpikeReport,
     /// The same load as before the overload.
     pub after: ChatReport,
 }
@@ -78,7 +80,8 @@ pub async fn run(args: &SteadyArgs, setting: &DrillSetting) -> anyhow::Result<Dr
     eprintln!("{}", overload.text());
     let after = talk('a', Load::Open { rate }, Duration::ZERO, args.after).await?;
     let mut wrong = Wrong::default();
-    wrong.add_complaints(&spike.check().await?.wrong());
+    let check = spike.check().await?;
+    wrong.add_complaints(&check.wrong());
     [&best, &steady, &after].into_iter().for_each(|chat| wrong.add_chat(chat));
     let times = |chat: &ChatReport| chat.intended.p99_us as f64 / chat.intended.p50_us.max(1) as f64;
     let goals = vec![
@@ -86,8 +89,38 @@ pub async fn run(args: &SteadyArgs, setting: &DrillSetting) -> anyhow::Result<Dr
         Goal::below("normal again", 2.0, overload.normal_after_s.unwrap_or(f64::INFINITY), "s"),
         Goal::below("p99 of acks right after the overload", P99_TIMES, times(&after), "times p50"),
     ];
-    let figures = SteadyFigures { percent: args.percent, best, steady, overload, after };
+    let (overload, spike) = (as_chat(&overload, &check, users), overload);
+    let figures = SteadyFigures { percent: args.percent, best, steady, overload, spike, after };
     Ok(DrillReport { drill: "steady", figures, wrong, goals })
+}
+
+/// A spike in the form of the other loads. It measures neither deliveries nor CPU time, and its times include refusals.
+fn as_chat(spike: &SpikeReport, check: &SpikeCheck, users: usize) -> ChatReport {
+    let (acked, seconds) = (spike.total.in_time + spike.total.late, spike.measured_s.end as u64);
+    ChatReport {
+        scenario: "chat",
+        users,
+        rooms: users.div_ceil(3),
+        room_size: 3,
+        senders: users,
+        load: spike.phase.clone(),
+        measured_ms: seconds * 1_000,
+        acked,
+        acks_per_s: acked as f64 / seconds as f64,
+        failed: spike.total.offered - acked,
+        failure: spike
+            .errors
+            .keys()
+            .next()
+            .cloned()
+            .or((spike.total.refused > 0).then(|| "overloaded".to_owned())),
+        send: spike.responses,
+        intended: spike.responses,
+        missing: check.unheard,
+        doubled: check.doubled,
+        disconnects: spike.closed_connections,
+        ..ChatReport::default()
+    }
 }
 
 /// How long acks took. Who sends as fast as acks come intends no time.
@@ -108,13 +141,14 @@ impl DrillFigures for SteadyFigures {
         vec![
             load("highest rate", &self.best),
             load(&steady, &self.steady).headline(&["acks", "ack p50", "ack p99", "failed sends"]),
+            load("overload", &self.overload),
             load("right after the overload", &self.after).headline(&["ack p50", "ack p99"]),
-            row("overload")
-                .figure("offered", self.overload.rate(|second| second.offered), "/s")
-                .figure("in time", self.overload.rate(|second| second.in_time), "/s")
-                .figure("late", self.overload.rate(|second| second.late), "/s")
-                .figure("refused", self.overload.rate(|second| second.refused), "/s")
-                .times("response", &self.overload.responses),
+            row("spike")
+                .figure("offered", self.spike.rate(|second| second.offered), "/s")
+                .figure("in time", self.spike.rate(|second| second.in_time), "/s")
+                .figure("late", self.spike.rate(|second| second.late), "/s")
+                .figure("refused", self.spike.rate(|second| second.refused), "/s")
+                .times("response", &self.spike.responses),
         ]
     }
 }

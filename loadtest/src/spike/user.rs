@@ -79,6 +79,8 @@ pub(super) struct SpikeUser {
     in_flight: VecDeque<(SpikeRequest, Instant)>,
     beside: FuturesUnordered<BoxFuture<'static, ()>>,
     paused_until: Option<Instant>,
+    /// How many requests a user who retries has in flight at most: one after a refusal, and one more with each success.
+    window: usize,
     /// The lines of the next frame.
     frame: String,
 }
@@ -94,6 +96,7 @@ impl SpikeUser {
             in_flight: VecDeque::new(),
             beside: FuturesUnordered::new(),
             paused_until: None,
+            window: IN_FLIGHT_MAX,
             frame: String::new(),
         }
     }
@@ -162,7 +165,8 @@ impl SpikeUser {
                 < if load.phase.retries == SpikeRetries::Never { BESIDE_MAX } else { 1 };
         }
         self.paused_until.is_none()
-            && self.in_flight.len() < IN_FLIGHT_MAX
+            && self.in_flight.len()
+                < if load.phase.retries == SpikeRetries::Never { IN_FLIGHT_MAX } else { self.window }
             && self.member.connected.load(Relaxed)
     }
 
@@ -234,7 +238,9 @@ impl SpikeUser {
     fn end(&mut self, id: u64, seq: impl FnOnce(&SpikeRequest) -> Result<u64, ClientError>) {
         let place = self.in_flight.iter().position(|(request, _)| request.id == id);
         let Some((request, begun)) = place.and_then(|place| self.in_flight.remove(place)) else { return };
+        self.window = IN_FLIGHT_MAX.min(self.window + 1);
         if let Some(at) = self.member.end(&request.load, request.cid, begun, &seq(&request)) {
+            self.window = 1;
             self.paused_until = self.paused_until.max(Some(at));
             self.outbox.insert(self.outbox.partition_point(|waiting| waiting.id < id), request);
         }
