@@ -6,6 +6,7 @@
 //! user, so pages of other sites cannot make a browser send a user's credentials. Only a login under way has one
 //! ([`openid`]).
 
+mod admission;
 mod body;
 mod cluster;
 mod docs;
@@ -61,6 +62,7 @@ pub fn app(
         (headers::cors(&settings.http, state.peer_origins.clone()), headers::security(&settings.http));
     App::new()
         .app_data(web::Data::new(state))
+        .configure(handle::first_routes)
         .configure(files::routes)
         .configure(web_pictures::routes)
         .configure(stream::routes)

@@ -4,11 +4,12 @@
 //! decisions about rooms and users: [`operations`] passes requests on to the service in `madang_service`.
 //!
 //! Reading order: [`serve`] (how a node is put together), [`edge`], [`session`], [`stomp`], [`http`],
-//! [`dispatch`], [`operations`], [`forwarding`].
+//! [`admission`], [`dispatch`], [`operations`], [`forwarding`].
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod acme;
+pub mod admission;
 mod answer_body;
 pub mod cli;
 pub mod client;

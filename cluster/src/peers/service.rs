@@ -55,6 +55,8 @@ impl ServiceId {
     pub const SETTINGS: Self = Self(44);
     /// Whose profile has changed, for listeners.
     pub const PROFILES: Self = Self(45);
+    /// How busy a node's processors are, and whether it refuses requests.
+    pub const OVERLOAD: Self = Self(171);
 }
 
 /// Handles other nodes' requests to a service.

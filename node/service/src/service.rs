@@ -36,6 +36,7 @@ mod search_names;
 
 mod page_cursor;
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
@@ -221,6 +222,7 @@ struct ServiceShared {
     notifications: Notifications,
     webhooks: WebhookDelivery,
     live: LiveMessages,
+    is_overloaded: AtomicBool,
 }
 
 impl Service {
@@ -272,6 +274,7 @@ impl Service {
             notifications,
             webhooks,
             live,
+            is_overloaded: AtomicBool::new(false),
             _reindexing,
             _removal,
             _review,
@@ -281,6 +284,11 @@ impl Service {
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
         service.serve_backlogs();
         service
+    }
+
+    /// Says whether the node refuses the requests of clients. Imports slow down meanwhile.
+    pub fn set_overloaded(&self, is_overloaded: bool) {
+        self.0.is_overloaded.store(is_overloaded, Ordering::Relaxed);
     }
 
     /// Stores pending activity of devices and the search index, as the last step before the node stops.

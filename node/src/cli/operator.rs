@@ -15,6 +15,7 @@ mod expiry;
 pub(super) mod key;
 pub(super) mod lead_in;
 pub(super) mod node_steps;
+mod overload;
 mod releases;
 pub(super) mod remove;
 pub(super) mod ring;

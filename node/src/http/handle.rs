@@ -25,10 +25,23 @@ use crate::telemetry::traces;
 /// Fields in paths that are numbers in requests.
 const NUMBERS_IN_PATHS: [&str; 1] = ["seq"];
 
-/// Registers every route of the table, and an answer for the methods that a path does not have.
+/// The path of sends and history. Actix tries one pattern after the other, which costs more than to refuse a request.
+const BUSIEST_PATH: &str = "/v1/rooms/{room}/messages";
+
+/// Registers the busiest path, which must come first.
+pub(super) fn first_routes(config: &mut web::ServiceConfig) {
+    register(config, ROUTES.iter().filter(|route| route.path == BUSIEST_PATH));
+}
+
+/// Registers the other routes of the table.
 pub(super) fn routes(config: &mut web::ServiceConfig) {
+    register(config, ROUTES.iter().filter(|route| route.path != BUSIEST_PATH));
+}
+
+/// Registers these routes, and an answer for the methods that a path does not have.
+fn register(config: &mut web::ServiceConfig, routes: impl Iterator<Item = &'static Route>) {
     let mut paths: BTreeMap<&'static str, Vec<&'static Route>> = BTreeMap::new();
-    for route in ROUTES {
+    for route in routes {
         paths.entry(route.path).or_default().push(route);
     }
     for (path, routes) in paths {
@@ -81,13 +94,16 @@ async fn carry_out(
         let message = "this needs a header `Authorization: Bearer <token>`";
         return Err(ApiError::new(ErrorKind::Unauthenticated, message).into());
     }
+    let _permit;
     let response = if matches!(route.method, Method::GET | Method::DELETE) {
         let query = query_fields(http.query_string(), &path_fields(http));
         let request = Request::read_query(route.operation, &query)?;
+        _permit = state.admit(route.operation, &caller, request.room()).await?;
         state.dispatch.dispatch_written(caller, request, &|| Some(WrittenRequest::Query(query.clone())))
     } else {
         let body = read_body_for(Some(route.operation), http, body, state).await?;
         let request = Request::read_parsed(route.operation, tree(route, http, &body)?, &body)?;
+        _permit = state.admit(route.operation, &caller, request.room()).await?;
         let written = || {
             let tree = tree(route, http, &body).ok()?;
             // Only `custom` is read from the body. All else would cross the line twice.

@@ -6,7 +6,7 @@ use std::time::Instant;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_model::id::LinkCode;
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::WebhookMessage;
 
 use super::body::read_any_body;
@@ -14,6 +14,8 @@ use super::handle::idempotency_key;
 use super::problem;
 use super::problem::HttpRefusal;
 use super::state::HttpState;
+use crate::client::RequestSource;
+use crate::dispatch::ClientCaller;
 use crate::webhooks::payload::{self, PostedBody};
 
 /// Registers the path.
@@ -58,6 +60,11 @@ async fn take(
         || ApiError::new(ErrorKind::NotFound, "this is not the whole URL of a webhook: copy it again");
     let code = LinkCode::parse(code).map_err(|_| wrong())?;
     let operations = state.files.as_ref().ok_or_else(wrong)?;
+    let (remote, source) =
+        (state.trusted_proxies.client(request.head()), RequestSource::of(request.headers()));
+    let _permit = state
+        .admit(Operation::Send, &ClientCaller { token: None, remote, source, as_user: None }, None)
+        .await?;
     let webhook = operations.webhook_of(&code).await?;
     let body = read_any_body(request, body, state).await?;
     let PostedBody { message, left_out } = payload::read(&body).map_err(ApiError::bad_request)?;

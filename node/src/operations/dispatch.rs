@@ -16,6 +16,7 @@ use madang_service::service::{Service, ServiceError};
 
 use super::access::{acting_caller, check_access, check_source};
 use super::{accounts, errors, mail, sending, server, tunables, web_previews, webhooks};
+use crate::admission::AdmissionControl;
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
@@ -55,6 +56,8 @@ pub struct OperationParts {
     pub command_line: OperatorCommandLine,
     /// Has other nodes run the operations whose data this one lacks.
     pub forwarder: Forwarder,
+    /// Decides which requests begin.
+    pub admission: AdmissionControl,
 }
 
 /// Carries out requests with the service. Clones share everything.
@@ -75,6 +78,7 @@ pub struct Operations {
     /// Cleared for good by the first look that does not find the server without accounts.
     pub(super) may_be_empty: Arc<AtomicBool>,
     times: OperationTimes,
+    admission: AdmissionControl,
 }
 
 pub(crate) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
@@ -100,6 +104,7 @@ impl Operations {
             forwarder: Arc::new(parts.forwarder),
             may_be_empty: Arc::new(AtomicBool::new(true)),
             times: OperationTimes::default(),
+            admission: parts.admission,
         }
     }
 
@@ -316,6 +321,11 @@ impl Operations {
     /// Has other nodes run operations.
     pub fn forwarder(&self) -> &Forwarder {
         &self.forwarder
+    }
+
+    /// Decides which requests begin. Transports ask it before they call an operation.
+    pub fn admission(&self) -> &AdmissionControl {
+        &self.admission
     }
 
     /// Sends mail.

@@ -63,9 +63,11 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
             | Refusal::TurnTaken { retry_after_ms: wait_ms }
             | Refusal::SlowMode { retry_after_ms: wait_ms },
         ) => api_error.retry_after_ms(*wait_ms),
-        ServiceError::Overloaded | ServiceError::Unavailable(_) | ServiceError::Timeout => {
-            api_error.retry_after_ms(RETRY_AFTER_MS)
+        // Spread, since many clients get it at once.
+        ServiceError::Overloaded => {
+            api_error.retry_after_ms(rand::random_range(RETRY_AFTER_MS..4 * RETRY_AFTER_MS))
         }
+        ServiceError::Unavailable(_) | ServiceError::Timeout => api_error.retry_after_ms(RETRY_AFTER_MS),
         ServiceError::Refused(Refusal::WrongOffset { length }) => {
             ApiError { length: Some(*length), ..api_error }
         }

@@ -39,7 +39,7 @@ impl BackgroundTasks {
         self.tasks.push(self.supervisor.start(name, move || run(parts.clone(), stop.clone())));
     }
 
-    /// Starts the tasks that warn of overridden choices of admins, post to account-wide webhooks and,
+    /// Starts the tasks that regulate admission, warn of overridden choices of admins, post to account-wide webhooks and,
     /// if the settings name an SMTP server, send mail.
     pub(super) fn start_services(
         &mut self,
@@ -47,6 +47,8 @@ impl BackgroundTasks {
         cluster: &Cluster,
         operations: &Operations,
     ) -> Result<(), NodeError> {
+        let regulated = (operations.admission().clone(), operations.service().clone());
+        self.start("admission", regulated, |(admission, service), stop| admission.regulate(service, stop));
         let watched = (cluster.clone(), operations.service().clone());
         self.start("community", watched, |(cluster, service), stop| {
             warn_of_overrides(cluster, service, stop)

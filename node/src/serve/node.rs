@@ -36,6 +36,7 @@ use super::rules::{self, RuleReaders};
 use super::secret::SecretForms;
 use super::trust::TrustKeeper;
 use super::{advertise, bucket, certificate, gateway_folder, options, renewal, stores};
+use crate::admission::AdmissionControl;
 use crate::cluster_settings::{SettingsExchange, SettingsInForce};
 use crate::command_line::OperatorCommandLine;
 use crate::config::{Config, LiveConfig};
@@ -294,6 +295,7 @@ fn metrics(
         operations.times().register(registry);
         operations.mailer().register(registry);
         operations.forwarder().register(registry);
+        operations.admission().register(registry);
         exchange.register(registry);
         trust.register(registry);
         measured.register(registry, issuers.clone());
@@ -420,6 +422,7 @@ async fn operations(
         issuers: readers.issuers.clone(),
         mailer: below.mailer,
         forwarder: Forwarder::new(cluster.clone(), &config.peer),
+        admission: AdmissionControl::new(cluster.clone(), options::admission()),
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     };
     Ok((Operations::new(parts), readers))

@@ -52,7 +52,7 @@ pub(super) fn memory(config: &Config) -> SharedMemory {
     })
 }
 
-/// If set to 1, the node acknowledges writes that are not synced. This and the next five variables exist only
+/// If set to 1, the node acknowledges writes that are not synced. This and the next six variables exist only
 /// for tests that must detect such faults: they are not settings, and only debug builds read them.
 const WITHOUT_FSYNC: &str = "MADANG_TEST_WITHOUT_FSYNC";
 /// If set to 1, the node acknowledges writes that no other node has.
@@ -66,6 +66,8 @@ const BACKUP_WITHOUT_CUT: &str = "MADANG_TEST_BACKUP_WITHOUT_CUT";
 const CACHE_IGNORES_LEASE: &str = "MADANG_TEST_CACHE_IGNORES_LEASE";
 /// If set to 1, no event outdates an entry of a gateway's cache.
 const CACHE_IGNORES_STAMP: &str = "MADANG_TEST_CACHE_IGNORES_STAMP";
+/// If set to 1, the node begins every request at once.
+const WITHOUT_ADMISSION: &str = "MADANG_TEST_WITHOUT_ADMISSION";
 
 /// The name of the supervised tasks that panic once the node has started. Only debug builds read it.
 pub(super) fn panicking_task() -> Option<String> {
@@ -74,6 +76,14 @@ pub(super) fn panicking_task() -> Option<String> {
 
 fn is_set(name: &str) -> bool {
     cfg!(debug_assertions) && std::env::var_os(name).is_some_and(|set| set == "1")
+}
+
+pub(super) fn admission() -> OnOff {
+    if is_set(WITHOUT_ADMISSION) {
+        tracing::error!("{WITHOUT_ADMISSION} is set: this node collapses under overload");
+        return OnOff::Off;
+    }
+    OnOff::On
 }
 
 pub(super) fn log(config: &Config, memory: &SharedMemory) -> LogOptions {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail, ensure};
+use madang_system::EventLoop;
 use tokio::runtime::{Builder, LocalOptions};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -73,6 +74,8 @@ pub fn serve(serve: Serve) -> anyhow::Result<()> {
     }
     let runtime = Builder::new_multi_thread()
         .thread_name("madang-core")
+        // Unlike the hook for a start, this leaves out the threads for blocking work.
+        .on_thread_unpark(|| EventLoop::Core.watch_this_thread())
         .enable_all()
         .build()
         .context("starting threads")?;

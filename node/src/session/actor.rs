@@ -1,6 +1,7 @@
 //! The session on its worker thread: receives the client's objects, carries out the effects of the machine, and
 //! sends replies as they complete.
 
+mod admission;
 mod forwarded;
 mod lease;
 mod opening;
@@ -29,6 +30,7 @@ use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
 use super::transient_login::TransientLogin;
+use crate::admission::RequestPermit;
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::edge::{Closed, SessionHandler, SessionLink};
 use crate::operations::Operations;
@@ -42,14 +44,6 @@ const HEARD_WITHIN: Duration = Duration::from_secs(1);
 
 /// How often a reply that waits for space in the queue checks again.
 const LOOKS_EVERY: Duration = Duration::from_millis(10);
-
-thread_local! {
-    /// Held while the response to a page request is written on this thread. Thousands of clients may ask for a
-    /// page at the same moment, for example after a push that says how far a hot room's log goes. So other work
-    /// of the thread gets its turn between two pages. Reading a page does not need it, so a shard that does not
-    /// answer delays no other pages.
-    static PAGE: Rc<Semaphore> = Rc::new(Semaphore::new(1));
-}
 
 /// What all sessions of a node share.
 pub struct SessionParts {
@@ -109,6 +103,9 @@ impl SessionHandler for WebSocketSession {
         let (waiting, deadline) = (Rc::downgrade(&live), self.parts.options.auth_deadline);
         live.link.spawn(async move {
             tokio::time::sleep(deadline).await;
+            while waiting.upgrade().is_some_and(|live| live.take_connect_put_off()) {
+                tokio::time::sleep(deadline).await;
+            }
             if let Some(live) = waiting.upgrade()
                 && let Some(close) = live.machine.borrow_mut().on_auth_deadline()
             {
@@ -120,7 +117,6 @@ impl SessionHandler for WebSocketSession {
 
     fn on_text(&mut self, text: &str) {
         if let Some(live) = &self.live {
-            live.release_marker();
             let text_bytes_max = live.parts.options.limits.text_bytes_max;
             let object = expected_bytes::read(text, text_bytes_max, |request| live.may_forward(request));
             let effect = live.machine.borrow_mut().on_object(object, live.room());
@@ -128,9 +124,10 @@ impl SessionHandler for WebSocketSession {
             match (effect, &self.transient) {
                 (Some(SessionEffect::RunPublic { id, request: Request::Login(login) }), Some(transient)) => {
                     let answer = Rc::clone(transient).log_in(live.client(), login);
-                    live.answer(id, answer, AfterAnswer::Continue, None);
+                    // The queue of the password hashes limits it.
+                    live.answer(id, answer, AfterAnswer::Continue, None, RequestPermit::default());
                 }
-                (Some(effect), _) => live.carry_out(effect),
+                (Some(effect), _) => live.admit(effect),
                 (None, _) => {}
             }
         }
@@ -153,6 +150,9 @@ pub(super) struct SessionShared {
     place: RefCell<Option<HubRegistration>>,
     /// Held while a page is read: one at a time.
     pages: Semaphore,
+    /// That page, and those that wait for it.
+    pages_in_flight: Cell<u32>,
+    admission: RefCell<Option<Box<admission::SessionAdmission>>>,
     /// When presence was last told that the session is in use.
     used: Cell<Option<CoarseTime>>,
     /// The last command that has waited for a lease.
@@ -180,6 +180,8 @@ impl SessionShared {
             machine,
             place,
             pages,
+            pages_in_flight: Cell::default(),
+            admission: RefCell::default(),
             used: Cell::default(),
             last_waiting: Cell::default(),
             order: RefCell::default(),
@@ -187,15 +189,18 @@ impl SessionShared {
         }
     }
 
-    fn carry_out(self: &Rc<Self>, effect: SessionEffect) {
+    fn carry_out(self: &Rc<Self>, effect: SessionEffect, permit: RequestPermit) {
+        self.release_marker();
         match effect {
             SessionEffect::CheckToken { id, token } => {
-                self.link.spawn(Rc::clone(self).check_token(id, token));
+                self.link.spawn(Rc::clone(self).check_token(id, token, permit));
             }
-            SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), (caller, None), cursor),
+            SessionEffect::Welcome { id, caller, cursor } => {
+                self.welcome(Some(id), (caller, None), cursor, permit)
+            }
             SessionEffect::RunPublic { id, request } => {
                 let answer = self.parts.public.dispatch(self.client(), request);
-                self.answer(id, answer, AfterAnswer::Continue, None);
+                self.answer(id, answer, AfterAnswer::Continue, None, permit);
             }
             SessionEffect::Run { id, caller, request, written, then, brings } => {
                 let echo = Some(ExpectedOutput::of(&request, brings, then));
@@ -208,27 +213,26 @@ impl SessionShared {
                     AfterAnswer::AllClosed => self.link.outbound().hold_close(),
                 }
                 if request.operation().answer_size() != AnswerSize::Small {
+                    self.pages_in_flight.update(|pages| pages + 1);
                     let live = Rc::clone(self);
                     let answer = async move {
                         let _turn = live.page_turn().await;
                         let page = live.run(caller, request, written).await;
-                        let writes = PAGE.with(Rc::clone);
-                        let _place = writes.acquire().await;
-                        tokio::task::yield_now().await;
+                        live.pages_in_flight.update(|pages| pages - 1);
                         page
                     };
-                    return self.answer(id, answer, then, echo);
+                    return self.answer(id, answer, then, echo, permit);
                 }
                 // A request with its text may be forwarded, which begins at once.
                 if written.is_none()
                     && let Some(turn) = self.marker_turn(&request)
                 {
                     let answer = self.run(caller, request, None);
-                    return self.answer(id, turn.then(|()| answer), then, echo);
+                    return self.answer(id, turn.then(|()| answer), then, echo, permit);
                 }
                 // Called here and not in the spawned task, so that sends keep the order in which they arrive.
                 let answer = self.run(caller, request, written);
-                self.answer(id, answer, then, echo);
+                self.answer(id, answer, then, echo, permit);
             }
             SessionEffect::Refuse { id, error } => self.reply(id, Err(&error)),
             SessionEffect::RefuseAndClose { id, error, close } => {
@@ -238,7 +242,7 @@ impl SessionShared {
         }
     }
 
-    async fn check_token(self: Rc<Self>, id: u64, token: Secret) {
+    async fn check_token(self: Rc<Self>, id: u64, token: Secret, mut permit: RequestPermit) {
         let (checked, mut rooms) =
             match self.parts.operations.authenticate_to_open(&token, &self.client()).await {
                 Ok((caller, rooms)) => (Ok(caller), rooms),
@@ -249,9 +253,9 @@ impl SessionShared {
         for effect in effects {
             match effect {
                 SessionEffect::Welcome { id, caller, cursor } => {
-                    self.welcome(Some(id), (caller, rooms.take()), cursor)
+                    self.welcome(Some(id), (caller, rooms.take()), cursor, std::mem::take(&mut permit))
                 }
-                effect => self.carry_out(effect),
+                effect => self.admit(effect),
             }
         }
     }
@@ -268,11 +272,13 @@ impl SessionShared {
         answer: impl Future<Output = Result<Response, ApiError>> + 'static,
         then: AfterAnswer,
         echo: Option<ExpectedOutput>,
+        permit: RequestPermit,
     ) {
         let live = Rc::clone(self);
         let send = echo.filter(ExpectedOutput::has_event).and_then(|_| self.send_began());
         self.link.spawn(async move {
             let outcome = answer.await;
+            drop(permit);
             if let Some(room) = outcome.as_ref().ok().and_then(|response| response.summary().entered)
                 && let Some((hub, key)) = live.with_registration(|hub, key| (hub.clone(), key))
             {
@@ -312,7 +318,8 @@ impl SessionShared {
 
     /// Updates the number of expected bytes. With too many, no further commands are read.
     fn update_expected_bytes(&self) {
-        self.link.outbound().set_expected(self.machine.borrow().expected_bytes());
+        let bytes = if self.is_paused() { usize::MAX } else { self.machine.borrow().expected_bytes() };
+        self.link.outbound().set_expected(bytes);
     }
 
     /// Waits until no other page is being read and the client has read most of its queued output.

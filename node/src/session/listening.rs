@@ -7,6 +7,7 @@ use madang_actors::feed_position::ExactCursor;
 use madang_service::service::caller::Caller;
 
 use super::actor::{SessionParts, SessionShared};
+use crate::admission::RequestPermit;
 use crate::edge::SessionLink;
 
 /// An open session. It ends when this is dropped.
@@ -15,14 +16,15 @@ pub struct ListeningSession(Rc<SessionShared>);
 impl ListeningSession {
     /// Opens a session for an authenticated caller. The link gets what a WebSocket gets after `connect`: first what was
     /// missed since `cursor`, then `{"connect":{…}}`, then the pushes.
-    pub fn open(
+    pub(crate) fn open(
         parts: &Arc<SessionParts>,
         link: SessionLink,
         caller: Caller,
         cursor: Option<String>,
+        permit: RequestPermit,
     ) -> Self {
         let live = Rc::new(SessionShared::new(Arc::clone(parts), link));
-        live.welcome(None, (caller, None), cursor);
+        live.welcome(None, (caller, None), cursor, permit);
         Self(live)
     }
 

@@ -5,7 +5,9 @@ use std::collections::VecDeque;
 use madang_actors::outbound::Close;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{Access, WrittenRequest};
-use madang_protocol::{ApiError, ClientCommand, ErrorKind, IncomingObject, InvalidCommand, Request};
+use madang_protocol::{
+    ApiError, ClientCommand, ErrorKind, IncomingObject, InvalidCommand, Operation, Request,
+};
 use madang_service::service::caller::Caller;
 
 /// This many invalid objects in a row close the connection.
@@ -118,6 +120,17 @@ struct Checking {
     waiting: VecDeque<ClientCommand>,
 }
 
+impl SessionEffect {
+    /// The operation that it begins.
+    pub(super) fn operation(&self) -> Option<Operation> {
+        match self {
+            Self::CheckToken { .. } => Some(Operation::Connect),
+            Self::RunPublic { request, .. } | Self::Run { request, .. } => Some(request.operation()),
+            Self::Welcome { .. } | Self::Refuse { .. } | Self::RefuseAndClose { .. } => None,
+        }
+    }
+}
+
 impl SessionMachine {
     /// The state of a new connection.
     pub(super) fn new(in_flight_max: usize) -> Self {
@@ -193,6 +206,29 @@ impl SessionMachine {
             }
         }
         effects
+    }
+
+    /// An effect will not be carried out. Returns the ids of the commands that fail: with a `connect`, also those that have
+    /// waited for it.
+    pub(super) fn on_not_admitted(&mut self, effect: &SessionEffect) -> Vec<u64> {
+        match (effect, &self.phase) {
+            (SessionEffect::CheckToken { id, .. }, SessionPhase::Checking(checking)) => {
+                let ids =
+                    [*id].into_iter().chain(checking.waiting.iter().map(|command| command.id)).collect();
+                (self.phase, self.expected_bytes) = (SessionPhase::TokenUnchecked, 0);
+                ids
+            }
+            (SessionEffect::RunPublic { id, .. }, _) => {
+                self.on_answered();
+                vec![*id]
+            }
+            (SessionEffect::Run { id, brings, .. }, _) => {
+                self.on_answered();
+                self.on_output_queued(*brings);
+                vec![*id]
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The client has replaced its token.

@@ -28,6 +28,7 @@ mod notifications;
 mod offline_cost;
 mod older_releases;
 mod once_in_order;
+mod overload;
 mod own_webhooks;
 mod placement;
 mod power_cut;

@@ -27,7 +27,7 @@ pub(super) async fn of_all_nodes(contact: &OperatorContact, overview: &Overview)
     join(backlogs, ask_each(overview, async |peer| contact.jobs_at(peer).await.ok())).await
 }
 
-async fn ask_each<T>(
+pub(super) async fn ask_each<T>(
     overview: &Overview,
     request: impl AsyncFn(&str) -> Option<T>,
 ) -> BTreeMap<u64, Option<T>> {

@@ -14,6 +14,7 @@ use madang_service::service::backlogs::{self, BacklogAges};
 use madang_service::service::operators::AccountRefusal;
 use madang_service::service::operators::client::Answered;
 
+use crate::admission::{OverloadReports, request_reports};
 use crate::cli::settings::SettingFlags;
 use crate::config::address::{host_and_port, reachable};
 use crate::config::{Config, ConfigError};
@@ -248,6 +249,11 @@ impl OperatorContact {
     /// The backlogs of the node at this address.
     pub(in crate::cli) async fn backlogs_at(&self, address: &str) -> Result<BacklogAges, ContactError> {
         self.only(address).ask(async |node| backlogs::request(&node).await).await
+    }
+
+    /// What the node at this address knows of overload.
+    pub(in crate::cli) async fn overload_at(&self, address: &str) -> Result<OverloadReports, ContactError> {
+        self.only(address).ask(async |node| request_reports(&node).await).await
     }
 
     /// A contact that tries no other address.

@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
-use futures_util::future::{join, join_all};
+use futures_util::future::{join_all, join3};
 use madang_cluster::{NodeView, Overview};
 use serde::Serialize;
 
 use super::backlogs::{self, NodeBacklogs, NodeJobs};
 use super::contact::{ContactFlags, OperatorContact};
+use super::overload;
 use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
+use crate::admission::OverloadReports;
 use crate::cli::output::{CommandEnd, note};
 use crate::cli::time_limit::TimeLimit;
 use crate::http::ClusterReport;
@@ -61,6 +63,7 @@ struct StatusReport {
     releases: NodeReleases,
     backlog_ages_ms: NodeBacklogs,
     jobs: NodeJobs,
+    overloaded: OverloadReports,
 }
 
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
@@ -131,21 +134,28 @@ async fn shown(
     // A node of 0.1.0 does not know this request.
     let format = contact.format().await.ok();
     let contact = &*contact;
-    let (releases, (ages, jobs)) =
-        join(releases::of_all_nodes(contact, overview), backlogs::of_all_nodes(contact, overview)).await;
+    let (releases, (ages, jobs), overloaded) = join3(
+        releases::of_all_nodes(contact, overview),
+        backlogs::of_all_nodes(contact, overview),
+        overload::of_all_nodes(contact, overview),
+    )
+    .await;
     if let ShowStatus::Json = show {
         let report = StatusReport {
             cluster: ClusterReport::new(overview.clone(), format),
             releases,
             backlog_ages_ms: ages,
             jobs,
+            overloaded,
         };
         return Ok(format!("{}\n", serde_json::to_string(&report)?));
     }
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
-    let backlogs = backlogs::text(&ages) + backlogs::jobs_text(&jobs).as_str();
+    let backlogs = overload::text(&overloaded, overview)
+        + backlogs::text(&ages).as_str()
+        + backlogs::jobs_text(&jobs).as_str();
     Ok(format!(
         "{clear}{}\n{backlogs}{}{upgrade}",
         with_refusals(status_text::status(overview), contact, overview).await,

@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use actix_web::HttpRequest;
 use madang_actors::outbound::CoarseTime;
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
+use tokio::time::Instant;
 
+use crate::admission::{Demand, overloaded};
 use crate::edge::{ListeningConnection, SessionLink};
 use crate::http::state::HttpState;
 use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};
@@ -31,7 +33,19 @@ impl Listener {
         let remote = state.trusted_proxies.client(request.head());
         let bytes_max = state.config.get().limits.outbound_bytes_max;
         let connection = ListeningConnection::open(remote, bytes_max).await.map_err(refused)?;
-        let session = ListeningSession::open(parts, connection.link.clone(), caller, cursor);
+        let (control, demand) = (parts.operations.admission(), Demand::of(Operation::Connect));
+        let permit = match control.try_admit(demand) {
+            Some(permit) => permit,
+            None => {
+                let shard = parts.operations.forwarder().shard_of(None, &caller.user);
+                control
+                    .enter(demand, &caller.user, Some(shard), Instant::now())
+                    .verdict()
+                    .await
+                    .map_err(overloaded)?
+            }
+        };
+        let session = ListeningSession::open(parts, connection.link.clone(), caller, cursor, permit);
         Ok(Self { session, connection })
     }
 

@@ -15,6 +15,7 @@ use madang_service::service::caller::Caller;
 use madang_service::service::{ListedRooms, RoomList, ServiceError};
 
 use super::{HubRegistration, SessionShared};
+use crate::admission::RequestPermit;
 use crate::forwarding::wire::EncodedResume;
 use crate::session::{drain_notice, missed_events};
 
@@ -57,6 +58,7 @@ impl SessionShared {
         id: Option<u64>,
         (caller, rooms): (Caller, Option<ListedRooms>),
         cursor: Option<String>,
+        permit: RequestPermit,
     ) {
         let hub = self.parts.hubs.local();
         let (user, session) = (caller.user.clone(), caller.session);
@@ -75,7 +77,7 @@ impl SessionShared {
         *self.place.borrow_mut() = Some(HubRegistration { key, caller: caller.clone(), _token_watch });
         let live = Rc::clone(self);
         self.link.spawn(async move {
-            if let Err(error) = live.open(id, (&caller, rooms), cursor.as_deref()).await {
+            if let Err(error) = live.open(id, (&caller, rooms), cursor.as_deref(), permit).await {
                 tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                 let close = match error {
                     ServiceError::Unauthenticated(_) => Close::REVOKED,
@@ -96,6 +98,7 @@ impl SessionShared {
         id: Option<u64>,
         (caller, rooms): (&Caller, Option<ListedRooms>),
         cursor: Option<&str>,
+        permit: RequestPermit,
     ) -> Result<(), ServiceError> {
         let service = self.parts.operations.service();
         let opening = service.note_opening(&caller.user);
@@ -116,7 +119,7 @@ impl SessionShared {
         // It is shown nothing unless it is known not to have ended.
         let is_hidden = matches!(resumed, Some(EncodedResume::Missed { .. }))
             && !service.session_leases().wait(&caller.user).await;
-        drop(opening);
+        drop((opening, permit));
         let resume = match resumed {
             None => None,
             Some(EncodedResume::Reset) => Some(Resume::Reset),

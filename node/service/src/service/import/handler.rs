@@ -1,6 +1,8 @@
 //! Answers the requests of imports.
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -10,6 +12,9 @@ use super::wire::{ImportAnswer, ImportRequest};
 use super::{is_gone, operator};
 use crate::service::command_line::respond;
 use crate::service::{Service, ServiceError, ServiceShared};
+
+/// How long each request waits while the node refuses clients.
+const OVERLOAD_PAUSE: Duration = Duration::from_secs(1);
 
 /// The handler of these requests.
 pub(in crate::service) struct ImportRequests(Weak<ServiceShared>);
@@ -23,6 +28,9 @@ impl ImportRequests {
 impl PeerService for ImportRequests {
     fn request(&self, _: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         respond(&self.0, &payload, |service, request| async move {
+            if service.0.is_overloaded.load(Ordering::Relaxed) {
+                tokio::time::sleep(OVERLOAD_PAUSE).await;
+            }
             match answer(&service, request).await {
                 Ok(answer) => Ok(answer),
                 Err(error) if is_gone(&error) => Ok(ImportAnswer::RoomGone),

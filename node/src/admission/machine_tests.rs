@@ -1,0 +1,165 @@
+//! The machine in front of a model of a server, in simulated time.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use madang_protocol::Operation;
+use madang_protocol::operation::Priority;
+use tokio::time::Instant;
+
+use super::machine::{AdmissionMachine, Applicant, Demand, Processors, WAITING_MAX, WINDOW_MIN};
+
+/// What the model's processor does in a millisecond, in sends.
+const CAPACITY: u32 = 4;
+const SECONDS: u64 = 20;
+
+/// So many requests in each millisecond until `until_ms`, from so many users.
+#[derive(Clone, Copy)]
+struct Load {
+    operation: Operation,
+    per_ms: u64,
+    users: u64,
+    until_ms: u64,
+}
+
+#[derive(Debug, Default, Clone, Copy)]
+struct Counts {
+    served: u64,
+    refused: u64,
+    slowest_ms: u128,
+}
+
+fn load(operation: Operation, per_ms: u64) -> Load {
+    Load { operation, per_ms, users: 3_000, until_ms: SECONDS * 1_000 }
+}
+
+fn busy() -> Processors {
+    Processors::Busy { idle_leaders: [].into() }
+}
+
+fn send(leader: u64, arrived: Instant) -> Applicant<()> {
+    Applicant { demand: Demand::of(Operation::Send), user: 0, leader: Some(leader), arrived, reply: () }
+}
+
+/// Each request waits for the processor, and then `disk_ms` for the disk.
+fn run<const N: usize>(loads: [Load; N], disk_ms: u64) -> [Counts; N] {
+    let zero = Instant::now();
+    let (mut machine, mut counts) = (AdmissionMachine::<usize>::new(zero), [Counts::default(); N]);
+    let (mut processor, mut disk, mut credit, mut busy_ms) = (VecDeque::new(), VecDeque::new(), 0, 0);
+    for ms in 0..(SECONDS + 10) * 1_000 {
+        let (now, mut verdicts) = (zero + Duration::from_millis(ms), Vec::new());
+        for (reply, load) in loads.iter().enumerate().filter(|(_, load)| ms < load.until_ms) {
+            for number in ms * load.per_ms..(ms + 1) * load.per_ms {
+                let (demand, user) =
+                    (Demand::of(load.operation), reply as u64 * 1_000_000 + number % load.users);
+                verdicts.extend(machine.on_request(Applicant {
+                    demand,
+                    user,
+                    leader: None,
+                    arrived: now,
+                    reply,
+                }));
+            }
+        }
+        while let Some((_, share)) = disk.pop_front_if(|(at_ms, _)| *at_ms <= ms) {
+            verdicts.extend(machine.on_ended(share));
+        }
+        if ms % 100 == 99 {
+            let processors = if std::mem::take(&mut busy_ms) >= 85 { busy() } else { Processors::Free };
+            verdicts.extend(machine.on_tick(now, processors));
+        }
+        for (request, share) in verdicts {
+            let counts = &mut counts[request.reply];
+            counts.slowest_ms = counts.slowest_ms.max((now - request.arrived).as_millis());
+            counts.refused += u64::from(share.is_none());
+            processor.extend(share.map(|share| (request, share)));
+        }
+        credit += CAPACITY;
+        while let Some((request, share)) =
+            processor.pop_front_if(|(request, _)| request.demand.weight <= credit)
+        {
+            let counts = &mut counts[request.reply];
+            counts.slowest_ms = counts.slowest_ms.max((now - request.arrived).as_millis());
+            counts.served += 1;
+            credit -= request.demand.weight;
+            disk.push_back((ms + disk_ms, share));
+        }
+        if processor.is_empty() { credit = 0 } else { busy_ms += 1 }
+    }
+    assert!(machine.is_at_rest());
+    for (load, counts) in loads.iter().zip(counts) {
+        assert_eq!(counts.served + counts.refused, load.per_ms * load.until_ms, "each gets one verdict");
+    }
+    counts
+}
+
+#[test]
+fn at_any_multiple_of_its_capacity_a_node_serves_its_capacity_within_a_second() {
+    for times in [2, 4, 10] {
+        let [sends] = run([load(Operation::Send, times * 4)], 5);
+        assert!(sends.served >= SECONDS * 3_900 && sends.slowest_ms < 1_000, "{times} times: {sends:?}");
+    }
+}
+
+#[test]
+fn a_slow_disk_with_a_load_that_fits_is_no_overload() {
+    for (per_ms, disk_ms) in [(3, 1), (3, 300), (1, 1_400), (2, 1_400), (1, 5_000)] {
+        let [sends] = run([load(Operation::Send, per_ms)], disk_ms);
+        assert_eq!(sends.refused, 0, "{per_ms} at {disk_ms} ms");
+    }
+}
+
+#[test]
+fn the_batch_of_one_program_and_a_short_burst_of_many_are_served_in_full() {
+    for (per_ms, users) in [(10_000, 1), (2_000, 2_000)] {
+        let [sends] = run([Load { operation: Operation::Send, per_ms, users, until_ms: 1 }], 5);
+        assert_eq!(sends.refused, 0, "{users} users");
+    }
+}
+
+#[test]
+fn a_flood_of_what_matters_less_refuses_nothing_that_matters_more() {
+    use Operation::{Ban, Connect, History, Logout, Rooms, Search, Send, Typing};
+    for (less, more) in [
+        (Typing, History),
+        (Search, History),
+        (Rooms, Send),
+        (History, Send),
+        (Connect, Send),
+        (Send, Ban),
+        (Send, Logout),
+    ] {
+        let [flood, others] = run([load(less, 10), load(more, 1)], 5);
+        assert!(flood.refused > 0 && others.refused == 0, "{less:?} {flood:?}, {more:?} {others:?}");
+    }
+    assert_eq!((Typing.priority(), Search.priority()), (Priority::Typing, Priority::List));
+}
+
+#[test]
+fn heavy_users_give_way_to_light_ones() {
+    let [heavy, light] = run([Load { users: 100, ..load(Operation::Send, 10) }, load(Operation::Send, 1)], 5);
+    assert!(heavy.refused > 0 && light.refused == 0, "{heavy:?} {light:?}");
+}
+
+#[test]
+fn the_queue_has_a_limit_and_requests_for_an_idle_leader_pass_it() {
+    let now = Instant::now();
+    let mut machine = AdmissionMachine::new(now);
+    machine.on_tick(now, Processors::Busy { idle_leaders: [2].into() });
+    let verdicts =
+        (0..WINDOW_MIN as usize + WAITING_MAX + 1).filter_map(|_| machine.on_request(send(1, now)));
+    assert_eq!(verdicts.filter(|(_, share)| share.is_none()).count(), 1);
+    assert!(matches!(machine.on_request(send(2, now)), Some((_, Some(_)))));
+}
+
+#[test]
+fn requests_that_never_end_do_not_keep_the_window() {
+    let now = Instant::now();
+    let mut machine = AdmissionMachine::new(now);
+    let stuck: Vec<_> = (0..=WINDOW_MIN).filter_map(|_| machine.on_request(send(1, now))?.1).collect();
+    assert!(machine.on_tick(now + Duration::from_secs(1), busy()).is_empty());
+    assert!(matches!(machine.on_tick(now + Duration::from_secs(2), busy())[..], [(_, Some(_))]));
+    stuck.into_iter().for_each(|share| drop(machine.on_ended(share)));
+    let free = std::iter::from_fn(|| machine.try_begin(Demand::of(Operation::Send))).count();
+    assert_eq!(free, WINDOW_MIN as usize - 1);
+}

@@ -1,0 +1,129 @@
+//! Tells the [machine](super::machine) whether processors are busy, here and at the leaders. It runs only while the window is
+//! full or enlarged. A leader that does not say, such as one of an older release, counts as neither busy nor idle.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use madang_service::service::Service;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
+
+use super::control::AdmissionControl;
+use super::machine::Processors;
+use super::report::{Remedy, exchange};
+
+pub(super) const TICK: Duration = Duration::from_millis(100);
+/// From this load on, new work has to wait for a processor.
+const BUSY_PERCENT: u8 = 85;
+/// Below this load a node can take twice as much.
+const IDLE_PERCENT: u8 = 40;
+/// A leader is asked until no request has waited for it for so long.
+const NEEDED_FOR: Duration = Duration::from_secs(3);
+
+/// What a leader said last, and the next request to it.
+#[derive(Default)]
+struct LeaderLoad {
+    busy_percent: Option<u8>,
+    asked: Option<BoxFuture<'static, Option<u8>>>,
+    responses: u8,
+    /// For how many ticks the request has waited, and the one before it.
+    waited: (u32, u32),
+}
+
+impl LeaderLoad {
+    /// The first response is an average since the leader was last asked, and a leader that has just become busy responds late.
+    fn is_current(&self) -> bool {
+        self.responses > 1 && self.waited.0 <= self.waited.1
+    }
+}
+
+impl AdmissionControl {
+    /// Runs until `stop`. Imports of the service give way while requests are refused.
+    pub async fn regulate(self, service: Service, stop: CancellationToken) {
+        let run = async {
+            loop {
+                if self.0.machine.lock().is_at_rest() {
+                    self.0.window_full.notified().await;
+                }
+                self.tick_until_rest(&service).await;
+            }
+        };
+        stop.run_until_cancelled(run).await;
+    }
+
+    async fn tick_until_rest(&self, service: &Service) {
+        let (shared, mut leaders) = (&self.0, BTreeMap::new());
+        shared.machine.lock().on_woken(Instant::now());
+        shared.board.load();
+        self.ask_leaders(&mut leaders);
+        loop {
+            sleep(TICK).await;
+            let own = shared.board.load();
+            let mut loads = self.ask_leaders(&mut leaders);
+            loads.insert(shared.cluster.node_id(), own.busy_percent);
+            let processors = match processors(own.busy_percent, &loads) {
+                Processors::Free if !leaders.values().all(LeaderLoad::is_current) => Processors::Unknown,
+                known => known,
+            };
+            let (verdicts, is_refusing, waiting, is_at_rest) = {
+                let mut machine = shared.machine.lock();
+                let verdicts = machine.on_tick(Instant::now(), processors);
+                (verdicts, machine.is_refusing(), machine.waiting(), machine.is_at_rest())
+            };
+            self.deliver(verdicts);
+            let has_too_many_clients = own.busy_percent >= BUSY_PERCENT
+                && (shared.cluster.is_gateway() || own.connections_percent > 50);
+            let remedy = if has_too_many_clients { Remedy::Gateway } else { Remedy::Node };
+            shared.board.publish(is_refusing.then_some(remedy), waiting);
+            service.set_overloaded(is_refusing);
+            if is_at_rest {
+                return;
+            }
+        }
+    }
+
+    /// Returns the loads that are known. Each leader has one request at a time.
+    fn ask_leaders(&self, leaders: &mut BTreeMap<u64, LeaderLoad>) -> BTreeMap<u64, u8> {
+        let (cluster, own) = (&self.0.cluster, self.0.board.own_report());
+        let needed = {
+            let mut needed = self.0.needed_leaders.lock();
+            needed.retain(|node, at| at.elapsed() < NEEDED_FOR && *node != cluster.node_id());
+            needed.clone()
+        };
+        leaders.retain(|node, _| needed.contains_key(node));
+        for node in needed.into_keys() {
+            let leader = leaders.entry(node).or_default();
+            if let Some(said) = leader.asked.as_mut().map_or(Some(None), FutureExt::now_or_never) {
+                let responses = leader.responses.saturating_add(leader.asked.is_some().into());
+                let (asked, waited) = (exchange(cluster, node, own), (0, leader.waited.0));
+                *leader = LeaderLoad { busy_percent: said, asked, responses, waited };
+            } else {
+                leader.waited.0 += 1;
+            }
+        }
+        leaders.iter().filter_map(|(node, leader)| Some((*node, leader.busy_percent?))).collect()
+    }
+}
+
+fn processors(own_percent: u8, loads: &BTreeMap<u64, u8>) -> Processors {
+    if loads.values().all(|percent| *percent < BUSY_PERCENT) {
+        return Processors::Free;
+    }
+    let idle = loads.iter().filter(|(_, percent)| own_percent.max(**percent) < IDLE_PERCENT);
+    Processors::Busy { idle_leaders: idle.map(|(node, _)| *node).collect() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_busy_leader_limits_an_entry_but_not_its_requests_to_idle_ones() {
+        let of = |loads: [u8; 3]| processors(loads[0], &(1..).zip(loads).collect());
+        assert_eq!(of([10, 80, 10]), Processors::Free);
+        assert_eq!(of([10, 100, 10]), Processors::Busy { idle_leaders: [1, 3].into() });
+        assert_eq!(of([100, 10, 10]), Processors::Busy { idle_leaders: [].into() });
+    }
+}

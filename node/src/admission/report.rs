@@ -1,0 +1,183 @@
+//! What a node says about its load: to the nodes whose requests wait for it, to `madang status`, in metrics and in its log.
+//!
+//! A node that asks sends its own report along. So data nodes can tell operators about gateways, which have no address for them.
+
+use std::collections::BTreeMap;
+use std::future::ready;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use madang_actors::wire::{self, WireError};
+use madang_cluster::{Cluster, ClusterError, Operator, PeerService, ServiceId};
+use madang_protocol::operation::Priority;
+use madang_system::{EventLoopLoad, EventLoopMeter};
+use parking_lot::Mutex;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::Registry;
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use super::control::AdmissionControl;
+use super::regulator::TICK;
+
+/// For how long another node's report is passed on.
+const REPORT_VALID_FOR: Duration = Duration::from_secs(2);
+
+/// What would help a node that refuses requests. The names are sent between nodes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Remedy {
+    /// More data nodes or cores: the shards take most of the time.
+    Node,
+    /// A further gateway: the connections do.
+    Gateway,
+}
+
+/// The load of one node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct OverloadReport {
+    pub(crate) busy_percent: u8,
+    /// `None`: it refuses nothing.
+    pub(crate) needs: Option<Remedy>,
+}
+
+/// By node id.
+pub(crate) type OverloadReports = BTreeMap<u64, OverloadReport>;
+
+/// This node's load, and the reports of those that have asked for it.
+pub(super) struct OverloadBoard {
+    node: u64,
+    meter: Mutex<(EventLoopMeter, EventLoopLoad)>,
+    needs: Mutex<Option<Remedy>>,
+    others: Mutex<BTreeMap<u64, (OverloadReport, Instant)>>,
+    refused: Family<[(&'static str, &'static str); 1], Counter>,
+    overloaded: Family<[(&'static str, &'static str); 1], Gauge>,
+    waiting: Gauge,
+}
+
+impl OverloadBoard {
+    pub(super) fn serve(cluster: &Cluster) -> Arc<Self> {
+        let (needs, others, refused, overloaded, waiting) = Default::default();
+        let meter = Mutex::new((EventLoopMeter::start(), EventLoopLoad::default()));
+        let board =
+            Arc::new(Self { node: cluster.node_id(), meter, needs, others, refused, overloaded, waiting });
+        board.publish(None, 0);
+        for priority in [Priority::Typing, Priority::List, Priority::Read, Priority::Write] {
+            drop(board.refused.get_or_create(&label(priority)));
+        }
+        cluster.serve(ServiceId::OVERLOAD, board.clone());
+        board
+    }
+
+    /// The load since the last reading. However many ask, there is about one reading in a tick.
+    pub(super) fn load(&self) -> EventLoopLoad {
+        let (meter, load) = &mut *self.meter.lock();
+        if meter.elapsed() >= TICK * 3 / 4 {
+            *load = meter.take();
+        }
+        *load
+    }
+
+    pub(super) fn own_report(&self) -> OverloadReport {
+        OverloadReport { busy_percent: self.load().busy_percent, needs: *self.needs.lock() }
+    }
+
+    pub(super) fn count_refusal(&self, priority: Priority) {
+        self.refused.get_or_create(&label(priority)).inc();
+    }
+
+    pub(super) fn publish(&self, needs: Option<Remedy>, waiting: usize) {
+        let before = std::mem::replace(&mut *self.needs.lock(), needs);
+        match (before, needs) {
+            (None, Some(_)) => {
+                tracing::warn!("overloaded, so requests are refused: `madang status` says what would help")
+            }
+            (Some(_), None) => tracing::info!("no longer overloaded"),
+            _ => {}
+        }
+        for (remedy, name) in [(Remedy::Node, "node"), (Remedy::Gateway, "gateway")] {
+            self.overloaded.get_or_create(&[("needs", name)]).set((needs == Some(remedy)).into());
+        }
+        self.waiting.set(waiting.try_into().unwrap_or(i64::MAX));
+    }
+
+    /// `theirs`: `None` from an operator, who also gets the reports of the others.
+    fn reports(&self, from: u64, theirs: Option<OverloadReport>) -> OverloadReports {
+        let mut reports = OverloadReports::from([(self.node, self.own_report())]);
+        let mut others = self.others.lock();
+        others.retain(|_, (_, at)| at.elapsed() < REPORT_VALID_FOR);
+        match theirs {
+            Some(theirs) => others.extend([(from, (theirs, Instant::now()))]),
+            None => reports.extend(others.iter().map(|(node, (report, _))| (*node, *report))),
+        }
+        reports
+    }
+}
+
+impl PeerService for OverloadBoard {
+    fn request(&self, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
+        let response = wire::read(&payload).and_then(|theirs| wire::write(&self.reports(from, theirs)));
+        ready(response.map_err(|error| error.to_string())).boxed()
+    }
+}
+
+impl AdmissionControl {
+    /// Adds its metrics to the node's.
+    pub fn register(&self, registry: &mut Registry) {
+        let board = &self.0.board;
+        let help = "Requests that the admission control has refused, by priority";
+        registry.register("refused_requests", help, board.refused.clone());
+        let help = "1 while requests are refused, by whether a further node or a gateway would help";
+        registry.register("overloaded", help, board.overloaded.clone());
+        registry.register("waiting_requests", "Requests that wait to be admitted", board.waiting.clone());
+    }
+}
+
+/// Sends this node's report to a leader, for the leader's load.
+pub(super) fn exchange(
+    cluster: &Cluster,
+    leader: u64,
+    own: OverloadReport,
+) -> Option<BoxFuture<'static, Option<u8>>> {
+    let response = cluster.request(leader, ServiceId::OVERLOAD, wire::write(&Some(own)).ok()?);
+    let load =
+        move |bytes: Bytes| Some(wire::read::<OverloadReports>(&bytes).ok()?.get(&leader)?.busy_percent);
+    Some(response.map(move |response| load(response.ok()?)).boxed())
+}
+
+/// Requests the reports that a node has, as an operator. Older releases refuse it.
+pub(crate) async fn request_reports(node: &Operator) -> Result<OverloadReports, ClusterError> {
+    let unreadable = |error: WireError| ClusterError::Unavailable { why: error.to_string() };
+    let request = wire::write(&None::<OverloadReport>).map_err(unreadable)?;
+    wire::read(&node.request(ServiceId::OVERLOAD, request).await?).map_err(unreadable)
+}
+
+fn label(priority: Priority) -> [(&'static str, &'static str); 1] {
+    let name = match priority {
+        Priority::Typing => "typing",
+        Priority::List => "list",
+        Priority::Read => "read",
+        Priority::Write | Priority::Always => "write",
+    };
+    [("priority", name)]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_bytes_of_reports_never_change() {
+        let reports = [None, Some(Remedy::Node), Some(Remedy::Gateway)]
+            .map(|needs| OverloadReport { busy_percent: 9, needs });
+        let reports: OverloadReports = (1..).zip(reports).collect();
+        let bytes = wire::write(&reports).unwrap();
+        assert_eq!(bytes[..], b"\x83\x01\x92\x09\xc0\x02\x92\x09\xa4node\x03\x92\x09\xa7gateway"[..]);
+        assert_eq!(wire::read::<OverloadReports>(&bytes).unwrap(), reports);
+    }
+}

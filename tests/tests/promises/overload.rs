@@ -1,0 +1,91 @@
+//! Promise: a node that is offered more than it can do refuses the excess, and executes nothing that it has refused.
+
+use futures_util::future::join_all;
+use madang_loadtest::accounts::patiently;
+use madang_loadtest::client::{ClientConnection, ClientError, SendMessage};
+use madang_loadtest::local::SCENARIO_SETTINGS;
+use madang_tests::node::Node;
+use madang_tests::people::{LIMIT, Person, messages, read_forwards};
+use serde_json::{Value, json};
+
+const USERS: usize = 400;
+
+struct Writer {
+    person: Person,
+    connection: ClientConnection,
+    room: String,
+}
+
+impl Writer {
+    /// Writes so many sends and then a ban, without waiting. Returns their results.
+    async fn burst(&self, sends: usize) -> Vec<Result<Value, ClientError>> {
+        let mut replies = Vec::new();
+        for number in 0..sends {
+            let send =
+                SendMessage { room: &self.room, cid: &format!("c{number}"), text: "goal!", after: None };
+            replies.push(self.connection.begin("send", &send).await.unwrap());
+        }
+        replies.push(
+            self.connection.begin("ban", &json!({ "room": self.room, "user": "troll" })).await.unwrap(),
+        );
+        join_all(replies.into_iter().map(|reply| reply.wait(LIMIT))).await
+    }
+}
+
+async fn crowd(url: &str) -> Vec<Writer> {
+    Person::sign_up(url, "troll").await;
+    let mut writers = Vec::new();
+    for some in (0..USERS).collect::<Vec<_>>().chunks(20) {
+        let writer = async |number| {
+            let person = Person::sign_up(url, &format!("fan{number}")).await;
+            let room = person.open_room(url, "match").await;
+            Writer { connection: patiently(LIMIT, || person.connect(url)).await.unwrap(), person, room }
+        };
+        writers.extend(join_all(some.iter().map(writer)).await);
+    }
+    writers
+}
+
+fn is_overloaded(result: &Result<Value, ClientError>) -> bool {
+    matches!(result, Err(ClientError::Refused(error)) if error.name == "overloaded" && error.retry_after_ms.is_some())
+}
+
+/// Lets everybody write at once, and checks what became of it. Returns how many sends were refused.
+async fn refused_of(sends_each: usize) -> usize {
+    let folder = tempfile::tempdir().unwrap();
+    let node = Node::start(folder.path(), &SCENARIO_SETTINGS).await;
+    let (writers, mut refused) = (crowd(&node.url).await, 0);
+    let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
+    for (writer, mut results) in writers.iter().zip(results) {
+        results.pop().unwrap().expect("a ban always passes");
+        let acked = results.iter().take_while(|result| result.is_ok()).count();
+        assert!(results[acked..].iter().all(is_overloaded), "no send overtakes a refused one: {results:?}");
+        let stored = messages(&read_forwards(&writer.person.http(&node.url), &writer.room).await);
+        let acked_seqs = results.iter().flatten().map(|ack| ack["seq"].as_u64().unwrap());
+        assert!(stored.iter().map(|message| message.0).eq(acked_seqs), "{stored:?} after {results:?}");
+        refused += sends_each - acked;
+    }
+    assert!(refused < USERS * sends_each, "nothing was served");
+    assert!(writers.iter().all(|writer| writer.connection.closed().is_none()));
+    refused
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_excess_of_a_crowd_is_refused_and_not_executed_unless_admission_control_is_off() {
+    // What is too much depends on the machine.
+    let mut sends_each = 15;
+    while refused_of(sends_each).await == 0 {
+        sends_each *= 4;
+        assert!(sends_each < 256, "the node has refused nothing");
+    }
+
+    let folder = tempfile::tempdir().unwrap();
+    let settings = [&SCENARIO_SETTINGS[..], &[("MADANG_TEST_WITHOUT_ADMISSION", "1")]].concat();
+    let node = Node::start(folder.path(), &settings).await;
+    let writers = crowd(&node.url).await;
+    let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
+    assert!(
+        !results.iter().flatten().any(is_overloaded),
+        "another limit refuses, so this test proves nothing"
+    );
+}
