@@ -186,6 +186,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "most notifications of {{ $labels.instance }} by {{ $labels.way }} are refused" }
+      - alert: MadangOverloaded
+        expr: avg_over_time(madang_overloaded[2m]) > 0.4
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} refuses requests: a further {{ $labels.needs }} would help" }
       - alert: MadangNotificationsBehind
         expr: madang_backlog_age_seconds{backlog="notifications"} > 60
         for: 10m
