@@ -18,5 +18,5 @@ mod report;
 
 pub use control::AdmissionControl;
 pub(crate) use control::{Entered, RequestPermit, overloaded};
-pub(crate) use machine::{Demand, RETRY_AFTER_MIN};
+pub(crate) use machine::{RETRY_AFTER_MIN, RequestDemand};
 pub(crate) use report::{OverloadReport, OverloadReports, Remedy, request_reports};

@@ -15,7 +15,9 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
 
-use super::machine::{AdmissionMachine, Applicant, Demand, RETRY_AFTER_MIN, Verdicts, WindowShare};
+use super::machine::{
+    AdmissionMachine, AdmissionRequest, RETRY_AFTER_MIN, RequestDemand, Verdicts, WindowShare,
+};
 use super::report::OverloadBoard;
 
 /// A permit, or how long the client should wait.
@@ -54,7 +56,7 @@ impl AdmissionControl {
     }
 
     /// A permit, unless the request must [`enter`](Self::enter).
-    pub(crate) fn try_admit(&self, demand: Demand) -> Option<RequestPermit> {
+    pub(crate) fn try_admit(&self, demand: RequestDemand) -> Option<RequestPermit> {
         if self.0.switch == OnOff::Off {
             return Some(RequestPermit::default());
         }
@@ -66,7 +68,7 @@ impl AdmissionControl {
     /// Queues a request. `who` tells heavy users from light ones.
     pub(crate) fn enter(
         &self,
-        demand: Demand,
+        demand: RequestDemand,
         who: impl Hash,
         shard: Option<ShardId>,
         arrived: Instant,
@@ -74,7 +76,8 @@ impl AdmissionControl {
         let user = BuildHasherDefault::<DefaultHasher>::new().hash_one(who);
         let (leader, (reply, verdict)) = (shard.and_then(|shard| self.leader_of(shard)), oneshot::channel());
         self.0.needed_leaders.lock().extend(leader.map(|leader| (leader, arrived)));
-        let decided = self.0.machine.lock().on_request(Applicant { demand, user, leader, arrived, reply });
+        let decided =
+            self.0.machine.lock().on_request(AdmissionRequest { demand, user, leader, arrived, reply });
         self.deliver(decided.into_iter().collect());
         self.0.window_full.notify_one();
         Entered(verdict)
@@ -88,7 +91,7 @@ impl AdmissionControl {
     /// Call it without the machine's lock.
     pub(super) fn deliver(&self, mut verdicts: Verdicts<PermitSender>) {
         while !verdicts.is_empty() {
-            for (Applicant { demand, reply, .. }, share) in std::mem::take(&mut verdicts) {
+            for (AdmissionRequest { demand, reply, .. }, share) in std::mem::take(&mut verdicts) {
                 let permit = share.map(|share| RequestPermit(Some((self.clone(), share))));
                 // Dropping the permits of many clients that have gone would recurse.
                 if let Err(Ok(mut unused)) = reply.send(permit.ok_or_else(|| self.refuse(demand.priority)))

@@ -46,7 +46,7 @@ const RETRY_SPREAD_S_MAX: u32 = 7;
 
 /// What a request asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Demand {
+pub(crate) struct RequestDemand {
     pub(crate) priority: Priority,
     /// Its part of the window. A rough guess is enough, since the window follows what really ends.
     pub(crate) weight: u32,
@@ -54,8 +54,8 @@ pub(crate) struct Demand {
 
 /// A request that may have to wait.
 #[derive(Debug)]
-pub(super) struct Applicant<T> {
-    pub(super) demand: Demand,
+pub(super) struct AdmissionRequest<T> {
+    pub(super) demand: RequestDemand,
     /// A hash of who asks.
     pub(super) user: u64,
     /// The leader of its shard, if that is known.
@@ -84,7 +84,7 @@ pub(super) enum Processors {
 }
 
 /// Requests that wait no longer. `None`: it is refused.
-pub(super) type Verdicts<T> = Vec<(Applicant<T>, Option<WindowShare>)>;
+pub(super) type Verdicts<T> = Vec<(AdmissionRequest<T>, Option<WindowShare>)>;
 
 /// The window and the queue of one node.
 #[derive(Debug)]
@@ -99,7 +99,7 @@ pub(super) struct AdmissionMachine<T> {
     epoch: u64,
     epoch_began: Instant,
     /// By priority, the user's heaviness, arrival, and a number that keeps keys apart.
-    waiting: BTreeMap<(Reverse<Priority>, u32, Instant, u64), Applicant<T>>,
+    waiting: BTreeMap<(Reverse<Priority>, u32, Instant, u64), AdmissionRequest<T>>,
     arrivals: u64,
     /// The recent requests of each user who had to wait, halved in each epoch. At most [`WAITING_MAX`] users.
     usage: BTreeMap<u64, u32>,
@@ -120,7 +120,7 @@ struct TickWeights {
     in_flight_max: u32,
 }
 
-impl Demand {
+impl RequestDemand {
     pub(crate) fn of(operation: Operation) -> Self {
         let weight = match (operation, operation.priority(), operation.answer_size()) {
             (Operation::Search, ..) => 8,
@@ -154,36 +154,34 @@ impl<T> AdmissionMachine<T> {
     }
 
     /// Lets a request begin if it need not wait. It overtakes none, since nothing waits while the window has space.
-    pub(super) fn try_begin(&mut self, demand: Demand) -> Option<WindowShare> {
+    pub(super) fn try_begin(&mut self, demand: RequestDemand) -> Option<WindowShare> {
         (self.has_space() || demand.priority == Priority::Always).then(|| self.begin(demand))
     }
 
     /// A request has arrived. `None`: it waits.
     pub(super) fn on_request(
         &mut self,
-        applicant: Applicant<T>,
-    ) -> Option<(Applicant<T>, Option<WindowShare>)> {
-        let demand = applicant.demand;
+        request: AdmissionRequest<T>,
+    ) -> Option<(AdmissionRequest<T>, Option<WindowShare>)> {
+        let demand = request.demand;
         if let Some(share) = self.try_begin(demand) {
-            return Some((applicant, Some(share)));
+            return Some((request, Some(share)));
         }
-        if applicant.leader.is_some_and(|leader| self.idle_leaders.contains(&leader)) {
-            return Some((applicant, Some(WindowShare::default())));
+        if request.leader.is_some_and(|leader| self.idle_leaders.contains(&leader)) {
+            return Some((request, Some(WindowShare::default())));
         }
         if demand.priority < self.cutoff || self.waiting.len() >= WAITING_MAX {
             self.since_tick.refused = self.since_tick.refused.saturating_add(demand.weight);
-            return Some((applicant, None));
+            return Some((request, None));
         }
-        let used = self.usage.remove(&applicant.user).unwrap_or(0).saturating_add(1);
+        let used = self.usage.remove(&request.user).unwrap_or(0).saturating_add(1);
         if self.usage.len() < WAITING_MAX {
-            self.usage.insert(applicant.user, used);
+            self.usage.insert(request.user, used);
         }
         self.arrivals += 1;
         // Users count as equal within a factor of four.
-        self.waiting.insert(
-            (Reverse(demand.priority), used.ilog2() / 2, applicant.arrived, self.arrivals),
-            applicant,
-        );
+        self.waiting
+            .insert((Reverse(demand.priority), used.ilog2() / 2, request.arrived, self.arrivals), request);
         None
     }
 
@@ -214,7 +212,7 @@ impl<T> AdmissionMachine<T> {
             });
         }
         let mut verdicts = self.fill_window();
-        verdicts.extend(self.expire(now).into_iter().map(|applicant| (applicant, None)));
+        verdicts.extend(self.expire(now).into_iter().map(|request| (request, None)));
         let TickWeights { ended, refused, .. } = std::mem::take(&mut self.since_tick);
         self.retry_spread_s = (refused.saturating_mul(4) / ended.max(1)).clamp(1, RETRY_SPREAD_S_MAX);
         self.ticked_at = now;
@@ -250,7 +248,7 @@ impl<T> AdmissionMachine<T> {
         self.in_flight() < self.window
     }
 
-    fn begin(&mut self, Demand { weight, .. }: Demand) -> WindowShare {
+    fn begin(&mut self, RequestDemand { weight, .. }: RequestDemand) -> WindowShare {
         self.in_flight[0] += weight;
         self.since_tick.in_flight_max = self.since_tick.in_flight_max.max(self.in_flight());
         WindowShare { weight, epoch: self.epoch }
@@ -259,10 +257,10 @@ impl<T> AdmissionMachine<T> {
     fn fill_window(&mut self) -> Verdicts<T> {
         let mut verdicts = Vec::new();
         while self.has_space()
-            && let Some((_, applicant)) = self.waiting.pop_first()
+            && let Some((_, request)) = self.waiting.pop_first()
         {
-            let share = self.begin(applicant.demand);
-            verdicts.push((applicant, Some(share)));
+            let share = self.begin(request.demand);
+            verdicts.push((request, Some(share)));
         }
         verdicts
     }
@@ -290,17 +288,16 @@ impl<T> AdmissionMachine<T> {
     }
 
     /// Takes out the requests that have waited too long.
-    fn expire(&mut self, now: Instant) -> Vec<Applicant<T>> {
+    fn expire(&mut self, now: Instant) -> Vec<AdmissionRequest<T>> {
         self.refused_at = self.refused_at.filter(|at| now < *at + OVERLOAD_ENDS_AFTER);
         if !self.is_refusing() && !self.queue_stands(now) {
             self.cutoff = Priority::Typing;
             return Vec::new();
         }
-        let expired =
-            self.waiting.extract_if(.., |_, applicant| now >= applicant.arrived + OVERLOAD_WAIT_MAX);
-        let expired: Vec<_> = expired.map(|(_, applicant)| applicant).collect();
+        let expired = self.waiting.extract_if(.., |_, request| now >= request.arrived + OVERLOAD_WAIT_MAX);
+        let expired: Vec<_> = expired.map(|(_, request)| request).collect();
         self.cutoff = Priority::List;
-        for Applicant { demand, .. } in &expired {
+        for AdmissionRequest { demand, .. } in &expired {
             (self.refused_at, self.cutoff) = (Some(now), self.cutoff.max(demand.priority));
             self.since_tick.refused = self.since_tick.refused.saturating_add(demand.weight);
         }
@@ -308,10 +305,10 @@ impl<T> AdmissionMachine<T> {
     }
 
     fn queue_stands(&self, now: Instant) -> bool {
-        let Some(oldest) = self.waiting.values().map(|applicant| applicant.arrived).min() else {
+        let Some(oldest) = self.waiting.values().map(|request| request.arrived).min() else {
             return false;
         };
-        let users = || self.waiting.values().map(|applicant| applicant.user).collect::<BTreeSet<_>>().len();
+        let users = || self.waiting.values().map(|request| request.user).collect::<BTreeSet<_>>().len();
         now >= oldest + BURST_WAIT_MAX
             || (now >= oldest + CROWD_WAIT_MAX
                 && self.busy_ticks >= CROWD_BUSY_TICKS

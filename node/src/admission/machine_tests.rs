@@ -7,7 +7,9 @@ use madang_protocol::Operation;
 use madang_protocol::operation::Priority;
 use tokio::time::Instant;
 
-use super::machine::{AdmissionMachine, Applicant, Demand, Processors, WAITING_MAX, WINDOW_MIN};
+use super::machine::{
+    AdmissionMachine, AdmissionRequest, Processors, RequestDemand, WAITING_MAX, WINDOW_MIN,
+};
 
 /// What the model's processor does in a millisecond, in sends.
 const CAPACITY: u32 = 4;
@@ -37,8 +39,14 @@ fn busy() -> Processors {
     Processors::Busy { idle_leaders: [].into() }
 }
 
-fn send(leader: u64, arrived: Instant) -> Applicant<()> {
-    Applicant { demand: Demand::of(Operation::Send), user: 0, leader: Some(leader), arrived, reply: () }
+fn send(leader: u64, arrived: Instant) -> AdmissionRequest<()> {
+    AdmissionRequest {
+        demand: RequestDemand::of(Operation::Send),
+        user: 0,
+        leader: Some(leader),
+        arrived,
+        reply: (),
+    }
 }
 
 /// Each request waits for the processor, and then `disk_ms` for the disk.
@@ -51,8 +59,8 @@ fn run<const N: usize>(loads: [Load; N], disk_ms: u64) -> [Counts; N] {
         for (reply, load) in loads.iter().enumerate().filter(|(_, load)| ms < load.until_ms) {
             for number in ms * load.per_ms..(ms + 1) * load.per_ms {
                 let (demand, user) =
-                    (Demand::of(load.operation), reply as u64 * 1_000_000 + number % load.users);
-                verdicts.extend(machine.on_request(Applicant {
+                    (RequestDemand::of(load.operation), reply as u64 * 1_000_000 + number % load.users);
+                verdicts.extend(machine.on_request(AdmissionRequest {
                     demand,
                     user,
                     leader: None,
@@ -160,6 +168,6 @@ fn requests_that_never_end_do_not_keep_the_window() {
     assert!(machine.on_tick(now + Duration::from_secs(1), busy()).is_empty());
     assert!(matches!(machine.on_tick(now + Duration::from_secs(2), busy())[..], [(_, Some(_))]));
     stuck.into_iter().for_each(|share| drop(machine.on_ended(share)));
-    let free = std::iter::from_fn(|| machine.try_begin(Demand::of(Operation::Send))).count();
+    let free = std::iter::from_fn(|| machine.try_begin(RequestDemand::of(Operation::Send))).count();
     assert_eq!(free, WINDOW_MIN as usize - 1);
 }

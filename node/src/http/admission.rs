@@ -5,7 +5,7 @@ use madang_protocol::{ApiError, Operation};
 use tokio::time::Instant;
 
 use super::state::HttpState;
-use crate::admission::{Demand, RequestPermit, overloaded};
+use crate::admission::{RequestDemand, RequestPermit, overloaded};
 use crate::dispatch::ClientCaller;
 
 impl HttpState {
@@ -18,7 +18,7 @@ impl HttpState {
         room: Option<RoomId>,
     ) -> Result<RequestPermit, ApiError> {
         let Some(parts) = &self.sessions else { return Ok(RequestPermit::default()) };
-        let (control, demand) = (parts.operations.admission(), Demand::of(operation));
+        let (control, demand) = (parts.operations.admission(), RequestDemand::of(operation));
         if let Some(permit) = control.try_admit(demand) {
             return Ok(permit);
         }

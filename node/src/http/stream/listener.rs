@@ -10,7 +10,7 @@ use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
 use tokio::time::Instant;
 
-use crate::admission::{Demand, overloaded};
+use crate::admission::{RequestDemand, overloaded};
 use crate::edge::{ListeningConnection, SessionLink};
 use crate::http::state::HttpState;
 use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};
@@ -33,7 +33,7 @@ impl Listener {
         let remote = state.trusted_proxies.client(request.head());
         let bytes_max = state.config.get().limits.outbound_bytes_max;
         let connection = ListeningConnection::open(remote, bytes_max).await.map_err(refused)?;
-        let (control, demand) = (parts.operations.admission(), Demand::of(Operation::Connect));
+        let (control, demand) = (parts.operations.admission(), RequestDemand::of(Operation::Connect));
         let permit = match control.try_admit(demand) {
             Some(permit) => permit,
             None => {

@@ -14,7 +14,7 @@ use madang_protocol::operation::{AnswerSize, Priority};
 use tokio::time::{Instant, sleep};
 
 use super::SessionShared;
-use crate::admission::{Demand, Entered, RETRY_AFTER_MIN, RequestPermit, overloaded};
+use crate::admission::{Entered, RETRY_AFTER_MIN, RequestDemand, RequestPermit, overloaded};
 use crate::session::machine::SessionEffect;
 
 /// For how long a client is not read at most.
@@ -138,8 +138,8 @@ impl SessionShared {
         self.with_admission(|state| state.waiting.shrink_to_fit());
     }
 
-    fn demand(&self, operation: Operation) -> Demand {
-        let mut demand = Demand::of(operation);
+    fn demand(&self, operation: Operation) -> RequestDemand {
+        let mut demand = RequestDemand::of(operation);
         // A session reads one page at a time, so its batch must not fill the window of an idle node.
         if operation.answer_size() != AnswerSize::Small
             && self.pages_in_flight.get() > 0
