@@ -475,7 +475,9 @@ fn a_new_format_means_a_new_minor_version() {
     assert_eq!(value("cluster/link/src/handshake/frame.rs", "PROTOCOL_VERSION: u32 = ", ';'), *format);
     assert_eq!(value("storage/src/log/store.rs", "FORMAT_VERSION: u8 = ", ';'), *format);
     assert!(minor(&version) >= *since, "format {format} needs version {since:?} in Cargo.toml");
-    assert_eq!(value("CHANGELOG.md", "\n## ", '\n'), version, "the changelog begins with this version");
+    let changelog = read("CHANGELOG.md");
+    let newest = between(&changelog, "\n## ", '\n').find(|heading| *heading != "Unreleased");
+    assert_eq!(newest, Some(&*version), "the changelog's newest release is this version");
 }
 
 #[test]
