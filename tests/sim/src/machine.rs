@@ -42,6 +42,8 @@ pub(crate) struct Machine {
     pub(crate) disk_ms_max: AtomicU64,
     /// What each sync of its log takes on top of that.
     pub(crate) sync_takes: Mutex<Duration>,
+    /// The same for each blocking job.
+    pub(crate) job_takes: Mutex<Duration>,
     state: Mutex<MachineState>,
 }
 
@@ -69,6 +71,7 @@ impl Machine {
             skipped_ms,
             disk_ms_max: disk_ms_max.into(),
             sync_takes: Mutex::default(),
+            job_takes: Mutex::default(),
             state,
         }
     }

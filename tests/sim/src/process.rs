@@ -185,7 +185,7 @@ impl SimulatedSystem for ProcessSystem {
     }
 
     fn blocking_delay(&self) -> Duration {
-        self.0.disk_delay()
+        self.0.disk_delay() + *self.0.machine.job_takes.lock()
     }
 
     fn since_boot(&self) -> Duration {

@@ -197,10 +197,10 @@ impl SimCluster {
         self.world.machines.iter().for_each(|node| *node.sync_takes.lock() = takes);
     }
 
-    /// The same on one node.
-    pub(crate) fn slow_syncs_of(self, node: &Machine, takes: Duration) {
-        note(format_args!("== syncs of {node} take {takes:?} more"));
-        *node.sync_takes.lock() = takes;
+    /// The same for the blocking jobs that one node begins from now on.
+    pub(crate) fn slow_jobs_of(self, node: &Machine, takes: Duration) {
+        note(format_args!("== jobs of {node} take {takes:?} more"));
+        *node.job_takes.lock() = takes;
     }
 
     fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {

@@ -43,7 +43,6 @@ fn a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing() -> S
         let has_replica = || cluster.voters_of(CHILD).contains(&lagging);
         assert!(!has_replica(), "not much of a test: the node does not lag");
 
-        cluster.slow_syncs_of(lagging, secs(0));
         ask_until("the node has applied the split", PATIENCE, async || has_replica()).await;
         for room in [&quiet, &busy] {
             said.push((room.clone(), say(&host, &url, room, "afterwards").await));
@@ -85,7 +84,7 @@ async fn people_and_rooms_of_child(
     (people, rooms.try_into().expect("two rooms"))
 }
 
-/// Freezes the disk of a node that leads nothing, once it knows where the child is and before the parent logs the split.
+/// Holds up the job in which a node that leads nothing writes its replica of the child.
 async fn split_with_a_frozen_disk(cluster: SimCluster) -> &'static Machine {
     let groups = cluster.wait_until_balanced().await.groups;
     let follows = |node: &&Machine| groups.iter().all(|group| group.leader != Some(cluster.id_of(node)));
@@ -95,9 +94,11 @@ async fn split_with_a_frozen_disk(cluster: SimCluster) -> &'static Machine {
         while lagging.cluster().expect("a running node").holders(CHILD).is_empty() {
             sleep(millis(1)).await;
         }
-        cluster.slow_syncs_of(lagging, secs(12));
+        cluster.slow_jobs_of(lagging, secs(15));
     };
     tokio::join!(split, timeout(PATIENCE, freeze)).1.expect("a split in time");
     cluster.leader_of(CHILD).await;
+    sleep(secs(1)).await;
+    cluster.slow_jobs_of(lagging, secs(0));
     lagging
 }
