@@ -35,4 +35,5 @@ pub use plan::{Load, Plan, due};
 pub use report::ChatReport;
 pub use run::run;
 pub(crate) use steered::run_steered;
+pub(crate) use usage::Usage;
 pub use vocabulary::Vocabulary;

@@ -37,7 +37,7 @@ pub struct AttackOptions {
     pub users: usize,
     /// Users started per second.
     pub ramp: usize,
-    /// Goose's own reports, by ending: `.md` or `.json`.
+    /// Goose's own reports, by ending: `.md`, `.json` or `.html`.
     pub goose_reports: Vec<PathBuf>,
     /// Goose's thresholds, for example `p95<50ms for WS send`.
     pub thresholds: Vec<String>,
@@ -191,9 +191,8 @@ pub(crate) fn configuration(
     configuration.no_threshold_abort = true;
     for report in &options.goose_reports {
         let ending = report.extension().and_then(|ending| ending.to_str());
-        if !matches!(ending, Some("md" | "json")) {
-            // Goose's HTML loads its charts from another site and is empty without it.
-            bail!("goose's report {} must end in .md or .json", report.display());
+        if !matches!(ending, Some("md" | "json" | "html")) {
+            bail!("goose's report {} must end in .md, .json or .html", report.display());
         }
         configuration.report_file.push(report.display().to_string());
     }
@@ -218,8 +217,8 @@ mod tests {
     }
 
     #[test]
-    fn reports_that_need_another_site_are_refused() {
-        assert!(configuration(&options("a.html"), None).is_err());
+    fn reports_of_an_unknown_kind_are_refused() {
+        assert!(configuration(&options("a.pdf"), None).is_err());
         assert!(configuration(&options("a"), None).is_err());
         assert_eq!(configuration(&options("a.md"), None).unwrap().report_file, ["a.md"]);
     }

@@ -3,7 +3,7 @@
 //! times, then [`Spike::check`].
 //!
 //! One core must offer several times what a node can take. So a user is one task that owns its socket, and requests
-//! pass neither through goose nor into the record of [`crate::checker`].
+//! do not go into the record of [`crate::checker`]. Goose learns of them only if its report is wanted.
 
 mod options;
 

@@ -139,10 +139,8 @@ impl ChatHall {
         let used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         let measured = times.end - times.measured_from;
         let per_s = |count: u64| count as f64 / measured.as_secs_f64().max(f64::MIN_POSITIVE);
-        let share = |used: f64, count: u64| Some(used / count as f64).filter(|share| share.is_finite());
-        let cpu_s_per_million = |used: Option<Duration>, count: u64| share(used?.as_secs_f64() * 1e6, count);
         let plan = self.options.plan;
-        Ok(ChatReport {
+        Ok(used.charge(ChatReport {
             scenario: "chat",
             run_id: self.options.run_id.clone(),
             users: plan.users,
@@ -169,14 +167,7 @@ impl ChatHall {
             out_of_order: totals.faults.out_of_order,
             changed: totals.faults.changed,
             disconnects: totals.disconnects,
-            server_cpu_s_before: used.servers_before.map(|before| before.as_secs_f64()),
-            cpu_s_by_server: used.by_server.iter().map(Duration::as_secs_f64).collect(),
-            server_cpu_s_per_million_acks: cpu_s_per_million(used.servers, totals.acked),
-            server_cpu_s_per_million_heard: cpu_s_per_million(used.servers, totals.heard),
-            own_cpu_s_per_million_acks: cpu_s_per_million(used.own, totals.acked),
-            link_raft_bytes_per_ack: used.links.and_then(|links| share(links.raft as f64, totals.acked)),
-            link_bulk_bytes_per_ack: used.links.and_then(|links| share(links.bulk as f64, totals.acked)),
-            wrong: Vec::new(),
-        })
+            ..ChatReport::default()
+        }))
     }
 }

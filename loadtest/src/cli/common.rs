@@ -50,7 +50,7 @@ pub(super) struct CommonArgs {
     report_html: Option<PathBuf>,
     #[command(flatten)]
     row: RowArgs,
-    /// Write goose's own report, as .md or .json; may be given more than once
+    /// Write goose's own report, as .md, .json or .html, whose charts need the internet; may be given more than once
     #[arg(long, value_name = "FILE")]
     goose_report: Vec<PathBuf>,
     /// A threshold of goose, for example 'p95<50ms for WS send'; may be repeated. It is checked at the end, and the

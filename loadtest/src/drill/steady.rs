@@ -10,10 +10,11 @@ use super::DrillSetting;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
-use crate::chat::{self, ChatReport, Load, Plan};
+use crate::chat::{self, ChatReport, Load, Plan, Usage};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
+use crate::meters::LinkBytes;
 use crate::report::milliseconds;
 use crate::spike::{Spike, SpikeCheck, SpikeKind, SpikeOptions, SpikePhase, SpikeReport, SpikeRetries};
 
@@ -70,13 +71,17 @@ pub async fn run(args: &SteadyArgs, setting: &DrillSetting) -> anyhow::Result<Dr
     let best = talk('b', Load::Closed { in_flight: 1 }, WARM_UP, SHORT).await?;
     let rate = best.acks_per_s * args.percent as f64 / 100.0;
     let steady = talk('s', Load::Open { rate }, WARM_UP, args.duration).await?;
-    let usual = SpikeOptions::new(cluster.nodes(1)?);
+    let nodes = cluster.nodes(1)?;
+    let (usual, run_id) = (SpikeOptions::new(nodes.clone()), format!("{}o", setting.run_id));
     let users = usual.users.min(args.senders * SPIKE_USERS_EACH);
-    let spike = Spike::prepare(SpikeOptions { users, server_pids: cluster.pids(), ..usual }).await?;
+    let options = SpikeOptions { users, run_id: run_id.clone(), server_pids: cluster.pids(), ..usual };
+    let spike = Spike::prepare(options).await?;
+    let links_before = LinkBytes::of(nodes.first()).await;
     #[expect(clippy::cast_possible_truncation, reason = "whole sends a second are enough")]
     let too_many = (best.acks_per_s * OVERLOAD) as u32;
     let overload =
         spike.phase(SpikePhase { kind: SpikeKind::Send, rate: too_many, retries: SpikeRetries::Never }).await;
+    let links = LinkBytes::of(nodes.first()).await.zip(links_before).map(|(after, before)| after - before);
     eprintln!("{}", overload.text());
     let after = talk('a', Load::Open { rate }, Duration::ZERO, args.after).await?;
     let mut wrong = Wrong::default();
@@ -89,33 +94,40 @@ pub async fn run(args: &SteadyArgs, setting: &DrillSetting) -> anyhow::Result<Dr
         Goal::below("normal again", 2.0, overload.normal_after_s.unwrap_or(f64::INFINITY), "s"),
         Goal::below("p99 of acks right after the overload", P99_TIMES, times(&after), "times p50"),
     ];
-    let (overload, spike) = (as_chat(&overload, &check, users), overload);
+    let chat =
+        ChatReport { run_id, load: format!("{too_many} messages/s"), ..as_chat(&overload, &check, users) };
+    let used = Usage { links, ..overload.usage.clone() };
+    let (overload, spike) = (used.charge(chat), overload);
     let figures = SteadyFigures { percent: args.percent, best, steady, overload, spike, after };
     Ok(DrillReport { drill: "steady", figures, wrong, goals })
 }
 
-/// A spike in the form of the other loads. It measures neither deliveries nor CPU time, and its times include refusals.
+/// A spike in the form of the other loads.
 fn as_chat(spike: &SpikeReport, check: &SpikeCheck, users: usize) -> ChatReport {
-    let (acked, seconds) = (spike.total.in_time + spike.total.late, spike.measured_s.end as u64);
+    let acked: u64 = spike.seconds.iter().take(spike.measured_s.end).map(|second| second.arrived).sum();
+    let (heard, seconds) = (spike.deliveries.count, spike.measured_s.end as u64);
     ChatReport {
         scenario: "chat",
         users,
         rooms: users.div_ceil(3),
         room_size: 3,
         senders: users,
-        load: spike.phase.clone(),
+        text_bytes: spike.text_bytes,
         measured_ms: seconds * 1_000,
         acked,
         acks_per_s: acked as f64 / seconds as f64,
-        failed: spike.total.offered - acked,
+        heard,
+        heard_per_s: heard as f64 / seconds as f64,
+        failed: spike.total.offered - spike.total.arrived,
         failure: spike
             .errors
             .keys()
             .next()
             .cloned()
             .or((spike.total.refused > 0).then(|| "overloaded".to_owned())),
-        send: spike.responses,
-        intended: spike.responses,
+        send: spike.successes,
+        intended: spike.since_due,
+        hear: spike.deliveries,
         missing: check.unheard,
         doubled: check.doubled,
         disconnects: spike.closed_connections,

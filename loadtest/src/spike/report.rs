@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::time::Duration;
 
 use serde::Serialize;
 
 use super::tally::SpikeCounts;
+use crate::chat::Usage;
 use crate::latency::LatencySummary;
 use crate::scenario::Better::{Higher, Lower};
 use crate::scenario::{Figure, figure, with_unit};
@@ -25,6 +27,17 @@ pub struct SpikeReport {
     pub errors: BTreeMap<String, u64>,
     /// Until a success or a refusal came.
     pub responses: LatencySummary,
+    /// Until a success came.
+    pub successes: LatencySummary,
+    /// From when a request on a user's WebSocket was due until it succeeded, with all retries.
+    pub since_due: LatencySummary,
+    /// From an acknowledged attempt to each of its deliveries in the measured seconds.
+    pub deliveries: LatencySummary,
+    /// The mean length of a message.
+    pub text_bytes: usize,
+    /// CPU time in the measured seconds.
+    #[serde(skip)]
+    pub(crate) usage: Usage,
     /// The bystanders' sends in the measured seconds.
     pub bystanders: SpikeCounts,
     pub closed_connections: u64,
@@ -59,6 +72,9 @@ impl SpikeReport {
         let SpikeCounts { offered, withheld, in_time, .. } = self.bystanders;
         let p99_ms = |times: &LatencySummary| (times.count > 0).then_some(times.p99_us as f64 / 1e3);
         let rate = |count: fn(&SpikeCounts) -> u64| Some(self.rate(count));
+        let cores =
+            |used: Option<Duration>| used.map(|used| used.as_secs_f64() / self.measured_s.len() as f64);
+        let answered = self.rate(|second| second.in_time + second.refused - second.refused_late);
         let rows = [
             ("offered", rate(|second| second.offered), "/s", None),
             ("in time", rate(|second| second.in_time), "/s", Some(Higher)),
@@ -73,6 +89,14 @@ impl SpikeReport {
             ),
             ("attempt p99", p99_ms(&self.responses), "ms", Some(Lower)),
             (
+                "answered in time",
+                Some(100.0 * answered / self.rate(|second| second.offered)),
+                "%",
+                Some(Higher),
+            ),
+            ("request p99", p99_ms(&self.since_due), "ms", Some(Lower)),
+            ("delivery p99", p99_ms(&self.deliveries), "ms", Some(Lower)),
+            (
                 "bystanders in time",
                 Some(100.0 * in_time as f64 / (offered + withheld) as f64),
                 "%",
@@ -81,6 +105,8 @@ impl SpikeReport {
             ("closed", Some(self.closed_connections as f64), "", Some(Lower)),
             ("normal after", self.normal_after_s, "s", Some(Lower)),
             ("generator lag p99", p99_ms(&self.generator_lag), "ms", None),
+            ("generator CPU", cores(self.usage.own), "cores", None),
+            ("server CPU", cores(self.usage.servers), "cores", None),
             ("memory", self.peak_memory_bytes.map(|bytes| bytes as f64 / 1_048_576.0), "MiB", Some(Lower)),
             ("elections", self.elections.map(|count| count as f64), "", Some(Lower)),
             ("lost links", self.lost_links.map(|count| count as f64), "", Some(Lower)),

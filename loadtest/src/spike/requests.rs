@@ -15,6 +15,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 use serde::de::IgnoredAny;
 use serde_json::json;
+use tokio::sync::mpsc::WeakSender;
 
 use super::ledger::SpikeLedger;
 use super::options::{SpikeKind, SpikePhase, SpikeRetries};
@@ -23,6 +24,7 @@ use crate::accounts::Applicant;
 use crate::client::{
     Backoff, ClientConnection, ClientError, HttpClient, Pushes, Rotation, SendAck, SendMessage, ServerError,
 };
+use crate::goose_attack::Sample;
 use crate::words::sentence;
 
 /// How long a handshake, or an attempt beside the user's WebSocket, may take.
@@ -36,6 +38,8 @@ pub(super) struct SpikeLoad {
     /// No attempt begins later.
     pub(super) deadline: Instant,
     pub(super) tally: Mutex<SpikeTally>,
+    /// To goose's report, if that is wanted.
+    pub(super) rows: Option<WeakSender<Sample>>,
 }
 
 impl SpikeLoad {
@@ -48,18 +52,26 @@ impl SpikeLoad {
     pub(super) fn withhold(&self, at: Instant) {
         self.tally.lock().count(at, |second| second.withheld += 1);
     }
+
+    /// Even an error is a good row, since goose takes much longer over a failed one.
+    fn tell_goose(&self, line: &'static str, took: Duration) {
+        if let Some(rows) = self.rows.as_ref().and_then(WeakSender::upgrade) {
+            let _ = rows.try_send(Sample::good(line, took));
+        }
+    }
 }
 
 pub(super) fn pause_after(error: &ClientError) -> Duration {
     error.retry_after().unwrap_or_else(|| Backoff::default().random_delay(1))
 }
 
-/// A text that needs no escaping in JSON.
+/// They need no escaping in JSON.
+pub(super) static TEXTS: LazyLock<Vec<String>> = LazyLock::new(|| {
+    let mut chance = StdRng::seed_from_u64(1);
+    (0..1_024).map(|_| sentence(&mut chance)).collect()
+});
+
 pub(super) fn some_text() -> &'static str {
-    static TEXTS: LazyLock<Vec<String>> = LazyLock::new(|| {
-        let mut chance = StdRng::seed_from_u64(1);
-        (0..1_024).map(|_| sentence(&mut chance)).collect()
-    });
     TEXTS.get(rand::random_range(0..TEXTS.len())).map_or("", String::as_str)
 }
 
@@ -72,6 +84,10 @@ pub(super) struct SpikeMember {
     /// Not the user's own account, whose session many logins would displace.
     pub(super) login: Applicant,
     pub(super) ledger: Mutex<SpikeLedger>,
+    /// The seq of each send that was acknowledged in this phase, and when that attempt began.
+    pub(super) acked: Mutex<Vec<(u64, Instant)>>,
+    /// The seq of each event that was pushed in this phase, and when it arrived.
+    pub(super) heard: Mutex<Vec<(u64, Instant)>>,
     pub(super) idle_http: Mutex<Vec<http1::SendRequest<String>>>,
     pub(super) connected: AtomicBool,
     /// WebSockets that ended after `connect` had succeeded.
@@ -83,6 +99,7 @@ impl SpikeMember {
     pub(super) fn begin(&self, load: &SpikeLoad, cid: Option<usize>) -> Instant {
         let now = Instant::now();
         load.tally.lock().begin(now);
+        load.tell_goose("offered", Duration::ZERO);
         if let Some(cid) = cid {
             self.ledger.lock().begin(cid);
         }
@@ -98,9 +115,11 @@ impl SpikeMember {
         seq: &Result<u64, ClientError>,
     ) -> Option<Instant> {
         let now = Instant::now();
-        load.tally.lock().end(begun, now, seq.as_ref().err());
+        let line = load.tally.lock().end(begun, now, seq.as_ref().err());
+        load.tell_goose(line, now - begun);
         if let Some(cid) = cid {
             self.ledger.lock().end(cid, seq);
+            self.acked.lock().extend(seq.as_ref().ok().map(|seq| (*seq, begun)));
         }
         load.retry_at(seq.as_ref().err()?, now)
     }

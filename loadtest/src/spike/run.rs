@@ -1,5 +1,7 @@
 //! Sets a spike up, paces its phases, and checks it.
 
+use std::collections::HashMap;
+use std::mem::take;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -16,11 +18,14 @@ use tokio::time::{sleep, sleep_until};
 use super::ledger::{SpikeCheck, SpikeLedger};
 use super::options::{SpikeKind, SpikeOptions, SpikePhase, SpikeRetries};
 use super::report::SpikeReport;
-use super::requests::{ATTEMPT_LIMIT, SpikeLoad, SpikeMember};
+use super::requests::{ATTEMPT_LIMIT, SpikeLoad, SpikeMember, TEXTS};
 use super::tally::{IN_TIME, SpikeCounts, SpikeTally};
 use super::user::{IN_FLIGHT_MAX, SpikeOrder, SpikeUser};
 use crate::accounts::{Applicant, patiently};
+use crate::chat::Usage;
 use crate::client::{ClientEvent, HttpClient, PAGE_MAX, read_log_forwards};
+use crate::goose_attack::Sample;
+use crate::latency::Latencies;
 use crate::meters::counted;
 use crate::process::memory_bytes;
 use crate::scenario::Crowd;
@@ -42,6 +47,8 @@ pub struct Spike {
     rooms: Vec<Vec<Arc<SpikeMember>>>,
     users: Arc<[mpsc::Sender<SpikeOrder>]>,
     bystanders: Arc<[mpsc::Sender<SpikeOrder>]>,
+    /// Where the users' attempts go, if goose is to report them.
+    pub(super) rows: Option<mpsc::WeakSender<Sample>>,
     _tasks: JoinSet<()>,
 }
 
@@ -69,6 +76,8 @@ impl Spike {
                     http: crowd.http(number)?,
                     login,
                     ledger: Mutex::new(SpikeLedger::new(&session.user)),
+                    acked: Mutex::default(),
+                    heard: Mutex::default(),
                     idle_http: Mutex::default(),
                     connected: false.into(),
                     closed: 0.into(),
@@ -82,7 +91,7 @@ impl Spike {
             rooms.push(members);
         }
         let bystanders = users.split_off(options.users).into();
-        let spike = Self { options, rooms, users: users.into(), bystanders, _tasks: tasks };
+        let spike = Self { options, rooms, users: users.into(), bystanders, rows: None, _tasks: tasks };
         let deadline = Instant::now() + PATIENCE;
         while !spike.all_connected() {
             ensure!(
@@ -100,14 +109,16 @@ impl Spike {
         let (terms, reconnects) = self.cluster_counters().await;
         let (closed, start) = (self.closed(), Instant::now());
         let end = start + Duration::from_secs(length_s as u64);
+        let warm_up = Duration::from_secs(warm_up_s as u64);
         let deadline = end + drain;
         // A last retry just before the deadline leaves time to see whether all is normal.
         let over = deadline + 4 * IN_TIME;
         let mut pacers = JoinSet::new();
         let mut offer = |phase, users: &Arc<[_]>, during| {
-            let tally = Mutex::new(SpikeTally::new(start, Duration::from_secs(warm_up_s as u64)));
-            let deadline = if Arc::ptr_eq(users, &self.users) { deadline } else { over };
-            let load = Arc::new(SpikeLoad { phase, deadline, tally });
+            let tally = Mutex::new(SpikeTally::new(start, warm_up));
+            let (deadline, rows) =
+                if Arc::ptr_eq(users, &self.users) { (deadline, self.rows.clone()) } else { (over, None) };
+            let load = Arc::new(SpikeLoad { phase, deadline, tally, rows });
             pacers.spawn(pace(Arc::clone(&load), Arc::clone(users), during));
             load
         };
@@ -118,21 +129,10 @@ impl Spike {
             &self.bystanders,
             end..over,
         );
-        let (mut peak_memory_bytes, mut normal_after_s) = (None, None);
-        while normal_after_s.is_none() && Instant::now() < over {
-            sleep(LOOK_EVERY).await;
-            let largest = self.options.server_pids.iter().filter_map(|pid| memory_bytes(*pid)).max();
-            peak_memory_bytes = peak_memory_bytes.max(largest);
-            let last_attempt = load.tally.lock().last_attempt.max(end);
-            let troubles = [&load, &beside, &probes].map(|load| load.tally.lock().last_trouble);
-            let calm_since = troubles.into_iter().fold(last_attempt, Instant::max);
-            // More than half a second of open requests are a backlog, whose late responses are still to come.
-            let flows = |load: &SpikeLoad| load.tally.lock().unanswered <= u64::from(load.phase.rate / 2);
-            let is_drained = Arc::strong_count(&load) == 1 && flows(&beside) && flows(&probes);
-            if is_drained && calm_since.elapsed() > IN_TIME && self.all_connected() {
-                normal_after_s = Some((calm_since - last_attempt).as_secs_f64());
-            }
-        }
+        let ((peak_memory_bytes, normal_after_s), usage) = tokio::join!(
+            self.until_normal([&load, &beside, &probes], end, over),
+            self.usage(start + warm_up..end)
+        );
         drop(pacers);
         // They would count as memory of the next phase.
         self.members().for_each(|member| member.idle_http.lock().clear());
@@ -151,6 +151,11 @@ impl Spike {
             measured_s: warm_up_s..length_s,
             errors: tally.errors,
             responses: tally.times.summary(),
+            successes: tally.successes.summary(),
+            since_due: tally.since_due.summary(),
+            deliveries: self.take_deliveries(&(start + warm_up..end)).summary(),
+            text_bytes: TEXTS.iter().map(String::len).sum::<usize>() / TEXTS.len(),
+            usage,
             bystanders,
             closed_connections: self.closed() - closed,
             normal_after_s,
@@ -173,6 +178,55 @@ impl Spike {
             found.add_room(&ledgers, &log);
         }
         Ok(found)
+    }
+
+    /// Returns the peak of the memory, and how many seconds it took to be normal again.
+    async fn until_normal(
+        &self,
+        loads: [&Arc<SpikeLoad>; 3],
+        end: Instant,
+        over: Instant,
+    ) -> (Option<u64>, Option<f64>) {
+        let [load, beside, probes] = loads;
+        let (mut peak_memory_bytes, mut normal_after_s) = (None, None);
+        while normal_after_s.is_none() && Instant::now() < over {
+            sleep(LOOK_EVERY).await;
+            let largest = self.options.server_pids.iter().filter_map(|pid| memory_bytes(*pid)).max();
+            peak_memory_bytes = peak_memory_bytes.max(largest);
+            let last_attempt = load.tally.lock().last_attempt.max(end);
+            let troubles = loads.map(|load| load.tally.lock().last_trouble);
+            let calm_since = troubles.into_iter().fold(last_attempt, Instant::max);
+            // More than half a second of open requests are a backlog, whose late responses are still to come.
+            let flows = |load: &SpikeLoad| load.tally.lock().unanswered <= u64::from(load.phase.rate / 2);
+            let is_drained = Arc::strong_count(load) == 1 && flows(beside) && flows(probes);
+            if is_drained && calm_since.elapsed() > IN_TIME && self.all_connected() {
+                normal_after_s = Some((calm_since - last_attempt).as_secs_f64());
+            }
+        }
+        (peak_memory_bytes, normal_after_s)
+    }
+
+    async fn usage(&self, during: Range<Instant>) -> Usage {
+        sleep_until(during.start.into()).await;
+        let before = Usage::cpu_now(&self.options.server_pids);
+        sleep_until(during.end.into()).await;
+        Usage::cpu_now(&self.options.server_pids).since(before)
+    }
+
+    /// How long the deliveries took that reached users in that time. The members forget the times of the phase.
+    fn take_deliveries(&self, during: &Range<Instant>) -> Latencies {
+        let mut times = Latencies::default();
+        for (number, members) in self.rooms.iter().enumerate() {
+            let is_of_users = number * ROOM_SIZE < self.options.users;
+            let sent: HashMap<u64, Instant> =
+                members.iter().flat_map(|member| take(&mut *member.acked.lock())).collect();
+            for (seq, at) in members.iter().flat_map(|member| take(&mut *member.heard.lock())) {
+                if let Some(begun) = sent.get(&seq).filter(|_| is_of_users && during.contains(&at)) {
+                    times.record(at.saturating_duration_since(*begun));
+                }
+            }
+        }
+        times
     }
 
     fn members(&self) -> impl Iterator<Item = &Arc<SpikeMember>> {

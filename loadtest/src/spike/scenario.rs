@@ -1,17 +1,24 @@
 //! The spike as `mixed-day` runs it: its flags, and the record of its phases.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use clap::Args;
+use goose::goose::Scenario;
+use tokio::sync::{Mutex, Notify, mpsc};
 
-use super::{Spike, SpikeCounts, SpikeOptions, SpikePhase};
+use super::{Spike, SpikeCounts, SpikeOptions, SpikePhase, SpikeReport};
 use crate::client::NodeUrls;
 use crate::flag_values::number;
 use crate::goal::Goal;
+use crate::goose_attack::{self, AttackOptions, Sample, forward, transaction};
 use crate::page::plot_over_time;
 use crate::scenario::{Chart, Figure, Findings, Mark, Record, Setting, Steering, chart, figure};
+
+/// Rows that may wait for goose: those of several seconds.
+const ROWS_MAX: usize = 1 << 20;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SpikeArgs {
@@ -45,15 +52,11 @@ impl SpikeArgs {
     }
 
     pub(crate) async fn run(&self, setting: &Setting, drain: Duration) -> anyhow::Result<Record> {
-        ensure!(
-            setting.attack.goose_reports.is_empty() && setting.attack.thresholds.is_empty(),
-            "a spike has no --goose-report and no --threshold; use --report-html or --report-json"
-        );
         eprintln!(
             "run {}: {} users sign up, enter their rooms and connect",
             setting.run_id, self.spike_users
         );
-        let spike = Spike::prepare(SpikeOptions {
+        let mut spike = Spike::prepare(SpikeOptions {
             nodes: setting.nodes.clone(),
             metrics: self.spike_metrics.as_ref().unwrap_or(&setting.nodes).clone(),
             server_pids: setting.server_pids.clone(),
@@ -68,9 +71,13 @@ impl SpikeArgs {
         .await?;
         eprintln!("the spike begins; each attempt is counted and timed by itself");
         let (mut found, mut seconds, mut not_normal) = (Findings::default(), Vec::new(), 0);
-        for (phase, number) in self.spike.iter().zip(1..) {
-            let report = spike.phase(*phase).await;
-            eprintln!("{}", report.text());
+        let attack = &setting.attack;
+        let (reports, of_goose) = if attack.goose_reports.is_empty() && attack.thresholds.is_empty() {
+            (self.phases(&spike).await, Vec::new())
+        } else {
+            self.phases_with_goose(&mut spike, attack).await?
+        };
+        for ((phase, report), number) in self.spike.iter().zip(reports).zip(1..) {
             let named =
                 |figure: Figure| Figure { name: format!("{number}. {phase} {}", figure.name), ..figure };
             found.figures.extend(report.figures().into_iter().map(named));
@@ -96,7 +103,47 @@ impl SpikeArgs {
             }
             Err(error) => found.wrong.push(format!("{error:#}")),
         }
+        found.wrong.extend(of_goose);
         Ok(setting.record("mixed_day_spike", found))
+    }
+
+    async fn phases(&self, spike: &Spike) -> Vec<SpikeReport> {
+        let mut reports = Vec::new();
+        for phase in &self.spike {
+            let report = spike.phase(*phase).await;
+            eprintln!("{}", report.text());
+            reports.push(report);
+        }
+        reports
+    }
+
+    /// The same, while one goose user records all attempts. Also returns what goose complains of.
+    async fn phases_with_goose(
+        &self,
+        spike: &mut Spike,
+        attack: &AttackOptions,
+    ) -> anyhow::Result<(Vec<SpikeReport>, Vec<String>)> {
+        let (tell, rows) = mpsc::channel::<Sample>(ROWS_MAX);
+        spike.rows = Some(tell.downgrade());
+        let shared = Arc::new((Notify::new(), Mutex::new(rows)));
+        let record = transaction("spike", &shared, |user, shared| {
+            Box::pin(async move {
+                shared.0.notify_one();
+                let mut rows = shared.1.lock().await;
+                // With tokio's budget it would record 128 rows for each turn of thousands of users.
+                tokio::task::coop::unconstrained(forward(user, &mut rows, |_| {})).await
+            })
+        });
+        let phases = async {
+            shared.0.notified().await;
+            let reports = self.phases(spike).await;
+            // That ends the goose user.
+            drop(tell);
+            anyhow::Ok(reports)
+        };
+        let attack = AttackOptions { users: 1, ..attack.clone() };
+        let scenario = Scenario::new("spike").register_transaction(record);
+        tokio::try_join!(phases, goose_attack::run(&attack, scenario))
     }
 }
 

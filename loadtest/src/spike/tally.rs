@@ -22,6 +22,10 @@ pub struct SpikeCounts {
     pub late: u64,
     /// Got `overloaded`.
     pub refused: u64,
+    /// Those of them that got it later than within 1 s.
+    pub refused_late: u64,
+    /// Successes that arrived in these seconds, whenever their attempts began.
+    pub arrived: u64,
     /// Fell due, but was never offered, because its user had too much waiting.
     pub withheld: u64,
     /// Visits of a crowd that got through all their requests.
@@ -35,6 +39,8 @@ impl SpikeCounts {
             in_time: all.in_time + one.in_time,
             late: all.late + one.late,
             refused: all.refused + one.refused,
+            refused_late: all.refused_late + one.refused_late,
+            arrived: all.arrived + one.arrived,
             withheld: all.withheld + one.withheld,
             visits: all.visits + one.visits,
         })
@@ -50,6 +56,10 @@ pub(super) struct SpikeTally {
     pub(super) errors: BTreeMap<String, u64>,
     /// Of successes and refusals after the warm-up.
     pub(super) times: Latencies,
+    /// Of the successes alone.
+    pub(super) successes: Latencies,
+    /// From when a request on a user's WebSocket was due until it succeeded.
+    pub(super) since_due: Latencies,
     pub(super) unanswered: u64,
     /// From when a request was due until its user saw it.
     pub(super) lag: Latencies,
@@ -66,6 +76,8 @@ impl SpikeTally {
             seconds: Vec::new(),
             errors: BTreeMap::new(),
             times: Latencies::default(),
+            successes: Latencies::default(),
+            since_due: Latencies::default(),
             unanswered: 0,
             lag: Latencies::default(),
             last_attempt: start,
@@ -79,23 +91,45 @@ impl SpikeTally {
         self.last_attempt = now;
     }
 
-    pub(super) fn end(&mut self, begun: Instant, now: Instant, error: Option<&ClientError>) {
+    /// Returns the name of the attempt's line in the plot.
+    pub(super) fn end(&mut self, begun: Instant, now: Instant, error: Option<&ClientError>) -> &'static str {
         let took = now.saturating_duration_since(begun);
+        let (is_late, is_measured) = (took > IN_TIME, begun >= self.start + self.warm_up);
         self.unanswered -= 1;
-        if error.is_some() || took > IN_TIME {
+        if error.is_some() || is_late {
             self.last_trouble = now;
         }
-        match error.map(name_of) {
-            None if took <= IN_TIME => self.count(begun, |second| second.in_time += 1),
-            None => self.count(begun, |second| second.late += 1),
-            Some("overloaded") => self.count(begun, |second| second.refused += 1),
+        let line = match error.map(name_of) {
+            None => {
+                self.count(begun, |second| if is_late { second.late += 1 } else { second.in_time += 1 });
+                self.count(now, |second| second.arrived += 1);
+                if is_measured {
+                    self.successes.record(took);
+                }
+                if is_late { "late" } else { "in time" }
+            }
+            Some("overloaded") => {
+                self.count(begun, |second| {
+                    second.refused += 1;
+                    second.refused_late += u64::from(is_late);
+                });
+                "refused"
+            }
             Some(name) => {
                 *self.errors.entry(name.to_owned()).or_default() += 1;
-                return;
+                return "other error";
             }
-        }
-        if begun >= self.start + self.warm_up {
+        };
+        if is_measured {
             self.times.record(took);
+        }
+        line
+    }
+
+    /// A request has succeeded, perhaps after retries.
+    pub(super) fn fulfil(&mut self, due: Instant, now: Instant) {
+        if due >= self.start + self.warm_up {
+            self.since_due.record(now.saturating_duration_since(due));
         }
     }
 
@@ -142,7 +176,7 @@ mod tests {
             tally.end(start, start + Duration::from_millis(ms), error.as_ref());
         }
         let counts = SpikeCounts { offered: 4, in_time: 1, late: 1, refused: 1, ..SpikeCounts::default() };
-        assert_eq!(tally.seconds, [counts]);
+        assert_eq!(tally.seconds, [counts, SpikeCounts { arrived: 2, ..SpikeCounts::default() }]);
         assert_eq!((tally.errors["timeout"], tally.times.summary().count), (1, 3));
     }
 }

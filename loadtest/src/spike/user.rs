@@ -22,6 +22,8 @@ use crate::client::{
 
 /// Requests without a response. They are within a connection's limit, and fit into one frame.
 pub(super) const IN_FLIGHT_MAX: usize = 128;
+/// Those of a user who retries: what the TypeScript SDK allows for one room.
+const WINDOW_MAX: usize = 16;
 /// Requests that wait while a user who retries cannot begin them.
 const OUTBOX_MAX: usize = 4;
 /// Connections beside the WebSocket, of a user who does not retry. One who does has one, to keep the order.
@@ -33,6 +35,7 @@ pub(super) type SpikeOrder = (Arc<SpikeLoad>, Instant);
 
 struct SpikeRequest {
     load: Arc<SpikeLoad>,
+    due: Instant,
     id: u64,
     /// Of a send on the WebSocket.
     cid: Option<usize>,
@@ -96,7 +99,7 @@ impl SpikeUser {
             in_flight: VecDeque::new(),
             beside: FuturesUnordered::new(),
             paused_until: None,
-            window: IN_FLIGHT_MAX,
+            window: WINDOW_MAX,
             frame: String::new(),
         }
     }
@@ -155,7 +158,7 @@ impl SpikeUser {
         }
         self.last_id += 1;
         let cid = (load.phase.kind == SpikeKind::Send).then(|| self.member.ledger.lock().next_cid());
-        self.outbox.push_back(SpikeRequest { load, id: self.last_id, cid, text: some_text() });
+        self.outbox.push_back(SpikeRequest { load, due, id: self.last_id, cid, text: some_text() });
         self.begin_waiting();
     }
 
@@ -224,6 +227,7 @@ impl SpikeUser {
             }),
             Heard::Push(ServerPush::Events { room, seqs }) if room == self.member.room => {
                 self.member.ledger.lock().hear(*seqs.end());
+                self.member.heard.lock().push((*seqs.end(), Instant::now()));
             }
             Heard::Push(ServerPush::Head { room, last_seq }) if room == self.member.room => {
                 self.member.ledger.lock().must_fetch(last_seq);
@@ -238,8 +242,12 @@ impl SpikeUser {
     fn end(&mut self, id: u64, seq: impl FnOnce(&SpikeRequest) -> Result<u64, ClientError>) {
         let place = self.in_flight.iter().position(|(request, _)| request.id == id);
         let Some((request, begun)) = place.and_then(|place| self.in_flight.remove(place)) else { return };
-        self.window = IN_FLIGHT_MAX.min(self.window + 1);
-        if let Some(at) = self.member.end(&request.load, request.cid, begun, &seq(&request)) {
+        self.window = WINDOW_MAX.min(self.window + 1);
+        let result = seq(&request);
+        if result.is_ok() {
+            request.load.tally.lock().fulfil(request.due, Instant::now());
+        }
+        if let Some(at) = self.member.end(&request.load, request.cid, begun, &result) {
             self.window = 1;
             self.paused_until = self.paused_until.max(Some(at));
             self.outbox.insert(self.outbox.partition_point(|waiting| waiting.id < id), request);
