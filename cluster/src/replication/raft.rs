@@ -68,6 +68,8 @@ mod split_rows;
 mod split_rows_tests;
 mod staged_rows;
 mod state_machine;
+#[cfg(test)]
+mod state_machine_tests;
 mod stopped;
 #[cfg(test)]
 mod stopped_tests;

@@ -34,6 +34,9 @@ use crate::replication::known_shards::KnownShards;
 
 /// Rows are written when they reach this many bytes, also in the middle of a long replay.
 const WRITE_BYTES_MAX: usize = 1 << 20;
+/// After so many commands a backlog leaves the thread to other tasks. Heartbeats run on the same threads, of which a node with one
+/// core has one, and peers cut the links of a node that is silent.
+pub(super) const COMMANDS_PER_TURN: usize = 512;
 /// How long rows wait for which the disk had no space.
 const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
@@ -197,13 +200,19 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
         let known = Arc::clone(&self.state);
         let base: &dyn Base = known.as_ref();
         let mut rows = RowSet::new(base).with(self.fault);
-        let mut waiting = PendingWrite::default();
+        let (mut waiting, mut commands) = (PendingWrite::default(), 0);
         while let Some((entry, responder)) = entries.try_next().await? {
             let log_id = entry.log_id;
             // An installed snapshot may be newer than its label; entries that it already contains are
             // skipped.
             if self.applied.as_ref().is_some_and(|applied| applied.index >= log_id.index) {
                 continue;
+            }
+            if commands >= COMMANDS_PER_TURN || rows.bytes() >= WRITE_BYTES_MAX {
+                let full = std::mem::replace(&mut rows, RowSet::new(base).with(self.fault));
+                self.write(full, &mut waiting).await.map_err(io::Error::other)?;
+                commands = 0;
+                tokio::task::yield_now().await;
             }
             if let Some(membership) = entry.payload.get_membership() {
                 self.membership = StoredMembership::new(Some(log_id), membership);
@@ -217,15 +226,12 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
                 }
                 EntryPayload::Blank | EntryPayload::Membership(_) => Outcomes::default(),
             };
+            commands += outcomes.0.len();
             self.state.sums.lock().add(log_id.index + 1, rows.take_digest());
             let events = waiting.events.get(earlier..).unwrap_or_default();
             self.feed_source.history.record(log_id.index + 1, events);
             if let Some(responder) = responder {
                 waiting.answers.push((responder, outcomes));
-            }
-            if rows.bytes() >= WRITE_BYTES_MAX {
-                let full = std::mem::replace(&mut rows, RowSet::new(base).with(self.fault));
-                self.write(full, &mut waiting).await.map_err(io::Error::other)?;
             }
         }
         self.write(rows, &mut waiting).await.map_err(io::Error::other)
