@@ -2,8 +2,9 @@
 //! the leader how many entries are needed, then waits until its own replica has applied them. Reads that
 //! begin while a request is on its way share the next one, so that a thousand readers cost one round trip.
 //!
-//! A replica that does not catch up, as when it has just been removed, leaves the read to other nodes. A shard without a
-//! majority is read as stale, from any voter that is left.
+//! A replica that does not catch up, as when it has just been removed, leaves the read to other nodes. Later reads go there at
+//! once, until the confirmation of the feed finds that it has caught up: an operation may need a dozen readers, and their waits
+//! would add up. A shard without a majority is read as stale, from any voter that is left.
 //!
 //! Source: Ongaro, "Consensus: Bridging Theory and Practice", 6.4 (read index).
 
@@ -87,7 +88,9 @@ impl CurrentReads {
             drop(timeout_at(handle.known_since + ELECTED_WITHIN, is_led).await);
         }
         let elsewhere = self.elsewhere(shard)?;
-        if let Some(replica) = handle.voter() {
+        let is_behind =
+            handle.is_behind.load(Ordering::Relaxed) && is_with_majority(&self.router, handle.id().0);
+        if let Some(replica) = handle.voter().filter(|_| !is_behind) {
             let began = Instant::now();
             let end = self.wait(handle, &replica).await;
             if end == BarrierEnd::Passed {
@@ -234,6 +237,9 @@ async fn wait_for_leader(router: &ClusterRouter, group: u16) -> BarrierEnd {
     }
     let end =
         if is_led_elsewhere.load(Ordering::Relaxed) { BarrierEnd::Behind } else { BarrierEnd::Unconfirmed };
+    if let Ok(handle) = router.groups.get(group) {
+        handle.is_behind.store(end == BarrierEnd::Behind, Ordering::Relaxed);
+    }
     tracing::debug!(group, waited = ?begun.elapsed(), ?end, "the replica here cannot serve a current read");
     end
 }

@@ -2,7 +2,7 @@
 //! stays the same while replicas are opened and removed.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use madang_model::GroupId;
 use madang_model::id::ShardId;
@@ -73,6 +73,8 @@ pub(crate) struct GroupHandle {
     pub(crate) current_at: Mutex<Option<Instant>>,
     /// When another node last gave this one rows or events of the group, unless the replica here has caught up since.
     read_elsewhere_at: Mutex<Option<Instant>>,
+    /// Whether the replica here has failed the last barrier although the leader responded, and has not caught up since.
+    pub(crate) is_behind: AtomicBool,
     /// Whether every node that holds the group has refused the last current read, or was out of reach.
     pub(crate) was_read_refused: AtomicBool,
     /// Since when this node knows the group.
@@ -99,6 +101,7 @@ impl GroupHandle {
             has_read_stale: AtomicBool::new(false),
             current_at: Mutex::default(),
             read_elsewhere_at: Mutex::default(),
+            is_behind: AtomicBool::new(false),
             was_read_refused: AtomicBool::new(false),
             known_since: Instant::now(),
         }
@@ -156,6 +159,7 @@ impl GroupHandle {
     /// The replica here has applied all that was acknowledged before this time.
     pub(crate) fn note_caught_up(&self, as_of: Instant) {
         self.read_elsewhere_at.lock().take_if(|at| *at <= as_of);
+        self.is_behind.store(false, Ordering::Relaxed);
     }
 
     /// Whether the replica here may lack what this node has seen on others. One that is split off late votes at once, with

@@ -1,4 +1,4 @@
-//! Promise: whoever resumes at a node that lags behind a split gets no event twice and misses none.
+//! Promise: whoever resumes at a node that lags behind a split gets a response, gets no event twice and misses none.
 
 use futures_util::future::join_all;
 use madang_loadtest::client::{ClientConnection, ClientResume, Pushes, ServerPush};
@@ -13,7 +13,10 @@ use crate::script::{Script, SimCluster, millis, say, secs};
 
 const CHILD: ShardId = ShardId(1);
 
-scripts![a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing];
+scripts![
+    a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing,
+    a_resume_does_not_wait_for_a_new_replica_whose_log_is_frozen,
+];
 
 /// The node takes the child's feed from the others, until its own replica opens and publishes all events since the split.
 fn a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing() -> Script {
@@ -25,7 +28,10 @@ fn a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing() -> S
         });
         let cursors = join_all(cursors).await;
 
-        let lagging = split_with_a_frozen_disk(cluster).await;
+        // The job in which the node writes its replica of the child.
+        let lagging = split_with_a_frozen_disk(cluster, |node| cluster.slow_jobs_of(node, secs(15))).await;
+        sleep(secs(1)).await;
+        cluster.slow_jobs_of(lagging, secs(0));
         let mut said = vec![(quiet.clone(), say(&host, &url, &quiet, "missed").await)];
         // The node's feed passes that event while nobody listens there.
         sleep(secs(2)).await;
@@ -64,6 +70,43 @@ fn a_resume_at_a_node_that_lags_behind_a_split_repeats_and_misses_nothing() -> S
     })
 }
 
+/// The node's replica of the child is a voter at once, but applies nothing until it has stored its first vote.
+fn a_resume_does_not_wait_for_a_new_replica_whose_log_is_frozen() -> Script {
+    Script::nodes(3).shards(1).fast_machines().run(async |cluster| {
+        let (url, [host]) = (cluster.leader_of(ShardId(0)).await.url(), cluster.people(["host"]).await);
+        let (people, [room, _]) = people_and_rooms_of_child(cluster, &host, &url).await;
+        let (token, sync) = (&people[0].token, secs(12));
+        let cursor = ClientConnection::connect(&url, token, Pushes::Ignored, LIMIT).await.unwrap().2.cursor;
+
+        let lagging = split_with_a_frozen_disk(cluster, |node| *node.sync_takes.lock() = sync).await;
+        let missed = say(&host, &url, &room, "missed").await;
+        sleep(secs(2)).await;
+        let resume = async || {
+            let (url, pushes) = (lagging.url(), Pushes::Kept { max: 1_000 });
+            let resumed = ClientConnection::resume(&url, token, Some(cursor.as_str()), pushes, sync).await;
+            resumed.expect("a response before one sync is over")
+        };
+        // Several, since a read that begins during another's wait has to wait for longer.
+        for (_connection, _feed, welcome) in join_all([resume(), resume()]).await {
+            assert_eq!(welcome.resume, Some(ClientResume::Limited), "the node has no session lease");
+        }
+
+        *lagging.sync_takes.lock() = secs(0);
+        let resumes = async || resume().await.2.resume == Some(ClientResume::Ok);
+        ask_until("the node has caught up", PATIENCE, resumes).await;
+        let (_connection, mut feed, _) = resume().await;
+        let said = [missed, say(&host, &url, &room, "afterwards").await];
+        let mut heard = Vec::new();
+        while heard.len() < said.len() {
+            let pushed = timeout(LIMIT, feed.next()).await.expect("a push in time");
+            if let (_, ServerPush::Event(event)) = pushed.expect("a connection that stays") {
+                heard.push(event.seq);
+            }
+        }
+        assert_eq!(heard, said, "each event comes once");
+    })
+}
+
 /// Two people in two rooms, all of which the first split gives to the child.
 async fn people_and_rooms_of_child(
     cluster: SimCluster,
@@ -84,8 +127,8 @@ async fn people_and_rooms_of_child(
     (people, rooms.try_into().expect("two rooms"))
 }
 
-/// Holds up the job in which a node that leads nothing writes its replica of the child.
-async fn split_with_a_frozen_disk(cluster: SimCluster) -> &'static Machine {
+/// Slows a node down that leads nothing, once it knows where the child is and before the parent logs the split.
+async fn split_with_a_frozen_disk(cluster: SimCluster, slow_down: impl Fn(&Machine)) -> &'static Machine {
     let groups = cluster.wait_until_balanced().await.groups;
     let follows = |node: &&Machine| groups.iter().all(|group| group.leader != Some(cluster.id_of(node)));
     let lagging = cluster.running().into_iter().find(follows).expect("a node that leads nothing");
@@ -94,11 +137,9 @@ async fn split_with_a_frozen_disk(cluster: SimCluster) -> &'static Machine {
         while lagging.cluster().expect("a running node").holders(CHILD).is_empty() {
             sleep(millis(1)).await;
         }
-        cluster.slow_jobs_of(lagging, secs(15));
+        slow_down(lagging);
     };
     tokio::join!(split, timeout(PATIENCE, freeze)).1.expect("a split in time");
     cluster.leader_of(CHILD).await;
-    sleep(secs(1)).await;
-    cluster.slow_jobs_of(lagging, secs(0));
     lagging
 }
