@@ -1,6 +1,7 @@
 //! One raft group as this node sees it: its replica, if there is one, its leader, and its feed. The feed
 //! stays the same while replicas are opened and removed.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -67,6 +68,8 @@ pub(crate) struct GroupHandle {
     pub(crate) topic_added: Notify,
     /// Takes the frames that another node streams to this one.
     pub(crate) frames: Mutex<Option<mpsc::Sender<StreamedFrame>>>,
+    /// The indexes of the entries whose events another node has streamed to this one.
+    pub(crate) streamed: Arc<Mutex<Range<u64>>>,
     /// Whether this node has read rows elsewhere that may be older than its feed. Only a skip corrects what was made of them.
     pub(crate) has_read_stale: AtomicBool,
     /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.
@@ -98,6 +101,7 @@ impl GroupHandle {
             feed_wanted: watch::Sender::new(false),
             topic_added: Notify::new(),
             frames: Mutex::default(),
+            streamed: Arc::default(),
             has_read_stale: AtomicBool::new(false),
             current_at: Mutex::default(),
             read_elsewhere_at: Mutex::default(),
@@ -231,6 +235,7 @@ impl GroupHandle {
             state: resources.state.clone(),
             transport: Arc::clone(&resources.transport),
             feed: self.feed.clone(),
+            streamed: Arc::clone(&self.streamed),
             calls: self.calls(),
             shards: resources.shards.clone(),
             options: resources.options.raft.clone(),

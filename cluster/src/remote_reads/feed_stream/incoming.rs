@@ -157,6 +157,7 @@ impl<'a> IncomingStream<'a> {
             if self.votes() {
                 break;
             }
+            *self.handle.streamed.lock() = receiver.streamed();
             if let Some(at) = receiver.complete_at() {
                 if self.handle.has_read_stale.swap(false, Ordering::Relaxed) {
                     self.publish(vec![ShardEvent::Skipped]);

@@ -1,6 +1,7 @@
 //! Turns frames into batches of the feed, and knows up to where and when the feed is complete. It outlives its streams. Pure.
 
 use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
 
 use madang_rules::event::ShardEvent;
 use tokio::time::Instant;
@@ -17,6 +18,8 @@ const CONFIRMATIONS_MAX: usize = 8;
 /// The receiver's side of a feed.
 #[derive(Debug, Default)]
 pub(super) struct FeedReceiver {
+    /// The feed began after so many entries.
+    first: u64,
     /// The frames have covered so many entries, with positions up to `pos`.
     entries: u64,
     pos: u64,
@@ -49,12 +52,17 @@ pub(super) struct AskedConfirmation {
 impl FeedReceiver {
     /// A feed that begins after so many entries.
     pub(super) fn after(entries: u64) -> Self {
-        Self { entries, ..Self::default() }
+        Self { first: entries, entries, ..Self::default() }
     }
 
     /// After how many entries a new stream continues.
     pub(super) fn entries(&self) -> u64 {
         self.entries
+    }
+
+    /// The indexes of the entries whose events have come, also those of added topics.
+    pub(super) fn streamed(&self) -> Range<u64> {
+        self.first..self.pending.front().map_or(self.entries, |pending| pending.addition.after)
     }
 
     /// A new stream is open. Returns the requests for what the last one still owed.

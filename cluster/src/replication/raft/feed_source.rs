@@ -2,11 +2,13 @@
 //! as long as it has a vote. Before that it may lack most events, and the listeners receive the feed from
 //! another node (`remote_reads/remote_feed.rs`). So they do while it is paused because its disk is full.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_rules::replica_id::ReplicaId;
+use parking_lot::Mutex;
 use tokio::sync::{broadcast, watch};
 
 use super::group::RaftGroup;
@@ -21,6 +23,8 @@ pub(crate) struct FeedSource {
     feed: broadcast::Sender<FeedBatch>,
     calls: Arc<LeaderCalls>,
     is_source: bool,
+    /// The indexes of the entries whose events the listeners have got from another node.
+    streamed: Arc<Mutex<Range<u64>>>,
     pub(super) history: Arc<FeedHistory>,
     /// Clones share it. It stays borrowed while events are published, so none overtakes a change.
     pub(super) paused: watch::Sender<bool>,
@@ -29,7 +33,26 @@ pub(crate) struct FeedSource {
 impl FeedSource {
     /// The source for the replica `me`.
     pub(super) fn new(me: ReplicaId, feed: broadcast::Sender<FeedBatch>, calls: Arc<LeaderCalls>) -> Self {
-        Self { me, feed, calls, is_source: true, history: Arc::default(), paused: watch::Sender::new(false) }
+        let (streamed, history, paused) = (Arc::default(), Arc::default(), watch::Sender::new(false));
+        Self { me, feed, calls, is_source: true, streamed, history, paused }
+    }
+
+    /// The same source for listeners that may be ahead of the replica, as they are of one that is split off late.
+    pub(super) fn after_stream(self, streamed: Arc<Mutex<Range<u64>>>) -> Self {
+        Self { streamed, ..self }
+    }
+
+    /// Takes the events of the entry `index`, which follow `earlier` others, and drops those that would only repeat a push. The
+    /// audience recognises a room's events by their seq, and the rest has other receivers too.
+    pub(super) fn drop_streamed(&self, index: u64, events: &mut Vec<ShardEvent>, earlier: usize) {
+        use ShardEvent::{Marked, Read, Receipt, Sections};
+        if self.streamed.lock().contains(&index) {
+            let mut own = events.split_off(earlier.min(events.len()));
+            own.retain(|event| {
+                !matches!(event, Read { .. } | Marked { .. } | Receipt { .. } | Sections { .. })
+            });
+            events.append(&mut own);
+        }
     }
 
     /// Stops or resumes publishing. Either puts [`ShardEvent::Skipped`] into the feed, whose source changes.
@@ -86,6 +109,7 @@ impl RaftGroup {
 mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
+    use madang_model::id::{RoomId, UserId};
     use openraft::{EmptyNode, Membership};
 
     use super::*;
@@ -118,6 +142,23 @@ mod tests {
             let batch = heard.try_recv().ok();
             assert_eq!(batch.map(|batch| said(batch.events.to_vec())), told, "{members:?}");
         }
+    }
+
+    #[test]
+    fn a_replica_repeats_no_receipt_that_another_node_has_streamed() {
+        let source = FeedSource::new(ReplicaId::new(4, 0), broadcast::Sender::new(16), Arc::default());
+        let source = source.after_stream(Arc::new(Mutex::new(3..5)));
+        let (user, room) = (UserId::parse("minji").unwrap(), RoomId([1; 16]));
+        let receipt =
+            |seq| ShardEvent::Receipt { user: user.clone(), room, read_seq: seq, received_seq: seq };
+        let mut events = Vec::new();
+        for index in 2..=5 {
+            let earlier = events.len();
+            events.extend([receipt(index), ShardEvent::Outbox]);
+            source.drop_streamed(index, &mut events, earlier);
+        }
+        let other = || ShardEvent::Outbox;
+        assert_eq!(events, [receipt(2), other(), other(), other(), receipt(5), other()]);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! One raft group of this node, with its log, state, consensus and feed.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
@@ -49,6 +50,7 @@ pub(crate) struct GroupParts {
     pub(crate) state: StateStore,
     pub(crate) transport: Arc<dyn PeerTransport>,
     pub(crate) feed: broadcast::Sender<FeedBatch>,
+    pub(crate) streamed: Arc<Mutex<Range<u64>>>,
     pub(crate) calls: Arc<LeaderCalls>,
     pub(crate) shards: KnownShards,
     pub(crate) options: RaftOptions,
@@ -92,6 +94,7 @@ impl RaftGroup {
             state,
             transport,
             feed,
+            streamed,
             calls,
             shards,
             options,
@@ -101,7 +104,7 @@ impl RaftGroup {
         let state = Arc::new(GroupState::open(state, id)?);
         let receiving = Receiving::open(&state);
         let applied = AppliedWatch::default();
-        let feed_source = FeedSource::new(replica, feed, calls);
+        let feed_source = FeedSource::new(replica, feed, calls).after_stream(streamed);
         let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
         let log = GroupLog::new(log, id);

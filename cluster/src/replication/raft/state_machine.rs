@@ -230,6 +230,7 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
             self.state.sums.lock().add(log_id.index + 1, rows.take_digest());
             let events = waiting.events.get(earlier..).unwrap_or_default();
             self.feed_source.history.record(log_id.index + 1, events);
+            self.feed_source.drop_streamed(log_id.index, &mut waiting.events, earlier);
             if let Some(responder) = responder {
                 waiting.answers.push((responder, outcomes));
             }

@@ -168,6 +168,7 @@ async fn start(
         state: state.clone(),
         transport: Arc::new(Wire { from: replica.node(), wires: Arc::clone(wires) }),
         feed: broadcast::Sender::new(16),
+        streamed: Arc::default(),
         calls: Arc::default(),
         shards: KnownShards::new(SlotMap::new(1)),
         options: options.clone(),
