@@ -34,8 +34,8 @@ use crate::replication::known_shards::KnownShards;
 
 /// Rows are written when they reach this many bytes, also in the middle of a long replay.
 const WRITE_BYTES_MAX: usize = 1 << 20;
-/// After so many commands a backlog leaves the thread to other tasks. Heartbeats run on the same threads, of which a node with one
-/// core has one, and peers cut the links of a node that is silent.
+/// After so many commands a backlog leaves the thread to other tasks. Heartbeats run on the same threads, of which a node with
+/// one core has one, and peers cut the links of a node that is silent.
 pub(super) const COMMANDS_PER_TURN: usize = 512;
 /// How long rows wait for which the disk had no space.
 const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(100);
