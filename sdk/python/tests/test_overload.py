@@ -94,3 +94,48 @@ async def test_a_refused_typing_notice_is_dropped() -> None:
         assert await chat.typing("r", on=True) == {}
         with pytest.raises(MadangError, match="forbidden"):
             await chat.typing("r", on=True)
+
+
+async def test_a_new_message_does_not_overtake_those_that_were_held_back() -> None:
+    refused, is_over, second_came, may_go_on = (asyncio.Event() for _ in range(4))
+    taken: list[str] = []
+
+    async def node(request: web.Request) -> web.Response:
+        text = (await request.json())["text"]
+        if text == "0" and not is_over.is_set():
+            refused.set()
+            return problem("overloaded", True, retry_after_ms=1)
+        if text == "1":
+            second_came.set()
+            await may_go_on.wait()
+        taken.append(text)
+        return web.json_response({})
+
+    async with serving(node) as url, Madang(url, token="t") as chat:
+        sends = [asyncio.create_task(chat.send("r", text="0"))]
+        for texts in ("", "12", ""):
+            await refused.wait()
+            refused.clear()
+            await refused.wait()
+            sends += [asyncio.create_task(chat.send("r", text=text)) for text in texts]
+        is_over.set()
+        await second_came.wait()
+        sends.append(asyncio.create_task(chat.send("r", text="3")))
+        await chat.send("other", text="elsewhere")
+        may_go_on.set()
+        await asyncio.gather(*sends)
+    assert taken == ["0", "elsewhere", "1", "2", "3"]
+
+
+async def test_what_is_no_message_is_tried_for_thirty_seconds(monkeypatch: pytest.MonkeyPatch) -> None:
+    tries: list[None] = []
+    monkeypatch.setattr("madang.transport.time", SimpleNamespace(monotonic=lambda: 10 * len(tries)))
+
+    async def node(_: web.Request) -> web.Response:
+        tries.append(None)
+        return problem("overloaded", True, retry_after_ms=1)
+
+    async with serving(node) as url, Madang(url, token="t") as chat:
+        with pytest.raises(MadangError, match="overloaded"):
+            await chat.history("r")
+    assert len(tries) == 3

@@ -27,9 +27,9 @@ class Madang(Calls):
     """A client with a server's `key`, or with a bot's `token`. Each operation is a method.
 
     A call tries one node of `urls` after the other, and starts no further try after `patience_s`: by default 30
-    seconds, and 10 minutes while nodes are overloaded. `text_bytes_max` is the server's limit of that name. Without it,
-    the first `stream` connects once to learn it. `proxy` is the address of an HTTP proxy, or says whether HTTP_PROXY,
-    HTTPS_PROXY and NO_PROXY count.
+    seconds, and 10 minutes for a message to overloaded nodes. `text_bytes_max` is the server's limit of that name.
+    Without it, the first `stream` connects once to learn it. `proxy` is the address of an HTTP proxy, or says whether
+    HTTP_PROXY, HTTPS_PROXY and NO_PROXY count.
     """
 
     def __init__(
@@ -64,7 +64,7 @@ class Madang(Calls):
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
         request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
-        transport = Transport(urls, "", PATIENCE_S if code else None, proxy)
+        transport = Transport(urls, "", PATIENCE_S, proxy)
         try:
             login: LoggedIn = parse(await transport.request(request, {}))
         finally:

@@ -50,7 +50,7 @@ class SyncMadang(SyncCalls):
     ) -> LoggedIn:
         """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
         request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
-        with closing(SyncTransport(Transport(urls, "", PATIENCE_S if code else None, proxy))) as transport:
+        with closing(SyncTransport(Transport(urls, "", PATIENCE_S, proxy))) as transport:
             login: LoggedIn = parse(transport.request(request, {}))
         return login
 

@@ -35,7 +35,7 @@ LINE_MAX_S = 300
 OVERLOAD_TRIES_PER_NODE = 4
 PATIENCE_S = 30
 OVERLOAD_PATIENCE_S = 600
-"""Unless the application has set a patience, each `overloaded` renews it, up to this time in all."""
+"""Unless the application has set a patience, each `overloaded` renews that of a message, up to this time in all."""
 
 
 class Transport:
@@ -155,7 +155,7 @@ class Tries:
     def __init__(self, transport: Transport, *, repeatable: bool, line_s: float, turn: Turn | None) -> None:
         self._addresses, self._repeatable, self._line_s = transport.addresses, repeatable, line_s
         self._end = time.monotonic() + transport.patience_s
-        self._overload_end = time.monotonic() + transport.overload_patience_s
+        self._overload_end = time.monotonic() + transport.overload_patience_s if turn and turn.lane else self._end
         self._patience_s, self._turn = transport.patience_s, turn
         self._has_waited = False
         self._failures = 0
