@@ -345,12 +345,13 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   }
 
   #createSender(user: string): Sender {
-    const { storage, outboxMax, sendTries, timeoutMs } = this.settings;
+    const { storage, outboxMax, sendTries, countsOverload, timeoutMs } = this.settings;
     return new Sender({
       user,
       storage: user === '' ? memoryStorage() : storage,
       outboxMax,
       sendTries,
+      countsOverload,
       command: (request) => {
         // It may have waited since before the room was known.
         this.calls.plainWords.check('send', request);

@@ -34,7 +34,10 @@ export interface ClientOptions {
   callsMax?: number;
   /** Messages that wait to be sent. One more is `outbox_full`. Default: 1,000. */
   outboxMax?: number;
-  /** How often the server may fail to take a message before `send` rejects. Rate limits and `overloaded` do not count. Default: 10. */
+  /**
+   * How often the server may fail to take a message before `send` rejects. Its rate limits do not count. Default: 10, of
+   * which `overloaded` uses up none.
+   */
   sendTries?: number;
   /** Missed events of a room that are read after an absence. If there were more, `skipped` says so. Default: 1,000. */
   catchUpMax?: number;
@@ -44,7 +47,10 @@ export interface ClientOptions {
   timelinesMax?: number;
 }
 
-export type Settings = Required<Omit<ClientOptions, 'renewToken' | 'store'>> & { renewToken: RenewToken | undefined };
+export type Settings = Required<Omit<ClientOptions, 'renewToken' | 'store'>> & {
+  renewToken: RenewToken | undefined;
+  countsOverload: boolean;
+};
 
 export function settings(options: ClientOptions): Settings {
   const WebSocket = options.WebSocket ?? (globalThis as { WebSocket?: WebSocketClass }).WebSocket;
@@ -61,6 +67,7 @@ export function settings(options: ClientOptions): Settings {
     callsMax: options.callsMax ?? 1_000,
     outboxMax: options.outboxMax ?? 1_000,
     sendTries: options.sendTries ?? 10,
+    countsOverload: options.sendTries !== undefined,
     catchUpMax: options.catchUpMax ?? 1_000,
     timelineEventsMax: options.timelineEventsMax ?? 2_000,
     timelinesMax: options.timelinesMax ?? 20,

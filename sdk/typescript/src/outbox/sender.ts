@@ -24,6 +24,8 @@ export interface SenderOptions {
   storage: OutboxStorage;
   outboxMax: number;
   sendTries: number;
+  /** Whether `overloaded` uses up tries: the application has asked for a limit. */
+  countsOverload: boolean;
   /** Sends one message on the connection there is. */
   command(request: Operations['send']['request']): Promise<unknown>;
   /** Another tab relies on the connection of this one, which may be hidden and have slept. */
@@ -203,15 +205,14 @@ export class Sender {
     // The next connection goes on.
     if (error.name === 'offline') return void this.#outbox.again(message, { counts: false });
     if (!error.temporary || error.retryAfterMs > WAIT_MAX_MS) return this.#fail(message, error);
-    if (error.name === 'overloaded') {
-      this.#outbox.again(message, { counts: false });
-      this.#outbox.slowDown(message.room);
-      return this.#pause(ALL_ROOMS, error.retryAfterMs || reconnectDelayMs(2));
-    }
-    const tries = this.#outbox.again(message, { counts: !NO_FAILURES.has(error.name) });
-    if (tries < this.#options.sendTries)
-      return this.#pause(message.room, Math.max(error.retryAfterMs, reconnectDelayMs(tries)));
-    for (const each of this.#outbox.from(message)) this.#fail(each, error);
+    const { sendTries, countsOverload } = this.#options;
+    const isOverload = error.name === 'overloaded';
+    const tries = this.#outbox.again(message, { counts: isOverload ? countsOverload : !NO_FAILURES.has(error.name) });
+    if (tries >= sendTries) for (const each of this.#outbox.from(message)) this.#fail(each, error);
+    else if (!isOverload) this.#pause(message.room, Math.max(error.retryAfterMs, reconnectDelayMs(tries)));
+    if (!isOverload) return;
+    this.#outbox.slowDown(message.room);
+    this.#pause(ALL_ROOMS, error.retryAfterMs || reconnectDelayMs(2));
   }
 
   /** `#pump`, which follows, sets the timer. */

@@ -25,10 +25,10 @@ function clock(t) {
 }
 
 /** A client that has begun to connect. `respond` responds to all new commands of one operation, and returns them. */
-function start(t, Class = BaseClient) {
+function start(t, Class = BaseClient, options = {}) {
   const pass = clock(t);
   const { FakeSocket, sockets, last } = fakeSockets();
-  const client = new Class(['http://a:1', 'http://b:1'], { WebSocket: FakeSocket });
+  const client = new Class(['http://a:1', 'http://b:1'], { WebSocket: FakeSocket, ...options });
   t.after(() => client.close());
   client.connect({ user: 'minji', token: 'token' }).catch(() => {});
   function respond(operation, response = { error: OVERLOADED }) {
@@ -62,6 +62,20 @@ test('the outbox tries one message at a time, the rooms in turn, and speeds up a
   assert.equal(batches.map((batch) => batch.join('')).join(' '), '0 12 3456 78901234 56789');
   await sent;
   assert.equal(sockets.length, 1);
+});
+
+test('a `sendTries` that the application has set counts refusals too', async (t) => {
+  const { client, last, pass, respond } = start(t, BaseClient, { sendTries: 2 });
+  await last().welcome();
+  const ends = [];
+  for (const text of 'ab') client.send('yard', text).catch(({ name }) => ends.push(name));
+  await pass(0);
+  respond('send');
+  await pass(5);
+  assert.deepEqual(ends, []);
+  respond('send');
+  await pass(0);
+  assert.deepEqual(ends, ['overloaded', 'overloaded']);
 });
 
 test('a refused connect is repeated on its socket a few times, and then at the next node', async (t) => {
