@@ -23,8 +23,6 @@ mod headline;
 
 mod normal_rooms;
 
-mod priority;
-
 mod reader;
 
 mod record;

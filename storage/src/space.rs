@@ -16,7 +16,7 @@ use madang_model::disk_space::{DiskSpace, DiskState};
 use parking_lot::Mutex;
 use rocksdb::DB;
 use rocksdb::properties::{self, PropName};
-use rustix::fs::{FallocateFlags, fallocate, statvfs};
+use rustix::fs::statvfs;
 
 pub use limits::SpaceSettings;
 use limits::{Shortage, SpaceLevel, SpaceLimits};
@@ -164,14 +164,14 @@ impl WatchedDisk {
         fs::metadata(self.folder.join(RESERVE)).map_or(0, |file| file.blocks() * 512)
     }
 
-    /// Not every file system can do this. The node then goes without.
+    /// Not every system and file system can do this. The node then goes without.
     fn take_reserve(&self, bytes: u64) {
         if self.reserved_bytes() >= bytes {
             return;
         }
         let path = self.folder.join(RESERVE);
         if let Ok(file) = File::options().write(true).create(true).truncate(false).mode(0o600).open(path) {
-            let _ = fallocate(&file, FallocateFlags::KEEP_SIZE, 0, bytes);
+            let _ = madang_system::reserve_blocks(&file, bytes);
         }
     }
 

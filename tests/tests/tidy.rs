@@ -330,6 +330,21 @@ fn the_node_asks_for_threads_and_connections_in_one_place() {
     check(broken);
 }
 
+/// Elsewhere they would keep the server or the load tester from compiling for macOS.
+#[test]
+fn calls_that_only_linux_has_are_in_one_file() {
+    let calls = ["gettid", "Boottime", "FallocateFlags", "os::linux", "rustix::thread"];
+    let mut broken = Vec::new();
+    for (path, text) in LAYERS.iter().chain(&["loadtest"]).flat_map(|folder| files(folder, ".rs")) {
+        if is_test(&path) || path == "cluster/system/src/linux.rs" {
+            continue;
+        }
+        let found = calls.iter().filter(|call| text.lines().any(|line| names(line, call)));
+        broken.extend(found.map(|call| format!("{path} names {call}: use madang_system")));
+    }
+    check(broken);
+}
+
 #[test]
 fn files_hold_one_concept() {
     let mut broken = Vec::new();

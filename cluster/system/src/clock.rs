@@ -4,19 +4,20 @@ use std::time::Duration;
 
 use rustix::time::{ClockId, Timespec, clock_gettime};
 
+use crate::os::{time_awake, time_since_boot};
 use crate::simulated::simulated;
 
 /// How long the machine has run since it was booted, suspensions included.
 pub fn since_boot() -> Duration {
-    simulated(|system| system.since_boot()).unwrap_or_else(|| read(ClockId::Boottime))
+    simulated(|system| system.since_boot()).unwrap_or_else(time_since_boot)
 }
 
 /// How long the machine has been suspended since it was booted. It may be a little too much, never too little.
 pub fn suspended() -> Duration {
     simulated(|system| system.suspended()).unwrap_or_else(|| {
         // Read in this order, a delay between the two readings looks like a suspension; the reverse order could hide one.
-        let awake = read(ClockId::Monotonic);
-        read(ClockId::Boottime).saturating_sub(awake)
+        let awake = time_awake();
+        time_since_boot().saturating_sub(awake)
     })
 }
 

@@ -4,10 +4,15 @@
 //! Deliberately absent: `Instant`, `SystemTime` and randomness. Libraries read these too, so the simulator replaces the
 //! two functions of the C library behind them.
 //!
-//! Reading order: `simulated`, `socket`, `threads`, `clock`, `thread_load`, `event_loops`.
+//! What differs between Linux and macOS is in `linux.rs` and `macos.rs`, of which one is the module `os`.
+//!
+//! Reading order: `simulated`, `socket`, `threads`, `clock`, `os`, `thread_load`, `event_loops`.
 
 mod clock;
 mod event_loops;
+#[cfg_attr(target_os = "macos", path = "macos.rs")]
+#[cfg_attr(not(target_os = "macos"), path = "linux.rs")]
+mod os;
 mod simulated;
 mod socket;
 mod thread_load;
@@ -15,7 +20,8 @@ mod threads;
 
 pub use clock::{since_boot, suspended};
 pub use event_loops::{EventLoop, EventLoopLoad, EventLoopMeter};
+pub use os::{lower_own_priority, lower_priority_of_all_but, open_files_ceiling, reserve_blocks};
 pub use simulated::{SimulatedListener, SimulatedSocket, SimulatedSystem, is_simulated, run_thread_on};
 pub use socket::{BACKLOG, Socket, SocketListener};
 pub use thread_load::{ThreadLoad, ThreadLoadMeter};
-pub use threads::{BlockingJob, blocking, blocking_on};
+pub use threads::{BlockingJob, SystemThread, blocking, blocking_on};

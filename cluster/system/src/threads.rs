@@ -5,13 +5,26 @@ use std::marker::PhantomData;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
+use rustix::process::Pid;
 use tokio::runtime::Runtime;
 use tokio::task::{JoinError, JoinHandle};
 
+use crate::os::own_thread_id;
 use crate::simulated::simulated;
 
 /// Jobs and their results are boxed, since tokio's tasks are compiled again for each type of either.
 type AnyOutput = Box<dyn Any + Send>;
+
+/// A thread of this process, as the system names it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SystemThread(pub(crate) Option<Pid>);
+
+impl SystemThread {
+    /// The calling thread.
+    pub fn current() -> Self {
+        Self(own_thread_id())
+    }
+}
 
 /// Waits for the result of a job.
 #[derive(Debug)]

@@ -6,11 +6,14 @@ use std::sync::mpsc;
 
 use anyhow::Context;
 use futures_util::future::BoxFuture;
+use madang_system::{SystemThread, lower_priority_of_all_but};
 use tokio::runtime::{Builder, Handle};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
-use super::priority::{all_step_back_but, this_thread};
+/// How far the threads step back (`nice`) that stand for many clients on other machines, so that they do not delay the
+/// nodes or the measured users: each gets about a tenth of what one gets that has not.
+const CROWD_NICE: i32 = 10;
 
 /// A thread with a runtime. Ends with the last clone.
 #[derive(Debug, Clone)]
@@ -32,12 +35,12 @@ impl Aside {
         std::thread::Builder::new()
             .name("measured".to_owned())
             .spawn(move || {
-                let _ = named.send(this_thread());
+                let _ = named.send(SystemThread::current());
                 // An error says that the last one who was here has gone.
                 let _ = runtime.block_on(ended);
             })
             .context("no thread for those who are measured")?;
-        if let Err(error) = all_step_back_but(name.recv()?) {
+        if let Err(error) = lower_priority_of_all_but(name.recv()?, CROWD_NICE) {
             eprintln!("the crowd cannot step back, and slows down those who are measured: {error}");
         }
         Ok(Self(Arc::new(Thread { runtime: handle, _end: end })))

@@ -86,8 +86,9 @@ fn push_sockets(config: &Config, open_files_max: usize) -> Option<usize> {
 /// Raises the limit and returns it. Many systems start a process with 1,024 and allow it to raise that.
 pub(super) fn raise() -> usize {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    if current != maximum
-        && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })
+    let ceiling = madang_system::open_files_ceiling();
+    if current != ceiling
+        && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: ceiling, maximum })
     {
         tracing::warn!(%error, "the limit of open files cannot be raised");
     }
@@ -139,7 +140,8 @@ mod tests {
         let lowered = Rlimit { current: Some(512), maximum };
         setrlimit(Resource::Nofile, lowered).unwrap();
         let raised = raise();
-        assert_eq!(getrlimit(Resource::Nofile).current, maximum);
-        assert_eq!(raised, maximum.map_or(usize::MAX, |files| usize::try_from(files).unwrap()));
+        let ceiling = if cfg!(target_os = "linux") { maximum } else { madang_system::open_files_ceiling() };
+        assert_eq!(getrlimit(Resource::Nofile).current, ceiling);
+        assert_eq!(raised, ceiling.map_or(usize::MAX, |files| usize::try_from(files).unwrap()));
     }
 }

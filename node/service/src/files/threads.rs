@@ -2,8 +2,6 @@
 //! priority, so that messages do not wait for the processor.
 
 use madang_system::BlockingJob;
-use rustix::process::setpriority_process;
-use rustix::thread::gettid;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 
@@ -28,7 +26,7 @@ impl FileThreads {
             .thread_name("files")
             .on_thread_start(|| {
                 // Without it uploads are only less polite.
-                let _ = setpriority_process(Some(gettid()), NICENESS);
+                let _ = madang_system::lower_own_priority(NICENESS);
             })
             .build();
         Self(runtime.inspect_err(|error| tracing::warn!(%error, "uploads get no threads of their own")).ok())
