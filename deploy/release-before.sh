@@ -4,8 +4,8 @@
 #   deploy/release-before.sh f1c2bb5           debug builds of madang and madang-loadtest, for the tests of upgrades
 #   deploy/release-before.sh f1c2bb5 release   madang alone with today's profile `release`, to be measured; `dist` gives the same
 #
-# It shares the target folder, and so most dependencies. Its own packages get a version that no other tree has: cargo would
-# take those of one release for those of another.
+# It shares the build folder, and so most dependencies. Its own packages get a version that names the commit, by which
+# cargo and the tests tell releases apart.
 set -euo pipefail
 case "$#:${2:-debug}" in [12]:debug | 2:release | 2:dist) ;; *) sed -n 2,5p "$0" >&2; exit 2 ;; esac
 here=$(cd "$(dirname "$0")" && pwd)
@@ -26,7 +26,7 @@ fi
 mkdir -p "$out"
 # Several tests may ask at once.
 exec 9> "$out/.lock"
-flock 9
+deploy/lock.sh <&9
 # It is the last to be put there.
 if [ -x "$out/madang" ]; then echo "$out"; exit 0; fi
 git cat-file -e "$commit^{commit}" 2>/dev/null || {
@@ -39,27 +39,22 @@ trap 'rm -rf "$work"' EXIT
 git archive "$commit" | tar -x -C "$work"
 echo "building the programs of release $commit (once, a few minutes) ..." >&2
 cd "$work"
-version="0.0.0-of-$commit"
-sed -i "s/^version = .*/version = \"$version\"/" Cargo.toml
-sed -i "/^name = \"madang/{n;s/.*/version = \"$version\"/}" Cargo.lock
-# The programs get names of their own, or they would replace those that tests are running.
-for program in node:madang loadtest:madang-loadtest; do
-  sed -i "/^\[\[bin\]\]/{n;s/.*/name = \"${program#*:}-$commit\"/}" "${program%:*}/Cargo.toml"
-done
+version="version = \"0.0.0-of-$commit\""
+sed -i.old "s/^version = .*/$version/" Cargo.toml
+sed -i.old "/^name = \"madang/{n;s/.*/$version/;}" Cargo.lock
+build() { "$here/with-env.sh" env CARGO_TARGET_DIR="$work/target" cargo build --quiet --locked --workspace "$@"; }
 if [ "$profile" = debug ]; then
   # With a test among the targets and these two settings of today's profile, most dependencies are those of `make test`.
-  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy \
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false build --bins --test tidy \
     --config 'profile.dev.lto="off"' --config 'profile.dev.package."*".codegen-units=1'
 else
   rest=$(awk '/^\[/ { inside = /^\[profile\./ } !inside' Cargo.toml)
   printf '%s\n\n%s\n' "$rest" "$profiles" > Cargo.toml
   # With the whole workspace resolved, the dependencies have the features that `make build` has built them with.
-  "$here/with-env.sh" cargo build --quiet --profile "$profile" --locked --workspace --bin "madang-$commit"
+  build --profile "$profile" --bin madang
 fi
-target=$("$here/with-env.sh" printenv CARGO_TARGET_DIR)
 for program in $programs; do
-  install -m 755 "$target/$profile/$program-$commit" "$out/.new"
+  install -m 755 "target/$profile/$program" "$out/.new"
   mv "$out/.new" "$out/$program"
-  rm "$target/$profile/$program-$commit"
 done
 echo "$out"

@@ -6,15 +6,13 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../.."
-target=$(realpath --canonicalize-missing "$CARGO_TARGET_DIR")
-export CARGO_TARGET_DIR=$target
-out=$target/dist
+out=$CARGO_TARGET_DIR/dist
 mkdir -p "$out"
 exec 9> "$out/.lock"
-flock 9
+deploy/lock.sh <&9
 
 cargo build --release --locked --workspace --bin madang-loadtest
-install -m 755 "$target/release/madang-loadtest" "$out"
+install -m 755 "$CARGO_TARGET_DIR/release/madang-loadtest" "$out"
 
 sources=(Cargo.toml Cargo.lock .cargo actors cluster node storage)
 sum=$({
@@ -35,15 +33,15 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tar -c --exclude node_modules "${sources[@]}" loadtest tests | tar -x -C "$work"
 cd "$work"
-# Under its own name, the program would replace that of `make run`.
-sed -i '/^\[\[bin\]\]/{n;s/.*/name = "madang-guided"/}' node/Cargo.toml
-program=$target/release/madang-guided
+# The program must not replace that of `make run`. The dependencies stay in the shared build folder.
+export CARGO_TARGET_DIR=$work/target
+program=$CARGO_TARGET_DIR/release/madang
 
 # Takes flags for rustc. Cargo does not see them, so new file times make it compile again.
 compile() {
   find . -name lib.rs -exec touch {} +
   GUIDED_FLAGS=$(printf '%s\n' -Copt-level=3 "$@") RUSTC_WORKSPACE_WRAPPER="$here/guided-rustc.sh" \
-    cargo build --release --locked --workspace --bin madang-guided
+    cargo build --release --locked --workspace --bin madang
 }
 
 # The counters are placed before inlining and vectorising, so this build saves the time for both. With counters, rustc

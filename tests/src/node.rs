@@ -128,13 +128,25 @@ pub fn launch(data_dir: &Path) -> Launch {
     Launch::new(&binary(), data_dir, &logs::next_name("node")).with([("MADANG_RAFT__SHARDS", "8")])
 }
 
-/// The binary under test: beside the test's own, or where `MADANG_BIN` says.
+/// The binary under test: the one that cargo has built with this test, or where `MADANG_BIN` says.
 pub fn binary() -> PathBuf {
     if let Some(path) = std::env::var_os("MADANG_BIN") {
         return PathBuf::from(path);
     }
+    built_program("madang")
+}
+
+/// A program of this checkout, of the same profile as the running test.
+pub fn built_program(name: &str) -> PathBuf {
     let test = std::env::current_exe().expect("a test knows its own path");
-    let path = test.ancestors().nth(2).expect("a target folder").join("madang");
+    let profile = test.ancestors().nth(2).expect("a target folder");
+    // With `deploy/with-env.sh`, tests are in a build folder that all checkouts share, and programs are not.
+    let apart = || {
+        let shared = std::fs::canonicalize(std::env::var_os("CARGO_BUILD_BUILD_DIR")?).ok()?;
+        let own = PathBuf::from(std::env::var_os("CARGO_TARGET_DIR")?);
+        Some(own.join(profile.strip_prefix(shared).ok()?))
+    };
+    let path = apart().unwrap_or_else(|| profile.to_path_buf()).join(name);
     assert!(path.exists(), "{} is missing: run `make test`, which builds it", path.display());
     path
 }

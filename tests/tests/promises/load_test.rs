@@ -230,8 +230,7 @@ impl Drop for Run {
 }
 
 fn load_tester(line: &str) -> Command {
-    let path = std::env::current_exe().unwrap().ancestors().nth(2).unwrap().join("madang-loadtest");
-    let mut command = Command::new(path);
+    let mut command = Command::new(madang_tests::node::built_program("madang-loadtest"));
     command.args(line.split(' '));
     command
 }
