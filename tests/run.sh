@@ -57,11 +57,11 @@ build_programs() {
   node deploy/bundle-page.mjs > /dev/null && cargo build --locked --workspace --bins --test tidy
 }
 
-# Older releases are built before the tests: beside them they would take the cores that nodes need. Takes a
-# pattern for their names in tests/src/release.rs.
+# Older releases are built before the tests: beside them they would take the cores that nodes need.
 build_releases() {
-  local release
-  for release in $(sed -nE "s/^pub const $1: &str = \"(.*)\";/\1/p" tests/src/release.rs); do
+  local release releases
+  releases=$(sed -nE 's/^pub const [A-Z0-9_]+: &str = "(.*)";/\1/p' tests/src/release.rs)
+  for release in $releases; do
     # 3: this clone lacks it, and its tests say so.
     deploy/release-before.sh "$release" > /dev/null || [ $? = 3 ] || return 1
   done
@@ -106,17 +106,14 @@ for part; do
       step "SDK" node_tests sdk/typescript test:unit
       step "Python" node_tests tests/generated test:unit
       ;;
-    rust)
-      step "previous release" build_releases PREVIOUS
-      step "Rust" cargo_tests -- "${skip_release[@]}"
-      ;;
+    rust) step "Rust" cargo_tests -- "${skip_release[@]}" ;;
     browser) step "browser" node_tests tests/browser test ;;
     sdk)
       step "SDK" node_tests sdk/typescript test
       step "Python and generated clients" node_tests tests/generated test
       ;;
     release)
-      step "older releases" build_releases '\w+'
+      step "older releases" build_releases
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       TEST_DEFAULT_SHARDS=1 step "server, with the default shards" cargo_tests --test server -- "${skip_release[@]}"
       step "browser, for a release" node_tests tests/browser test:release

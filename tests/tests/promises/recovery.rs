@@ -15,7 +15,6 @@ use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::damage;
 use madang_tests::node::binary;
 use madang_tests::people::{LIMIT, PASSWORD, Person, messages, read_forwards};
-use madang_tests::release::{PREVIOUS, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -333,13 +332,6 @@ async fn a_restored_node_yields_to_a_majority_that_comes_back_and_its_gateway_wa
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_node_yields_to_a_majority_of_the_release_before() {
-    let Some(before) = Release::find(PREVIOUS) else { return };
-    let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
-    check_restored_node_yields_later(&mut cluster, &backup).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
     let mut cluster = TestCluster::on_loopback(3).await;
     let data_dir = cluster.node(0).data_dir().to_owned();
@@ -411,5 +403,19 @@ async fn recover_and_restore_set_the_old_data_aside_within_the_data_folder() {
         cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
         assert!(log_in(&url, "before").await.is_some());
         assert_eq!(log_in(&url, "after").await.is_some(), has_both);
+    }
+}
+
+/// `make test-release` runs these, since they compile that release.
+mod older_releases {
+    use madang_tests::release::{PREVIOUS, Release};
+
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_restored_node_yields_to_a_majority_of_the_release_before() {
+        let Some(before) = Release::find(PREVIOUS) else { return };
+        let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
+        check_restored_node_yields_later(&mut cluster, &backup).await;
     }
 }

@@ -10,7 +10,7 @@ use madang_test_support::{ask_until, wait_for};
 use madang_tests::checker;
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::release::{PREVIOUS, Release};
+use madang_tests::release::Release;
 use madang_tests::workload::{Chat, Workload, read_back};
 use serde_json::{Value, json};
 
@@ -126,22 +126,29 @@ async fn share_files(cluster: &mut TestCluster) {
     assert!(cluster.gateway_mut(0).stop().await.success());
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_while_people_talk() {
-    let Some(old) = Release::find(PREVIOUS) else { return };
-    let (mut cluster, chat) = chat_on(&old).await;
-    for node in 0..cluster.len() {
-        // It reports the version that `deploy/release-before.sh` has built it with.
-        assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 12).await;
-        restart(&mut cluster, node, None, &chat).await;
-        if node == 0 {
-            share_files(&mut cluster).await;
+/// `make test-release` runs these, since they compile that release.
+mod older_releases {
+    use madang_tests::release::PREVIOUS;
+
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_while_people_talk() {
+        let Some(old) = Release::find(PREVIOUS) else { return };
+        let (mut cluster, chat) = chat_on(&old).await;
+        for node in 0..cluster.len() {
+            // It reports the version that `deploy/release-before.sh` has built it with.
+            assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 12).await;
+            restart(&mut cluster, node, None, &chat).await;
+            if node == 0 {
+                share_files(&mut cluster).await;
+            }
         }
+        roll(&mut cluster, Some(&old.madang), &chat).await;
+        roll(&mut cluster, None, &chat).await;
+        cluster.node(0).operate(&["upgrade", "--finish"]);
+        chat.goes_on(100).await;
+        replace_a_node_and_add_one(&mut cluster, &chat).await;
+        assert_nothing_lost(&cluster, chat).await;
     }
-    roll(&mut cluster, Some(&old.madang), &chat).await;
-    roll(&mut cluster, None, &chat).await;
-    cluster.node(0).operate(&["upgrade", "--finish"]);
-    chat.goes_on(100).await;
-    replace_a_node_and_add_one(&mut cluster, &chat).await;
-    assert_nothing_lost(&cluster, chat).await;
 }
