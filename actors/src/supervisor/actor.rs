@@ -1,4 +1,4 @@
-//! The supervisor actor: starts its children and sets their addresses in the [`RestartableRef`]s.
+//! The supervisor actor: starts its children and sets their addresses in the `RestartableRef`s.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The task behind a [`Connection`](super::Connection): it owns the socket and the commands without a reply.
+//! The task behind a [`ClientConnection`](super::ClientConnection): it owns the socket and the commands without a reply.
 //!
 //! Commands that wait when the socket is free go out together in one frame, one per line.
 

@@ -57,7 +57,7 @@ pub(super) enum SessionEffect {
         /// What to do after the response.
         then: AfterAnswer,
         /// The approximate number of bytes sent to this client as a result; passed back to
-        /// [`SessionMachine::on_brought`].
+        /// [`SessionMachine::on_output_queued`].
         brings: u32,
     },
     /// Reply with an error.
