@@ -6,7 +6,7 @@ CARGO := $(ENV) cargo
 TESTS := $(ENV) tests/run.sh
 BIOME := tests/browser/node_modules/.bin/biome
 PYTHON := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/madang/python
-SHELL_CODE := deploy/dist/*.sh deploy/debian/*.sh deploy/container/*.sh tests/generated/{kubernetes,release}/*.sh
+SHELL_CODE := .ci/run deploy/*.sh tests/run.sh deploy/dist/*.sh deploy/debian/*.sh deploy/container/*.sh tests/generated/{kubernetes,release}/*.sh
 PYTHON_CODE := deploy/dist/licences.py sdk/python/src sdk/python/tests sdk/examples/support-desk/server.py tests/generated/shop.py tests/generated/smtp.py
 RUFF := $(PYTHON)/bin/ruff --config sdk/python/pyproject.toml
 BUNDLE_PAGE = node deploy/bundle-page.mjs
@@ -31,12 +31,16 @@ run: build-node ## build all that is needed and start a node (ARGS="--help" for 
 dev: build-node ## build all that is needed and start three nodes on this machine
 	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/release/madang" dev $(ARGS)'
 
-desk: build-node ## start the example of a support desk, with a node of its own
+desk: needs-desk build-node ## start the example of a support desk, with a node of its own
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec sdk/examples/support-desk/start.sh'
+
+# Before a build, so that nobody waits for it in vain.
+needs-%:
+	@deploy/setup.sh $*
 
 # All verbs resolve the whole workspace, so that each dependency is compiled once, with one set of features.
 build-node:
-	@deploy/setup.sh build
+	@deploy/setup.sh run
 	@$(CARGO) build --release --locked --workspace --bin madang
 
 build: ## the release binaries: madang and madang-loadtest
@@ -44,8 +48,7 @@ build: ## the release binaries: madang and madang-loadtest
 	@$(if $(filter dist,$(PROFILE)),$(ENV) deploy/dist/guided-build.sh,$(CARGO) build --profile $(CARGO_PROFILE) --locked --workspace --bins)
 
 dist: PROFILE = dist
-dist: build ## all that a release publishes, in the folder dist: archive, Debian package, image, chart and SDKs; slow
-	@deploy/setup.sh dist
+dist: needs-dist build ## all that a release publishes, in the folder dist: archive, Debian package, image, chart and SDKs; slow
 	@rm -f dist/madang[-_]* dist/SHA256SUMS
 	@$(ENV) bash -c 'exec deploy/dist/pack.sh "$$CARGO_TARGET_DIR/$(PROFILE)/madang" dist'
 
@@ -67,7 +70,7 @@ test: ## also the tests with servers, clusters, processes and a browser; what CI
 	@deploy/setup.sh test
 	@$(TESTS) rust browser sdk
 
-test-release: ## also older releases, the packages, the chart, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
+test-release: ## also earlier releases, cargo doc, the packages, the chart, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
 	@deploy/setup.sh test-release
 	@$(TESTS) rust browser sdk release
 
@@ -81,6 +84,7 @@ sim: ## the whole cluster in simulated time: new seeds for a minute (SECONDS=600
 	  $(if $(SEED),--seed $(SEED)) $(if $(SECONDS),--seconds $(SECONDS)) $(ARGS)
 
 fault: ## random faults against three to five nodes, while clients resume and lose rights (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SEED=18)
+	@deploy/setup.sh build
 	@$(CARGO) build --locked --workspace --bins --test promises
 	@MADANG_FAULT_SCHEDULES=$${MADANG_FAULT_SCHEDULES:-100} MADANG_FAULT_SECONDS=$${MADANG_FAULT_SECONDS:-30} \
 	  MADANG_FAULT_SHARDS=$${MADANG_FAULT_SHARDS:-16} \
@@ -94,8 +98,7 @@ page: ## bundle the chat page from its sources into node/web/dist, which the bin
 	@deploy/setup.sh node
 	@$(BUNDLE_PAGE)
 
-screenshot: page build-node ## take the README's picture of the chat page again: docs/screenshot.png
-	@deploy/setup.sh test
+screenshot: needs-test page build-node ## take the README's picture of the chat page again: docs/screenshot.png
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec node tests/browser/screenshot.mjs'
 
 lint: ## formatting, clippy, tsc, mypy, ruff, shellcheck and the page's linter with warnings as errors; whether the bundled page is fresh
@@ -119,9 +122,11 @@ fmt: ## format everything
 	@$(RUFF) format --no-cache --quiet $(PYTHON_CODE)
 	@cargo fmt --all
 
-deny: ## licences, sources and doubled versions of dependencies
+deny: ## licences, sources, doubled versions and security advisories of dependencies
 	@command -v cargo-deny >/dev/null || cargo install --locked --quiet cargo-deny
 	@cargo deny --all-features check licenses bans sources
+	@if cargo deny fetch db; then cargo deny --all-features check --disable-fetch advisories; else \
+	  echo "security advisories: NOT CHECKED, since their database cannot be reached" >&2; test -z "$$CI"; fi
 
 logs-named:
 	@test -n "$(LOG)" || { echo "which logs? make $(MAKECMDGOALS) LOG=folder-of-irc-logs" >&2; exit 2; }
