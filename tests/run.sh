@@ -5,12 +5,12 @@
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
 #   sdk       the SDKs, the code in the manual, and the clients and the API reference that are generated from the OpenAPI document
-#   release   what needs older releases or other people's programs, or takes long; the load tester, the packages and the chart
+#   release   what needs older releases or other people's programs, or takes long; the load tester, the packages, the chart, cargo doc
 #
 # All parts run, also after a failure. The run ends with the 20 slowest tests.
 set -uo pipefail
 [ $# -ge 1 ] || { sed -n 2,8p "$0" >&2; exit 2; }
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 
 # Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
 release_modules=(older_releases:: with_pebble:: with_seaweedfs:: further_seeds::
@@ -74,6 +74,21 @@ build_openmls() (
   cargo build --locked && cargo fmt --check && cargo clippy --locked -- -D warnings
 )
 
+documentation() {
+  RUSTDOCFLAGS="${RUSTDOCFLAGS:-} -D rustdoc::broken_intra_doc_links" \
+    cargo doc --locked --workspace --no-deps --document-private-items --keep-going
+}
+
+# Zig compiles the C libraries for that system. Nothing is linked or run.
+check_for_macos() {
+  local target=aarch64-apple-darwin
+  if [ -d "$(rustc --print target-libdir --target $target)" ] && command -v cargo-zigbuild > /dev/null; then
+    step "types for macOS" cargo-zigbuild check --locked --target $target -p madang-node -p madang-loadtest
+  else
+    echo "types for macOS: not checked, since that needs Rust's target $target and cargo-zigbuild" | tee -a "$work/times"
+  fi
+}
+
 new_property_cases() {
   local seed=$((RANDOM * 32768 + RANDOM))
   echo "PROPTEST_RNG_SEED=$seed"
@@ -104,7 +119,7 @@ for part; do
       step "unit tests" cargo_tests --lib --test tidy
       step "page" node_tests tests/browser test:unit
       step "SDK" node_tests sdk/typescript test:unit
-      step "Python" node_tests tests/generated test:unit
+      step "Python and the build scripts" node_tests tests/generated test:unit
       ;;
     rust) step "Rust" cargo_tests -- "${skip_release[@]}" ;;
     browser) step "browser" node_tests tests/browser test ;;
@@ -113,6 +128,8 @@ for part; do
       step "Python and generated clients" node_tests tests/generated test
       ;;
     release)
+      step "cargo doc" documentation
+      check_for_macos
       step "older releases" build_releases
       RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       TEST_DEFAULT_SHARDS=1 step "server, with the default shards" cargo_tests --test server -- "${skip_release[@]}"
