@@ -41,6 +41,9 @@ pub struct StateOptions {
     pub scanned_rows: ScannedRows,
     /// Which writes reach the row cache.
     pub cache_updates: CacheUpdates,
+    /// Whether RocksDB merges files by itself. Its threads do that in real time, which decides what is in the block cache
+    /// and how large a range seems. So the simulator switches it off.
+    pub merges_files: bool,
 }
 
 impl Default for StateOptions {
@@ -54,6 +57,7 @@ impl Default for StateOptions {
             open_files_max: crate::rocks::OPEN_FILES,
             scanned_rows: ScannedRows::All,
             cache_updates: CacheUpdates::All,
+            merges_files: true,
         }
     }
 }

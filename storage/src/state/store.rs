@@ -152,7 +152,7 @@ impl StateStore {
         rocks_options.add_compact_on_deletion_collector_factory(0, 0, DELETIONS_COMPACTED);
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
         rocks_options.set_max_open_files(options.open_files_max.into());
-        rocks_options.set_disable_auto_compactions(damage.found().is_some());
+        rocks_options.set_disable_auto_compactions(damage.found().is_some() || !options.merges_files);
         let rocks_options = rocks::remember_places(rocks_options, TABLE_PREFIX_BYTES)?;
         let db = rocks::open(path, &rocks_options)?;
         TableSet::remove_all(path);

@@ -233,6 +233,7 @@ impl Overrides for PlanOverrides {
     fn stores(&self, log: &mut LogOptions, state: &mut StateOptions) {
         // The free space of the real disk differs from run to run.
         (log.disk, state.disk) = (DataDisk::default(), DataDisk::default());
+        state.merges_files = false;
         state.scanned_rows = self.0.plan.scanned_rows;
         if self.1 == 1 {
             state.cache_updates = self.0.plan.cache_updates;
