@@ -17,6 +17,6 @@ mod regulator;
 mod report;
 
 pub use control::AdmissionControl;
-pub(crate) use control::{Entered, RequestPermit, overloaded};
-pub(crate) use machine::{RETRY_AFTER_MIN, RequestDemand};
+pub(crate) use control::{Entered, PermitOrWait, RequestPermit, overloaded};
+pub(crate) use machine::RequestDemand;
 pub(crate) use report::{OverloadReport, OverloadReports, Remedy, request_reports};

@@ -21,7 +21,7 @@ use super::machine::{
 use super::report::OverloadBoard;
 
 /// A permit, or how long the client should wait.
-type PermitOrWait = Result<RequestPermit, Duration>;
+pub(crate) type PermitOrWait = Result<RequestPermit, Duration>;
 type PermitSender = oneshot::Sender<PermitOrWait>;
 
 /// The admission control of a node. Clones share it.
@@ -76,8 +76,8 @@ impl AdmissionControl {
         let user = BuildHasherDefault::<DefaultHasher>::new().hash_one(who);
         let (leader, (reply, verdict)) = (shard.and_then(|shard| self.leader_of(shard)), oneshot::channel());
         self.0.needed_leaders.lock().extend(leader.map(|leader| (leader, arrived)));
-        let decided =
-            self.0.machine.lock().on_request(AdmissionRequest { demand, user, leader, arrived, reply });
+        let request = AdmissionRequest { demand, user, leader, arrived, reply };
+        let decided = self.0.machine.lock().on_request(request, Instant::now());
         self.deliver(decided.into_iter().collect());
         self.0.window_full.notify_one();
         Entered(verdict)
@@ -93,19 +93,17 @@ impl AdmissionControl {
         while !verdicts.is_empty() {
             for (AdmissionRequest { demand, reply, .. }, share) in std::mem::take(&mut verdicts) {
                 let permit = share.map(|share| RequestPermit(Some((self.clone(), share))));
+                if permit.is_err() {
+                    self.count_refusal(demand.priority);
+                }
                 // Dropping the permits of many clients that have gone would recurse.
-                if let Err(Ok(mut unused)) = reply.send(permit.ok_or_else(|| self.refuse(demand.priority)))
+                if let Err(Ok(mut unused)) = reply.send(permit)
                     && let Some((_, share)) = unused.0.take()
                 {
                     verdicts.extend(self.0.machine.lock().on_ended(share));
                 }
             }
         }
-    }
-
-    fn refuse(&self, priority: Priority) -> Duration {
-        self.count_refusal(priority);
-        RETRY_AFTER_MIN + self.0.machine.lock().retry_spread().mul_f32(rand::random())
     }
 
     fn leader_of(&self, shard: ShardId) -> Option<u64> {
@@ -119,6 +117,11 @@ impl AdmissionControl {
 }
 
 impl Entered {
+    /// The verdict, if the request does not have to wait for it.
+    pub(crate) fn early_verdict(&mut self) -> Option<PermitOrWait> {
+        self.0.try_recv().ok()
+    }
+
     /// Errors: how long the client should wait.
     pub(crate) async fn verdict(self) -> PermitOrWait {
         self.0.await.unwrap_or(Err(RETRY_AFTER_MIN))

@@ -3,7 +3,7 @@
 //! The *window* limits the requests in flight. While work waits for a processor, it shrinks to what ends within
 //! [`IN_FLIGHT_TARGET`]. Otherwise it grows, so a slow disk or link is no overload. Requests beyond it wait: the most
 //! important first, then those of the lightest user, then the oldest. A burst is served in full. Only a queue that stands
-//! makes the node refuse.
+//! makes the node refuse. From then on the queue is short, and whichever request would be its last is refused at once.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ pub(super) const WINDOW_MIN: u32 = 256;
 const OVERLOAD_WINDOW_MIN: u32 = 128;
 const WINDOW_MAX: u32 = 65_536;
 /// How long the requests of a full window should take on busy processors.
-const IN_FLIGHT_TARGET: Duration = Duration::from_millis(250);
+pub(super) const IN_FLIGHT_TARGET: Duration = Duration::from_millis(150);
 /// While requests are refused or a leader's load is unknown, the window grows only by this in a tick. An election
 /// must not let the whole crowd in.
 const CAUTIOUS_GROWTH: u32 = 64;
@@ -35,14 +35,16 @@ const CROWD_WAIT_MAX: Duration = Duration::from_millis(500);
 const CROWD_REQUESTS: usize = 256;
 const CROWD_BUSY_TICKS: u8 = 3;
 const CROWD_USERS: usize = 64;
-/// From then on, no request waits longer than this and one tick.
+/// From then on, the queue takes only what can begin within this time.
+const OVERLOAD_QUEUE_MAX: Duration = Duration::from_millis(100);
+/// And no request waits longer than this and one tick, such as one that others keep overtaking.
 const OVERLOAD_WAIT_MAX: Duration = Duration::from_millis(150);
 /// Refusing ends after so long without a refusal.
 const OVERLOAD_ENDS_AFTER: Duration = Duration::from_secs(2);
 /// The shortest wait that a refused client is told.
-pub(crate) const RETRY_AFTER_MIN: Duration = Duration::from_secs(1);
-/// Retries are spread over at most so many further seconds. All stay below the default of `auth.auth_deadline_ms`.
-const RETRY_SPREAD_S_MAX: u32 = 7;
+pub(super) const RETRY_AFTER_MIN: Duration = Duration::from_secs(1);
+/// The longest. It is below the default of `auth.auth_deadline_ms`.
+pub(super) const RETRY_AFTER_MAX: Duration = Duration::from_secs(8);
 
 /// What a request asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -83,8 +85,9 @@ pub(super) enum Processors {
     },
 }
 
-/// Requests that wait no longer. `None`: it is refused.
-pub(super) type Verdicts<T> = Vec<(AdmissionRequest<T>, Option<WindowShare>)>;
+/// A request that waits no longer: with its share, or refused with the time after which to retry.
+pub(super) type Verdict<T> = (AdmissionRequest<T>, Result<WindowShare, Duration>);
+pub(super) type Verdicts<T> = Vec<Verdict<T>>;
 
 /// The window and the queue of one node.
 #[derive(Debug)]
@@ -100,15 +103,15 @@ pub(super) struct AdmissionMachine<T> {
     epoch_began: Instant,
     /// By priority, the user's heaviness, arrival, and a number that keeps keys apart.
     waiting: BTreeMap<(Reverse<Priority>, u32, Instant, u64), AdmissionRequest<T>>,
+    waiting_weight: u32,
     arrivals: u64,
     /// The recent requests of each user who had to wait, halved in each epoch. At most [`WAITING_MAX`] users.
     usage: BTreeMap<u64, u32>,
     idle_leaders: BTreeSet<u64>,
-    /// When the last request has waited in vain; `None`: there is no overload.
+    /// When the last request was refused; `None`: there is no overload.
     refused_at: Option<Instant>,
-    /// What is less important than this has no chance, and is refused at once.
-    cutoff: Priority,
-    retry_spread_s: u32,
+    /// When the client that was refused last will retry.
+    last_retry_at: Instant,
     ticked_at: Instant,
     since_tick: TickWeights,
 }
@@ -116,7 +119,6 @@ pub(super) struct AdmissionMachine<T> {
 #[derive(Debug, Default)]
 struct TickWeights {
     ended: u32,
-    refused: u32,
     in_flight_max: u32,
 }
 
@@ -142,12 +144,12 @@ impl<T> AdmissionMachine<T> {
             epoch: 0,
             epoch_began: now,
             waiting: BTreeMap::new(),
+            waiting_weight: 0,
             arrivals: 0,
             usage: BTreeMap::new(),
             idle_leaders: BTreeSet::new(),
             refused_at: None,
-            cutoff: Priority::Typing,
-            retry_spread_s: 1,
+            last_retry_at: now,
             ticked_at: now,
             since_tick: TickWeights::default(),
         }
@@ -158,31 +160,30 @@ impl<T> AdmissionMachine<T> {
         (self.has_space() || demand.priority == Priority::Always).then(|| self.begin(demand))
     }
 
-    /// A request has arrived. `None`: it waits.
-    pub(super) fn on_request(
-        &mut self,
-        request: AdmissionRequest<T>,
-    ) -> Option<(AdmissionRequest<T>, Option<WindowShare>)> {
+    /// A request has arrived. The verdict may be that of another, whose place it takes.
+    pub(super) fn on_request(&mut self, request: AdmissionRequest<T>, now: Instant) -> Option<Verdict<T>> {
         let demand = request.demand;
         if let Some(share) = self.try_begin(demand) {
-            return Some((request, Some(share)));
+            return Some((request, Ok(share)));
         }
         if request.leader.is_some_and(|leader| self.idle_leaders.contains(&leader)) {
-            return Some((request, Some(WindowShare::default())));
-        }
-        if demand.priority < self.cutoff || self.waiting.len() >= WAITING_MAX {
-            self.since_tick.refused = self.since_tick.refused.saturating_add(demand.weight);
-            return Some((request, None));
+            return Some((request, Ok(WindowShare::default())));
         }
         let used = self.usage.remove(&request.user).unwrap_or(0).saturating_add(1);
         if self.usage.len() < WAITING_MAX {
             self.usage.insert(request.user, used);
         }
         self.arrivals += 1;
+        self.waiting_weight += demand.weight;
         // Users count as equal within a factor of four.
         self.waiting
             .insert((Reverse(demand.priority), used.ilog2() / 2, request.arrived, self.arrivals), request);
-        None
+        let is_too_long = self.is_refusing() && self.time_for(self.waiting_weight) > OVERLOAD_QUEUE_MAX;
+        if !is_too_long && self.waiting.len() <= WAITING_MAX {
+            return None;
+        }
+        let (_, last) = self.waiting.pop_last()?;
+        Some(self.refuse(last, now))
     }
 
     /// A request has its response, or was given up.
@@ -212,10 +213,8 @@ impl<T> AdmissionMachine<T> {
             });
         }
         let mut verdicts = self.fill_window();
-        verdicts.extend(self.expire(now).into_iter().map(|request| (request, None)));
-        let TickWeights { ended, refused, .. } = std::mem::take(&mut self.since_tick);
-        self.retry_spread_s = (refused.saturating_mul(4) / ended.max(1)).clamp(1, RETRY_SPREAD_S_MAX);
-        self.ticked_at = now;
+        verdicts.extend(self.expire(now));
+        (self.ticked_at, self.since_tick) = (now, TickWeights::default());
         verdicts
     }
 
@@ -235,9 +234,20 @@ impl<T> AdmissionMachine<T> {
         self.waiting.len()
     }
 
-    /// The more is refused for each request that ends, the wider the retries are spread.
-    pub(super) fn retry_spread(&self) -> Duration {
-        Duration::from_secs(self.retry_spread_s.into())
+    /// How long the node takes for so much, at its recent pace.
+    fn time_for(&self, weight: u32) -> Duration {
+        IN_FLIGHT_TARGET * weight / self.fits.max(OVERLOAD_WINDOW_MIN)
+    }
+
+    /// Refuses a request that was taken out of the queue. Retries are lined up at the pace of the node, so that they neither
+    /// come all at once nor leave it idle. If they are too many for that, the line begins again.
+    fn refuse(&mut self, request: AdmissionRequest<T>, now: Instant) -> Verdict<T> {
+        let weight = request.demand.weight;
+        self.waiting_weight -= weight;
+        let (first, next) = (now + RETRY_AFTER_MIN, self.last_retry_at + self.time_for(weight));
+        self.last_retry_at = if next > now + RETRY_AFTER_MAX { first } else { next.max(first) };
+        self.refused_at = Some(now);
+        (request, Err(self.last_retry_at - now))
     }
 
     fn in_flight(&self) -> u32 {
@@ -259,8 +269,9 @@ impl<T> AdmissionMachine<T> {
         while self.has_space()
             && let Some((_, request)) = self.waiting.pop_first()
         {
+            self.waiting_weight -= request.demand.weight;
             let share = self.begin(request.demand);
-            verdicts.push((request, Some(share)));
+            verdicts.push((request, Ok(share)));
         }
         verdicts
     }
@@ -287,21 +298,15 @@ impl<T> AdmissionMachine<T> {
         self.window = wanted.max(self.window - self.window / 8).clamp(least, WINDOW_MAX);
     }
 
-    /// Takes out the requests that have waited too long.
-    fn expire(&mut self, now: Instant) -> Vec<AdmissionRequest<T>> {
+    /// Refuses the requests that have waited too long.
+    fn expire(&mut self, now: Instant) -> Verdicts<T> {
         self.refused_at = self.refused_at.filter(|at| now < *at + OVERLOAD_ENDS_AFTER);
         if !self.is_refusing() && !self.queue_stands(now) {
-            self.cutoff = Priority::Typing;
             return Vec::new();
         }
         let expired = self.waiting.extract_if(.., |_, request| now >= request.arrived + OVERLOAD_WAIT_MAX);
         let expired: Vec<_> = expired.map(|(_, request)| request).collect();
-        self.cutoff = Priority::List;
-        for AdmissionRequest { demand, .. } in &expired {
-            (self.refused_at, self.cutoff) = (Some(now), self.cutoff.max(demand.priority));
-            self.since_tick.refused = self.since_tick.refused.saturating_add(demand.weight);
-        }
-        expired
+        expired.into_iter().map(|request| self.refuse(request, now)).collect()
     }
 
     fn queue_stands(&self, now: Instant) -> bool {

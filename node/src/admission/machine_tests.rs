@@ -8,7 +8,8 @@ use madang_protocol::operation::Priority;
 use tokio::time::Instant;
 
 use super::machine::{
-    AdmissionMachine, AdmissionRequest, Processors, RequestDemand, WAITING_MAX, WINDOW_MIN,
+    AdmissionMachine, AdmissionRequest, IN_FLIGHT_TARGET, Processors, RETRY_AFTER_MAX, RETRY_AFTER_MIN,
+    RequestDemand, WAITING_MAX, WINDOW_MIN,
 };
 
 /// What the model's processor does in a millisecond, in sends.
@@ -29,6 +30,7 @@ struct Counts {
     served: u64,
     refused: u64,
     slowest_ms: u128,
+    refused_at_once: u64,
 }
 
 fn load(operation: Operation, per_ms: u64) -> Load {
@@ -60,13 +62,8 @@ fn run<const N: usize>(loads: [Load; N], disk_ms: u64) -> [Counts; N] {
             for number in ms * load.per_ms..(ms + 1) * load.per_ms {
                 let (demand, user) =
                     (RequestDemand::of(load.operation), reply as u64 * 1_000_000 + number % load.users);
-                verdicts.extend(machine.on_request(AdmissionRequest {
-                    demand,
-                    user,
-                    leader: None,
-                    arrived: now,
-                    reply,
-                }));
+                let request = AdmissionRequest { demand, user, leader: None, arrived: now, reply };
+                verdicts.extend(machine.on_request(request, now));
             }
         }
         while let Some((_, share)) = disk.pop_front_if(|(at_ms, _)| *at_ms <= ms) {
@@ -79,7 +76,8 @@ fn run<const N: usize>(loads: [Load; N], disk_ms: u64) -> [Counts; N] {
         for (request, share) in verdicts {
             let counts = &mut counts[request.reply];
             counts.slowest_ms = counts.slowest_ms.max((now - request.arrived).as_millis());
-            counts.refused += u64::from(share.is_none());
+            counts.refused += u64::from(share.is_err());
+            counts.refused_at_once += u64::from(share.is_err() && now == request.arrived);
             processor.extend(share.map(|share| (request, share)));
         }
         credit += CAPACITY;
@@ -106,6 +104,7 @@ fn at_any_multiple_of_its_capacity_a_node_serves_its_capacity_within_a_second() 
     for times in [2, 4, 10] {
         let [sends] = run([load(Operation::Send, times * 4)], 5);
         assert!(sends.served >= SECONDS * 3_900 && sends.slowest_ms < 1_000, "{times} times: {sends:?}");
+        assert!(sends.refused_at_once > sends.refused / 2, "{times} times: {sends:?}");
     }
 }
 
@@ -155,19 +154,36 @@ fn the_queue_has_a_limit_and_requests_for_an_idle_leader_pass_it() {
     let mut machine = AdmissionMachine::new(now);
     machine.on_tick(now, Processors::Busy { idle_leaders: [2].into() });
     let verdicts =
-        (0..WINDOW_MIN as usize + WAITING_MAX + 1).filter_map(|_| machine.on_request(send(1, now)));
-    assert_eq!(verdicts.filter(|(_, share)| share.is_none()).count(), 1);
-    assert!(matches!(machine.on_request(send(2, now)), Some((_, Some(_)))));
+        (0..WINDOW_MIN as usize + WAITING_MAX + 1).filter_map(|_| machine.on_request(send(1, now), now));
+    assert_eq!(verdicts.filter(|(_, share)| share.is_err()).count(), 1);
+    assert!(matches!(machine.on_request(send(2, now), now), Some((_, Ok(_)))));
 }
 
 #[test]
 fn requests_that_never_end_do_not_keep_the_window() {
     let now = Instant::now();
     let mut machine = AdmissionMachine::new(now);
-    let stuck: Vec<_> = (0..=WINDOW_MIN).filter_map(|_| machine.on_request(send(1, now))?.1).collect();
+    let stuck: Vec<_> =
+        (0..=WINDOW_MIN).filter_map(|_| machine.on_request(send(1, now), now)?.1.ok()).collect();
     assert!(machine.on_tick(now + Duration::from_secs(1), busy()).is_empty());
-    assert!(matches!(machine.on_tick(now + Duration::from_secs(2), busy())[..], [(_, Some(_))]));
+    assert!(matches!(machine.on_tick(now + Duration::from_secs(2), busy())[..], [(_, Ok(_))]));
     stuck.into_iter().for_each(|share| drop(machine.on_ended(share)));
     let free = std::iter::from_fn(|| machine.try_begin(RequestDemand::of(Operation::Send))).count();
     assert_eq!(free, WINDOW_MIN as usize - 1);
+}
+
+#[test]
+fn retries_are_lined_up_at_the_pace_of_the_node() {
+    let now = Instant::now();
+    // It begins with the assumption that the smallest window fits.
+    let per_second = WINDOW_MIN as usize * 1_000 / IN_FLIGHT_TARGET.as_millis() as usize;
+    let mut machine = AdmissionMachine::new(now);
+    let refusals = std::iter::repeat_with(|| machine.on_request(send(1, now), now));
+    let waits: Vec<_> = refusals.filter_map(|verdict| verdict?.1.err()).take(14 * per_second).collect();
+    assert!(waits.iter().all(|wait| (RETRY_AFTER_MIN..=RETRY_AFTER_MAX).contains(wait)));
+    assert!(waits[..7 * per_second].is_sorted(), "who was refused first retries first");
+    for second in 1..8 {
+        let retries = waits.iter().filter(|wait| wait.as_secs() == second).count();
+        assert!(retries.abs_diff(2 * per_second) <= 10, "{retries} in second {second}");
+    }
 }

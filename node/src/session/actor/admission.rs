@@ -1,8 +1,8 @@
 //! Takes a session's requests through the node's [admission control](crate::admission), in the order of their arrival.
 //!
-//! After a refusal, the session itself refuses all that is no more important, for a second. So no send that was under way
-//! overtakes a refused one. A client that keeps asking meanwhile is not read for a moment, so that its requests share one
-//! read and one write.
+//! After a refusal, the session itself refuses all that is no more important, for at least a second. So no send that was under
+//! way overtakes a refused one. The client is read only now and then meanwhile, so that its requests share one read and one
+//! write, which cost more than the refusals.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -14,12 +14,14 @@ use madang_protocol::operation::{AnswerSize, Priority};
 use tokio::time::{Instant, sleep};
 
 use super::SessionShared;
-use crate::admission::{Entered, RETRY_AFTER_MIN, RequestDemand, RequestPermit, overloaded};
+use crate::admission::{Entered, PermitOrWait, RequestDemand, RequestPermit, overloaded};
 use crate::session::machine::SessionEffect;
 
+/// For how long a session refuses by itself at most. It ends sooner if the client may retry sooner.
+const BACKOFF_MAX: Duration = Duration::from_millis(1_500);
 /// For how long a client is not read at most.
-const PAUSE_MAX: Duration = Duration::from_millis(500);
-/// What has arrived during a pause is read within this time.
+const PAUSE_MAX: Duration = Duration::from_millis(450);
+/// The last pause ends so long before the backoff, so that a retry in time is not taken for an early one.
 const READ_WITHIN: Duration = Duration::from_millis(100);
 /// So many first reads of a session that had to wait for its `connect` go before further connections. Otherwise a crowd would
 /// connect, and nobody would get a list of rooms.
@@ -32,6 +34,8 @@ pub(super) struct SessionAdmission {
     waiting: VecDeque<(SessionEffect, Instant)>,
     backoff: Option<ClientBackoff>,
     first_reads: u8,
+    /// The backoff lasts meanwhile: also on a thread that lags, what was not read must not overtake the refused request.
+    reads_in_batches: bool,
     is_paused: bool,
     was_connect_refused: bool,
 }
@@ -80,7 +84,6 @@ impl SessionShared {
         let control = operations.admission();
         if let Some(backoff) = self.backoff().filter(|backoff| demand.priority <= backoff.priority) {
             control.count_refusal(demand.priority);
-            self.pause(backoff);
             self.refuse(effect, backoff.retry_at.max(backoff.until) - Instant::now());
             return None;
         }
@@ -89,7 +92,7 @@ impl SessionShared {
             return None;
         }
         let (arrived, shards) = (arrived(), operations.forwarder());
-        let entered = match &effect {
+        let mut entered = match &effect {
             SessionEffect::Run { caller, request, .. } => control.enter(
                 demand,
                 &caller.user,
@@ -107,6 +110,10 @@ impl SessionShared {
             }
             _ => control.enter(demand, self.link.remote().ip(), None, arrived),
         };
+        if let Some(verdict) = entered.early_verdict() {
+            self.on_verdict(effect, demand.priority, verdict);
+            return None;
+        }
         self.with_admission(|state| state.waiting.push_front((effect, arrived)));
         Some((entered, demand.priority))
     }
@@ -116,19 +123,7 @@ impl SessionShared {
         while let Some((entered, priority)) = next.take() {
             let verdict = entered.verdict().await;
             let Some((effect, _)) = self.with_admission(|state| state.waiting.pop_front()) else { return };
-            match verdict {
-                Ok(permit) => self.carry_out(effect, permit),
-                Err(wait) => {
-                    let now = Instant::now();
-                    let backoff =
-                        ClientBackoff { priority, until: now + RETRY_AFTER_MIN, retry_at: now + wait };
-                    // Typing has no order, and clients do not wait after it.
-                    if priority != Priority::Typing {
-                        self.with_admission(|state| state.backoff = Some(backoff));
-                    }
-                    self.refuse(effect, wait);
-                }
-            }
+            self.on_verdict(effect, priority, verdict);
             while next.is_none()
                 && let Some((effect, arrived)) = self.with_admission(|state| state.waiting.pop_front())
             {
@@ -136,6 +131,22 @@ impl SessionShared {
             }
         }
         self.with_admission(|state| state.waiting.shrink_to_fit());
+    }
+
+    fn on_verdict(self: &Rc<Self>, effect: SessionEffect, priority: Priority, verdict: PermitOrWait) {
+        let wait = match verdict {
+            Ok(permit) => return self.carry_out(effect, permit),
+            Err(wait) => wait,
+        };
+        // Typing has no order, and clients do not wait after it.
+        if priority != Priority::Typing {
+            let now = Instant::now();
+            let backoff =
+                ClientBackoff { priority, until: now + wait.min(BACKOFF_MAX), retry_at: now + wait };
+            self.with_admission(|state| state.backoff = Some(backoff));
+            self.read_in_batches();
+        }
+        self.refuse(effect, wait);
     }
 
     fn demand(&self, operation: Operation) -> RequestDemand {
@@ -160,7 +171,8 @@ impl SessionShared {
     fn backoff(&self) -> Option<ClientBackoff> {
         let mut state = self.admission.borrow_mut();
         let state = state.as_mut()?;
-        state.backoff = state.backoff.filter(|backoff| state.is_paused || Instant::now() < backoff.until);
+        state.backoff =
+            state.backoff.filter(|backoff| state.reads_in_batches || Instant::now() < backoff.until);
         state.backoff
     }
 
@@ -174,27 +186,33 @@ impl SessionShared {
         self.update_expected_bytes();
     }
 
-    /// Stops reading until shortly before the backoff ends.
-    fn pause(self: &Rc<Self>, backoff: ClientBackoff) {
-        let length = (backoff.until - Instant::now()).saturating_sub(READ_WITHIN).min(PAUSE_MAX);
-        if length < READ_WITHIN || self.with_admission(|state| std::mem::replace(&mut state.is_paused, true))
-        {
+    /// Reads the client only now and then, until shortly before its backoff ends. This begins in a task of its own, so that all
+    /// that was read gets its response first.
+    fn read_in_batches(self: &Rc<Self>) {
+        if self.with_admission(|state| std::mem::replace(&mut state.reads_in_batches, true)) {
             return;
         }
         let live = Rc::clone(self);
         self.link.spawn(async move {
-            sleep(length).await;
-            live.with_admission(|state| {
-                state.is_paused = false;
-                // Also on a thread that lags, what was not read must not overtake the refused request.
-                if let Some(backoff) = &mut state.backoff {
-                    backoff.until = backoff.until.max(Instant::now() + READ_WITHIN / 2);
-                }
-            });
-            // The pause was not the client's silence.
-            live.link.outbound().mark_alive(CoarseTime::now());
-            live.update_expected_bytes();
+            while let Some(backoff) = live.backoff()
+                && let left = (backoff.until - Instant::now()).saturating_sub(READ_WITHIN)
+                && left >= READ_WITHIN
+            {
+                live.set_paused(true);
+                sleep(left.min(PAUSE_MAX)).await;
+                // The pause was not the client's silence.
+                live.link.outbound().mark_alive(CoarseTime::now());
+                live.set_paused(false);
+                // This task runs behind that of the connection, which has then read what has arrived.
+                drop(tokio::task::spawn_local(async {}).await);
+            }
+            live.with_admission(|state| state.reads_in_batches = false);
         });
+    }
+
+    fn set_paused(&self, is_paused: bool) {
+        self.with_admission(|state| state.is_paused = is_paused);
+        self.update_expected_bytes();
     }
 
     fn with_admission<T>(&self, act: impl FnOnce(&mut SessionAdmission) -> T) -> T {
