@@ -19,8 +19,29 @@ pub(super) const TICK: Duration = Duration::from_millis(100);
 const BUSY_PERCENT: u8 = 85;
 /// Below this load a node can take twice as much.
 const IDLE_PERCENT: u8 = 40;
+/// Above this share of the time, connections are the limit. Refusals alone take it to about a half.
+const CONNECTIONS_PERCENT: u8 = 66;
 /// A leader is asked until no request has waited for it for so long.
 const NEEDED_FOR: Duration = Duration::from_secs(3);
+/// The advice for operators changes once so many more ticks have spoken against it than for it.
+const ADVICE_CHANGES_AFTER: u8 = 30;
+
+/// What would help during one overload. Where connections and shards take about the same time, single ticks disagree.
+#[derive(Default)]
+struct SteadyAdvice {
+    remedy: Option<Remedy>,
+    doubts: u8,
+}
+
+impl SteadyAdvice {
+    fn on_tick(&mut self, remedy: Option<Remedy>) -> Option<Remedy> {
+        self.doubts = if remedy == self.remedy { self.doubts.saturating_sub(1) } else { self.doubts + 1 };
+        if remedy.is_none() || self.remedy.is_none() || self.doubts >= ADVICE_CHANGES_AFTER {
+            *self = Self { remedy, doubts: 0 };
+        }
+        self.remedy
+    }
+}
 
 /// What a leader said last, and the next request to it.
 #[derive(Default)]
@@ -54,7 +75,7 @@ impl AdmissionControl {
     }
 
     async fn tick_until_rest(&self, service: &Service) {
-        let (shared, mut leaders) = (&self.0, BTreeMap::new());
+        let (shared, mut leaders, mut advice) = (&self.0, BTreeMap::new(), SteadyAdvice::default());
         shared.machine.lock().on_woken(Instant::now());
         shared.board.load();
         self.ask_leaders(&mut leaders);
@@ -74,9 +95,9 @@ impl AdmissionControl {
             };
             self.deliver(verdicts);
             let has_too_many_clients = own.busy_percent >= BUSY_PERCENT
-                && (shared.cluster.is_gateway() || own.connections_percent > 50);
+                && (shared.cluster.is_gateway() || own.connections_percent > CONNECTIONS_PERCENT);
             let remedy = if has_too_many_clients { Remedy::Gateway } else { Remedy::Node };
-            shared.board.publish(is_refusing.then_some(remedy), waiting);
+            shared.board.publish(advice.on_tick(is_refusing.then_some(remedy)), waiting);
             service.set_overloaded(is_refusing);
             if is_at_rest {
                 return;
@@ -118,6 +139,15 @@ fn processors(own_percent: u8, loads: &BTreeMap<u64, u8>) -> Processors {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_advice_follows_a_lasting_change_and_not_single_ticks() {
+        let (mut advice, [node, gateway]) =
+            (SteadyAdvice::default(), [Remedy::Node, Remedy::Gateway].map(Some));
+        assert!([node, gateway].repeat(100).into_iter().all(|tick| advice.on_tick(tick) == node));
+        assert_eq!([gateway; 30].map(|tick| advice.on_tick(tick)).last(), Some(&gateway));
+        assert_eq!([None, node].map(|tick| advice.on_tick(tick)), [None, node]);
+    }
 
     #[test]
     fn one_busy_leader_limits_an_entry_but_not_its_requests_to_idle_ones() {
