@@ -86,8 +86,8 @@ pub(super) enum Processors {
 }
 
 /// A request that waits no longer: with its share, or refused with the time after which to retry.
-pub(super) type Verdict<T> = (AdmissionRequest<T>, Result<WindowShare, Duration>);
-pub(super) type Verdicts<T> = Vec<Verdict<T>>;
+pub(super) type AdmissionVerdict<T> = (AdmissionRequest<T>, Result<WindowShare, Duration>);
+pub(super) type Verdicts<T> = Vec<AdmissionVerdict<T>>;
 
 /// The window and the queue of one node.
 #[derive(Debug)]
@@ -161,7 +161,11 @@ impl<T> AdmissionMachine<T> {
     }
 
     /// A request has arrived. The verdict may be that of another, whose place it takes.
-    pub(super) fn on_request(&mut self, request: AdmissionRequest<T>, now: Instant) -> Option<Verdict<T>> {
+    pub(super) fn on_request(
+        &mut self,
+        request: AdmissionRequest<T>,
+        now: Instant,
+    ) -> Option<AdmissionVerdict<T>> {
         let demand = request.demand;
         if let Some(share) = self.try_begin(demand) {
             return Some((request, Ok(share)));
@@ -241,7 +245,7 @@ impl<T> AdmissionMachine<T> {
 
     /// Refuses a request that was taken out of the queue. Retries are lined up at the pace of the node, so that they neither
     /// come all at once nor leave it idle. If they are too many for that, the line begins again.
-    fn refuse(&mut self, request: AdmissionRequest<T>, now: Instant) -> Verdict<T> {
+    fn refuse(&mut self, request: AdmissionRequest<T>, now: Instant) -> AdmissionVerdict<T> {
         let weight = request.demand.weight;
         self.waiting_weight -= weight;
         let (first, next) = (now + RETRY_AFTER_MIN, self.last_retry_at + self.time_for(weight));
