@@ -117,6 +117,7 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("cluster/src/replication/batcher.rs", 1),
     ("cluster/src/replication/raft/runtime.rs", 1),
     ("node/src/edge/request_turns.rs", 1),
+    ("node/src/session/actor/admission.rs", 1),
     ("node/src/edge/upgrade.rs", 2),
     ("node/src/edge/waiting.rs", 1),
     ("node/src/edge/workers.rs", 1),
