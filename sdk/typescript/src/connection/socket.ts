@@ -11,6 +11,7 @@ export interface WebSocketLike {
   onmessage: ((event: never) => void) | null;
   onclose: ((event: never) => void) | null;
   onerror: ((event: never) => void) | null;
+  readonly readyState?: number;
   send(data: string): void;
   close(): void;
 }
@@ -26,6 +27,8 @@ export interface SocketEvents {
 const FRAME_BYTES_MAX = 65_536;
 /** What a browser reports if the connection ended without a close frame. */
 const BROKEN = 1006;
+/** The `readyState` between the server's close frame and `onclose`. */
+const CLOSING = 2;
 
 export class Socket {
   frameBytesMax = FRAME_BYTES_MAX;
@@ -68,7 +71,7 @@ export class Socket {
     const id = this.#nextId++;
     const frame = JSON.stringify({ id, [operation]: request });
     if (bytesOf(frame) > this.frameBytesMax) return Promise.reject(tooLarge(operation, this.frameBytesMax));
-    return this.#commands.add(id, operation, timeoutMs, () => this.#socket.send(frame));
+    return this.#commands.add(id, operation, timeoutMs, () => this.#write(frame));
   }
 
   close(): void {
@@ -76,6 +79,11 @@ export class Socket {
     this.#socket.onopen = this.#socket.onmessage = this.#socket.onclose = null;
     this.#socket.close();
     this.#commands.break();
+  }
+
+  /** A browser logs an error for a write to a socket that is closing. `onclose` follows, and ends the command. */
+  #write(frame: string): void {
+    if ((this.#socket.readyState ?? 0) < CLOSING) this.#socket.send(frame);
   }
 
   #ended(code: number): void {
@@ -102,7 +110,7 @@ export class Socket {
     if (name !== undefined) this.#commands.pushed();
     // An empty object is a ping. It is answered here, where no hidden tab delays it.
     if (name !== undefined) this.#events.onPush(name, rest[name]);
-    else if (error === undefined) this.#socket.send('{}');
+    else if (error === undefined) this.#write('{}');
   }
 
   #answer(id: number, error: unknown, rest: Record<string, unknown>): void {

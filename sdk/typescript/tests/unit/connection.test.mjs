@@ -317,3 +317,17 @@ test('where a proxy hides the readiness it tries one other node in each outage',
   await pass(5);
   assert.equal(sockets.length, 3);
 });
+
+test('nothing is written to a socket that is closing, and its close code still counts', async (t) => {
+  const { connection, last } = startConnection(t);
+  await last().welcome();
+  const [socket, written] = [last(), last().sent.length];
+  socket.readyState = 2;
+  const rooms = connection.command('rooms', {}, 1_000);
+  socket.say({});
+  assert.equal(socket.sent.length, written);
+  socket.onclose({ code: 3504 });
+  await assert.rejects(rooms, { name: 'offline' });
+  t.mock.timers.tick(60_000);
+  assert.equal(last(), socket);
+});
