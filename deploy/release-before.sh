@@ -44,8 +44,9 @@ sed -i.old "s/^version = .*/$version/" Cargo.toml
 sed -i.old "/^name = \"madang/{n;s/.*/$version/;}" Cargo.lock
 build() { "$here/with-env.sh" env CARGO_TARGET_DIR="$work/target" cargo build --quiet --locked --workspace "$@"; }
 if [ "$profile" = debug ]; then
-  # With a test among the targets and these two settings of today's profile, most dependencies are those of `make test`.
-  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false build --bins --test tidy \
+  # With a test among the targets and these two settings of today's profile, most dependencies are those of `make test-all`.
+  # The release's own crates carry little load in the tests, and compile in half the time without optimisation.
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false build --bins --test tidy --config profile.dev.opt-level=0 \
     --config 'profile.dev.lto="off"' --config 'profile.dev.package."*".codegen-units=1'
 else
   rest=$(awk '/^\[/ { inside = /^\[profile\./ } !inside' Cargo.toml)
