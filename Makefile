@@ -20,10 +20,14 @@ PROFILE = $(or $(MADANG_PROFILE),release)
 CARGO_PROFILE = $(patsubst dist,release,$(PROFILE:debug=dev))
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
-.PHONY: help run dev desk build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
+.PHONY: help try run dev desk build-try build-node build dist install check test test-all test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
+
+try: build-try ## the quickest build, for a first look: start a node, or three with NODES=3
+	@echo "This build is not optimised. It is for a look, not for measuring: 'make run' builds the real program, which opens the same data." >&2
+	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/quick/madang" $(if $(filter-out 1,$(NODES)),dev --nodes $(NODES),serve) $(ARGS)'
 
 run: build-node ## build all that is needed and start a node (ARGS="--help" for its flags)
 	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/release/madang" serve $(ARGS)'
@@ -42,6 +46,11 @@ needs-%:
 build-node:
 	@deploy/setup.sh run
 	@$(CARGO) build --release --locked --workspace --bin madang
+
+# With an example among the targets, the dependencies have the same features as for `make test`.
+build-try:
+	@deploy/setup.sh run
+	@$(CARGO) build --profile quick --no-default-features --locked --workspace --bin madang --example prepare
 
 build: ## the release binaries: madang and madang-loadtest
 	@deploy/setup.sh build
@@ -66,16 +75,21 @@ check: ## formatting and the tests that need no server and no browser
 	@$(RUFF) format --no-cache --quiet --check $(PYTHON_CODE)
 	@$(TESTS) unit
 
-test: ## also the tests with servers, clusters, processes and a browser; what CI runs
-	@deploy/setup.sh test
-	@$(TESTS) rust browser sdk
+# In `make test test-all`, which CI runs, the two share one build, and no test runs twice.
+test: ## on the build of `make try`: unit tests, the server's tests, each promise with real processes, and the SDKs
+	@deploy/setup.sh $(or $(filter test-all,$(MAKECMDGOALS)),test)
+	@$(TESTS) $(if $(filter test-all,$(MAKECMDGOALS)),,--quick) first
+
+test-all: ## on a faster build: also clusters, faults, load, the simulator, old data folders and a browser
+	@deploy/setup.sh test-all
+	@$(TESTS) $(if $(filter test,$(MAKECMDGOALS)),rest,rust browser sdk)
 
 test-release: ## also earlier releases, cargo doc, the packages, the chart, proxies, S3, ACME, Firefox, openmls, all layouts, new fault schedules
 	@deploy/setup.sh test-release
 	@$(TESTS) rust browser sdk release
 
 test-rust test-browser test-sdk:
-	@deploy/setup.sh test
+	@deploy/setup.sh test-all
 	@$(TESTS) $(@:test-%=%)
 
 sim: ## the whole cluster in simulated time: new seeds for a minute (SECONDS=600), or one seed with its timeline (SEED=7)
@@ -98,7 +112,7 @@ page: ## bundle the chat page from its sources into node/web/dist, which the bin
 	@deploy/setup.sh node
 	@$(BUNDLE_PAGE)
 
-screenshot: needs-test page build-node ## take the README's picture of the chat page again: docs/screenshot.png
+screenshot: needs-test-all page build-node ## take the README's picture of the chat page again: docs/screenshot.png
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec node tests/browser/screenshot.mjs'
 
 lint: ## formatting, clippy, tsc, mypy, ruff, shellcheck and the page's linter with warnings as errors; whether the bundled page is fresh

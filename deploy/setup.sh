@@ -10,7 +10,8 @@
 #   deploy/setup.sh lint           what `make lint` and `make check` need: build, node, python, and ShellCheck
 #   deploy/setup.sh helm           Helm, which packs the chart and renders deploy/kubernetes
 #   deploy/setup.sh dist           what `make dist` needs (Helm, and tools for the Debian package and the image)
-#   deploy/setup.sh test           also what `make test` needs (nextest, Chromium, fonts, tools for faults, generators of clients)
+#   deploy/setup.sh test           what `make test` needs: build, node, python, and small tools
+#   deploy/setup.sh test-all       also what `make test-all` needs (nextest, Chromium, fonts, tools for faults)
 #   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -175,7 +176,7 @@ check_lint() {
 }
 
 check_test() {
-  local chromium=${CHROMIUM:-/usr/bin/chromium} skipped="whose tests are skipped"
+  local skipped="whose tests are skipped"
   [ "$system" = Linux ] || refuse "Linux, on which the simulator and the tests with processes depend: use a virtual machine"
   check_build
   check_node
@@ -185,6 +186,12 @@ check_test() {
   need OpenSSL openssl openssl - has openssl
   want "curl, $skipped" curl curl - has curl
   want "jq, $skipped" jq jq - has jq
+  want "oathtool, $skipped" oathtool oathtool - has oathtool
+}
+
+check_test_all() {
+  local chromium=${CHROMIUM:-/usr/bin/chromium} skipped="whose tests are skipped"
+  check_test
   want "Chromium at $chromium (CHROMIUM), $skipped" chromium chromium - test -x "$chromium"
   [ -n "${CHROMIUM:-}" ] ||
     want "Chromium's headless shell, which is faster" chromium-headless-shell - - test -x "$chromium-headless-shell"
@@ -196,7 +203,6 @@ check_test() {
   want "strace, $skipped" strace strace - has strace
   want "xz, $skipped" xz-utils xz - has xz
   want "libfaketime in /usr/lib/*/faketime, $skipped" libfaketime - - any_exists /usr/lib/*/faketime/libfaketime.so.1
-  want "oathtool, $skipped" oathtool oathtool - has oathtool
 }
 
 check_dist() {
@@ -213,7 +219,7 @@ check_dist() {
 
 check_test_release() {
   local firefox=${FIREFOX:-/usr/bin/firefox} skipped="whose tests are skipped"
-  check_test
+  check_test_all
   check_dist
   want "Firefox at $firefox (FIREFOX), $skipped" firefox-esr firefox - test -x "$firefox"
   want "HAProxy, $skipped" haproxy haproxy - has_program haproxy
@@ -365,10 +371,11 @@ case $verb in
     python_packages
     helm_program
     ;;
-  test | test-release)
+  test | test-all | test-release)
     provide "check_${verb/-/_}"
     node_packages tests/generated
     python_packages
+    [ "$verb" != test ] || exit 0
     nextest
     [ "$verb" = test-release ] || exit 0
     helm_program
@@ -376,5 +383,5 @@ case $verb in
     from_conda_forge proxies "the tests of deploy/proxy" nginx caddy
     from_conda_forge kubernetes "the tests of deploy/chart" kubernetes-server=1.34 kubernetes-client=1.34 etcd
     ;;
-  *) sed -n '2,14p' "$0" >&2; exit 2 ;;
+  *) sed -n '2,15p' "$0" >&2; exit 2 ;;
 esac

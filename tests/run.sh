@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
-# Runs parts of the tests and counts them: deploy/with-env.sh tests/run.sh PART… The verbs of the Makefile name the parts.
+# Runs parts of the tests and counts them: deploy/with-env.sh tests/run.sh [--quick] PART… The verbs of the Makefile name the parts.
 #
 #   unit      the unit tests of all crates, tidy, and the JavaScript and Python tests without a browser
+#   first     the unit tests, the server's tests, each promise with real processes, and `sdk`
+#   rest      what `rust`, `browser` and `sdk` have beyond `first`
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
 #   sdk       the SDKs, the code in the manual, and the clients and the API reference that are generated from the OpenAPI document
 #   release   what needs older releases or other people's programs, or takes long; the load tester, the packages, the chart, cargo doc
 #
-# All parts run, also after a failure. The run ends with the 20 slowest tests.
+# --quick takes the build of `make try`. All parts run, also after a failure. The run ends with the 20 slowest tests.
 set -uo pipefail
-[ $# -ge 1 ] || { sed -n 2,8p "$0" >&2; exit 2; }
+[ $# -ge 1 ] || { sed -n 2,10p "$0" >&2; exit 2; }
 cd "$(dirname "$0")/.." || exit
 
 # Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
@@ -18,11 +20,32 @@ release_modules=(older_releases:: with_pebble:: with_seaweedfs:: further_seeds::
 skip_release=()
 for module in "${release_modules[@]}"; do skip_release+=(--skip "$module"); done
 
+# The test programs of `first`, and its tests in the program `promises`.
+first_programs=(tidy server edge cli)
+first_promises=(
+  no_acked_message_is_lost_when_the_power_fails
+  a_failed_fsync_ends_the_node_with_its_reason_and_nothing_acked_is_lost
+  a_stopping_node_tells_its_clients_ends_with_0_and_goes_on_where_it_was
+  three_nodes_with_one_seed_list_form_one_system
+  pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order
+  no_schedule_of_faults_costs_anybody_a_message
+  the_excess_of_a_crowd_is_refused_and_not_executed_unless_admission_control_is_off
+)
+
+# Cargo's flags for the build, and the folder of its programs.
+build=(--locked --workspace) profile=dev folder=debug
+if [ "$1" = --quick ]; then
+  shift
+  build+=(--no-default-features --config "$PWD/tests/switches.toml") profile=quick folder=quick
+  # Apart from the program of `make try`, which has no switches.
+  export CARGO_TARGET_DIR="$CARGO_TARGET_DIR/tests"
+fi
+
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 touch "$work/output" "$work/nextest" "$work/rust.skipped" "$work/node.skipped"
 export MADANG_FAILURES="${MADANG_FAILURES:-$CARGO_TARGET_DIR/failures}"
-export MADANG_BIN="$CARGO_TARGET_DIR/debug/madang"
+export MADANG_BIN="$CARGO_TARGET_DIR/$folder/madang"
 export MADANG_OPENMLS="$CARGO_TARGET_DIR/openmls/debug/madang-openmls"
 # Property tests try the same cases in each run. `release` tries new ones.
 export PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}"
@@ -40,10 +63,10 @@ step() {
 cargo_tests() {
   export MADANG_SKIPPED="$work/rust.skipped"
   if cargo nextest --version > /dev/null 2>&1; then
-    cargo nextest run --config-file tests/nextest.toml --locked --workspace --no-fail-fast --status-level pass "$@" 2>&1 |
+    cargo nextest run --config-file tests/nextest.toml "${build[@]}" --cargo-profile $profile --no-fail-fast --status-level pass "$@" 2>&1 |
       tee -a "$work/nextest" | grep --text --line-buffered --invert-match 'PASS.* \[ *[0-9.]*s\]'
   else
-    RUST_TEST_THREADS=${RUST_TEST_THREADS:-2} cargo test --locked --workspace --no-fail-fast "$@"
+    RUST_TEST_THREADS=${RUST_TEST_THREADS:-2} cargo test "${build[@]}" --profile $profile --no-fail-fast --quiet "$@"
   fi
 }
 
@@ -54,7 +77,28 @@ node_tests() {
 
 # With a test among the targets, the dependencies have the same features as for the tests.
 build_programs() {
-  node deploy/bundle-page.mjs > /dev/null && cargo build --locked --workspace --bins --test tidy
+  node deploy/bundle-page.mjs > /dev/null && cargo build "${build[@]}" --profile $profile --bins --test tidy
+}
+
+# Cargo's flags for each test program that `first` does not run whole.
+other_programs() {
+  cargo metadata --no-deps --format-version 1 | node -e '
+    for (const { name, kind } of JSON.parse(fs.readFileSync(0)).packages.flatMap((crate) => crate.targets))
+      if (kind.includes("test") && !process.argv.includes(name)) console.log("--test=" + name)' "${first_programs[@]}"
+}
+
+# A filter that matches nothing would go unnoticed.
+promise_tests() {
+  local name
+  for name in "${first_promises[@]}"; do
+    grep -rq "fn $name(" tests/tests/promises || { echo "tests/run.sh names a test that does not exist: $name"; return 1; }
+  done
+  cargo_tests --test promises -- "${first_promises[@]}"
+}
+
+sdk_tests() {
+  step "SDK" node_tests sdk/typescript test
+  step "Python and generated clients" node_tests tests/generated test
 }
 
 # Older releases are built before the tests: beside them they would take the cores that nodes need.
@@ -121,12 +165,20 @@ for part; do
       step "SDK" node_tests sdk/typescript test:unit
       step "Python and the build scripts" node_tests tests/generated test:unit
       ;;
+    first)
+      step "unit tests and the server" cargo_tests --lib "${first_programs[@]/#/--test=}" -- "${skip_release[@]}"
+      step "promises" promise_tests
+      step "page" node_tests tests/browser test:unit
+      sdk_tests
+      ;;
+    rest)
+      mapfile -t programs < <(other_programs)
+      step "Rust" cargo_tests "${programs[@]}" -- "${skip_release[@]}" "${first_promises[@]/#/--skip=}"
+      step "browser" node_tests tests/browser test:browser
+      ;;
     rust) step "Rust" cargo_tests -- "${skip_release[@]}" ;;
     browser) step "browser" node_tests tests/browser test ;;
-    sdk)
-      step "SDK" node_tests sdk/typescript test
-      step "Python and generated clients" node_tests tests/generated test
-      ;;
+    sdk) sdk_tests ;;
     release)
       step "cargo doc" documentation
       check_for_macos
@@ -168,4 +220,9 @@ awk -v rust="$(wc -l < "$work/rust.skipped")" -v node="$(wc -l < "$work/node.ski
   /^(#|ℹ) (fail|cancelled) [0-9]+$/ { failed += $3 }
   END { printf "%d passed, %d failed, %d skipped\n", passed - rust, failed, rust + node }
 ' "$work/output"
+[ "$*" != first ] || cat << 'END'
+left out, and run by `make test-all`: the further tests with processes, faults and load, the tests of clusters and disks,
+  the simulator, the data folders of earlier formats, and the chat page in a browser
+left out, and run by `make test-release`: upgrades from earlier releases, the packages, the chart, and other people's programs
+END
 [ ${#broken[@]} = 0 ] || { printf 'FAILED: %s\n' "${broken[@]}" >&2; echo "logs and traces are in $MADANG_FAILURES" >&2; exit 1; }

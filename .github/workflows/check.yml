@@ -1,4 +1,4 @@
-# The linters and the quick tests. This workflow has not run yet; `.ci/run` runs the linters and `make test` on any machine.
+# The linters and the quick tests. This workflow has not run yet; `.ci/run` runs the linters and `make test test-all` on any machine.
 name: check
 on:
   push:

@@ -7,6 +7,7 @@ use madang_loadtest::run_outcome::RunOutcome;
 use tracing_subscriber::EnvFilter;
 
 /// With thousands of users glibc's allocator takes much of the time that nodes on the same machine need.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

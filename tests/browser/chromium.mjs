@@ -63,7 +63,7 @@ export async function launchProfile(folder, { locale = 'en-US' } = {}) {
 
 /** It takes most of a second to load, so files that start no browser do without it. */
 async function playwright() {
-  needs(existsSync(CHROMIUM), `Chromium at ${CHROMIUM} (deploy/setup.sh test, or set CHROMIUM)`);
+  needs(existsSync(CHROMIUM), `Chromium at ${CHROMIUM} (deploy/setup.sh test-all, or set CHROMIUM)`);
   return (await import('playwright-core')).chromium;
 }
 

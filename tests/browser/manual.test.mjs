@@ -16,12 +16,13 @@ import { needs } from './skip.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The real recipes, without those that build. */
-const MAKE = `make --file '${ROOT}Makefile' --assume-old=build --assume-old=build-node ENV=`;
+const MAKE = `make --file '${ROOT}Makefile' --assume-old=build --assume-old=build-try --assume-old=build-node ENV=`;
 
 /** What is done with a command, by the first pattern that fits. It resolves with what the command has printed. */
 const KINDS = [
+  [/^make try$/, tryOneNode],
   [/^make run$/, (reader) => reader.serve(`${MAKE} run`)],
-  [/^make dev$/, tryThreeNodes],
+  [/^make (dev|try NODES=3)$/, tryThreeNodes],
   [/^make install$/, (reader) => reader.run(`${MAKE} install`)],
   // They run this test.
   [/^make (check|test|lint)$/, (reader, line) => reader.run(dryRun(line))],
@@ -89,9 +90,16 @@ async function assign(reader, line) {
   return '';
 }
 
-async function tryThreeNodes(reader) {
+async function tryOneNode(reader) {
+  const printed = await reader.serve(`${MAKE} try 2>&1`);
+  assert.match(printed, /not for measuring/);
+  await reader.stopLast();
+  return printed;
+}
+
+async function tryThreeNodes(reader, line) {
   const [http, peer] = [await threePortsInARow(), await threePortsInARow()];
-  const printed = await reader.serve(`${MAKE} dev ARGS='--http-port ${http} --peer-port ${peer}'`);
+  const printed = await reader.serve(`${line.replace('make', MAKE)} ARGS='--http-port ${http} --peer-port ${peer}'`);
   await reader.stopLast();
   return printed;
 }
@@ -144,9 +152,11 @@ async function readerFor(t) {
     while (running.size > 0) await stopLast();
     await rm(home, { recursive: true, force: true, maxRetries: 5 });
   });
-  await mkdir(path.join(home, 'release'));
-  for (const [name, program] of Object.entries({ madang: bin, 'madang-loadtest': `${bin}-loadtest` }))
-    await writeFile(path.join(home, 'release', name), `#!/bin/sh\nexec '${program}' "$@"\n`, { mode: 0o755 });
+  const programs = { 'quick/madang': bin, 'release/madang': bin, 'release/madang-loadtest': `${bin}-loadtest` };
+  for (const [name, program] of Object.entries(programs)) {
+    await mkdir(path.join(home, path.dirname(name)), { recursive: true });
+    await writeFile(path.join(home, name), `#!/bin/sh\nexec '${program}' "$@"\n`, { mode: 0o755 });
+  }
   const reader = {
     variables: { HOME: home, CARGO_TARGET_DIR: home, PATH: `${home}/.cargo/bin:${process.env.PATH}` },
     here: await machineIn(home, 'here'),

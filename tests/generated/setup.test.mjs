@@ -121,10 +121,22 @@ test('a tool that the system does not offer stops neither the tests nor the othe
   machine.stub({ ...APT, ...ROOT_USER, ...FOR_TESTS });
   for (const folder of ['tests/browser', 'sdk/typescript']) write(join(machine.checkout, folder, 'package.json'), '');
   const variables = { UNKNOWN: 'chromium', CHROMIUM: join(machine.home, 'chromium') };
-  const { status, stderr } = machine.run('deploy/setup.sh test && command -v jq', variables);
+  const { status, stderr } = machine.run('deploy/setup.sh test-all && command -v jq', variables);
   assert.equal(status, 0, stderr);
   assert.match(stderr, /Chromium at .*, whose tests are skipped/);
   assert.equal(machine.calls('npm').length, 3);
+});
+
+test('make test installs neither a browser nor nextest', async (t) => {
+  const machine = await stubMachine(t);
+  machine.stub({ ...APT, ...ROOT_USER, ...FOR_TESTS, cargo: '[ "$1" != nextest ]' });
+  for (const folder of ['tests/browser', 'sdk/typescript']) write(join(machine.checkout, folder, 'package.json'), '');
+  for (const [verb, expected] of Object.entries({ test: false, 'test-all': true })) {
+    const { status, stderr } = machine.run(`deploy/setup.sh ${verb}`, { CHROMIUM: join(machine.home, 'chromium') });
+    assert.equal(status, 0, stderr);
+    assert.equal(/chromium/.test(installs(machine).join()), expected, verb);
+    assert.equal(/install.*cargo-nextest/.test(machine.calls('cargo').join()), expected, verb);
+  }
 });
 
 test("a Mac needs Apple's tools for a build, and is told that the tests need Linux", async (t) => {

@@ -23,7 +23,7 @@ impl NodeClock {
         let folders = fs::read_dir("/usr/lib").expect("/usr/lib");
         let mut libraries = folders.filter_map(|folder| Some(folder.ok()?.path().join(LIBRARY)));
         let Some(library) = libraries.find(|library| library.exists()) else {
-            skip("libfaketime, which `deploy/setup.sh test` installs");
+            skip("libfaketime, which `deploy/setup.sh test-all` installs");
             return None;
         };
         let clock = Self { home: tempfile::tempdir().expect("a temporary directory"), library };

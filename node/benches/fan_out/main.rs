@@ -24,6 +24,7 @@ use readers::Readers;
 use server::BenchServer;
 
 /// The allocator of `madang`.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

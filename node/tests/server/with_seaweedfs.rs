@@ -1,5 +1,5 @@
 //! SeaweedFS, an S3-compatible store, for one test: a process on loopback with a folder of its own.
-//! `deploy/setup.sh test` installs it.
+//! `deploy/setup.sh test-release` installs it.
 
 mod backup;
 mod files;
