@@ -2,7 +2,7 @@
 //! message or file is lost or doubled, everybody reads one order, `ok` means all, and ended means ended. Schedules come
 //! from seeds, run against three to five real nodes and up to two gateways while people chat, and what these were told is checked.
 //!
-//! `CONTRIBUTING.md` has the variables that choose the schedules. That broken promises would be noticed is shown in
+//! `docs/fault-testing.md` has the variables that choose schedules. That broken promises would be noticed is shown in
 //! `control.rs` and `checker`.
 //!
 //! Where some kinds of faults are not possible, the others are run, and the test can fail but counts as skipped.
