@@ -44,7 +44,8 @@ export class Delivery {
   readonly #onStale: (commitSeq: number) => void;
   /** As for a muted user. Reports are tried again when the user next reads or writes. */
   #isRefused = false;
-  #hasNewHistory = false;
+  /** Undefined at first: read markers may have moved since the last judgement. */
+  #hasNews: boolean | undefined;
   #lastMarker = 0;
   #shown = '';
 
@@ -57,7 +58,7 @@ export class Delivery {
   }
 
   historyChanged(): void {
-    this.#hasNewHistory = true;
+    this.#hasNews = true;
   }
 
   /** The walk has caught up with this view. */
@@ -228,10 +229,10 @@ export class Delivery {
   /** It reads the room's whole history, so only after somebody has lost a device or left. */
   async #judge({ devices, last_seq: seq }: SecretRoomState): Promise<void> {
     const state = await this.#store.state();
-    const { lossSeq, judged, isListed } = audienceOf(state);
+    const { lossSeq, judged, isListed, unsure } = audienceOf(state);
     const cause = [lossSeq, ...beyond(state.roster, devices).map(({ key }) => key)].join();
-    if (!isListed || lossSeq > seq || (cause === judged && !this.#hasNewHistory)) return;
-    this.#hasNewHistory = false;
+    if (!isListed || lossSeq > seq || (cause === judged && !(this.#hasNews ?? unsure.length > 0))) return;
+    this.#hasNews = false;
     const judgeBy = (markers: Map<string, number> | null) =>
       this.#store.change(async (change) => {
         if (change.state.start === null) return true;

@@ -15,18 +15,11 @@ type Publication = Operations['publish_key_packages']['request'];
 
 export type StoredPackage = OwnPackage & { kind: 'once' | 'last_resort'; batch: number; atMs: number };
 
-interface StoredSession {
-  id: string;
-  /** Its token is of another issuer, and may expire while the session goes on. */
-  expires: boolean;
-}
-
 const STOCK = 32;
 const STOCK_MIN = 16;
 const LAST_RESORT_MS = 7 * 24 * 3_600_000;
 /** Private keys that wait for a welcome. */
 const KEPT = { once: 256, last_resort: 2 };
-const CLOSE_UNAUTHENTICATED = 3500;
 const ONCE = { once: true };
 
 /** The stored device, if it is the one of this session. */
@@ -35,26 +28,31 @@ export const knownDevice = (client: BaseClient, records: Records) =>
 
 /**
  * The stored device. If it is not the one of this session, a new one takes its place, its history and its unsent messages.
- * `onLost` is called if the session was a device, of which the storage has nothing.
+ * `onLost` is called if the session was a device, of which the storage has nothing. `beforeEnd` is the last use of a device
+ * that the server has ended.
  */
 export function openDevice(
   client: BaseClient,
   records: Records,
   server: Connected,
-  onLost = () => {},
+  { onLost = () => {}, beforeEnd = async (_former: Identity) => {} } = {},
 ): Promise<Identity> {
   return records.lock('device', async () => {
     const stock = await stockOf(client);
     const stored = await known(records, stock);
     if (stored !== undefined) return stored;
     const isLost = stock.key !== undefined && (await personKey(records)) === undefined;
+    // The page may send one of these again, which only the outbox tells from a new message.
+    const outbox = await records.list<Unsent>('outbox/');
+    const former = await records.get<Identity>('identity');
+    if (former && former.key !== stock.key && former.key === (await records.get('device'))) await beforeEnd(former);
     const me = await newDevice(records, server.user);
     const { changes, publication } = await newBatch(me, stock.batch + 1, STOCK, true);
-    const session: StoredSession = { id: server.session, expires: server.token_ms !== undefined };
+    const session = { id: server.session };
     // From here on the old device writes nothing.
     await records.write([['device', 'replaced']]);
     const old = (await records.deletions('')).filter(([key]) => !outlivesKeys(key));
-    for (const [key, { sealed, ...unsent }] of await records.list<Unsent>('outbox/'))
+    for (const [key, { sealed, ...unsent }] of outbox)
       if (!unsent.isDiscarded) changes.push([key, { ...unsent, ...(sealed && { former: sealed }) }]);
     await records.write([...new Map([...old, ...changes, ['identity', me], ['session', session], ['device', me.key]])]);
     if (isLost) onLost();
@@ -89,17 +87,12 @@ export const eraseKeys = (records: Records) => records.lock('device', () => eras
 
 export const wipe = (records: Records) => records.lock('device', () => eraseBut(records, outlivesWipe));
 
-/** Erases the keys if the error that closed the client has ended its session. `session` is the client's, if it had one. */
-export async function eraseIfEnded(records: Records, error: MadangError, session: string | undefined): Promise<void> {
-  if (!['logged_out', 'unauthenticated', 'suspended'].includes(error.name)) return;
+/** `error` has closed a client of this session. Only a logout in another tab has no code: all else is the server's word. */
+export async function eraseIfLoggedOut(records: Records, error: MadangError, session?: string): Promise<void> {
+  if (error.name !== 'logged_out' || error.code !== 0) return;
   await records.lock('device', async () => {
-    const stored = await records.get<StoredSession>('session');
-    const isOfLaterLogin = session !== undefined && stored?.id !== session;
-    const mayHaveExpired =
-      stored?.expires && (error.name === 'unauthenticated' || error.code === CLOSE_UNAUTHENTICATED);
-    // Nobody has chosen to give up what is unsent.
-    if (!isOfLaterLogin && !mayHaveExpired)
-      await eraseBut(records, (key) => outlivesKeys(key) || key.startsWith('outbox/'));
+    const isOfLaterLogin = session !== undefined && (await records.get<{ id: string }>('session'))?.id !== session;
+    if (!isOfLaterLogin) await eraseBut(records, outlivesKeys);
   });
 }
 

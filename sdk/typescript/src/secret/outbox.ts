@@ -24,7 +24,7 @@ export interface Unsent {
   payload: Payload;
   about?: string;
   sealed?: Sealed;
-  /** What the former device of this storage had sealed (former-send.ts). */
+  /** What the former device of this storage had sealed (former-device.ts). */
   former?: Sealed;
   /** It is not sent again. Its ciphertext may have arrived, so the words stay until its epoch is over. */
   isDiscarded?: boolean;

@@ -9,7 +9,7 @@ import { missedOf } from './missed.js';
 import { isCount, isText, isUser, type Payload } from './payload.js';
 import { eventKey, type RoomChange, type RoomState } from './room-store.js';
 import type { Undelivered } from './types.js';
-import { type Leaf, leavesOf } from './warnings.js';
+import { type Leaf, leafOf, leavesOf } from './warnings.js';
 
 /**
  * - `sent`: one of the devices may still decrypt it
@@ -96,13 +96,17 @@ export function copySent(
   });
 }
 
-/** Any leaf may say so, since it gets a copy unasked only if the message was encrypted for that very device. */
+/** Any leaf may say so. It gets a copy unasked only of what was encrypted for it, or for ended devices of its person key. */
 export async function missedHeard(
   change: RoomChange,
   { events, found }: Payload & { type: 'missed' },
   by: Omit<Leaf, 'person'>,
   me: string,
 ) {
+  const inTree = new Set(leavesOf(change.state).map(({ key }) => tagOf(key)));
+  const isOwed = ({ is, devices, persons }: Recipient) =>
+    devices.includes(tagOf(by.key)) ||
+    (is !== 'read' && persons.includes(tagOf(leafOf(change.state, by).person)) && !devices.some((tag) => inTree.has(tag)));
   for (const [target, seq] of events) {
     const record = await change.get<MessageRecord>(eventKey(change.room, target));
     if (record?.user !== me || !record.words) continue;
@@ -113,7 +117,7 @@ export async function missedHeard(
     const after = (known: Recipient): Recipient =>
       known.user !== by.user || known.seq !== seq || known.is === 'waiting'
         ? known
-        : { ...known, is: found ? 'read' : known.devices.includes(tagOf(by.key)) ? 'waiting' : 'missed' };
+        : { ...known, is: found ? 'read' : isOwed(known) ? 'waiting' : 'missed' };
     await revise(change, target, () => all.map(after));
   }
 }

@@ -8,7 +8,7 @@ import { admit } from './admit.js';
 import { isRestartDue } from './audience.js';
 import { Delivery, deliveryOf } from './delivery.js';
 import { errorOf, isNoMember } from './errors.js';
-import { settleFormerSend } from './former-send.js';
+import { settleFormerSend } from './former-device.js';
 import { isSameMessage } from './kept-room.js';
 import { isPathDue, Mender } from './mend.js';
 import { deleteMessage, type MessageRecord } from './messages.js';
@@ -149,6 +149,11 @@ export class SecretRoom {
   historyChanged(): void {
     this.#delivery.historyChanged();
     this.check();
+  }
+
+  /** The user's read marker has moved, which may show that nothing was lost with their last device. */
+  async markerMoved(user: string): Promise<void> {
+    if ((await this.#store.state()).audience?.unsure.includes(user)) this.historyChanged();
   }
 
   async discard(cid: string): Promise<void> {

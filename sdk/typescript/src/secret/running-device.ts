@@ -99,6 +99,7 @@ export class RunningDevice {
       if (this.#rooms.has(event.room) || SECRET_KINDS.has(event.kind)) this.room(event.room).hear(event);
     }
     if (push.name === 'head') this.#rooms.get(push.body.room)?.reach(push.body.last_seq);
+    if (push.name === 'receipt') this.#rooms.get(push.body.room)?.markerMoved(push.body.user).catch(() => {});
     // The server is asked before anything is deleted: a tab may get this push late, when the user is back.
     if (push.name === 'room_removed') this.#rooms.get(push.body.room)?.check();
     if (push.name === 'room_added' && push.body.secret && push.body.my?.state === 'joined')

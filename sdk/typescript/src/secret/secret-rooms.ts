@@ -7,9 +7,10 @@ import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
 import { closed, MadangError } from '../errors.js';
-import { erase, eraseIfEnded, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
+import { erase, eraseIfLoggedOut, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
 import { erased, errorOf } from './errors.js';
 import { badField, checkSeq, editOf, messageOf, reactionOf } from './fields.js';
+import { readToEnd } from './former-device.js';
 import { KeptHistory } from './kept.js';
 import { type Identity, newIdentity } from './mls.js';
 import { discard } from './outbox.js';
@@ -317,7 +318,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     this.#stop(state.error);
     // If that fails, the next login finds a device that is not its own, and erases it.
     const records = this.#records();
-    eraseIfEnded(records, state.error, this.#server?.session).catch(() => {});
+    eraseIfLoggedOut(records, state.error, this.#server?.session).catch(() => {});
     isWiped(this.#client, state.error)
       .then((wipes) => (wipes ? wipe(records) : undefined))
       .catch(() => {});
@@ -327,8 +328,13 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   /** Makes a new device unless the server knows the stored one. */
   #renew(): void {
     const server = this.#server;
-    const onLost = () => this.emit('keys_lost', { user: this.#client.lastUser });
-    if (server !== undefined) void this.#open(() => openDevice(this.#client, this.#records(), server, onLost));
+    if (server === undefined) return;
+    const [client, records] = [this.#client, this.#records()];
+    const onLost = () => this.emit('keys_lost', { user: client.lastUser });
+    void this.#open((signal) => {
+      const beforeEnd = (me: Identity) => readToEnd({ client, records, me, signal }, (one) => this.emit('event', one));
+      return openDevice(client, records, server, { onLost, beforeEnd });
+    });
   }
 
   /** Takes the device that another tab has made. To make one would erase that of a tab with another session, in turns. */
@@ -344,14 +350,14 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     });
   }
 
-  async #open(find: () => Promise<Identity | undefined>): Promise<void> {
+  async #open(find: (signal: AbortSignal) => Promise<Identity | undefined>): Promise<void> {
     this.#look.abort();
     this.#look = new AbortController();
     const { signal } = this.#look;
     this.#expect();
     for (let attempt = 0; !signal.aborted; attempt++) {
       try {
-        const me = await find();
+        const me = await find(signal);
         // The server may call these rooms plain by now.
         for (const [key] of this.#device ? [] : await this.#records().list('secret/'))
           this.#client.markSecret(key.slice('secret/'.length));

@@ -83,8 +83,8 @@ class Machine {
 
   async loggedOut() {
     await until(
-      async () => !(await this.storage.get(`${this.user}/identity`)),
-      () => `the end of the keys of ${this.name}`,
+      () => this.client.state.state === 'closed',
+      () => `the end of the session of ${this.name}`,
     );
     this.session = null;
     await this.switchOff();

@@ -210,6 +210,33 @@ test('a sender learns of what was unread when the last device ended, and new key
   assert.deepEqual(await again.texts(), ['(earlier)', '(earlier)', 'it is me', 'welcome']);
 });
 
+test('the next device of the same person key gets unasked what the last one has not read', async (t) => {
+  const { server, minji, jun, seq } = await asked(t);
+  await end(server, jun);
+  await told(minji, { seq, missed: ['jun'] });
+  const again = await device(t, server, 'jun2');
+  await isIn(again);
+  await again.secrets.markRead(ROOM, server.lastSeq);
+  await reads(again, 'lunch?');
+  await told(minji);
+});
+
+for (const sender of ['is there', 'comes back'])
+  test(`a sender who ${sender} learns that the next login has read it`, async (t) => {
+    const { server, minji, jun, seq } = await asked(t);
+    await end(server, jun);
+    await told(minji, { seq, missed: ['jun'] });
+    const again = await device(t, server, 'jun2', jun.storage);
+    await isIn(again);
+    await minji.send('still there?');
+    await told(minji, { seq, missed: ['jun'] });
+    if (sender === 'comes back') await minji.secrets.close();
+    await again.secrets.markRead(ROOM, seq);
+    minji.client.push('receipt', { room: ROOM, user: 'jun', read_seq: seq });
+    await told(sender === 'is there' ? minji : await device(t, server, 'minji', minji.storage));
+    assert.deepEqual(changes(server, 'minji'), []);
+  });
+
 test('without receipts, a reply from the kept history shows that nothing was lost', async (t) => {
   const [server, minji, jun] = await talking(t, 'minji', 'jun');
   const [{ seq }] = await jun.messages();

@@ -44,7 +44,7 @@ test('the history outlives a logout, a suspension, one login too many and a logi
   const ends = [{ name: 'logged_out' }, { name: 'suspended' }, { name: 'logged_out', code: 3503 }, { name: 'closed' }];
   for (const [index, end] of ends.entries()) {
     await endSession(server, jun, end);
-    assert.equal(/jun\/(identity|group|package)/.test(await jun.stored()), end.name === 'closed');
+    assert.equal(/jun\/(identity|group|package)/.test(await jun.stored()), index > 0);
     jun = await device(t, server, `jun${index}`, jun.storage);
     said.push(`after ${index}`);
     await minji.send(said.at(-1));
@@ -53,6 +53,48 @@ test('the history outlives a logout, a suspension, one login too many and a logi
   const other = unconnected('ju', jun.storage);
   assert.deepEqual([await other.secrets.kept.rooms(), await kept(other)], [[], []]);
   await assert.rejects(kept(unconnected('', jun.storage)), { name: 'closed' });
+});
+
+test('what was written to a device is read there after its session has ended, without its sender', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  jun.offline();
+  const { seq } = await minji.send('at eight');
+  await device(t, server, 'ara');
+  server.join('ara');
+  await minji.send('in the next epoch');
+  await minji.secrets.edit(ROOM, seq, 'at nine');
+  await minji.secrets.close();
+  await endSession(server, jun);
+  const again = await device(t, server, 'jun2', jun.storage);
+  assert.deepEqual(await again.texts(), ['hello', 'at nine', 'in the next epoch']);
+  assert.equal(again.heard.filter(({ kind }) => kind === 'message').length, 2);
+  assert.notEqual(again.key, jun.key);
+});
+
+test('the keys of an ended session outlive a connection that breaks while they are used', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  jun.offline();
+  await minji.send('at eight');
+  await minji.secrets.close();
+  await endSession(server, jun);
+  next(server, 'history', () => Promise.reject(refusal('offline', { temporary: true })));
+  assert.deepEqual(await (await device(t, server, 'jun2', jun.storage)).texts(), ['hello', 'at eight']);
+});
+
+test('a device of before a restore takes no deletion for a message of its own history', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  const restore = backUp(server);
+  const { seq } = await minji.send('only here');
+  await jun.texts();
+  await minji.secrets.close();
+  await endSession(server, jun);
+  restore();
+  assert.equal(server.append('minji', { kind: 'message', cid: 'other', text: '' }).seq, seq);
+  server.append('minji', { kind: 'devices' });
+  server.delete(seq);
+  const again = await device(t, server, 'jun2', jun.storage);
+  await checked(again);
+  assert.deepEqual(textsOf(await again.secrets.kept.lost(ROOM)), ['only here']);
 });
 
 test('what a suspension has kept from being sent or acknowledged arrives once after the next login', async (t) => {

@@ -238,22 +238,24 @@ test('a refused message rejects its send, or is reported, and the next one goes'
   assert.deepEqual(await jun.texts(), ['hello', 'yes']);
 });
 
-test('the end of a session erases the keys, but a token that expires or a close does not', async (t) => {
-  const [, minji] = await talking(t, 'minji', 'jun');
+test('only a logout erases the keys, also one in another tab, and not those of a later login', async (t) => {
+  const [server, minji] = await talking(t, 'minji', 'jun');
   minji.client.request = () => Promise.reject(refusal('unauthenticated'));
-  const end = async (name, code) => {
-    minji.client.enter({ state: 'closed', error: new MadangError({ name, code, message: name }) });
-    await minji.storage.lock('minji/device', async () => {});
-    return minji.stored();
+  const end = async ({ client, storage, stored }, name, code) => {
+    client.enter({ state: 'closed', error: new MadangError({ name, code, message: name }) });
+    await storage.lock('minji/device', async () => {});
+    return stored();
   };
-  assert.match(await end('closed'), /identity/);
-  minji.client.connect();
-  await minji.secrets.ready();
-  assert.doesNotMatch(await end('logged_out', 3500), /minji\/(identity|group|package)/);
-  minji.client.connect({ token_ms: 1_000 });
-  await minji.secrets.ready();
-  assert.match(await end('logged_out', 3500), /identity/);
-  assert.doesNotMatch(await end('logged_out', 3502), /minji\/(identity|group|package)/);
+  const ends = [['closed'], ['unauthenticated', 1001], ['suspended'], ['logged_out', 3500], ['logged_out', 3502]];
+  for (const [name, code] of ends) {
+    assert.match(await end(minji, name, code), /minji\/group/, `${name} ${code}`);
+    minji.client.connect();
+    await minji.secrets.ready();
+  }
+  minji.offline();
+  const later = await device(t, server, 'minji2', minji.storage);
+  assert.match(await end(minji, 'logged_out'), /minji\/identity/);
+  assert.doesNotMatch(await end(later, 'logged_out'), /minji\/(identity|group|package)/);
 });
 
 test('after an erase no other tab writes', async (t) => {

@@ -1,12 +1,37 @@
-// A new device takes over the outbox of the former one, whose last try may have arrived without a response.
+// What a device leaves to the next one in its storage: the messages that were written to it, and its outbox, whose last try
+// may have arrived without a response.
 
+import { errorOf } from './errors.js';
 import { readLog } from './kept-check.js';
-import { makeWay } from './kept-room.js';
+import { historyOf, isSameMessage, makeWay } from './kept-room.js';
 import { open, takeChange, takeMessage } from './messages.js';
 import type { Unsent } from './outbox.js';
 import { sentToUnknown } from './recipients.js';
 import type { DeviceContext } from './records.js';
-import { outboxKey, type RoomStore } from './room-store.js';
+import { outboxKey, RoomStore } from './room-store.js';
+import type { SecretEvent } from './types.js';
+import { Walk } from './walk.js';
+
+/** Walks each room with the keys of an ended device, until that is out. What fails is left to the senders' copies. */
+export async function readToEnd(former: DeviceContext, onEvent: (event: SecretEvent) => void): Promise<void> {
+  for (const [key] of await former.records.list('group/')) {
+    const store = new RoomStore(former.records, key.slice('group/'.length));
+    await walkOut(former, store, new Walk(former, store, (events) => events.forEach(onEvent))).catch((thrown) => {
+      if (former.signal.aborted || errorOf(thrown).name === 'offline') throw thrown;
+    });
+  }
+}
+
+async function walkOut(former: DeviceContext, store: RoomStore, walk: Walk): Promise<void> {
+  // After a restore the log is another one, whose deletions would hit this history.
+  const [, last] = (await historyOf(store.records, store.room, 'event')).at(-1) ?? [];
+  const [logged] = last ? await readLog(former, store.room, last.seq - 1, 1) : [];
+  if (last && !(logged?.seq === last.seq && isSameMessage(last, logged))) return;
+  for (let at = -1, state = await store.state(); state.revision && state.through > at; state = await store.state()) {
+    at = state.through;
+    await walk.to(at + 1);
+  }
+}
 
 /** Before a message is encrypted. If the log has that try, the message moves from the outbox to the history. */
 export async function settleFormerSend(device: DeviceContext, store: RoomStore, cid: string): Promise<void> {
