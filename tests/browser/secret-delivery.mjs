@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createClient, PASSWORD } from './api.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
+import { stored } from './secret-history.mjs';
 
 const TITLE = 'Picnic';
 const PLACE = '37.57N 126.97E';
@@ -70,17 +71,36 @@ export async function deliveryStory(t, { browser, url, id }) {
     },
   );
 
-  await t.test('what no device has decrypted is not read, and its sender sends it again', async () => {
-    await bob.say('fine');
-    await ann.hears('fine');
+  /** Bob's browser is closed while Ann writes, and its session ends. Resolves with the last message. */
+  async function missing(texts, query = '') {
     await bob.page.goto('about:blank');
-    await ann.say('will you bring tea?');
-    await ann.hears('will you bring tea?');
+    for (const text of texts) {
+      await ann.say(text);
+      await ann.hears(text);
+    }
     const api = await apiOf('bob');
     const { last } = await api.get(`rooms/${room}`);
-    const { session } = (await api.get('me/sessions')).sessions.find(({ current }) => !current);
-    await api.delete(`me/sessions/${session}`);
-    await ann.rowOf('tea').getByText('May not have reached Bob.').waitFor();
+    const { session } = (await api.get('me/sessions')).sessions.find(({ secret_key }) => secret_key);
+    await api.delete(`me/sessions/${session}${query}`);
+    await ann.rowOf(texts.at(-1)).getByText('May not have reached Bob.').waitFor();
+    return last;
+  }
+
+  await t.test('what was written to a browser is read there after its session has ended', async () => {
+    await bob.say('fine');
+    await ann.hears('fine');
+    await missing(['bring a blanket']);
+    await bob.page.goto(url);
+    await bob.logIn(id('bob'));
+    await bob.openRoom(TITLE);
+    await bob.hears('bring a blanket');
+    await ann.rowOf('blanket').getByText('Read by Bob').waitFor();
+    assert.equal(await ann.page.locator('.undelivered').count(), 0);
+  });
+
+  await t.test('what no device has decrypted is not read, and its sender sends it again', async () => {
+    const texts = ['will you bring tea?', 'and cups?', 'and a cake?'];
+    const last = await missing(texts, '?wipe=true');
     const marks = [];
     bob.page.on('websocket', (socket) =>
       socket.on(
@@ -89,14 +109,20 @@ export async function deliveryStory(t, { browser, url, id }) {
       ),
     );
     await bob.page.goto(url);
+    await until('it is wiped', async () => !/privateKey/.test(await stored(bob, 'madang.secret')));
     await bob.logIn(id('bob'));
     await bob.openRoom(TITLE);
     await until('Bob has looked', () => marks.length > 0);
     assert.ok(Math.max(...marks) < last.seq);
+    await ann.page.locator('[data-do=review]').click();
+    await ann.page.locator('[data-do=accept-change]').click();
+    await ann.page.locator('dialog').waitFor({ state: 'detached' });
     await checkView(ann, 'secret-undelivered');
-    await ann.page.locator('[data-do=resend]').click();
+    await ann.rowOf('tea').locator('[data-do=resend]').click();
     await bob.hears('will you bring tea?');
     await bob.page.locator('[data-do=to-resent]').waitFor();
-    await ann.rowOf('tea').getByText('Read by Bob').waitFor();
+    await ann.page.getByRole('button', { name: 'Send all 2 again' }).click();
+    for (const text of texts) await bob.hears(text);
+    await ann.rowOf('cake').getByText('Read by Bob').waitFor();
   });
 }

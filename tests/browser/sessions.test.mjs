@@ -43,7 +43,7 @@ test('a device that has to make room says why, and keeps the draft for its user,
 
   const page = await person.context.newPage();
   await page.goto(`${site.node.url}/#${room}`);
-  await page.locator('[data-do=displaced]').waitFor();
+  await page.locator('[data-do=ended]').waitFor();
   await page.locator('input[name=user]').fill('haru');
   await page.locator('input[name=password]').fill(PASSWORD);
   await page.keyboard.press('Enter');
@@ -51,16 +51,31 @@ test('a device that has to make room says why, and keeps the draft for its user,
   await person.leave();
 });
 
-test('a device that was away learns why too, and another user finds nothing of the draft', async () => {
+test('a device that was away learns why too', async () => {
   const { person } = await writing('jun');
   await person.page.goto('about:blank');
   await site.logIn('jun');
   await person.page.goto(site.node.url);
   await person.sees('@jun logged in on too many devices');
   assert.ok((await stored(person.page, { withTab: true })).includes(DRAFT));
-  await person.signUp('yuna', 'Yuna');
-  await until('the draft is gone', async () => !(await stored(person.page, { withTab: true })).includes(DRAFT));
   await person.leave();
+});
+
+test('a reset link that is used in this browser is no logout', async () => {
+  const sora = await site.signUp('sora');
+  const { room } = await sora.post('rooms', { kind: 'group', title: 'Yard' });
+  const { link } = await site.admin.post('reset-links', { user: 'sora' });
+  const person = await site.open('/icon.svg', sora);
+  // The response is faster than the news that the former session has ended.
+  await person.context.routeWebSocket(/./, (socket) => socket.connectToServer().onClose(() => {}));
+  await person.page.goto(`${site.node.url}/#${room}`);
+  await person.page.locator('.composer-input').fill(DRAFT);
+  await person.page.goto(`${site.node.url}/#reset/${link}`);
+  await person.sees('Save and log in');
+  await person.enter({ password: 'another kettle on the hill' });
+  await person.openRoom('Yard');
+  assert.equal(await person.page.locator('.composer-input').inputValue(), DRAFT);
+  await person.context.close();
 });
 
 test('a new login is in the inbox and in a notification, which lead to the devices', async () => {

@@ -3,10 +3,11 @@
 
 import { isSharedComputer, SHARED_COMPUTER } from './database.js';
 
-const PREFIX = 'madang.';
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
 const KNOWN_URLS = 'madang.knownUrls';
+const ENDED = 'madang.ended';
+/** Release 0.4.0 has only this one user instead. */
 const DISPLACED = 'madang.displaced';
 const DEVICE_KEYS = 'madang.deviceKeys';
 const AWAITED_PROOF = 'madang.awaitedProof';
@@ -26,7 +27,6 @@ const PEOPLE = 'madang.people';
 const UNREAD_MARKS = 'madang.unreadMarks';
 const WEB_PREVIEWS = 'madang.webPreviews';
 const SECRET_ROOMS = 'madang.secretRooms';
-/** Without the prefix: it must outlast what is forgotten without a session. */
 const LOGIN_RETRY = 'madang-login-retry';
 const ACCEPTED_LINK = 'madang-accepted-link';
 const UNSENT = { outbox: 'madang.outbox.', drafts: 'madang.writing.', requests: 'madang.requests.' };
@@ -59,9 +59,6 @@ function openStorage(name) {
     },
     forget,
     keys,
-    forgetAllBut(kept) {
-      for (const key of keys()) if (key.startsWith(PREFIX) && !kept.includes(key)) forget(key);
-    },
   };
 }
 
@@ -105,11 +102,36 @@ export const knownUrls = {
   write: (urls) => (urls.length > 1 ? browser.write(KNOWN_URLS, urls.join(' ')) : browser.forget(KNOWN_URLS)),
 };
 
-/** The user whose session here had to make room for a newer one. What they have not sent waits for their next login. */
-export const displacedUser = {
-  read: () => browser.read(DISPLACED),
-  write: (user) => (user ? browser.write(DISPLACED, user) : browser.forget(DISPLACED)),
+/** Things wait in this browser for so many users. Beyond that it forgets the one whose session ended longest ago. */
+const ENDED_MAX = 8;
+
+/**
+ * The sessions that have ended without a logout here, until their users are back (session-end.js). `why` stays until
+ * anybody logs in.
+ * @typedef {{ user: string, place: string, why?: string }} EndedSession
+ */
+export const endedSessions = {
+  /** @returns {EndedSession[]} */
+  read() {
+    const user = browser.read(DISPLACED);
+    return [...listIn(browser.read(ENDED)), ...(user ? [{ user, place: '', why: 'displaced' }] : [])];
+  },
+  write(all) {
+    if (all.length > 0) browser.write(ENDED, JSON.stringify(all.slice(-ENDED_MAX)));
+    else browser.forget(ENDED);
+    browser.forget(DISPLACED);
+  },
+  add: (ended) => endedSessions.write([...endedSessions.read().filter(({ user }) => user !== ended.user), ended]),
+  remove: (user) => endedSessions.write(endedSessions.read().filter((each) => each.user !== user)),
 };
+
+function listIn(json) {
+  try {
+    return [...JSON.parse(json)];
+  } catch {
+    return [];
+  }
+}
 
 /** This browser is a known device of so many accounts. Beyond that it forgets the one that logged in longest ago. */
 const DEVICE_KEYS_MAX = 16;
@@ -178,7 +200,7 @@ export const roomListChoices = {
   },
 };
 
-/** The emoji that the user chose last, and the skin tone: a number from 0 to 5. They are forgotten with the session. */
+/** The emoji that the user chose last, and the skin tone: a number from 0 to 5. They are forgotten with the user. */
 export const emojiMemory = {
   read() {
     try {
@@ -260,20 +282,16 @@ export function notifies(what, on) {
  * a reload loses nothing and two tabs do not send the same text twice.
  */
 export const unsentStore = (user, what) => ({
-  read() {
-    try {
-      return JSON.parse(tab.read(UNSENT[what] + user)) ?? [];
-    } catch {
-      return [];
-    }
-  },
+  read: () => listIn(tab.read(UNSENT[what] + user)),
   write: (list) =>
     list.length > 0 ? tab.write(UNSENT[what] + user, JSON.stringify(list)) : tab.forget(UNSENT[what] + user),
 });
 
-/** A tab stores these lists for one user only, and for nobody without a session. */
-export const forgetUnsent = ({ but = null } = {}) =>
-  tab.forgetAllBut(but === null ? [] : [TAB, ...Object.values(UNSENT).map((key) => key + but)]);
+/** Deletes these lists of each user of whom `stays(user)` is false. */
+export function forgetUnsent(stays) {
+  const userOf = (key) => Object.values(UNSENT).flatMap((list) => (key.startsWith(list) ? key.slice(list.length) : []));
+  for (const key of tab.keys()) if (!userOf(key).every(stays)) tab.forget(key);
+}
 
 /** The pages that have unsent messages. It is apart from the database, so that a loss of that is noticed. */
 export const sendingTabs = {
@@ -282,7 +300,7 @@ export const sendingTabs = {
 };
 
 /** The id of the page that was last in this tab, if the tab has all that it left unsent (unsent-backup.js). */
-export const tabId = { read: () => tab.read(TAB), write: (id) => tab.write(TAB, id) };
+export const tabId = { read: () => tab.read(TAB), write: (id) => (id ? tab.write(TAB, id) : tab.forget(TAB)) };
 
 /** Whether the page itself has begun the login at the provider that this tab is in. */
 export const loginRetry = {

@@ -62,3 +62,13 @@ export function openTable(name, table, keyPath = null) {
     }
   };
 }
+
+/** Deletes the values of a cursor's request that are `unwanted(value)`. Returns the request. */
+export function deleteWhere(all, unwanted) {
+  all.onsuccess = () => {
+    if (all.result === null) return;
+    if (unwanted(all.result.value)) all.result.delete();
+    all.result.continue();
+  };
+  return all;
+}

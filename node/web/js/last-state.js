@@ -1,7 +1,6 @@
 // Stores the page's lists, so that it opens at once and without a connection. Each session has its own: whoever logs
 // in next finds nothing.
 
-import { displacedUser } from './browser-storage.js';
 import { clear, LAST_STATE, read, SESSION, write } from './shared-storage.js';
 import { stillKept, toSave } from './state/restored.js';
 
@@ -44,11 +43,9 @@ export function createLastState(store, isCurrent) {
     session = null;
     details = {};
     saved = store.state;
-    // The connection may come first, and end the user's claim.
-    const butUnsent = displacedUser.read() !== null;
     const [known, last] = await Promise.all([read(SESSION), read(LAST_STATE)]);
     const isSame = known?.token === token;
-    if (!isSame) await clear({ butUnsent });
+    if (!isSame) await clear();
     // The user may have logged out meanwhile.
     if (!isCurrent()) return null;
     session = { ...(isSame && known), token };
@@ -74,7 +71,7 @@ export function createLastState(store, isCurrent) {
     session = null;
     clearTimeout(timer);
     timer = 0;
-    await clear({ butUnsent: displacedUser.read() !== null });
+    await clear();
   }
 
   return { open, describe, save, forget };

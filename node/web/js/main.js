@@ -2,7 +2,7 @@
 
 import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
-import { displacedUser, emojiMemory, foldedNotices, knownUrls, token, webPreviewsShown } from './browser-storage.js';
+import { forgetUnsent, knownUrls, token, webPreviewsShown } from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
 import { host } from './host.js';
 import { chooseLanguage, errorText, t } from './i18n/index.js';
@@ -12,7 +12,7 @@ import { loadOrUpgrade, onDemand } from './on-demand.js';
 import { createPageWorker } from './page-worker.js';
 import { createRouter } from './routing/router.js';
 import { showMessage } from './routing/show-message.js';
-import { eraseSecretKeys } from './secret-storage.js';
+import { claims, eraseUnclaimed, sessionConfirmed, sessionEnded, sessionWiped } from './session-end.js';
 import { unreadTotal } from './state/rooms.js';
 import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
@@ -140,7 +140,7 @@ const app = {
   startSession,
   logOut,
   hasUnsent: unsent.hasMessages,
-  endSession,
+  endSession: (message) => endSession('logout', message),
   /** The code of the invitation to sign up that opened the page. */
   invitation: null,
   setLanguage: (tag) => chooseLanguage(tag).then(mount, () => toast(t('error.offline'))),
@@ -149,7 +149,7 @@ const app = {
 };
 
 const target = createNotificationTarget(app, () => chat.accountDialog(app, 'security'));
-const gate = createGate(app, { mount, hasSession: () => ownToken !== null });
+const gate = createGate(app, { mount, user: () => (ownToken === null ? null : client.lastUser) });
 const notes = createNotes(app, target.follow);
 const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
@@ -202,6 +202,7 @@ function startSession(value, code = null) {
   if (chat === null) return void startFirstSession(value, code);
   acceptedCode = code;
   joinCode = code ?? joinCode;
+  if (ownToken !== null) void unsent.end({ isLogout: false });
   ownToken = value;
   app.sync.disconnected();
   app.sync.readMarks.stop();
@@ -237,31 +238,24 @@ async function showLastState(value) {
 
 /** All tabs log out. The page does not wait for the server to end the session. */
 function logOut() {
-  displacedUser.write(null);
   client.logOut().catch(() => {});
-  endSession(null);
+  endSession('logout');
 }
 
-/**
- * Clears everything of this session but the history of secret chats, which the next user of the browser is not shown. The
- * server may have ended it.
- */
-function endSession(message) {
+/** The next user of the browser is shown nothing of this session. session-end.js decides what waits for its own user. */
+function endSession(end, message = null) {
   client.close();
   app.activity.ended();
-  if (token.read() === ownToken) token.forget();
+  void unsent.end({ isLogout: end === 'logout' });
+  sessionEnded(end, { ownToken, user: client.lastUser, place: router.fragment() });
   ownToken = null;
   gate.demandFactor(null);
-  unsent.clear();
   if (token.read() === null) {
     void lastState.forget();
     void device.erase();
     void app.notifications.forget();
-    emojiMemory.forget();
-    foldedNotices.forget();
   }
   store.dispatch({ type: 'session_ended' });
-  if (token.read() === null) eraseSecretKeys();
   closeDialogs();
   clearToasts();
   mount();
@@ -269,23 +263,27 @@ function endSession(message) {
 }
 
 function connectionChanged(link) {
-  if (link.state === 'ended') {
-    // Another tab may have been first, and the login screen says why.
-    if (link.isDisplaced && token.read() === ownToken) displacedUser.write(token.user(ownToken));
-    return endSession(displacedUser.read() === null ? t(unsent.hasMessages() ? 'unsent.ended' : 'auth.ended') : null);
+  // Of the other ends the login screen tells.
+  if (link.state === 'ended') return endSession(link.end, link.end === 'logout' ? t('auth.ended') : null);
+  if (link.state === 'wiped') {
+    sessionWiped(link.user);
+    if (ownToken !== null) return;
+    files.open(null);
+    view.update?.(store.state);
+    return toast(t('auth.ended'));
   }
   if (link.state === 'held') {
     gate.demandFactor(ownToken);
     return mount();
   }
+  // The browser's session may be another one by now, or none.
+  if (link.state === 'online' && token.read() === ownToken) router.resume(sessionConfirmed(ownToken, link.user));
   store.dispatch({ type: 'connection_changed', connection: { ...link, showsWebPreviews: webPreviewsShown.read() } });
   if (ownToken !== null && token.read() === ownToken) knownUrls.write(client.urls);
   if (link.state !== 'online') {
     app.sync.disconnected();
     return store.dispatch({ type: 'connection_lost' });
   }
-  // The browser's session may be another one by now, or none.
-  if (token.read() === ownToken) token.belongsTo(ownToken, link.user);
   unsent.restore(link.user);
   void lastState.describe({ user: link.user, nodes: link.nodes });
   worker.connected(link.nodes);
@@ -389,6 +387,8 @@ function mayReload() {
 
 // The first admin comes back from the terminal.
 addEventListener('focus', () => store.state.connection.state === 'online' && finishFirstRun(userCall));
+// The user may have logged in again in another tab, and out there.
+addEventListener('storage', () => ownToken === null && forgetUnsent(claims()));
 addEventListener('pagehide', lastState.save);
 addEventListener('beforeunload', (leaving) => unsent.isAtRisk() && leaving.preventDefault());
 document.addEventListener('visibilitychange', () => {
@@ -404,11 +404,10 @@ document.addEventListener('visibilitychange', () => {
 const storedToken = token.read();
 if (storedToken === null) {
   // The browser may restore a closed tab whose user has logged out elsewhere since.
-  unsent.clear();
-  void files.open(displacedUser.read());
+  void unsent.end({ isLogout: false });
+  eraseUnclaimed();
   void lastState.forget();
   void device.erase();
-  eraseSecretKeys();
   // The login form comes first, so that it gets the answer that start.js has preloaded.
   mount();
   void loadTeam();

@@ -4,38 +4,39 @@
 
 import { secretRoomIds } from './browser-storage.js';
 import { openTable } from './database.js';
-import { isWiped, outlivesKeys, outlivesWipe } from './sdk.js';
-
-/** @import { BaseClient, MadangError } from './sdk.js' */
+import { outlivesKeys, outlivesWipe } from './sdk.js';
 
 export const SECRET_DATABASE = 'madang.secret';
 
 const attempt = openTable(SECRET_DATABASE, 'records');
 const under = (/** @type {string} */ prefix) => IDBKeyRange.bound(prefix, `${prefix}\uffff`);
 
-/** @type {(prefix: string, stays: (key: string) => boolean) => Promise<unknown>} False if it has failed. */
+/** @type {(prefix: string, stays: (key: string, user: string) => boolean) => Promise<unknown>} False if it has failed. */
 const erase = (prefix, stays) =>
   attempt('readwrite', (/** @type {IDBObjectStore} */ table) => {
     const keys = table.getAllKeys(under(prefix));
     keys.onsuccess = () => {
-      for (const key of keys.result) if (!stays(String(key).replace(/^[^/]*\//, ''))) table.delete(key);
+      for (const key of keys.result) {
+        const [user = '', ...rest] = String(key).split('/');
+        if (!stays(rest.join('/'), user)) table.delete(key);
+      }
     };
   });
 
-/** Nobody is logged in. Each user's history waits for their next login. */
-export function eraseSecretKeys() {
+/**
+ * Nobody is logged in. Each user's history waits for their next login.
+ * @param {(user: string) => boolean} stays Whether their keys do too.
+ */
+export function eraseSecretKeys(stays) {
   secretRoomIds.forget();
-  void erase('', outlivesKeys);
+  void erase('', (key, user) => stays(user) || outlivesKeys(key));
 }
 
 /** @param {string} user Has chosen it in this browser. */
 export const eraseSecrets = (user) => erase(`${user}/`, () => false);
 
-/** @type {(client: BaseClient, error: MadangError) => Promise<void>} The user may have chosen it on another device. */
-export async function wipeIfAsked(client, error) {
-  const prefix = `${client.lastUser}/`;
-  if ((await countSecrets(prefix)) && (await isWiped(client, error))) await erase(prefix, outlivesWipe);
-}
+/** @param {string} user Has chosen it on another device. */
+export const wipeSecrets = (user) => erase(`${user}/`, outlivesWipe);
 
 /** @type {(prefix: string) => Promise<number | false>} */
 export const countSecrets = (prefix) =>

@@ -1,7 +1,7 @@
 // What the page and its worker both need: the session, what the page last showed, what is not sent yet, and where a
-// notification leads. It belongs to one user of the browser and ends with the session.
+// notification leads. It ends with the session, except for what is not sent (session-end.js).
 
-import { openTable } from './database.js';
+import { deleteWhere, openTable } from './database.js';
 
 const attempt = openTable('madang', 'values');
 
@@ -27,13 +27,18 @@ export const write = (key, value) =>
 
 export const forget = (key) => attempt('readwrite', (table) => table.delete(key));
 
-/** With `butUnsent`, what tabs have not sent stays. */
-export const clear = ({ butUnsent }) =>
+/** What tabs have not sent stays. */
+export const clear = () =>
   attempt('readwrite', (table) => {
-    if (!butUnsent) return table.clear();
     table.delete(IDBKeyRange.upperBound(UNSENT, true));
     return table.delete(IDBKeyRange.lowerBound(`${UNSENT}\uffff`));
   });
+
+/** Deletes what tabs have not sent, for each user of whom `stays(user)` is false. */
+export const forgetUnsentCopies = (stays) =>
+  attempt('readwrite', (table) =>
+    deleteWhere(table.openCursor(IDBKeyRange.bound(UNSENT, `${UNSENT}\uffff`)), ({ user }) => !stays(user)),
+  );
 
 /** All entries whose key begins with `prefix`, as a map from the rest of the key. */
 export async function readAll(prefix) {

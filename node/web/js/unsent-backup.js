@@ -52,7 +52,7 @@ export function createUnsentBackup(store, onLost) {
     void untilClosed(tab).then(() => watched.delete(tab) && setTimeout(takeOver, RELOAD_MS));
   }
 
-  /** Takes the messages of this user's closed tabs. A page that `opens` also takes drafts, and deletes those of others. */
+  /** Takes the messages of this user's closed tabs. A page that `opens` also takes drafts. */
   async function takeOver({ opens = false } = {}) {
     if (!shares || latest === null) return;
     // A tab that opens after the locks were read would seem closed.
@@ -67,7 +67,7 @@ export function createUnsentBackup(store, onLost) {
 
   async function takeFrom(tab, copy, opens) {
     const user = latest?.user;
-    if (user === undefined || (copy && copy.user !== user && !opens)) return;
+    if (user === undefined || (copy && copy.user !== user)) return;
     const isKnown = opens && tab === before;
     let drafts = [];
     if (!isKnown && copy === null && sendingTabs.read().includes(tab)) onLost();
@@ -96,10 +96,14 @@ export function createUnsentBackup(store, onLost) {
       if (isTyped) timer = setTimeout(save, SAVE_AFTER_MS);
       else void save();
     },
-    /** The session ends. */
-    clear() {
+    /** The session ends. Resolves with whether what it `leaves` is stored as if by a closed tab, for any tab of its user. */
+    async end(leaves) {
       latest = null;
+      clearTimeout(timer);
       for (const tab of sendingTabs.read()) sendingTabs.write(tab, false);
+      if (leaves !== null && !(shares && (await write(UNSENT + newId(), withSecretApart(leaves))))) return false;
+      void forget(UNSENT + id);
+      return true;
     },
   };
 }

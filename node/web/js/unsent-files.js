@@ -1,7 +1,7 @@
 // The bytes of files that are not sent yet. They wait in the browser's database, so that a reload loses nothing. Where
 // the browser has none, they stay in memory and the page says so.
 
-import { openTable } from './database.js';
+import { deleteWhere, openTable } from './database.js';
 
 const attempt = openTable('madang.files', 'files', 'id');
 /** Tabs that were closed leave files behind. After this time nobody comes back for them. */
@@ -69,34 +69,22 @@ export function createUnsentFiles(onKept = () => {}) {
     }
   }
 
-  /** Deletes what other users and old tabs left in this browser. */
-  async function open(newUser) {
+  /** The files are this user's from now on, or nobody's. Those of the user before leave the memory. */
+  function open(newUser) {
+    if (user === newUser) return;
     user = newUser;
-    const oldest_ms = Date.now() - AGE_MAX_MS;
-    await removeIf((record) => record.user !== newUser || record.at_ms < oldest_ms);
-  }
-
-  /** The session ends. The next user of the browser finds nothing. */
-  async function clear() {
-    const left = user;
-    user = null;
     here.clear();
     wanted = new Set();
     for (const id of [...urls.keys()]) forgetUrl(id);
-    await removeIf((record) => record.user === left);
   }
 
-  return { put, get, urlOf, forgetUrl, uploaded, keepOnly, open, clear };
+  return { put, get, urlOf, forgetUrl, uploaded, keepOnly, open };
 }
 
-function removeIf(unwanted) {
-  return attempt('readwrite', (table) => {
-    const all = table.openCursor();
-    all.onsuccess = () => {
-      if (all.result === null) return;
-      if (unwanted(all.result.value)) all.result.delete();
-      all.result.continue();
-    };
-    return all;
-  });
+/** Deletes what old tabs have left, and the files of each user of whom `stays(user)` is false. */
+export function forgetUnsentFiles(stays) {
+  const oldest_ms = Date.now() - AGE_MAX_MS;
+  return attempt('readwrite', (table) =>
+    deleteWhere(table.openCursor(), ({ user, at_ms }) => !stays(user) || at_ms < oldest_ms),
+  );
 }

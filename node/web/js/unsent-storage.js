@@ -1,7 +1,8 @@
-// Stores the outbox and the drafts in the browser's tab, and their files (unsent-files.js). They outlive a reload and end
-// with the session, unless a newer login has displaced it: then they wait for the same user.
+// Stores the outbox and the drafts in the browser's tab, and their files (unsent-files.js). They outlive a reload, and any
+// end of the session but a logout (session-end.js).
 
-import { displacedUser, forgetUnsent, sendingTabs, unsentStore } from './browser-storage.js';
+import { sendingTabs, tabId, unsentStore } from './browser-storage.js';
+import { claims, eraseUnclaimed } from './session-end.js';
 
 /** Messages with status `sent` are in the log already. */
 const waiting = (outbox) =>
@@ -25,6 +26,7 @@ export function createUnsentStorage(store, files, backup, onRisk) {
   let hasWarned = false;
   let saves = 0;
 
+  const unsentIn = ({ outbox, drafts }) => ({ user, outbox: waiting(outbox), drafts: [...drafts] });
   const isAtRisk = () =>
     waiting(seen.outbox).some(([, entries]) => !isCopied || (!seen.keepsFiles && entries.some(({ file }) => file)));
 
@@ -44,7 +46,7 @@ export function createUnsentStorage(store, files, backup, onRisk) {
     seen = state;
     if (user === null) return;
     if (changed.length > 0) {
-      const unsent = { user, outbox: waiting(state.outbox), drafts: [...state.drafts] };
+      const unsent = unsentIn(state);
       for (const what of changed) inTab[what] = unsentStore(user, what).write(unsent[what]) !== false;
       files.keepOnly(filesIn(state));
       backup.change(unsent, { isInTab: inTab.outbox && inTab.drafts });
@@ -64,9 +66,10 @@ export function createUnsentStorage(store, files, backup, onRisk) {
     restore(newUser) {
       if (user === newUser) return void backup.takeOver();
       user = newUser;
-      displacedUser.write(null);
-      forgetUnsent({ but: newUser });
-      void files.open(newUser);
+      // The browser may restore a closed tab whose user has logged out elsewhere since.
+      const isClaimed = claims();
+      eraseUnclaimed((owner) => owner === newUser || isClaimed(owner));
+      files.open(newUser);
       store.dispatch({
         type: 'unsent_restored',
         outbox: unsentStore(newUser, 'outbox').read(),
@@ -74,13 +77,20 @@ export function createUnsentStorage(store, files, backup, onRisk) {
       });
       void backup.takeOver({ opens: true });
     },
-    /** Deletes it for the next user of the browser, but for that of a displaced user. */
-    clear() {
-      const but = displacedUser.read();
+    /** The session ends, or gives way to another. Call it before the state is emptied. */
+    async end({ isLogout }) {
+      const [left, { keepsFiles }] = [unsentIn(seen), seen];
+      const waits = user !== null && !isLogout && left.outbox.length + left.drafts.length > 0;
       user = null;
-      forgetUnsent({ but });
-      backup.clear();
-      if (but === null) void files.clear();
+      if (isLogout) {
+        files.open(null);
+        tabId.write('');
+      }
+      const isStored = await backup.end(waits ? left : null);
+      if (!waits || !isStored || !keepsFiles || user !== null) return;
+      // Otherwise this tab would bring back what another one has sent or discarded by then.
+      for (const what of ['outbox', 'drafts']) unsentStore(left.user, what).write([]);
+      files.open(null);
     },
   };
 }

@@ -10,7 +10,7 @@ const values = new Map();
 const table = {
   get: (key) => ({ result: values.get(key) }),
   put: (value, key) => void values.set(key, value),
-  clear: () => values.clear(),
+  delete: () => values.clear(),
   transaction: {},
 };
 function firing(handler, target) {
@@ -19,6 +19,7 @@ function firing(handler, target) {
 }
 const database = { transaction: () => firing('oncomplete', { objectStore: () => table }) };
 globalThis.indexedDB = { open: () => firing('onsuccess', { result: database }) };
+globalThis.IDBKeyRange = { upperBound() {}, lowerBound() {} };
 globalThis.document = { hidden: true, documentElement: {} };
 mock.timers.enable({ apis: ['setTimeout'] });
 

@@ -217,6 +217,12 @@ export function createRouter(store, { loadRoom, loadThread, showMessage, onAddre
     leavePanel,
     closePanel: () => close({ panel: null }),
     showPeople,
+    fragment: () => fragmentOf(place),
+    /** @param {string} fragment The place of an earlier session. What the address names comes first. */
+    resume(fragment) {
+      if (fragment === '' || location.hash !== '') return;
+      void enter(parseAddress(fragment), true, { unasked: true });
+    },
     /** Takes a link that has been used out of the address. */
     forgetLink: () => steps.replace(fragmentOf(place)),
   };

@@ -1,8 +1,9 @@
 // The staff page: accounts, reports, rooms, and settings of the running cluster. It uses the session of the chat page.
 
-import { displacedUser, token } from '../browser-storage.js';
+import { token } from '../browser-storage.js';
 import { isSharedComputer } from '../database.js';
 import { chooseLanguage, errorText, t } from '../i18n/index.js';
+import { sessionConfirmed, sessionEnded, sessionWiped } from '../session-end.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { loadTeam } from '../team.js';
 import { withFreshProof } from '../views/accounts/fresh-proof.js';
@@ -43,7 +44,7 @@ const app = {
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
 };
 
-const gate = createGate(app, { mount, hasSession: () => ownToken !== null });
+const gate = createGate(app, { mount, user: () => (ownToken === null ? null : client.lastUser) });
 
 function dispatch(input) {
   state = reduce(state, input);
@@ -63,16 +64,15 @@ const connect = () => void client.connect({ user: token.user(ownToken), token: o
 
 /** Resolves when the server has responded. */
 function logOut() {
-  displacedUser.write(null);
   const done = client.logOut().catch(() => {});
-  endSession(null);
+  endSession('logout');
   return done;
 }
 
 /** Messages go at once. The chat page removes the rest of the session when it opens the next time. */
-function endSession(message) {
+function endSession(end, message = null) {
   client.close();
-  if (token.read() === ownToken) token.forget();
+  sessionEnded(end, { ownToken, user: client.lastUser, place: '' });
   if (token.read() === null && !isSharedComputer()) globalThis.indexedDB?.deleteDatabase('madang.events');
   ownToken = null;
   gate.demandFactor(null);
@@ -84,9 +84,11 @@ function endSession(message) {
 }
 
 function connectionChanged(connection) {
-  if (connection.state === 'ended') {
-    if (connection.isDisplaced && token.read() === ownToken) displacedUser.write(token.user(ownToken));
-    return endSession(displacedUser.read() === null ? t('auth.ended') : null);
+  if (connection.state === 'ended')
+    return endSession(connection.end, connection.end === 'logout' ? t('auth.ended') : null);
+  if (connection.state === 'wiped') {
+    sessionWiped(connection.user);
+    return view.update?.(state);
   }
   if (connection.state === 'held') {
     gate.demandFactor(ownToken);
@@ -94,7 +96,7 @@ function connectionChanged(connection) {
   }
   dispatch({ type: 'connection_changed', connection });
   if (connection.state !== 'online') return;
-  if (token.read() === ownToken) token.belongsTo(ownToken, connection.user);
+  if (token.read() === ownToken) sessionConfirmed(ownToken, connection.user);
   void loadRole();
 }
 

@@ -1,8 +1,7 @@
 // The page's client: that of the SDK, with one connection for all tabs of the browser.
 
 import { host } from '../host.js';
-import { BaseClient, MadangError, READS } from '../sdk.js';
-import { wipeIfAsked } from '../secret-storage.js';
+import { BaseClient, isWiped, MadangError, READS } from '../sdk.js';
 import { despiteOverload } from './overload.js';
 
 /** The close code of a session that had to make room for a newer one. */
@@ -23,7 +22,8 @@ const holds = new WeakMap();
  * - `online`, with the server's answer to `connect`. With `resume: 'ok'`, `onPush` has received all missed events.
  * - `waiting`, with `untilMs`
  * - `stopped`, with `code`
- * - `ended`: the session is no longer valid. It `isDisplaced` if the user has logged in on too many other devices.
+ * - `ended`: the session is no longer valid. `end` says why (session-end.js).
+ * - `wiped`, with `user`: it may follow `ended` a moment later.
  * - `held`: the session can do nothing until the user has set up a second factor.
  */
 export function createClient({ knownUrls = [], onLink, onPush }) {
@@ -35,14 +35,19 @@ export function createClient({ knownUrls = [], onLink, onPush }) {
   });
   client.on('push', ({ name, body }) => onPush(name, body));
   client.on('state', (now) => {
-    if (now.state === 'closed' && LOGGED_OUT.has(now.error.name)) void wipeIfAsked(client, now.error);
     if (now.state === 'online') onLink({ ...now.server, ...NOT_OFFERED, state: 'online', resume: now.resume });
     else if (now.state !== 'closed') onLink(now);
-    else if (LOGGED_OUT.has(now.error.name)) onLink({ state: 'ended', isDisplaced: isDisplaced(now.error) });
+    else if (LOGGED_OUT.has(now.error.name)) void ended(now.error);
     else if (now.error.name === HELD) onLink({ state: 'held' });
     // Otherwise the page itself has closed it.
     else if (now.error.name !== 'closed') onLink({ state: 'stopped', code: now.error.code });
   });
+  async function ended(error) {
+    const user = client.lastUser;
+    const [end, wipes] = [endOf(error), !host && isWiped(client, error)];
+    onLink({ state: 'ended', end });
+    if (await wipes) onLink({ state: 'wiped', user });
+  }
   holds.set(client, () => {
     client.close();
     onLink({ state: 'held' });
@@ -50,7 +55,11 @@ export function createClient({ knownUrls = [], onLink, onPush }) {
   return client;
 }
 
-const isDisplaced = ({ reason, code }) => reason === 'too_many_sessions' || code === DEVICE_LIMIT;
+function endOf({ name, reason, code }) {
+  // Whatever the server says has a code. This comes from another tab.
+  if (name === 'logged_out' && code === 0) return 'logout';
+  return reason === 'too_many_sessions' || code === DEVICE_LIMIT ? 'displaced' : 'ended';
+}
 
 /** Carries out an operation now or never: what the page shows is loaded again after each connect. */
 export const createCall =

@@ -26,6 +26,7 @@ export default {
   'secret.missedBy': 'May not have reached {names}.',
   'secret.resend': 'Send again',
   'secret.resendToAll': 'Send again to all members',
+  'secret.resendRest': 'Send all {n} again',
   'secret.resent': '{name} has sent an earlier message again. Show it',
   'secret.waiting':
     'This device is joining the chat. If that takes long, open this page on your other device, or write a message.',

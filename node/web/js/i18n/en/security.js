@@ -2,6 +2,7 @@
 // Getting back into an account, and keeping others out: reset links, mail and the second factor.
 
 export default {
+  'auth.waits': 'You’ve been logged out. What you haven’t sent is kept until you log in again.',
   'auth.displaced':
     'You were logged out because @{user} logged in on too many devices, and this one was unused longest. What you have not sent is kept until you log in again.',
 

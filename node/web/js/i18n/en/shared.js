@@ -10,7 +10,6 @@ export default {
   'unsent.noRoom': 'You are no longer in the room that these were for. Copy what you want to keep.',
   'unsent.elsewhere': 'A message to another room couldn’t be sent.',
   'unsent.logOut': 'Some messages haven’t been sent. Logging out deletes them.',
-  'unsent.ended': 'Your session has ended, and messages that weren’t sent were deleted.',
   'unsent.lost': 'This browser lost messages that a closed tab was still sending. Check that your last ones arrived.',
   'unsent.notKept': 'Keep this page open until your messages are sent. This browser can’t store them.',
   'action.waits': 'No connection. This is done as soon as it is back.',

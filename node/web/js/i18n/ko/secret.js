@@ -26,6 +26,7 @@ export default {
   'secret.missedBy': '전달되지 않았을 수 있어요: {names}',
   'secret.resend': '다시 보내기',
   'secret.resendToAll': '모든 멤버에게 다시 보내기',
+  'secret.resendRest': '{n}개 모두 다시 보내기',
   'secret.resent': '{name}님이 다시 보낸 이전 메시지 보기',
   'secret.waiting':
     '이 기기가 대화에 들어가는 중이에요. 오래 걸리면 쓰던 기기에서 이 페이지를 열거나 메시지를 보내 보세요.',

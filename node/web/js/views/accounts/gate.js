@@ -18,9 +18,9 @@ import { factorDemandView } from './second-factor.js';
 /**
  * `mount()` draws the page again, with `view()` if that is not null.
  * @param {Pick<App, 'setLanguage' | 'logOut' | 'startSession' | 'call'>} app
- * @param {{ mount(): void, hasSession(): boolean }} page
+ * @param {{ mount(): void, user(): string | null }} page `user()` is null without a session.
  */
-export function createGate(app, { mount, hasSession }) {
+export function createGate(app, { mount, user }) {
   /** It is only here, not in the address or in any storage. @type {Reason | null} */
   let link = null;
   /** @type {Demand | null} */
@@ -36,12 +36,13 @@ export function createGate(app, { mount, hasSession }) {
     mount();
   }
 
-  /** @param {string} token The session that the link has opened. It takes the place of the browser's. */
-  function start(token) {
+  /** @param {{ user: string, token: string }} session That the link has opened. It takes the place of the browser's. */
+  function start(session) {
     link = null;
-    if (hasSession()) app.logOut();
+    // The link has ended its own user's session, whose drafts stay.
+    if (user() !== null && user() !== session.user) app.logOut();
     clearToasts();
-    app.startSession(token);
+    app.startSession(session.token);
   }
 
   /** @param {Reason} reason */

@@ -26,7 +26,7 @@ const leaveButton = (onclick, label) => h('button', { type: 'button', data: { do
 /**
  * @param {Pick<App, 'setLanguage'>} app
  * @param {string} link
- * @param {{ leave(): void, start(token: string): void }} then
+ * @param {{ leave(): void, start(session: { user: string, token: string }): void }} then
  * @returns {View}
  */
 export function resetView(app, link, { leave, start }) {
@@ -55,7 +55,7 @@ export function resetView(app, link, { leave, start }) {
       const fields = { link, password: secret, device: deviceName(), ...(code.read() && { code: code.read() }) };
       try {
         const session = await unlessRefused(resetPassword(fields), { code });
-        if (session !== null) start(session.token);
+        if (session !== null) start(session);
       } catch (error) {
         if (!isOver(error)) throw error;
         fail(error);

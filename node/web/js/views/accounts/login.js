@@ -1,7 +1,7 @@
 // The login and sign-up forms.
 
 import { parseAddress } from '../../address.js';
-import { acceptedLink, deviceName, displacedUser, setSharedComputer } from '../../browser-storage.js';
+import { acceptedLink, deviceName, endedSessions, setSharedComputer } from '../../browser-storage.js';
 import { isSharedComputer } from '../../database.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
@@ -24,10 +24,11 @@ export function authView(app) {
   const code = address.openid === null ? address.code : acceptedLink.read();
   acceptedLink.write(address.openid === null ? null : code);
   const head = authBrand();
+  const ended = h('p', { class: 'invited', role: 'status', data: { do: 'ended' } });
   const invited = h('div', { class: 'invitation', role: 'status', hidden: true });
   // What the server offers decides on the forms and their place, so they wait for it.
   const card = h('div', { class: 'auth-card', hidden: true });
-  const el = h('main', { class: `auth${code === null ? '' : ' with-link'}` }, head, displacedNote(), invited, card);
+  const el = h('main', { class: `auth${code === null ? '' : ' with-link'}` }, head, ended, invited, card);
   /** Who may sign up. If the server does not say it, everybody may try. */
   let policy = 'open';
   /** What the link shows. Who has seen it and logs in enters the room. */
@@ -151,7 +152,7 @@ export function authView(app) {
       show('signup', 'input');
     });
   }
-  return { el, code };
+  return { el, code, update: () => sayWhyEnded(ended) };
 }
 
 const userProps = {
@@ -197,9 +198,11 @@ function loginForm(start, link) {
 }
 
 /** Why the last session has ended, if the user could not know it. */
-function displacedNote() {
-  const user = displacedUser.read();
-  return user && h('p', { class: 'invited', role: 'status', data: { do: 'displaced' } }, t('auth.displaced', { user }));
+function sayWhyEnded(note) {
+  const { why, user } = endedSessions.read().findLast((each) => each.why) ?? {};
+  const text = why ? t(why === 'displaced' ? 'auth.displaced' : 'auth.waits', { user }) : '';
+  if (note.textContent !== text) note.textContent = text;
+  note.hidden = text === '';
 }
 
 /** Asks for an invitation. `then` is called with its code once one is valid. The link of a room opens its card. */

@@ -23,11 +23,14 @@ function Note({ app, room, rows, state }) {
     names: namesOf(state, [...new Set(all.flatMap((each) => each[list]))]),
   });
 
-  async function resend() {
+  const inRoom = (state.secrets.get(room)?.undelivered ?? []).filter((each) => each.missed.length > 0);
+
+  /** @param {typeof missed} messages */
+  async function resend(messages) {
     if (isBusy) return;
     setBusy(true);
     try {
-      for (const { seq } of missed) await app.secret.resend(room, seq);
+      for (const { seq } of messages) await app.secret.resend(room, seq);
     } catch (error) {
       toast(errorText(/** @type {MadangError} */ (error)));
     }
@@ -39,10 +42,15 @@ function Note({ app, room, rows, state }) {
       ? v('small', { class: 'receipts awaited' }, t('secret.waitsFor', namesIn('waiting')))
       : null;
   const label = t(state.rooms.get(room)?.kind === 'direct' ? 'secret.resend' : 'secret.resendToAll');
+  const isNewest = missed.at(-1)?.seq === inRoom.at(-1)?.seq;
+  /** @type {(what: string, text: string, messages: typeof missed) => import('../../preact.js').VNode} */
+  const button = (what, text, messages) =>
+    v('button', { type: 'button', 'data-do': what, 'aria-disabled': isBusy, onclick: () => resend(messages) }, text);
   return v(
     'div',
     { class: 'failed-note undelivered' },
     v('span', {}, t('secret.missedBy', namesIn('missed'))),
-    v('button', { type: 'button', 'data-do': 'resend', 'aria-disabled': isBusy, onclick: resend }, label),
+    button('resend', label, missed),
+    isNewest && inRoom.length > missed.length && button('resend-all', t('secret.resendRest', { n: inRoom.length }), inRoom),
   );
 }
