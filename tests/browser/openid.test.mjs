@@ -130,6 +130,42 @@ test('somebody logs in at the provider, chats, logs out, and is the same person 
   assert.deepEqual(minji.problems, []);
 });
 
+test('after a shared computer the provider asks the next person, until it knows one who stays', async () => {
+  const person = await openPage({ phone: true });
+  const { page, context } = person;
+  await page.getByLabel('This is a shared computer').check();
+  await logInAtProvider(person, 'ann');
+  await openAccount(person);
+  await page.locator('[data-do=log-out]').click();
+  await page.getByText('may still be logged in at Example Inc.').waitFor();
+  await checkView(person, 'openid-still-open', { phone: true });
+  await page.close();
+
+  const next = { page: await context.newPage() };
+  await next.page.goto(node.url);
+  await logInAtProvider(next, 'bob');
+  await openAccount(next);
+  await next.page.locator('dialog').getByText('@bob').waitFor();
+  await next.page.locator('[data-do=log-out]').click();
+  await next.page.locator('[data-do=provider]').click();
+  await next.page.locator('.shell').waitFor();
+  await context.close();
+});
+
+test('who logs in at the provider after the end of a session is in the same room, with the draft', async () => {
+  const yuna = await openPage();
+  await logInAtProvider(yuna, 'yuna');
+  const api = createClient(node.url, await yuna.page.evaluate(() => localStorage.getItem('madang.token')));
+  for (const title of ['Porch', 'Attic']) await api.post('rooms', { kind: 'group', title });
+  await yuna.openRoom('Porch');
+  await yuna.page.locator('.composer-input').fill('half a thought');
+  await api.post('logout');
+  await yuna.page.locator('[data-do=provider]').click();
+  await yuna.page.locator('.room-head h1').getByText('Porch').waitFor();
+  await until('the draft is back', async () => (await yuna.page.locator('.composer-input').inputValue()) !== '');
+  await yuna.context.close();
+});
+
 test('who opens an invite link and logs in at the provider is in its room', async () => {
   const { room } = await admin.post('rooms', { kind: 'group', title: 'Yard' });
   const { code } = await admin.post(`rooms/${room}/links`);

@@ -28,6 +28,8 @@ const UNREAD_MARKS = 'madang.unreadMarks';
 const WEB_PREVIEWS = 'madang.webPreviews';
 const SECRET_ROOMS = 'madang.secretRooms';
 const LOGIN_RETRY = 'madang-login-retry';
+const LOGIN_ASKED = 'madang-login-asked';
+const PROVIDER_OPEN = 'madang.providerOpen';
 const ACCEPTED_LINK = 'madang-accepted-link';
 const UNSENT = { outbox: 'madang.outbox.', drafts: 'madang.writing.', requests: 'madang.requests.' };
 
@@ -64,10 +66,13 @@ function openStorage(name) {
 
 const lasting = openStorage('localStorage');
 const tab = openStorage('sessionStorage');
+/** Browsers write `sessionStorage` to the disk too, where what is deleted stays readable for a while. */
+const inMemory = openStorage('none');
+const unsentLists = () => (isSharedComputer() ? inMemory : tab);
 
 /** On a shared computer all that is about the user ends with the tab. */
 const routed = (method) => (key, value) =>
-  isSharedComputer() && ![LANGUAGE, THEME, TEAM].includes(key)
+  isSharedComputer() && ![LANGUAGE, THEME, TEAM, PROVIDER_OPEN].includes(key)
     ? tab[method](`shared.${key}`, value)
     : lasting[method](key, value);
 const browser = {
@@ -282,15 +287,15 @@ export function notifies(what, on) {
  * a reload loses nothing and two tabs do not send the same text twice.
  */
 export const unsentStore = (user, what) => ({
-  read: () => listIn(tab.read(UNSENT[what] + user)),
+  read: () => listIn(unsentLists().read(UNSENT[what] + user)),
   write: (list) =>
-    list.length > 0 ? tab.write(UNSENT[what] + user, JSON.stringify(list)) : tab.forget(UNSENT[what] + user),
+    list.length > 0 ? unsentLists().write(UNSENT[what] + user, JSON.stringify(list)) : unsentLists().forget(UNSENT[what] + user),
 });
 
 /** Deletes these lists of each user of whom `stays(user)` is false. */
 export function forgetUnsent(stays) {
   const userOf = (key) => Object.values(UNSENT).flatMap((list) => (key.startsWith(list) ? key.slice(list.length) : []));
-  for (const key of tab.keys()) if (!userOf(key).every(stays)) tab.forget(key);
+  for (const lists of [tab, inMemory]) for (const key of lists.keys()) if (!userOf(key).every(stays)) lists.forget(key);
 }
 
 /** The pages that have unsent messages. It is apart from the database, so that a loss of that is noticed. */
@@ -302,19 +307,27 @@ export const sendingTabs = {
 /** The id of the page that was last in this tab, if the tab has all that it left unsent (unsent-backup.js). */
 export const tabId = { read: () => tab.read(TAB), write: (id) => (id ? tab.write(TAB, id) : tab.forget(TAB)) };
 
-/** Whether the page itself has begun the login at the provider that this tab is in. */
-export const loginRetry = {
-  /** `false`: the next page would not know it, and would begin again and again. */
-  begin() {
-    tab.write(LOGIN_RETRY, 'true');
-    return openStorage('sessionStorage').read(LOGIN_RETRY) !== null;
-  },
-  /** Whether it had. */
+/** A mark that this tab finds again when it is back from the provider. */
+const markInTab = (key) => ({
+  /** `false`: the next page would not know it. */
+  begin: () => tab.write(key, 'true'),
+  /** Whether it was there. */
   end() {
-    const had = tab.read(LOGIN_RETRY) !== null;
-    tab.forget(LOGIN_RETRY);
+    const had = tab.read(key) !== null;
+    tab.forget(key);
     return had;
   },
+});
+
+/** The page itself has begun the login. Without this mark it would begin again and again. */
+export const loginRetry = markInTab(LOGIN_RETRY);
+/** The provider was told to ask who the user is. */
+export const loginAsked = markInTab(LOGIN_ASKED);
+
+/** Whether the provider may still know somebody who has used this browser as a shared computer. It outlives the tab. */
+export const providerOpen = {
+  read: () => browser.read(PROVIDER_OPEN) !== null,
+  write: (on) => (on ? browser.write(PROVIDER_OPEN, 'true') : browser.forget(PROVIDER_OPEN)),
 };
 
 /** The code of the invite link from whose card this tab has gone to the provider. */

@@ -15,6 +15,9 @@ export function isSharedComputer() {
   }
 }
 
+/** Whether nothing may get into the browser's own files, such as its cache. A product's frame leaves that to the product. */
+export const avoidsDisk = () => !host && isSharedComputer();
+
 /**
  * Opens one table of a database, with keys in `keyPath` or beside the values. Returns `attempt(mode, use, otherwise)`:
  * it runs `use(table)` in a transaction and resolves with the result, `true` if that is empty, or `otherwise` on

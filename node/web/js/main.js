@@ -3,6 +3,7 @@
 import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
 import { forgetUnsent, knownUrls, token, webPreviewsShown } from './browser-storage.js';
+import { avoidsDisk } from './database.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
 import { host } from './host.js';
 import { chooseLanguage, errorText, t } from './i18n/index.js';
@@ -373,12 +374,13 @@ attention.listen(
 
 /** A reload loses sounds, recordings, files that are on their way, and what stands in dialogs and the log-in form. */
 function mayReload() {
-  const { uploads, keepsFiles } = store.state;
+  const { uploads, keepsFiles, drafts } = store.state;
   return (
     ownToken !== null &&
     !gate.isShown() &&
     uploads.size === 0 &&
     keepsFiles &&
+    !(avoidsDisk() && drafts.size > 0) &&
     !unsent.isAtRisk() &&
     !app.player.isPlaying() &&
     document.querySelector('dialog[open], .recorder:not([hidden])') === null

@@ -114,6 +114,8 @@ export const EMPTY = Object.freeze({
   /** Whether the server has secret rooms; room id → the status of one (state/secret.js). */
   offersSecretRooms: false,
   secrets: new Map(),
+  /** Whether the user has asked for them, which a shared computer waits for. */
+  wantsSecrets: false,
   /** Id → link between two of the user's devices; the sessions that name them (state/secret-trust.js). */
   secretLinks: new Map(),
   ownSessions: [],

@@ -179,6 +179,7 @@ export interface State {
   offersWebPreviews: boolean;
   pushOffered: boolean;
   offersSecretRooms: boolean;
+  wantsSecrets: boolean;
   secretStorage: 'failed' | 'lost' | null;
   lostMessages: ReadonlyMap<string, number>;
   secrets: ReadonlyMap<string, SecretStatus>;

@@ -105,6 +105,9 @@ export const secrets = {
 
   secret_room_known: withLast,
 
+  /** @type {(state: State) => State} */
+  secrets_wanted: (state) => (state.wantsSecrets ? state : { ...state, wantsSecrets: true }),
+
   /** @type {(state: State, input: { room: string, status: SecretStatus }) => State} */
   secret_status_heard: (state, { room, status }) => ({ ...state, secrets: new Map(state.secrets).set(room, status) }),
 

@@ -88,6 +88,8 @@ export function createFileAddresses(call, base, files, now = Date.now) {
     find,
     renew,
     flush,
+    /** The `src` for an address, or a promise of it that is null after a failure (sync/secret-files.js). */
+    sourceOf: (address) => address,
     /** The addresses of pictures that were shown. The browser has them in memory. */
     shown: new Set(),
   };

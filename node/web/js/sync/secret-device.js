@@ -9,7 +9,7 @@ import { SECRET_DATABASE } from '../secret-storage.js';
 
 /** @import { BaseClient } from '../sdk.js' */
 /** @import { SecretRooms } from '../sdk-secret.js' */
-/** @import { Store } from '../types.js' */
+/** @import { State, Store } from '../types.js' */
 
 /** A busy page sets the device up after this time at the latest. */
 const IDLE_WITHIN_MS = 1_000;
@@ -19,6 +19,9 @@ const loadKeys = /* @__PURE__ */ onDemand(() => import('../sdk-keys.js'));
 /** Browsers have WebCrypto and Web Locks only with https or on localhost. */
 export const supportsSecretRooms = () =>
   Boolean(globalThis.crypto?.subtle && globalThis.navigator?.locks && globalThis.indexedDB);
+
+/** @param {State} state A shared computer would hold up all chats of its user as an unknown device, also after its tab. */
+export const waitsToBeAsked = ({ wantsSecrets }) => isSharedComputer() && !wantsSecrets;
 
 /** @type {(name: string, message: string) => MadangError} */
 const failure = (name, message) => new MadangError({ name, message });
@@ -40,6 +43,7 @@ export function createSecretDevice(store, client) {
   /** @param {AbortSignal} ended */
   async function load(ended) {
     if (!supportsSecretRooms()) throw failure('secret_unsupported', 'this browser lacks WebCrypto or Web Locks');
+    if (waitsToBeAsked(store.state)) throw failure('secret_not_wanted', 'this shared computer is no device yet');
     const sdk = await loadSdk().catch(() => null);
     if (ended.aborted || client.state.state === 'closed') throw failure('closed', 'the session has ended');
     if (sdk === null) throw failure('secret_not_loaded', 'the code for secret rooms could not be loaded');
@@ -102,7 +106,7 @@ export function createSecretDevice(store, client) {
     return isNewLogin && hasNone && supportsSecretRooms() && !isSharedComputer();
   }
 
-  /** Every login becomes a device once the first screen is there, so that others can write to it while it is away. */
+  /** A login becomes a device once the first screen is there, so that others can write to it while it is away. */
   function openWhenIdle() {
     isPlanned = true;
     const { signal } = session;
@@ -124,7 +128,8 @@ export function createSecretDevice(store, client) {
     if (type === 'session_started' || type === 'session_ended') {
       session.abort();
       [session, opened, isPlanned] = [new AbortController(), null, false];
-    } else if (type === 'rooms_loaded' || type === 'room_loaded' || type === 'connection_changed')
+    } else if (type === 'secrets_wanted') open().catch(() => {});
+    else if (type === 'rooms_loaded' || type === 'room_loaded' || type === 'connection_changed')
       if (offersSecretRooms && nextRooms !== undefined && opened === null && !isPlanned) openWhenIdle();
   });
 

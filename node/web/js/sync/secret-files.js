@@ -1,6 +1,7 @@
 // @ts-check
-// The addresses of files in secret rooms. They are blob URLs of what was decrypted, and are kept in memory only.
+// The addresses of files that stay in memory, as blob URLs: those of secret rooms, and all that a shared computer shows.
 
+import { avoidsDisk } from '../database.js';
 import { isRemoved } from '../state/removed.js';
 import { shownAs } from '../state/secret.js';
 
@@ -35,13 +36,13 @@ export function withSecretFiles(store, addresses, download) {
     kept.delete(key);
   }
 
-  /** @type {(key: string, encrypted: Encrypted) => Promise<string | null>} */
-  async function load(key, { room, file }) {
-    const blob = await download(room, file).catch(() => null);
+  /** @type {(key: string, loading: Promise<Blob | null>) => Promise<string | null>} */
+  async function load(key, loading) {
+    const blob = await loading.catch(() => null);
     const entry = kept.get(key);
     if (blob === null) forget(key);
     if (blob === null || entry === undefined) return null;
-    entry.url ??= URL.createObjectURL(new Blob([blob], { type: shownAs(file).mime }));
+    entry.url ??= URL.createObjectURL(blob);
     entry.bytes = blob.size;
     let total = [...kept.values()].reduce((sum, { bytes = 0 }) => sum + bytes, 0);
     for (const [other, { bytes }] of kept) {
@@ -52,12 +53,26 @@ export function withSecretFiles(store, addresses, download) {
     return entry.url;
   }
 
+  /** @type {(key: string, message: Pick<Kept, 'room' | 'seq'>, get: () => Promise<Blob | null>) => Kept} */
+  function keep(key, { room, seq }, get) {
+    const entry = kept.get(key) ?? { room, seq, address: load(key, get()) };
+    kept.set(key, entry);
+    return entry;
+  }
+
   /** @param {Encrypted} encrypted */
   function find(encrypted) {
-    const key = keyOf(encrypted);
-    const entry = kept.get(key) ?? { room: encrypted.room, seq: encrypted.seq, address: load(key, encrypted) };
-    kept.set(key, entry);
-    return entry.address;
+    const { room, file } = encrypted;
+    const get = async () => new Blob([await download(room, file)], { type: shownAs(file).mime });
+    return keep(keyOf(encrypted), encrypted, get).address;
+  }
+
+  /** @param {string} address What an element loads by itself gets into the browser's cache, with its file name. */
+  function sourceOf(address) {
+    if (!avoidsDisk() || address.startsWith('blob:')) return address;
+    const get = () => fetch(address, { cache: 'no-store' }).then((response) => (response.ok ? response.blob() : null));
+    const entry = keep(address, { room: '', seq: 0 }, get);
+    return entry.url ?? entry.address;
   }
 
   let { removals } = store.state;
@@ -71,6 +86,7 @@ export function withSecretFiles(store, addresses, download) {
 
   return {
     ...addresses,
+    sourceOf,
     peek: (/** @type {Content} */ content) =>
       content.encrypted ? (kept.get(keyOf(content.encrypted))?.url ?? null) : addresses.peek(content),
     find: (room, /** @type {Content} */ content) =>

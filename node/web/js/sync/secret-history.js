@@ -55,6 +55,8 @@ export function createSecretHistory(store, device, reveal) {
   store.subscribe((state, { type, room }) => {
     if (type === 'session_ended') failed.clear();
     if (type === 'secret_history_changed') revealAgain(String(room)).catch(() => {});
+    if (type === 'secrets_wanted')
+      for (const id of state.rooms.keys()) if (isSecretRoom(state, id)) revealAgain(id).catch(() => {});
     const isDue = type === 'secret_history_changed' || type === 'room_opened' || type === 'secret_status_heard';
     if (isDue && room === state.open && isSecretRoom(state, state.open)) countLost(String(room)).catch(() => {});
   });

@@ -144,6 +144,7 @@ export function createSecret(store, client, device) {
     const secretCall = async (operation, request) => {
       const { room, from_room, secret, search } = request ?? {};
       if (operation === 'create_room' ? secret : isSecret(room) || isSecret(from_room)) {
+        if (operation === 'create_room') store.dispatch({ type: 'secrets_wanted' });
         // The composer searches the members for what is typed after an @.
         if (REFUSED.has(operation) || (operation === 'members' && search !== undefined))
           throw new MadangError({ name: 'secret_room', message: `a secret room has no ${operation}` });
@@ -226,7 +227,7 @@ export function createSecret(store, client, device) {
     for (const each of loaded) if (each.secret || isSecret(each.room)) roomLoaded(each, before.get(each.room));
     // The device has an outbox of its own, in which a message stays after a temporary failure.
     if (type === 'send_discarded' && isSecret(String(room))) discard(String(room), String(cid)).catch(() => {});
-    const isOpened = type === 'room_opened' || type === 'connection_changed';
+    const isOpened = type === 'room_opened' || type === 'connection_changed' || type === 'secrets_wanted';
     if (isOpened && state.open !== null && isSecretRoom(state, state.open)) loadStatus(state.open);
   });
 

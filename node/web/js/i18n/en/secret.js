@@ -30,6 +30,9 @@ export default {
   'secret.resent': '{name} has sent an earlier message again. Show it',
   'secret.waiting':
     'This device is joining the chat. If that takes long, open this page on your other device, or write a message.',
+  'secret.notHere':
+    'Secret chats are off on this shared computer. If you use them here, messages in all of them wait until you link it or log out.',
+  'secret.useHere': 'Use them here',
   'secret.off': 'Secret chats are turned off on this server. You can’t send messages here.',
   'secret.added': 'New device: {names}',
   'secret.replaced': 'Device linked or replaced: {names}',
@@ -43,6 +46,7 @@ export default {
   'secret.unverified': 'Unverified: the reporter supplied these words from a secret chat. The server can’t check them.',
   'error.secret_room': 'This isn’t available in a secret chat.',
   'error.secret_unsupported': 'Secret chats need a secure address (https) and a current browser that allows storage.',
+  'error.secret_not_wanted': 'On a shared computer, first choose “Use them here” above the chat.',
   'error.secret_not_loaded': 'Secret chats couldn’t be loaded. Check the connection and reload the page.',
   'error.storage_failed': 'Secret chats couldn’t use this browser’s storage. Allow site data, or free some space.',
   'error.no_device': 'This device isn’t set up for secret chats yet. Please try again in a moment.',

@@ -30,6 +30,9 @@ export default {
   'secret.resent': '{name}님이 다시 보낸 이전 메시지 보기',
   'secret.waiting':
     '이 기기가 대화에 들어가는 중이에요. 오래 걸리면 쓰던 기기에서 이 페이지를 열거나 메시지를 보내 보세요.',
+  'secret.notHere':
+    '공용 컴퓨터에서는 비밀 대화가 꺼져 있어요. 여기서 쓰면 이 기기를 연결하거나 로그아웃할 때까지 모든 비밀 대화의 메시지가 보류돼요.',
+  'secret.useHere': '여기서 쓰기',
   'secret.off': '이 서버에서는 비밀 대화가 꺼져 있어 메시지를 보낼 수 없어요.',
   'secret.added': '새 기기: {names}',
   'secret.replaced': '기기 연결 또는 교체: {names}',
@@ -43,6 +46,7 @@ export default {
   'secret.unverified': '확인되지 않음: 신고자가 비밀 대화에서 가져온 내용이에요. 서버는 진위를 확인할 수 없어요.',
   'error.secret_room': '비밀 대화에서는 쓸 수 없는 기능이에요.',
   'error.secret_unsupported': '비밀 대화에는 보안 주소(https)와 저장소를 허용하는 최신 브라우저가 필요해요.',
+  'error.secret_not_wanted': '공용 컴퓨터에서는 먼저 대화방 위의 “여기서 쓰기”를 눌러 주세요.',
   'error.secret_not_loaded': '비밀 대화를 불러오지 못했어요. 연결을 확인하고 페이지를 새로 고쳐 주세요.',
   'error.storage_failed': '비밀 대화가 브라우저 저장소를 쓰지 못했어요. 사이트 데이터를 허용하거나 공간을 비워 주세요.',
   'error.no_device': '이 기기는 아직 비밀 대화 준비가 안 됐어요. 잠시 후 다시 시도해 주세요.',

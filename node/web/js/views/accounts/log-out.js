@@ -5,6 +5,7 @@ import { isSharedComputer } from '../../database.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { countSecrets, eraseSecrets } from '../../secret-storage.js';
+import { waitsToBeAsked } from '../../sync/secret-device.js';
 import { saveHistoryButton } from '../secret/history-file.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, choice, form } from '../shared/form.js';
@@ -61,10 +62,11 @@ export async function askToLogOut(app) {
     app.logOut();
     if (erases && !(await eraseSecrets(user))) toast(t('history.notErased'));
   }
-  if (isSharedComputer() && hasSecretRoom(app)) {
+  const hasSecrets = hasSecretRoom(app) && !waitsToBeAsked(app.store.state);
+  if (isSharedComputer() && hasSecrets) {
     const fields = [text && h('p', {}, text), h('p', {}, t('history.shared'))];
     openDialog(title, () => form({ fields, submit: title, danger: true, beside, action: app.logOut }));
-  } else if (isKept || hasSecretRoom(app))
+  } else if (isKept || hasSecrets)
     keepOrEraseDialog(title, { text, keep: t('history.keepHere'), erase: t('history.eraseHere'), beside }, logOut);
   else if (text) confirmDialog(t('unsent.title'), text, title, () => logOut(isKept === false));
   else await logOut(isKept === false);

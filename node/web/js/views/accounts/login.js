@@ -46,6 +46,7 @@ export function authView(app) {
     t('auth.sharedHint'),
   );
   const provider = providerLogin({ leaves: () => acceptedLink.write(link && code), start });
+  ended.after(provider.note);
   const isInvited = code !== null || app.invitation !== null;
   void Promise.all([loadPolicy(), code !== null && loadLink(), app.invitation !== null && checkInvitation()]).then(
     ([answer, isOver]) => {

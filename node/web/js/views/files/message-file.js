@@ -1,6 +1,7 @@
 // The file of a message: a picture, a video, a voice message, or anything else to download. While it is uploaded, its
 // progress and a button to cancel.
 
+import { avoidsDisk } from '../../database.js';
 import { t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, isVideo } from '../../state/files.js';
@@ -16,7 +17,8 @@ export function messageFile(app, message) {
   if (isPicture(message)) return pictureView(app, message, { open: opener(app, message) });
   const build = () => {
     if (content.type === 'voice') return voiceView(app, message);
-    if (isVideo(content) && content.file !== undefined) return videoView(app, room, content);
+    // A video is too large for the memory.
+    if (isVideo(content) && content.file !== undefined && !avoidsDisk()) return videoView(app, room, content);
     return fileCard(app, room, content);
   };
   return v(Hosted, { build, inputs: [fileKey(content)] });

@@ -1,5 +1,6 @@
 // Pictures and videos in messages. Their size is known before they are loaded, so nothing moves.
 
+import { avoidsDisk } from '../../database.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { boxOf } from '../../state/files.js';
@@ -54,8 +55,8 @@ function loadPicture(app, image, { room, content }, failed) {
   };
   const moves = content.mime === MOVING && content.bytes <= MOVING_BYTES_MAX;
   const load = () => setSource(app, image, { room, content, size: moves ? undefined : 'small', failed });
-  // The browser's lazy loading does not cover what the page downloads to decrypt it.
-  if (content.encrypted && app.addresses.peek(content) === null) {
+  // The browser's lazy loading does not cover what the page downloads by itself.
+  if (content.encrypted ? app.addresses.peek(content) === null : avoidsDisk() && image.loading === 'lazy') {
     image.classList.add('unloaded');
     whenNear(image.parentElement, load);
   } else load();

@@ -13,18 +13,21 @@ export function setSource(app, el, { room, content, size, failed = () => {} }) {
   let renewed = false;
   const show = (address) => {
     if (address === null) return failed();
-    el.src = sized(address, size);
+    const source = app.addresses.sourceOf(sized(address, size));
+    if (typeof source !== 'string') return waitFor(source, renew);
+    el.src = source;
     el.classList.remove('unloaded');
   };
-  const waitFor = (address) => {
+  const waitFor = (address, ifNone = failed) => {
     el.classList.add('unloaded');
-    void address.then(show);
+    void address.then((found) => (found === null ? ifNone() : show(found)));
   };
-  el.addEventListener('error', () => {
+  const renew = () => {
     if (renewed) return failed();
     renewed = true;
     waitFor(app.addresses.renew(room, content));
-  });
+  };
+  el.addEventListener('error', renew);
   const known = app.addresses.peek(content);
   if (known === null) waitFor(app.addresses.find(room, content));
   else show(known);

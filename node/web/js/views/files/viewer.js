@@ -132,10 +132,11 @@ export function openViewer(app, all, seq, { left = () => {}, act = null }) {
     const large = h('img', { alt: '', draggable: 'false' });
     const failed = () => stage.replaceChildren(h('p', { class: 'viewer-missing' }, t('files.notShown')));
     const address = app.addresses.peek(content);
+    const src = address && app.addresses.sourceOf(sized(address, 'small'));
     const onload = () => small.classList.add('chequered');
     const onerror = () => small.remove();
     const small =
-      address && h('img', { alt: label, draggable: 'false', src: sized(address, 'small'), onload, onerror });
+      typeof src === 'string' ? h('img', { alt: label, draggable: 'false', src, onload, onerror }) : null;
     setPixels(content.width, content.height);
     stage.replaceChildren(...[small, large].filter(Boolean));
     // Previews do not move.
@@ -152,7 +153,8 @@ export function openViewer(app, all, seq, { left = () => {}, act = null }) {
   async function showOriginal() {
     const { room, content } = pictures[at];
     const shown = stage.lastElementChild;
-    const address = await app.addresses.find(room, content);
+    const found = await app.addresses.find(room, content);
+    const address = found && (await app.addresses.sourceOf(found));
     if (address === null || shown.src === address) return;
     const original = new Image();
     original.src = address;

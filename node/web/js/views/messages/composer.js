@@ -2,6 +2,7 @@
 // have no Shift+Enter, a button sends. The text and the chosen files are part of the state (state/drafts.js). Users who
 // cannot write see the reason instead.
 
+import { avoidsDisk } from '../../database.js';
 import { h, iconButton } from '../../dom.js';
 import { errorText, fullTime, t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
@@ -51,6 +52,8 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     class: 'composer-input',
     'aria-label': t('composer.label'),
     enterkeyhint: IS_TOUCH.matches ? 'enter' : 'send',
+    // Browsers store the text of a field to restore its tab.
+    ...(avoidsDisk() && { autocomplete: 'off' }),
     oninput: onInput,
     onkeydown: onKeydown,
     onblur: hideLists,

@@ -1,5 +1,6 @@
 // The card below a message about the web page to which it links.
 
+import { avoidsDisk } from '../../database.js';
 import { linkIn, previewOf } from '../../state/web-previews.js';
 import { useLayoutEffect, useRef, useState, v, vIcon } from '../../vdom.js';
 import { whenNear } from '../shared/in-view.js';
@@ -12,7 +13,7 @@ export function webCard(app, room, message, state) {
   if (isHere(link.href)) return null;
   const ask = (how) => () => app.webPreviews[how](room, message.seq, link.text);
   if (preview === undefined) return v(Place, { key: link.text, onNear: ask('request') });
-  const src = preview.picture && app.urlOf(preview.picture);
+  const src = preview.picture && !avoidsDisk() ? app.urlOf(preview.picture) : null;
   return card(
     hrefOf(link, preview),
     preview,

@@ -2,6 +2,7 @@
 
 import { t } from '../../i18n/index.js';
 import { roomName } from '../../state/rooms.js';
+import { waitsToBeAsked } from '../../sync/secret-device.js';
 import { keepOrEraseDialog } from '../accounts/log-out.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
@@ -23,7 +24,7 @@ export function confirmLeaving(app, room) {
     app.store.dispatch({ type: 'room_removed', room, isOwn: true });
     if (erases) await (await app.secret.kept()).forget(room);
   };
-  if (secret)
+  if (secret && !waitsToBeAsked(app.store.state))
     keepOrEraseDialog(t('room.leave'), { text, keep: t('history.keepRoom'), erase: t('history.eraseRoom') }, leave);
   else confirmDialog(t('room.leave'), text, t('room.leave'), leave);
 }

@@ -5,7 +5,7 @@ import { isSharedComputer } from '../../database.js';
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
 import { isSecretRoom } from '../../state/secret.js';
-import { supportsSecretRooms } from '../../sync/secret-device.js';
+import { supportsSecretRooms, waitsToBeAsked } from '../../sync/secret-device.js';
 import { sectionButton } from '../accounts/security-section.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { drawLate } from '../shared/late.js';
@@ -24,7 +24,7 @@ export function historySection(app) {
   const show = sectionButton('show-history', t('history.show'), () => roomsDialog(app));
   return h(
     'section',
-    { class: 'security', hidden: !isUsed || !supportsSecretRooms(), data: { section: 'history' } },
+    { class: 'security', hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state), data: { section: 'history' } },
     h('h3', {}, t('history.title')),
     h('p', {}, t(isSharedComputer() ? 'history.shared' : 'history.about')),
     h('div', { class: 'staff-links' }, show, saveHistoryButton(app), loadHistoryButton(app)),
@@ -54,7 +54,8 @@ export function watchSecretStorage(app) {
 }
 
 /**
- * Above a secret room: that its messages cannot be stored, or that this device has some that the server has lost.
+ * Above a secret room: that a shared computer waits to be asked, that its messages cannot be stored, or that this device
+ * has some that the server has lost.
  * @param {App} app
  * @param {string} room
  */
@@ -62,17 +63,20 @@ export function historyNote(app, room) {
   const text = h('span', { role: 'status' });
   const lost = async () => (await app.secret.kept()).lost(room);
   const show = sectionButton('show-lost', t('history.show'), () => messagesDialog(app, t('history.title'), lost));
-  const el = h('div', { class: 'secret-note secret-notes', hidden: true, data: { note: 'history' } }, text, show);
+  const use = sectionButton('use-secrets', t('secret.useHere'), () => app.store.dispatch({ type: 'secrets_wanted' }));
+  const el = h('div', { class: 'secret-note secret-notes', hidden: true, data: { note: 'history' } }, text, show, use);
   /** @param {State} state */
   function update(state) {
     const n = state.lostMessages.get(room) ?? 0;
-    const problem =
-      state.secretStorage === 'failed' ? t('error.storage_failed') : isSharedComputer() && t('history.shared');
+    const asks = waitsToBeAsked(state) && supportsSecretRooms();
+    const shared = isSharedComputer() && t(asks ? 'secret.notHere' : 'history.shared');
+    const problem = state.secretStorage === 'failed' ? t('error.storage_failed') : shared;
     const now = isSecretRoom(state, room) ? problem || (n > 0 ? t('history.lost', { n }) : '') : '';
     if (text.textContent === now) return;
     text.textContent = now;
     el.hidden = now === '';
     show.hidden = Boolean(problem);
+    use.hidden = !asks;
   }
   return { el, update };
 }

@@ -4,7 +4,7 @@
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { dueLink, isNewDevice, ownDevices, ownWarning } from '../../state/secret-trust.js';
-import { supportsSecretRooms } from '../../sync/secret-device.js';
+import { supportsSecretRooms, waitsToBeAsked } from '../../sync/secret-device.js';
 import { loadSessions, startOver } from '../../sync/secret-trust.js';
 import { Hosted, v } from '../../vdom.js';
 import { keepOrEraseDialog, revokeButton } from '../accounts/log-out.js';
@@ -36,7 +36,7 @@ export function linkedSection(app) {
   const show = actionButton(t('trust.review'), () => devicesDialog(app), { data: { do: 'own-devices' } }, toast);
   return h(
     'section',
-    { class: 'security', hidden: !isUsed || !supportsSecretRooms(), data: { section: 'linked' } },
+    { class: 'security', hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state), data: { section: 'linked' } },
     h('h3', {}, t('trust.devices')),
     h('p', {}, t('trust.linkedText')),
     h('div', { class: 'staff-links' }, show),
