@@ -5,6 +5,7 @@ import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
 import { deliveryStory } from './secret-delivery.mjs';
 import { historyStory } from './secret-history.mjs';
+import { safetyStory } from './secret-safety.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
@@ -28,3 +29,5 @@ test('the history outlives sessions and memberships, until its user deletes it',
   historyStory(t, { browser, url: node.url, id }));
 
 test('no message is lost in silence', (t) => deliveryStory(t, { browser, url: node.url, id }));
+
+test('in a group, a safety number confirms one person', (t) => safetyStory(t, { browser, url: node.url, id }));

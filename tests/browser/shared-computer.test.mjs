@@ -38,11 +38,11 @@ async function leftByVisit(t, user, { isShared }) {
   const { room } = await own.post('rooms', { kind: 'group', title: 'Yard' });
   const [photo, voice] = [picture('quince-photo.png'), sound('quince-voice.wav')];
   const stored = await uploaded(own, url, room, photo);
-  const say = (cid, fields) => own.post(`rooms/${room}/messages`, { cid, ...fields });
+  const say = (cid, fields) => own.post(`rooms/${room}/messages`, { cid, text: '', ...fields });
   await say('text', { text: 'the quince is ripe' });
   await say('photo', { content: { type: 'image', file: stored.file } });
   await say('voice', { content: { type: 'voice', file: (await uploaded(own, url, room, voice)).file } });
-  const { addresses } = await own.post(`rooms/${room}/files/addresses`, { files: [stored.file] });
+  const { addresses } = await own.post(`rooms/${room}/file-addresses`, { files: [stored.file] });
   const shown = async (size) =>
     middleOf(Buffer.from(await (await fetch(`${url}${addresses[stored.file]}&size=${size}`)).arrayBuffer()));
   const sought = {
@@ -69,7 +69,7 @@ async function leftByVisit(t, user, { isShared }) {
   await page.locator('.picture img.chequered').waitFor();
   await page.locator('.composer-input').fill('a draft about quince jam');
   // The browser writes this storage to its folder after a time of its own choice.
-  assert.equal(/quince/.test(await page.evaluate(() => JSON.stringify(sessionStorage))), !isShared);
+  const inTab = /quince/.test(await page.evaluate(() => JSON.stringify(sessionStorage))) ? ['draft of the tab'] : [];
   const played = page.waitForResponse((response) => /quince-voice/.test(response.headers()['content-disposition']));
   await page.locator('.voice button').first().click();
   await (await played).finished();
@@ -80,7 +80,7 @@ async function leftByVisit(t, user, { isShared }) {
   await page.locator('[data-do=log-out]').click();
   await page.locator('.auth').waitFor();
   await context.close();
-  return foundIn(folder, sought);
+  return [...inTab, ...(await foundIn(folder, sought))];
 }
 
 test('after its logout the folder of the browser has no message, picture or file name', async (t) => {
@@ -89,7 +89,7 @@ test('after its logout the folder of the browser has no message, picture or file
 
 test('the same search finds pictures and their names after an ordinary logout', async (t) => {
   const found = await leftByVisit(t, 'jun', { isShared: false });
-  for (const name of ['picture', 'name of the picture']) assert.ok(found.includes(name), found.join());
+  for (const name of ['draft of the tab', 'picture', 'name of the picture']) assert.ok(found.includes(name), found.join());
 });
 
 test('it becomes a device of secret chats only when its user asks, and not again after a reload', async () => {

@@ -289,7 +289,9 @@ export function notifies(what, on) {
 export const unsentStore = (user, what) => ({
   read: () => listIn(unsentLists().read(UNSENT[what] + user)),
   write: (list) =>
-    list.length > 0 ? unsentLists().write(UNSENT[what] + user, JSON.stringify(list)) : unsentLists().forget(UNSENT[what] + user),
+    list.length > 0
+      ? unsentLists().write(UNSENT[what] + user, JSON.stringify(list))
+      : unsentLists().forget(UNSENT[what] + user),
 });
 
 /** Deletes these lists of each user of whom `stays(user)` is false. */

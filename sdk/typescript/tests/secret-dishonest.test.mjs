@@ -231,7 +231,7 @@ describe('on a dishonest server', { concurrency: true }, () => {
     assert.deepEqual(await stranger.words(room), []);
   });
 
-  test('a new user of a compared group gets nothing, also if the server calls it the direct room with him', async (t) => {
+  test('a new user of a compared group is not compared, also if the server calls it the direct room with him', async (t) => {
     const scene = await sceneFor(t);
     const { server, ann, bob, third } = scene;
     const { room } = await greet(scene, secretGroup);
@@ -241,7 +241,10 @@ describe('on a dishonest server', { concurrency: true }, () => {
     // A new device of hers asks for the room before it does anything in it.
     await ann.client.logOut();
     await ann.client.logIn(newUser(ann.user));
-    await assertHeld(ann, room, await userIn(server, room, third, ann), 'joined');
+    await userIn(server, room, third, ann);
+    await until(async () => third in (await ann.secrets.status(room)).people);
+    const { isCompared, people } = await ann.secrets.status(room);
+    assert.deepEqual([isCompared, people[third].isCompared], [false, false]);
   });
 
   test('a file that is swapped for one with the same key and size is refused', async (t) => {

@@ -96,7 +96,7 @@ export function createSecretDevice(store, client) {
     // The keys may be written after a logout has erased them.
     const erase = () => sdk.eraseKeys(records).catch(() => {});
     ended.addEventListener('abort', erase);
-    await sdk.openDevice(client, records, client.state.server).finally(() => ended.removeEventListener('abort', erase));
+    await sdk.openDevice(client, records, client.lastUser).finally(() => ended.removeEventListener('abort', erase));
   }
 
   function needsOnlyKeys() {

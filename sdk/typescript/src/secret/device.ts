@@ -1,9 +1,8 @@
 // Makes a session a device, keeps its stock of key packages, and erases it. The server is called under the device's
 // lock, so that two tabs make one device. These calls do not wait for a connection.
 
-import type { Connected, Operations, OwnSecretDevice } from '../api.js';
+import type { Operations, OwnSecretDevice } from '../api.js';
 import type { BaseClient } from '../base-client.js';
-import type { MadangError } from '../errors.js';
 import { outlivesKeys, outlivesWipe } from './lifetime.js';
 import { type Identity, newPackage, type OwnPackage } from './mls.js';
 import type { Unsent } from './outbox.js';
@@ -28,13 +27,12 @@ export const knownDevice = (client: BaseClient, records: Records) =>
 
 /**
  * The stored device. If it is not the one of this session, a new one takes its place, its history and its unsent messages.
- * `onLost` is called if the session was a device, of which the storage has nothing. `beforeEnd` is the last use of a device
- * that the server has ended.
+ * `onLost` is called if the session was a device, of which the storage has nothing; `beforeEnd` with an ended device.
  */
 export function openDevice(
   client: BaseClient,
   records: Records,
-  server: Connected,
+  user: string,
   { onLost = () => {}, beforeEnd = async (_former: Identity) => {} } = {},
 ): Promise<Identity> {
   return records.lock('device', async () => {
@@ -46,15 +44,14 @@ export function openDevice(
     const outbox = await records.list<Unsent>('outbox/');
     const former = await records.get<Identity>('identity');
     if (former && former.key !== stock.key && former.key === (await records.get('device'))) await beforeEnd(former);
-    const me = await newDevice(records, server.user);
+    const me = await newDevice(records, user);
     const { changes, publication } = await newBatch(me, stock.batch + 1, STOCK, true);
-    const session = { id: server.session };
     // From here on the old device writes nothing.
     await records.write([['device', 'replaced']]);
     const old = (await records.deletions('')).filter(([key]) => !outlivesKeys(key));
     for (const [key, { sealed, ...unsent }] of outbox)
       if (!unsent.isDiscarded) changes.push([key, { ...unsent, ...(sealed && { former: sealed }) }]);
-    await records.write([...new Map([...old, ...changes, ['identity', me], ['session', session], ['device', me.key]])]);
+    await records.write([...new Map([...old, ...changes, ['identity', me], ['device', me.key]])]);
     if (isLost) onLost();
     await publish(client, records, publication);
     return me;
@@ -83,30 +80,20 @@ export function refill({ client, records, me }: DeviceContext): Promise<void> {
 
 export const erase = (records: Records) => records.lock('device', () => eraseBut(records, () => false));
 
-export const eraseKeys = (records: Records) => records.lock('device', () => eraseBut(records, outlivesKeys));
+/** With the `key` of a device, a later one stays. */
+export const eraseKeys = (records: Records, key?: string) =>
+  records.lock('device', async () => {
+    if (key === undefined || key === (await records.get('device'))) await eraseBut(records, outlivesKeys);
+  });
 
 export const wipe = (records: Records) => records.lock('device', () => eraseBut(records, outlivesWipe));
 
-/** `error` has closed a client of this session. Only a logout in another tab has no code: all else is the server's word. */
-export async function eraseIfLoggedOut(records: Records, error: MadangError, session?: string): Promise<void> {
-  if (error.name !== 'logged_out' || error.code !== 0) return;
-  await records.lock('device', async () => {
-    const isOfLaterLogin = session !== undefined && (await records.get<{ id: string }>('session'))?.id !== session;
-    if (!isOfLaterLogin) await eraseBut(records, outlivesKeys);
-  });
-}
-
 async function eraseBut(records: Records, stays: (key: string) => boolean): Promise<void> {
   // A full disk must not keep the keys alive.
-  if (stays('trust/key')) await keepOldPersonKey(records).catch(() => {});
+  if (stays('trust/key')) await keepPersonKey(records).catch(() => {});
   // First the guard, so that no tab adds a record between the listing and the deletion.
   await records.write([['device', null]]);
   await records.write((await records.deletions('')).filter(([key]) => !stays(key)));
-}
-
-/** A device of 0.3.0 has its person key only as its identity. */
-async function keepOldPersonKey(records: Records): Promise<void> {
-  if (!(await records.get('trust/key'))) await keepPersonKey(records);
 }
 
 const stockOf = async (client: BaseClient) => current(await client.call('secret_device', {}, ONCE));
@@ -115,7 +102,7 @@ async function known(records: Records, { key }: OwnSecretDevice): Promise<Identi
   if (key === undefined || key !== (await records.get('device'))) return undefined;
   const me = await records.get<Identity>('identity');
   if (me === undefined || !(await isOfPerson(records, me))) return undefined;
-  await keepOldPersonKey(records);
+  await keepPersonKey(records);
   return me;
 }
 

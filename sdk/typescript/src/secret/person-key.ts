@@ -15,9 +15,9 @@ export async function personKey(records: Records): Promise<KeyPair | undefined> 
   return found && { key: found.key, privateKey: found.privateKey };
 }
 
-/** Before a device's identity is deleted, which may be the only copy. */
+/** A device of 0.3.0 has its person key only as its identity, which may be deleted. */
 export async function keepPersonKey(records: Records): Promise<void> {
-  const person = await personKey(records);
+  const person = !(await records.get(PERSON_KEY)) && (await personKey(records));
   if (person) await records.write([[PERSON_KEY, person]]);
 }
 

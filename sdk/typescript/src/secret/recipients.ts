@@ -104,9 +104,10 @@ export async function missedHeard(
   me: string,
 ) {
   const inTree = new Set(leavesOf(change.state).map(({ key }) => tagOf(key)));
+  const person = tagOf(leafOf(change.state, by).person);
   const isOwed = ({ is, devices, persons }: Recipient) =>
     devices.includes(tagOf(by.key)) ||
-    (is !== 'read' && persons.includes(tagOf(leafOf(change.state, by).person)) && !devices.some((tag) => inTree.has(tag)));
+    (is !== 'read' && persons.includes(person) && !devices.some((tag) => inTree.has(tag)));
   for (const [target, seq] of events) {
     const record = await change.get<MessageRecord>(eventKey(change.room, target));
     if (record?.user !== me || !record.words) continue;

@@ -1,7 +1,7 @@
 // One device's view of the storage. All keys begin with the user id and a slash:
 //
 //   device                    the device's public key: the guard of every write
-//   identity, session         its private key, and the session that it belongs to
+//   identity                  its private key
 //   package/REF, publication  key packages with their private keys, and a batch that is on its way
 //   joined/REF/HASH           the groups that were entered by a last resort
 //   secret/ROOM               `Seen`: the room is secret. It outlives the membership and the device

@@ -24,8 +24,7 @@ export async function review(change: RoomChange, me: Identity, accepted: SecretW
   const unmet = change.state.signers === undefined && (await change.group());
   if (unmet) await meet(change, unmet, me);
   const trust = await trustIn(change, me);
-  const isShown = (leaf: Leaf) =>
-    trust.isAccepted(leaf) || (wrote(accepted, leaf) && trust.objectionTo(leaf.user) !== 'outsider');
+  const isShown = (leaf: Leaf) => trust.isAccepted(leaf) || (wrote(accepted, leaf) && !trust.isOutsider(leaf.user));
   const { events, writers } = await sift(change, (leaf) => (isShown(leaf) ? 'show' : 'keep'));
   return { events, trust: await trust.status(change.state, writers) };
 }

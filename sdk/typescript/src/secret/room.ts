@@ -153,7 +153,8 @@ export class SecretRoom {
 
   /** The user's read marker has moved, which may show that nothing was lost with their last device. */
   async markerMoved(user: string): Promise<void> {
-    if ((await this.#store.state()).audience?.unsure.includes(user)) this.historyChanged();
+    const state = await this.#store.state().catch(() => undefined);
+    if (state?.audience?.unsure.includes(user)) this.historyChanged();
   }
 
   async discard(cid: string): Promise<void> {

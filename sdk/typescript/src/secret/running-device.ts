@@ -12,7 +12,6 @@ import { forgetHistory } from './kept-room.js';
 import { Links } from './links.js';
 import type { Identity } from './mls.js';
 import { pause } from './pause.js';
-import { personOf } from './person-key.js';
 import { type DeviceContext, Records } from './records.js';
 import { current } from './requests.js';
 import { type RoomObserver, SecretRoom } from './room.js';
@@ -33,8 +32,10 @@ const ROOMS_PAGE = 100;
 const SECRET_KINDS = new Set(['commit', 'devices', 'secret_change']);
 
 export class RunningDevice {
+  readonly me: Identity;
   readonly links: Links;
   readonly #stopped = new AbortController();
+  readonly signal = this.#stopped.signal;
   readonly #context: DeviceContext;
   readonly #observer: RoomObserver;
   readonly #rooms = new Map<string, SecretRoom>();
@@ -47,6 +48,7 @@ export class RunningDevice {
   constructor(client: BaseClient, storage: SecretStorage, me: Identity, observer: DeviceObserver) {
     const { signal } = this.#stopped;
     const records = new Records(storage, me.user, { key: me.key, signal, onLost: observer.onLost });
+    this.me = me;
     this.#context = { client, me, records, signal };
     this.#observer = {
       emit: (name, value) => signal.aborted || observer.emit(name, value),
@@ -61,18 +63,6 @@ export class RunningDevice {
       onTrust: () => this.trustChanged(),
       onHistory: (rooms) => this.historyAdded(rooms),
     });
-  }
-
-  get key(): string {
-    return this.#context.me.key;
-  }
-
-  get person(): string {
-    return personOf(this.#context.me);
-  }
-
-  get signal(): AbortSignal {
-    return this.#stopped.signal;
   }
 
   stop(error: MadangError): void {
@@ -99,7 +89,7 @@ export class RunningDevice {
       if (this.#rooms.has(event.room) || SECRET_KINDS.has(event.kind)) this.room(event.room).hear(event);
     }
     if (push.name === 'head') this.#rooms.get(push.body.room)?.reach(push.body.last_seq);
-    if (push.name === 'receipt') this.#rooms.get(push.body.room)?.markerMoved(push.body.user).catch(() => {});
+    if (push.name === 'receipt') void this.#rooms.get(push.body.room)?.markerMoved(push.body.user);
     // The server is asked before anything is deleted: a tab may get this push late, when the user is back.
     if (push.name === 'room_removed') this.#rooms.get(push.body.room)?.check();
     if (push.name === 'room_added' && push.body.secret && push.body.my?.state === 'joined')

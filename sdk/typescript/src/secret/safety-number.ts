@@ -1,4 +1,4 @@
-// The number that members compare to see that they have the same keys in a room (docs/secret-protocol.md).
+// The number that two people compare to see that they have each other's keys (docs/secret-protocol.md).
 
 const GROUPS = 12;
 const GROUP_BYTES = 5;

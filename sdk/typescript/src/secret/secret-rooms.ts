@@ -7,7 +7,7 @@ import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
 import { closed, MadangError } from '../errors.js';
-import { erase, eraseIfLoggedOut, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
+import { erase, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
 import { erased, errorOf } from './errors.js';
 import { badField, checkSeq, editOf, messageOf, reactionOf } from './fields.js';
 import { readToEnd } from './former-device.js';
@@ -16,7 +16,7 @@ import { type Identity, newIdentity } from './mls.js';
 import { discard } from './outbox.js';
 import { pause } from './pause.js';
 import { isUser, type Payload, parsePayload } from './payload.js';
-import { adoptPersonKey } from './person-key.js';
+import { adoptPersonKey, personOf } from './person-key.js';
 import { Records } from './records.js';
 import { reveal } from './reveal.js';
 import { checkWarnings } from './review.js';
@@ -192,7 +192,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#in(room, (each) => each.dismiss());
   }
 
-  /** The user has found this `safetyNumber` equal to that of each other member. */
+  /** The user has compared this `safetyNumber` of `status.people` with its person. It confirms only that one. */
   markCompared(room: string, safetyNumber: string): Promise<void> {
     return this.#decide(room, (each) => each.markCompared(safetyNumber));
   }
@@ -207,8 +207,8 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** The public keys of this device and of its person. */
   async identity(): Promise<{ device: string; person: string }> {
-    const { key, person } = await (this.#device ?? this.#opened.promise);
-    return { device: key, person };
+    const { me } = await (this.#device ?? this.#opened.promise);
+    return { device: me.key, person: personOf(me) };
   }
 
   /** Replaces a person key that a thief may have. End the other sessions first. All contacts get a warning. */
@@ -315,10 +315,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
       this.#renew();
     }
     if (state.state !== 'closed') return;
+    const [records, { name, code }] = [this.#records(), state.error];
+    // Only a logout in another tab has no code. All else is the server's word, and leaves the keys to the next login.
+    if (name === 'logged_out' && code === 0 && this.#device) eraseKeys(records, this.#device.me.key).catch(() => {});
     this.#stop(state.error);
-    // If that fails, the next login finds a device that is not its own, and erases it.
-    const records = this.#records();
-    eraseIfLoggedOut(records, state.error, this.#server?.session).catch(() => {});
     isWiped(this.#client, state.error)
       .then((wipes) => (wipes ? wipe(records) : undefined))
       .catch(() => {});
@@ -327,13 +327,12 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
 
   /** Makes a new device unless the server knows the stored one. */
   #renew(): void {
-    const server = this.#server;
-    if (server === undefined) return;
+    if (this.#server === undefined) return;
     const [client, records] = [this.#client, this.#records()];
     const onLost = () => this.emit('keys_lost', { user: client.lastUser });
     void this.#open((signal) => {
       const beforeEnd = (me: Identity) => readToEnd({ client, records, me, signal }, (one) => this.emit('event', one));
-      return openDevice(client, records, server, { onLost, beforeEnd });
+      return openDevice(client, records, client.lastUser, { onLost, beforeEnd });
     });
   }
 
@@ -374,7 +373,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   }
 
   #run(me: Identity, connection: AbortSignal): void {
-    if (this.#device?.key !== me.key) {
+    if (this.#device?.me.key !== me.key) {
       this.#device?.stop(erased());
       const device: RunningDevice = new RunningDevice(this.#client, this.#storage, me, {
         emit: (name, value) => this.emit(name, value),

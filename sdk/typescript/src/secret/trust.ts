@@ -1,4 +1,4 @@
-// What a device remembers of people, across all rooms: their accepted person keys, and who belongs in which room.
+// What a device remembers of people, across all rooms: their accepted person keys, and whose each direct room is.
 // The server's word adds to it only at first sight. Its lock may be taken under a room's, never the other way round.
 
 import { MadangError } from '../errors.js';
@@ -11,35 +11,31 @@ export interface Person {
   isCompared: boolean;
 }
 
-export interface Circle {
-  /** The other user of a direct room. */
-  peer?: string;
-  /** The users of a room whose number was compared, and those accepted since. */
-  users?: string[];
-}
-
 export interface Trust {
   /** By user. The own entry has the unlinked devices that the user has accepted. */
   people: Map<string, Person>;
-  /** By room. */
-  circles: Map<string, Circle>;
+  /** The other user of each direct room. */
+  peers: Map<string, string>;
 }
 
 export interface StoredTrust {
   people: [string, Person][];
-  circles: [string, Circle][];
+  circles: [string, { peer?: string }][];
 }
 
 const TRUST = 'trust/people';
 
-const storedOf = ({ people, circles }: Trust): StoredTrust => ({ people: [...people], circles: [...circles] });
+const circlesOf = (peers: Trust['peers']): StoredTrust['circles'] => [...peers].map(([room, peer]) => [room, { peer }]);
+const storedOf = ({ people, peers }: Trust): StoredTrust => ({ people: [...people], circles: circlesOf(peers) });
+const peersOf = (circles: StoredTrust['circles']) =>
+  new Map(circles.flatMap(([room, { peer }]) => (peer ? [[room, peer]] : [])));
 
 export async function readTrust(records: Records): Promise<Trust> {
   const stored = await records.get<StoredTrust>(TRUST);
-  if (stored) return { people: new Map(stored.people), circles: new Map(stored.circles) };
+  if (stored) return { people: new Map(stored.people), peers: peersOf(stored.circles) };
   const people = await peopleOfRosters(records);
   // Another room may have stored the record meanwhile, and then a roster that nobody has accepted.
-  return (await records.get(TRUST)) ? readTrust(records) : { people, circles: new Map() };
+  return (await records.get(TRUST)) ? readTrust(records) : { people, peers: new Map() };
 }
 
 export function changeTrust<Result>(records: Records, work: (trust: Trust) => Result): Promise<Result> {
@@ -53,13 +49,8 @@ export function changeTrust<Result>(records: Records, work: (trust: Trust) => Re
 }
 
 /** Resolves with the user to whom the direct room is pinned: the first that was ever named. */
-export function pinPeer(records: Records, room: string, named: string): Promise<string> {
-  return changeTrust(records, ({ circles }) => {
-    const circle = { peer: named, ...circles.get(room) };
-    circles.set(room, circle);
-    return circle.peer;
-  });
-}
+export const pinPeer = (records: Records, room: string, named: string): Promise<string> =>
+  changeTrust(records, ({ peers }) => peers.get(room) ?? (peers.set(room, named) && named));
 
 export const exportTrust = async (records: Records): Promise<StoredTrust> => storedOf(await readTrust(records));
 
@@ -67,17 +58,17 @@ export const exportTrust = async (records: Records): Promise<StoredTrust> => sto
 export async function importTrust(records: Records, data: unknown): Promise<void> {
   const { people, circles } = (data ?? {}) as StoredTrust;
   const isValid =
-    areEntries(people, ({ keys, isCompared }) => areTexts(keys) && typeof isCompared === 'boolean') &&
-    areEntries(circles, ({ peer = '', users = [] }) => isText(peer) && areTexts(users));
+    areEntries(
+      people,
+      (one) => Array.isArray(one.keys) && one.keys.every(isText) && typeof one.isCompared === 'boolean',
+    ) && areEntries(circles, ({ peer = '' }) => isText(peer));
   if (!isValid) throw new MadangError({ name: 'bad_request', message: 'the list of known people is malformed' });
   await changeTrust(records, (trust) => {
     for (const [user, person] of people)
       if (person.isCompared || !trust.people.get(user)?.isCompared) trust.people.set(user, person);
-    for (const [room, circle] of circles) trust.circles.set(room, { ...trust.circles.get(room), ...circle });
+    for (const [room, peer] of peersOf(circles)) trust.peers.set(room, peer);
   });
 }
-
-const areTexts = (list: unknown) => Array.isArray(list) && list.every(isText);
 
 const areEntries = <Value>(list: [string, Value][], isValue: (value: Value) => boolean) =>
   Array.isArray(list) &&

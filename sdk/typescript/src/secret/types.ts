@@ -74,7 +74,7 @@ export interface SecretWarning {
   /**
    * - `added`: they are not signed, and are there beside known ones
    * - `replaced`: none of the user's known keys is left
-   * - `joined`: the user is new in a group whose number was compared
+   * - `joined`: only 0.4.0 gives it
    * - `outsider`: the user is a third one in a direct room. This cannot be accepted
    * - `wrote`: they are gone, and have left something that is withheld. Only this kind holds no send back
    */
@@ -90,6 +90,8 @@ export interface SecretPerson {
   keys: string[];
   devices: { key: string; person: string; isAccepted: boolean }[];
   isCompared: boolean;
+  /** Of this person and the user, for `markCompared`. It outlives devices. Null for the user, and while `waiting`. */
+  safetyNumber: string | null;
 }
 
 export interface SecretTrust {
@@ -98,7 +100,7 @@ export interface SecretTrust {
   changed: string[];
   /** Whether a warning holds sends back. */
   isHeld: boolean;
-  /** Of the people in the room. It stays the same when a signed device comes or goes. Null while `waiting`. */
+  /** Of all people in the room, as clients of 0.4.0 show it. With two, it is that in `people`. Null while `waiting`. */
   safetyNumber: string | null;
   /** Of all devices, as clients of 0.3.0 show it. It is equal on both sides even if a stranger's device is among them. */
   deviceNumber: string | null;

@@ -2,13 +2,13 @@
 // by a restart, so adding one grants nothing: what counts is that nothing is encrypted while a leaf is not accepted.
 
 import { MadangError } from '../errors.js';
-import { type Device, type Devices, listOf } from './devices.js';
+import { type Device, listOf } from './devices.js';
 import { type Group, type Identity, outdatedOf, signersOf } from './mls.js';
 import { personOf } from './person-key.js';
 import type { RoomChange, RoomState } from './room-store.js';
 import { safetyNumber } from './safety-number.js';
 import { changeTrust, readTrust, type Trust } from './trust.js';
-import type { SecretTrust, SecretWarning } from './types.js';
+import type { SecretPerson, SecretTrust, SecretWarning } from './types.js';
 
 export type Leaf = Device & { person: string };
 
@@ -28,9 +28,11 @@ const keysOf = (leaves: Leaf[]) => distinct(leaves.map(({ person }) => person));
 const byUser = (leaves: Leaf[]): [string, Leaf[]][] =>
   distinct(leaves.map(({ user }) => user)).map((user) => [user, leaves.filter((leaf) => leaf.user === user)]);
 
-/** The person keys of each user in the tree. */
-export const personKeysOf = (state: RoomState): Devices =>
-  Object.fromEntries(byUser(leavesOf(state)).map(([user, leaves]) => [user, keysOf(leaves)]));
+/** Each side counts only its own key as its own. So a stranger makes the numbers differ, although both trees have him. */
+function numberOf(leaves: Leaf[], me: Identity): Promise<string> {
+  const all = byUser(leaves).map(([user, own]) => [user, keysOf(own)]);
+  return safetyNumber(Object.fromEntries([...all, [me.user, [personOf(me)]]]));
+}
 
 /** One room, as one device trusts it. */
 export class RoomTrust {
@@ -45,15 +47,12 @@ export class RoomTrust {
   }
 
   isAccepted(leaf: Leaf): boolean {
-    return this.objectionTo(leaf.user) === undefined && this.#isKnown(leaf);
+    return !this.isOutsider(leaf.user) && this.#isKnown(leaf);
   }
 
-  /** What speaks against the user in this room, whatever their keys. */
-  objectionTo(user: string): 'outsider' | 'joined' | undefined {
-    const { peer, users } = this.#trust.circles.get(this.#room) ?? {};
-    if (user === this.#me.user) return undefined;
-    if (peer !== undefined && user !== peer) return 'outsider';
-    return users === undefined || users.includes(user) ? undefined : 'joined';
+  /** Whether the user is a third one in a direct room, whatever their keys. */
+  isOutsider(user: string): boolean {
+    return user !== this.#me.user && user !== (this.#trust.peers.get(this.#room) ?? user);
   }
 
   /** `writers` have left something that is withheld. */
@@ -66,19 +65,21 @@ export class RoomTrust {
       (one) => !leaves.some(({ user, person }) => user === one.user && person === one.person),
     );
     const warnings = [...holding, ...byUser(gone).flatMap(([user, own]) => this.#warningOf(user, own, 'wrote') ?? [])];
-    const people = users.map(([user, own]) => {
+    const isIn = state.revision !== null;
+    const people: [string, SecretPerson][] = [];
+    for (const [user, own] of users) {
       const devices = own.map((leaf) => ({ key: leaf.key, person: leaf.person, isAccepted: this.isAccepted(leaf) }));
       const isCompared = this.#wasCompared(user) && devices.every(({ isAccepted }) => isAccepted);
-      return [user, { keys: keysOf(own), devices, isCompared }] as const;
-    });
+      const number = isIn && user !== me.user ? await numberOf(own, me) : null;
+      people.push([user, { keys: keysOf(own), devices, isCompared, safetyNumber: number }]);
+    }
     const others = people.filter(([user]) => user !== me.user);
     const unlinked = leaves.filter(({ user, person }) => user === me.user && person !== personOf(me));
-    const isIn = state.revision !== null;
     return {
       warnings,
       changed: distinct(warnings.map(({ user }) => user)),
       isHeld: holding.length > 0,
-      safetyNumber: isIn ? await safetyNumber(numberedKeys(state, me)) : null,
+      safetyNumber: isIn ? await numberOf(leaves, me) : null,
       deviceNumber: isIn ? await safetyNumber(state.roster) : null,
       isCompared: others.length > 0 && unlinked.length === 0 && others.every(([, { isCompared }]) => isCompared),
       people: Object.fromEntries(people),
@@ -91,8 +92,7 @@ export class RoomTrust {
 
   /** The keys replace the user's former ones, so that a key which was lost or stolen does not come back unseen. */
   accept({ user, keys, kind }: SecretWarning): void {
-    if (kind === 'wrote' || this.objectionTo(user) === 'outsider') return;
-    if (this.objectionTo(user) === 'joined') this.#trust.circles.get(this.#room)?.users?.push(user);
+    if (kind === 'wrote' || this.isOutsider(user)) return;
     if (keys.every((key) => this.#isKnown({ user, key, person: key }))) return;
     this.#trust.people.set(user, { keys: keys.filter((key) => key !== personOf(this.#me)), isCompared: false });
   }
@@ -100,11 +100,8 @@ export class RoomTrust {
   #warningOf(user: string, leaves: Leaf[], given?: 'wrote'): SecretWarning | undefined {
     const devices = distinct(leaves.filter((leaf) => !this.isAccepted(leaf)).map(({ key }) => key));
     if (devices.length === 0) return undefined;
-    const known = leaves.filter((leaf) => this.#isKnown(leaf)).length;
-    const change = known > 0 || user === this.#me.user ? 'added' : 'replaced';
-    const objection = this.objectionTo(user);
-    // A new member whose keys have changed is more than a new member.
-    const kind = given ?? (objection === 'joined' && known < leaves.length ? change : (objection ?? change));
+    const isAdded = user === this.#me.user || leaves.some((leaf) => this.#isKnown(leaf));
+    const kind = given ?? (this.isOutsider(user) ? 'outsider' : isAdded ? 'added' : 'replaced');
     return { user, kind, keys: keysOf(leaves), devices, wasCompared: this.#wasCompared(user) };
   }
 
@@ -137,8 +134,8 @@ export async function meet(change: RoomChange, group: Group, me: Identity): Prom
   // A path replaces the own leaf by one of this profile.
   if (state.outdated.includes(me.key)) state.pathMs = 0;
   await changeTrust(records, ({ people }) => {
-    for (const [user, keys] of Object.entries(personKeysOf(state)))
-      if (user !== me.user && !people.has(user)) people.set(user, { keys, isCompared: false });
+    for (const [user, own] of byUser(leavesOf(state)))
+      if (user !== me.user && !people.has(user)) people.set(user, { keys: keysOf(own), isCompared: false });
   });
 }
 
@@ -147,15 +144,17 @@ export async function maySeal(change: RoomChange, me: Identity): Promise<boolean
   return leavesOf(change.state).every((leaf) => trust.isAccepted(leaf));
 }
 
-/** From now on exactly the people and keys of this number are accepted: the server may have hidden others meanwhile. */
-export async function markCompared({ state, records, room }: RoomChange, me: Identity, number: string): Promise<void> {
-  const numbered = numberedKeys(state, me);
-  if (state.revision === null || number !== (await safetyNumber(numbered)))
-    throw new MadangError({ name: 'conflict', message: "this is not the room's present safety number: compare again" });
-  await changeTrust(records, ({ people, circles }) => {
-    for (const [user, keys] of Object.entries(numbered)) people.set(user, { keys, isCompared: true });
+/** From now on exactly the keys of this number are accepted for its person: the server may have hidden others meanwhile. */
+export async function markCompared({ state, records }: RoomChange, me: Identity, number: string): Promise<void> {
+  const all = stayingLeaves(state);
+  // Programs of 0.4.0 give the number of all, once it was compared with each member.
+  const choices = [all, ...byUser(all.filter(({ user }) => user !== me.user)).map(([, own]) => own)];
+  const compared = choices[(await Promise.all(choices.map((leaves) => numberOf(leaves, me)))).indexOf(number)];
+  if (state.revision === null || !compared)
+    throw new MadangError({ name: 'conflict', message: 'no member has this safety number now: compare again' });
+  await changeTrust(records, ({ people }) => {
+    for (const [user, own] of byUser(compared)) people.set(user, { keys: keysOf(own), isCompared: true });
     people.delete(me.user);
-    circles.set(room, { ...circles.get(room), users: Object.keys(numbered) });
   });
 }
 
@@ -165,9 +164,3 @@ export const notAccepted = (users: string[]) =>
     message: `the message waits, because devices of ${users.join(', ')} are not accepted: see \`warnings\` in \`status\`, and call \`accept\` or \`discard\``,
     temporary: true,
   });
-
-/** Each side counts only its own key as its own. So a stranger makes the numbers differ, although both trees have him. */
-function numberedKeys(state: RoomState, me: Identity): Devices {
-  const all = byUser(stayingLeaves(state)).map(([user, leaves]) => [user, keysOf(leaves)]);
-  return Object.fromEntries([...all, [me.user, [personOf(me)]]]);
-}

@@ -69,17 +69,52 @@ test('a compared number outlives a signed device and a new login', async (t) => 
   assert.equal((await again.status()).isCompared, true);
 });
 
-test('a first join is no warning, except in a compared group or a direct room', async (t) => {
-  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+test('a number belongs to two people, and confirms one', async (t) => {
+  const [server, minji, jun, ara] = await talking(t, 'minji', 'jun', 'ara');
+  const numberWith = async ({ status }, user) => (await status()).people[user].safetyNumber;
+  const compared = async () =>
+    Object.entries((await minji.status()).people).flatMap(([user, { isCompared }]) => (isCompared ? user : []));
+  const [withJun, withAra] = [await numberWith(jun, 'minji'), await numberWith(ara, 'minji')];
+  await ara.secrets.close();
+  server.endDevice('ara');
+  const stranger = await unlinked(t, server, 'ara2');
+  for (const each of [minji, jun]) await warns(each, 'ara replaced');
+
+  await minji.secrets.markCompared(ROOM, withJun);
+  assert.deepEqual([await compared(), await warned(minji)], [['jun'], 'ara replaced']);
+  assert.deepEqual([(await minji.status()).isCompared, await numberWith(minji, 'minji')], [false, null]);
+  for (const wrong of [withAra, await numberWith(jun, 'ara'), null])
+    await assert.rejects(minji.secrets.markCompared(ROOM, wrong), { name: 'conflict' });
+
+  // A client of 0.4.0 shows the same number in a room of these two.
+  await stranger.secrets.close();
+  server.leave('ara');
+  await minji.send('alone');
+  assert.deepEqual([await numberOf(minji), (await minji.status()).isCompared], [withJun, true]);
+});
+
+test('a group that 0.4.0 has compared keeps its people, and warns of no join', async (t) => {
+  const [server, minji] = await talking(t, 'minji', 'jun', 'sora');
+  await compare(minji);
+  assert.equal((await minji.status()).isCompared, true);
+  const trust = await minji.storage.get('minji/trust/people');
+  await minji.storage.write([
+    ['minji/trust/people', { ...trust, circles: [[ROOM, { users: ['jun', 'minji', 'sora'] }]] }],
+  ]);
   const ara = await device(t, server, 'ara');
   server.join('ara');
   await sees(minji, ara);
-  assert.deepEqual((await minji.status()).changed, []);
-  await compare(minji);
-  await device(t, server, 'sora');
-  server.join('sora');
-  await warns(minji, 'sora joined');
-  await minji.secrets.acknowledge(ROOM);
+  const { warnings, isCompared, people } = await minji.status();
+  assert.deepEqual([warnings, isCompared, people.jun.isCompared, people.ara.isCompared], [[], false, true, false]);
+});
+
+test('a first join is no warning, except in a direct room', async (t) => {
+  const [server, minji, jun] = await talking(t, 'minji', 'jun');
+  for (const user of ['ara', 'sora']) {
+    const joined = await device(t, server, user);
+    server.join(user);
+    for (const each of [minji, jun]) await sees(each, joined);
+  }
   assert.equal(await warned(minji), '');
 
   await jun.secrets.create({ kind: 'direct', with: 'minji' });

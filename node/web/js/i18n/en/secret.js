@@ -12,7 +12,8 @@ export default {
   'secret.notHidden': 'The server still sees the title, the topic, the members, and who writes when.',
   'secret.safety': 'Safety number',
   'secret.safetyText':
-    'Compare this number with every member, in person or on a call, never in this chat. If it matches, only the members’ linked devices can read the chat.',
+    'Compare this number with them in person or on a call, never in this chat. If it matches, it is really them, in all your secret chats.',
+  'secret.chooseMember': 'You share a safety number with each member. Comparing it confirms only that person.',
   'secret.noNumber': 'The safety number appears after the first message, once this device has the keys.',
   'secret.members': 'Members and their devices',
   'secret.devices': { one: '1 device', other: '{n} devices' },

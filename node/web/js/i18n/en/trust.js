@@ -48,14 +48,12 @@ export default {
   'trust.changes': 'Who can read this chat',
   'trust.is.added': '{name} has a new device that isn’t linked.',
   'trust.is.replaced': '{name} has new keys.',
-  'trust.is.joined': '{name} has joined since you compared.',
   'trust.is.outsider': '{name} doesn’t belong in this chat.',
   'trust.is.wrote': 'An unknown device wrote as {name}.',
   'trust.why.added':
     'It may be theirs, or someone else may have their password. Ask them in person or on a call. This warning ends when they link the device or log it out.',
   'trust.why.replaced':
     'They may have lost a device, or someone else may have their account. To be sure, compare the safety number in person or on a call.',
-  'trust.why.joined': 'If you accept, they can read what you send here.',
   'trust.why.outsider':
     'A direct chat never has a third person. The server may have been tampered with, so nothing is sent.',
   'trust.why.wrote':
@@ -75,10 +73,13 @@ export default {
   'trust.numbersDiffer':
     'Someone else may be reading. Each of you should link or log out every device that isn’t linked. Send nothing private until the numbers match.',
   'trust.linkFirst':
-    'The numbers can’t match while someone here has a device that isn’t linked. Its owner has to link it or log it out.',
+    'The numbers can’t match while one of you has a device that isn’t linked. Its owner has to link it or log it out.',
   'trust.outdated': 'Older app: {names}',
   'trust.outdatedText':
     'It sends to new devices without asking. It shows this number, which can match even if someone else is reading.',
+  'trust.groupNumber': 'Do they see one number for the whole group?',
+  'trust.groupNumberText':
+    'Then their app is older, and shows this one. If it matches, that confirms only this person.',
   'trust.about': 'About secret chats',
   'error.not_accepted': 'Review the warning above the chat first.',
   'trust.error.link_cancelled': 'Linking was cancelled.',

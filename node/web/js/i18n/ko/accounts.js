@@ -21,7 +21,8 @@ export default {
   'auth.continue': '계속',
   'auth.or': '또는',
   'auth.provider': '{name} 계정으로 로그인',
-  'openid.stillOpen': '이 브라우저는 아직 {name}에 로그인되어 있을 수 있어요. 자리를 뜨기 전에 거기서도 로그아웃해 주세요.',
+  'openid.stillOpen':
+    '이 브라우저는 아직 {name}에 로그인되어 있을 수 있어요. 자리를 뜨기 전에 거기서도 로그아웃해 주세요.',
   'openid.denied': '로그인하지 못했어요. 취소했거나 상대 서비스가 거절했어요.',
   'openid.outdated': '로그인을 마치지 못했어요. 이 사이트의 쿠키를 허용하고, 탭 하나에서 다시 시도해 주세요.',
   'openid.unreachable': '지금은 로그인 서비스가 응답하지 않아요. 잠시 뒤에 다시 시도해 주세요.',

@@ -46,14 +46,12 @@ export default {
   'trust.changes': '이 대화를 읽을 수 있는 사람',
   'trust.is.added': '{name}님에게 연결되지 않은 새 기기가 있어요.',
   'trust.is.replaced': '{name}님의 암호 키가 바뀌었어요.',
-  'trust.is.joined': '번호를 비교한 뒤에 {name}님이 들어왔어요.',
   'trust.is.outsider': '{name}님은 이 대화의 상대가 아니에요.',
   'trust.is.wrote': '알 수 없는 기기가 {name}님 이름으로 메시지를 보냈어요.',
   'trust.why.added':
     '본인의 기기일 수도 있고, 다른 사람이 비밀번호를 알아냈을 수도 있어요. 직접 만나거나 통화로 물어보세요. 그 기기를 연결하거나 로그아웃하면 경고가 사라져요.',
   'trust.why.replaced':
     '기기를 잃어버렸을 수도 있고, 다른 사람이 계정을 쓰고 있을 수도 있어요. 직접 만나거나 통화하면서 안전 번호를 비교하면 확실해요.',
-  'trust.why.joined': '수락하면 내가 여기에 보내는 메시지를 읽을 수 있어요.',
   'trust.why.outsider': '1:1 대화에는 다른 사람이 들어올 수 없어요. 서버가 조작됐을 수 있어 아무것도 보내지 않아요.',
   'trust.why.wrote': '지금은 없는 기기이고, 다른 사람의 것이었을 수 있어요. 수락하기 전에는 그 메시지를 숨겨요.',
   'trust.more': '바뀐 점이 {n}개 더 있어요.',
@@ -74,6 +72,8 @@ export default {
   'trust.outdated': '이전 버전 사용: {names}',
   'trust.outdatedText':
     '이전 버전은 묻지 않고 새 기기에도 메시지를 보내요. 거기에는 아래 번호가 나오는데, 다른 사람이 읽고 있어도 같을 수 있어요.',
+  'trust.groupNumber': '상대에게는 그룹 번호 하나만 보이나요?',
+  'trust.groupNumberText': '이전 버전에는 아래 번호가 나와요. 번호가 같아도 이 한 사람만 확인돼요.',
   'trust.about': '비밀 대화 안내',
   'error.not_accepted': '대화 위의 경고를 먼저 확인해 주세요.',
   'trust.error.link_cancelled': '연결이 취소됐어요.',

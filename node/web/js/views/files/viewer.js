@@ -135,8 +135,7 @@ export function openViewer(app, all, seq, { left = () => {}, act = null }) {
     const src = address && app.addresses.sourceOf(sized(address, 'small'));
     const onload = () => small.classList.add('chequered');
     const onerror = () => small.remove();
-    const small =
-      typeof src === 'string' ? h('img', { alt: label, draggable: 'false', src, onload, onerror }) : null;
+    const small = typeof src === 'string' ? h('img', { alt: label, draggable: 'false', src, onload, onerror }) : null;
     setPixels(content.width, content.height);
     stage.replaceChildren(...[small, large].filter(Boolean));
     // Previews do not move.

@@ -24,7 +24,11 @@ export function historySection(app) {
   const show = sectionButton('show-history', t('history.show'), () => roomsDialog(app));
   return h(
     'section',
-    { class: 'security', hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state), data: { section: 'history' } },
+    {
+      class: 'security',
+      hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state),
+      data: { section: 'history' },
+    },
     h('h3', {}, t('history.title')),
     h('p', {}, t(isSharedComputer() ? 'history.shared' : 'history.about')),
     h('div', { class: 'staff-links' }, show, saveHistoryButton(app), loadHistoryButton(app)),

@@ -36,7 +36,11 @@ export function linkedSection(app) {
   const show = actionButton(t('trust.review'), () => devicesDialog(app), { data: { do: 'own-devices' } }, toast);
   return h(
     'section',
-    { class: 'security', hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state), data: { section: 'linked' } },
+    {
+      class: 'security',
+      hidden: !isUsed || !supportsSecretRooms() || waitsToBeAsked(app.store.state),
+      data: { section: 'linked' },
+    },
     h('h3', {}, t('trust.devices')),
     h('p', {}, t('trust.linkedText')),
     h('div', { class: 'staff-links' }, show),

@@ -1,5 +1,5 @@
 // @ts-check
-// The dialog in which people compare the safety number of a room.
+// The dialog in which two people compare their safety number, and the members of a room to choose from.
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
@@ -27,19 +27,41 @@ export const secretDifferences = () =>
     ),
   );
 
-/** @type {(app: App, room: string) => void} */
+/** @type {(app: App, room: string) => void} With one other person it has their number at once. */
 export function safetyDialog(app, room) {
   liveDialog(app, t('secret.safety'), (state) => {
     const status = state.secrets.get(room);
-    const number = status?.safetyNumber;
+    const [user, ...more] = Object.keys(status?.people ?? {}).filter((each) => each !== state.me?.user);
+    const peer = more.length === 0 ? user : undefined;
+    const isIn = status?.safetyNumber;
     return [
-      number ? v(Comparison, { app, room, status, number }) : v('p', { class: 'hint' }, t('secret.noNumber')),
-      number && members(state, status),
-      number && status.outdated.length > 0 && olderClients(state, status),
+      isIn && peer ? comparison(app, state, room, peer) : hint(t(isIn ? 'secret.chooseMember' : 'secret.noNumber')),
+      isIn && members(state, status, peer ? null : (each) => compareDialog(app, room, each)),
       devicesButton(app, t('trust.devices')),
       v('details', {}, v('summary', {}, t('trust.about')), v(Hosted, { build: secretDifferences })),
     ];
   });
+}
+
+/** @type {(app: App, room: string, user: string) => void} */
+export function compareDialog(app, room, user) {
+  liveDialog(app, t('secret.safety'), (state) => comparison(app, state, room, user));
+}
+
+/** @param {string} text */
+const hint = (text) => v('p', { class: 'hint' }, text);
+
+/** @type {(app: App, state: State, room: string, user: string) => ComponentChildren} */
+function comparison(app, state, room, user) {
+  const status = state.secrets.get(room);
+  const number = status?.people[user]?.safetyNumber;
+  if (!number) return hint(t('secret.noNumber'));
+  const name = state.names.get(user) ?? user;
+  return [
+    v('p', { key: 'with' }, v('strong', { dir: 'auto' }, t('secret.with', { name })), ' ', v('small', {}, `@${user}`)),
+    v(Comparison, { key: user, app, room, status, user, number }),
+    olderNumber(status, user, name),
+  ];
 }
 
 /** @param {string | null} number */
@@ -52,19 +74,19 @@ const digits = (number) =>
 
 /**
  * A number that changes while it is being read out is not swapped in silence.
- * @param {{ app: App, room: string, status: SecretStatus, number: string }} props
+ * @param {{ app: App, room: string, status: SecretStatus, user: string, number: string }} props
  * @returns {ComponentChildren}
  */
-function Comparison({ app, room, status, number }) {
+function Comparison({ app, room, status, user, number }) {
   const [shown, show] = useState(number);
   const [differing, setDiffering] = useState('');
   /** @param {string} text */
   const problem = (text) => v('p', { class: 'problem', role: 'alert' }, text);
   if (shown !== number)
     return [problem(t('trust.numberChanged')), actions(vButton('new-number', t('history.show'), () => show(number)))];
-  if (Object.values(status.people).some(({ keys }) => keys.length > 1))
-    return [digits(shown), problem(t('trust.linkFirst'))];
-  if (status.isCompared)
+  const { keys = [], isCompared = false } = status.people[user] ?? {};
+  if (keys.length > 1 || status.unlinked.length > 0) return [digits(shown), problem(t('trust.linkFirst'))];
+  if (isCompared)
     return [digits(shown), v('p', { class: 'compared', role: 'status' }, vIcon('check'), t('trust.comparedText'))];
   const confirm = async () => (await app.secret.open()).markCompared(room, shown);
   return [
@@ -78,30 +100,44 @@ function Comparison({ app, room, status, number }) {
   ];
 }
 
-/** @type {(state: State, status: SecretStatus) => VNode} */
-function members({ names, me }, { people, changed, withoutDevice }) {
+/** @type {(state: State, status: SecretStatus, compare: ((user: string) => void) | null) => VNode} */
+function members({ names, me }, { people, changed, withoutDevice }, compare) {
   /** @param {string} user */
   function member(user) {
-    const { devices = [], keys = [], isCompared = false } = people[user] ?? {};
+    const { devices = [], keys = [], isCompared = false, safetyNumber = null } = people[user] ?? {};
     const doubt = keys.length > 1 ? t('trust.unlinked') : changed.includes(user) && t('secret.changedMark');
     const mark = doubt || (isCompared && user !== me?.user && t('trust.compared'));
     return v(
       'li',
       { key: user, 'data-user': user },
-      v('strong', { dir: 'auto' }, names.get(user) ?? user),
-      v('small', {}, `@${user} · ${t('secret.devices', { n: devices.length })}`),
-      mark && v('span', { class: doubt ? 'badge' : 'badge good' }, mark),
+      v(
+        'div',
+        {},
+        v('strong', { dir: 'auto' }, names.get(user) ?? user),
+        v('small', {}, `@${user} · ${t('secret.devices', { n: devices.length })}`),
+        mark && v('span', { class: doubt ? 'badge' : 'badge good' }, mark),
+      ),
+      compare && safetyNumber && vButton('compare', t('secret.compare'), () => compare(user)),
     );
   }
   const users = new Set([...Object.keys(people), ...withoutDevice]);
   return v('ul', { class: 'safety-devices', 'aria-label': t('secret.members') }, [...users].map(member));
 }
 
-/** @type {(state: State, status: SecretStatus) => VNode} */
-const olderClients = ({ names }, { outdated, deviceNumber }) =>
-  v(
+/**
+ * What an older app shows instead: 0.3.0 the number of all devices, and 0.4.0, which nothing tells apart, that of all people.
+ * @type {(status: SecretStatus, user: string, name: string) => VNode | null}
+ */
+function olderNumber({ outdated, deviceNumber, safetyNumber, people }, user, name) {
+  const isOutdated = outdated.includes(user);
+  if (!isOutdated && safetyNumber === people[user]?.safetyNumber) return null;
+  const [title, text, number] = isOutdated
+    ? [t('trust.outdated', { names: name }), t('trust.outdatedText'), deviceNumber]
+    : [t('trust.groupNumber'), t('trust.groupNumberText'), safetyNumber];
+  return v(
     'details',
-    { key: 'outdated' },
-    v('summary', {}, t('trust.outdated', { names: outdated.map((user) => names.get(user) ?? user).join(', ') })),
-    v('div', { class: 'safety' }, v('p', { class: 'hint' }, t('trust.outdatedText')), digits(deviceNumber)),
+    { key: 'older' },
+    v('summary', {}, title),
+    v('div', { class: 'safety' }, hint(text), digits(number)),
   );
+}

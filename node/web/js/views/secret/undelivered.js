@@ -51,6 +51,8 @@ function Note({ app, room, rows, state }) {
     { class: 'failed-note undelivered' },
     v('span', {}, t('secret.missedBy', namesIn('missed'))),
     button('resend', label, missed),
-    isNewest && inRoom.length > missed.length && button('resend-all', t('secret.resendRest', { n: inRoom.length }), inRoom),
+    isNewest &&
+      inRoom.length > missed.length &&
+      button('resend-all', t('secret.resendRest', { n: inRoom.length }), inRoom),
   );
 }

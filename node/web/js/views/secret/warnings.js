@@ -10,7 +10,7 @@ import { v } from '../../vdom.js';
 import { drawList, onChange, vButton } from '../shared/live-list.js';
 import { ownNote } from './own-devices.js';
 import { actions, liveDialog, trustInputs, trustNote } from './parts.js';
-import { safetyDialog } from './safety.js';
+import { compareDialog } from './safety.js';
 
 /** @import { VNode } from '../../preact.js' */
 /** @import { SecretWarning } from '../../sdk-secret.js' */
@@ -92,7 +92,7 @@ function warningPart(app, state, room, warning) {
   const other =
     kind === 'wrote'
       ? vButton('dismiss', t('send.discard'), dismiss)
-      : kind !== 'added' && vButton('compare', t('secret.compare'), () => safetyDialog(app, room), 'primary');
+      : kind === 'replaced' && vButton('compare', t('secret.compare'), () => compareDialog(app, room, user), 'primary');
   return v(
     'section',
     { key: `${kind} ${user}`, 'data-user': user },
