@@ -30,7 +30,7 @@ async function sendFile({ page }, file) {
 }
 
 export async function deliveryStory(t, { browser, url, id }) {
-  const [ann, bob] = await Promise.all([personAt(browser, url), personAt(browser, url)]);
+  const [ann, bob] = await Promise.all([personAt(browser, url, { phone: true }), personAt(browser, url)]);
   t.after(() => Promise.all([ann.context.close(), bob.context.close()]));
   await Promise.all([ann.signUp(id('ann'), 'Ann'), bob.signUp(id('bob'), 'Bob')]);
   await Promise.all([ann, bob].map(untilDevice));
@@ -117,7 +117,7 @@ export async function deliveryStory(t, { browser, url, id }) {
     await ann.page.locator('[data-do=review]').click();
     await ann.page.locator('[data-do=accept-change]').click();
     await ann.page.locator('dialog').waitFor({ state: 'detached' });
-    await checkView(ann, 'secret-undelivered');
+    await checkView(ann, 'secret-undelivered', { phone: true });
     await ann.rowOf('tea').locator('[data-do=resend]').click();
     await bob.hears('will you bring tea?');
     await bob.page.locator('[data-do=to-resent]').waitFor();

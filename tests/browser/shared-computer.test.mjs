@@ -89,7 +89,8 @@ test('after its logout the folder of the browser has no message, picture or file
 
 test('the same search finds pictures and their names after an ordinary logout', async (t) => {
   const found = await leftByVisit(t, 'jun', { isShared: false });
-  for (const name of ['draft of the tab', 'picture', 'name of the picture']) assert.ok(found.includes(name), found.join());
+  for (const name of ['draft of the tab', 'picture', 'name of the picture'])
+    assert.ok(found.includes(name), found.join());
 });
 
 test('it becomes a device of secret chats only when its user asks, and not again after a reload', async () => {

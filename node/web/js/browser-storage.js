@@ -1,7 +1,7 @@
 // What the browser stores: the session token, the language, the theme, the emoji in use, and for each tab the unsent
 // messages and drafts. If the browser blocks storage or it is full, the values stay in memory.
 
-import { isSharedComputer, SHARED_COMPUTER } from './database.js';
+import { avoidsDisk, isSharedComputer, SHARED_COMPUTER } from './database.js';
 
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
@@ -68,7 +68,7 @@ const lasting = openStorage('localStorage');
 const tab = openStorage('sessionStorage');
 /** Browsers write `sessionStorage` to the disk too, where what is deleted stays readable for a while. */
 const inMemory = openStorage('none');
-const unsentLists = () => (isSharedComputer() ? inMemory : tab);
+const unsentLists = () => (avoidsDisk() ? inMemory : tab);
 
 /** On a shared computer all that is about the user ends with the tab. */
 const routed = (method) => (key, value) =>

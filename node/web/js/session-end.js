@@ -25,7 +25,7 @@ export function sessionEnded(end, { ownToken, user, place }) {
   if (end === 'logout') endedSessions.remove(user);
   else if (isCurrent && user !== '') endedSessions.add({ user, place, why: end });
   if (isCurrent) token.forget();
-  if (end === 'logout') forgetUnsent((owner) => owner !== user);
+  if (end === 'logout') forgetUnsent((/** @type {string} */ owner) => owner !== user);
   if (end === 'logout' && token.read() === null) forgetHabits();
   eraseUnclaimed();
 }

@@ -242,7 +242,7 @@ describe('on a dishonest server', { concurrency: true }, () => {
     await ann.client.logOut();
     await ann.client.logIn(newUser(ann.user));
     await userIn(server, room, third, ann);
-    await until(async () => third in (await ann.secrets.status(room)).people);
+    await ann.secrets.send(room, 'who is this?');
     const { isCompared, people } = await ann.secrets.status(room);
     assert.deepEqual([isCompared, people[third].isCompared], [false, false]);
   });

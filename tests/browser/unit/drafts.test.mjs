@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { forgetUnsent, token, unsentStore } from '../../../node/web/js/browser-storage.js';
+import { sessionEnded } from '../../../node/web/js/session-end.js';
 import { CHARS_MAX, DRAFTS_MAX, draftTarget, draftText } from '../../../node/web/js/state/drafts.js';
 import { createStore, EMPTY, reduce } from '../../../node/web/js/store.js';
 import { createUnsentStorage } from '../../../node/web/js/unsent-storage.js';
@@ -67,21 +68,31 @@ class Storage {
   }
 }
 
-test('a tab stores drafts for one user until the session ends', () => {
+test('a tab stores drafts for one user until a logout', () => {
   globalThis.sessionStorage = new Storage(Infinity);
   const store = createStore();
   const ignore = () => {};
-  const files = { open: ignore, keepOnly: ignore, clear: ignore };
-  const backup = { change: ignore, save: ignore, takeOver: ignore, clear: ignore };
+  const files = { open: ignore, keepOnly: ignore };
+  const backup = { change: ignore, save: ignore, takeOver: ignore, end: ignore };
   const unsent = createUnsentStorage(store, files, backup);
   unsent.restore('minji');
   store.dispatch(write('half a'));
   unsent.restore('haru');
   assert.deepEqual([draftText(store.state, 'R'), Object.keys(sessionStorage)], ['', []]);
   store.dispatch(write('mine'));
-  createUnsentStorage(store, files, backup).restore('haru');
+  const reloaded = createStore();
+  createUnsentStorage(reloaded, files, backup).restore('haru');
+  assert.equal(draftText(reloaded.state, 'R'), 'mine');
+  const end = (how) => {
+    void unsent.end({ isLogout: how === 'logout' });
+    sessionEnded(how, { ownToken: null, user: 'haru', place: '' });
+  };
+  end('ended');
+  unsent.restore('minji');
+  assert.equal(draftText(store.state, 'R'), '');
+  unsent.restore('haru');
   assert.equal(draftText(store.state, 'R'), 'mine');
-  unsent.clear();
+  end('logout');
   assert.deepEqual(Object.keys(sessionStorage), []);
 });
 
@@ -91,7 +102,7 @@ test('a value that does not fit stays in memory, and the old one is removed', ()
   writing.write(['short']);
   writing.write(['much too long']);
   assert.deepEqual([writing.read(), Object.keys(sessionStorage)], [['much too long'], []]);
-  forgetUnsent();
+  forgetUnsent(() => false);
   assert.deepEqual(writing.read(), []);
 });
 

@@ -21,7 +21,7 @@ export default {
   'auth.continue': 'Continue',
   'auth.or': 'or',
   'auth.provider': 'Log in with {name}',
-  'openid.stillOpen': 'This browser may still be logged in at {name}. Log out there too before you leave.',
+  'openid.stillOpen': 'You may still be logged in at {name} in this browser. Log out there too before you leave.',
   'openid.denied': 'You were not logged in: you cancelled, or the provider refused it.',
   'openid.outdated': 'This login could not be finished. Try again in one tab, and allow cookies for this site.',
   'openid.unreachable': 'The provider doesn’t answer right now. Please try again later.',

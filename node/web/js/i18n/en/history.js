@@ -12,7 +12,7 @@ export default {
   'history.keepHere': 'It’s back when you log in here again. Whoever can use this browser could dig it out.',
   'history.eraseHere': 'Only another device or a saved file can bring it back. You’ll have to link this device again.',
   'history.keepThere': 'It stays on that device. You can’t delete it from here later.',
-  'history.eraseThere': 'For a lost device. It’s deleted when that device next connects.',
+  'history.eraseThere': 'For a lost device. It’s deleted, with all unsent messages, when that device next connects.',
   'history.keepRoom': 'You can read it in your account, under Security.',
   'history.eraseRoom': 'This deletes the chat’s messages from this device. The server can’t bring them back.',
   'history.notErased': 'The history couldn’t be deleted. Clear this site’s data in the browser.',
