@@ -2,141 +2,45 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { createHmac, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { randomUUID } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
 import { createClient } from './api.mjs';
-import { launch } from './chromium.mjs';
-import { after, before, test } from './harness.mjs';
-import { accessible, fits, readable } from './layout-checks.mjs';
-import { DEFAULT_SHARDS, OWN_NODE, startNode } from './node.mjs';
+import { test } from './harness.mjs';
+import { accessible } from './layout-checks.mjs';
+import { DEFAULT_SHARDS } from './node.mjs';
 import { personAt, until } from './person.mjs';
 import { drawing } from './samples.mjs';
-import { needs } from './skip.mjs';
+import {
+  agent,
+  block,
+  browser,
+  bundle,
+  check,
+  folder,
+  node,
+  openShop,
+  pageWith,
+  roomOf,
+  say,
+  served,
+  shop,
+  shopUrl,
+  tokenOf,
+  visitor,
+  watch,
+} from './shop.mjs';
 
-const GUIDE = await readFile(new URL('../../docs/embed.md', import.meta.url), 'utf8');
-const SDK = fileURLToPath(new URL('../../sdk/typescript', import.meta.url));
-const SECRET = 'a secret of the shop, of at least 32 bytes';
 /** With the headers, and as gzip: without https browsers do not accept Brotli. */
 const CLOSED_BYTES = 10_000;
 const [ORDER, RETURN] = ['Order 7', 'Return of a teapot'];
-let folder, site, shopUrl, node, browser, shop, agent, order, other, minji;
-/** The paths of the shop. */
-const served = {};
+let order, other, minji;
 
-const block = (language) =>
-  GUIDE.split(`\`\`\`${language}\n`)[1].split('```')[0].replaceAll('https://chat.example.org', node.url);
-const pageWith = (body) => `<!doctype html><html lang="en"><meta charset="utf-8"><title>Shop</title>
-  <meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">
-  <main><h1>Shop</h1><input aria-label="Search" autofocus>${body}</main>`;
-function tokenOf(sub, sid = 'browser') {
-  const iat = Math.floor(Date.now() / 1_000);
-  const claims = { sub, sid, iss: 'https://shop.example', aud: 'madang', iat, exp: iat + 3_600 };
-  const signed = [{ alg: 'HS256' }, claims]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
-    .join('.');
-  return `${signed}.${createHmac('sha256', SECRET).update(signed).digest('base64url')}`;
-}
-const say = (room, text) => agent.post(`rooms/${room}/messages`, { cid: randomUUID(), text });
-
-before(async () => {
-  site = createServer(({ url }, response) => {
-    response.setHeader('content-type', url.endsWith('.js') ? 'text/javascript' : 'text/html');
-    response.end(served[url]);
-  }).listen(0, '127.0.0.1');
-  await once(site, 'listening');
-  shopUrl = `http://localhost:${site.address().port}`;
-  folder = await mkdtemp(path.join(tmpdir(), 'madang-embed-'));
-  await writeFile(`${folder}/secret`, SECRET, { mode: 0o600 });
-  const jwt = ['jwt.issuer=https://shop.example', 'jwt.audience=madang', `jwt.secret_file=${folder}/secret`];
-  const product = ['product.closed=true', 'product.name=Shop', `http.allowed_origins=${shopUrl}`];
-  node = await startNode({ settings: [DEFAULT_SHARDS, ...product, ...jwt] });
-  needs(node.canRestart, OWN_NODE);
-  shop = createClient(
-    node.url,
-    (await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send,moderate')).trim(),
-  );
-  for (const name of ['Minji', 'Haru', 'Jun'])
-    await shop.post('server/users', { subject: name.toLowerCase(), user: name.toLowerCase(), name });
-  const room = async (key, title, user) =>
-    (await shop.post('server/rooms', { key, title, members: [user, 'jun'] })).room;
-  order = await room('order', ORDER, 'minji');
-  other = await room('return', RETURN, 'minji');
-  await room('haru', 'Order 8', 'haru');
-  agent = createClient(node.url, tokenOf('jun'));
-  served['/'] = pageWith(block('html'));
-  served['/chat-token'] = tokenOf('minji');
-  browser = await launch(['--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream']);
-});
-
-after(async () => {
-  await browser?.close();
-  await node?.stop();
-  site?.close();
-  if (folder) await rm(folder, { recursive: true });
-});
-
-/** Notes the element's events. In its frame, storage is refused and noted, as is that of a third party in some browsers. */
-function watch() {
-  window.heard = [];
-  for (const name of ['ready', 'unread', 'press', 'room', 'toggle', 'error'])
-    addEventListener(`madang-${name}`, ({ detail }) => window.heard.push([name, detail]));
-  if (window === parent) return addEventListener('message', ({ data }) => window.heard.push(['message', data]));
-  for (const [owner, ...names] of [
-    [window, 'localStorage', 'sessionStorage', 'indexedDB', 'caches', 'BroadcastChannel'],
-    [navigator, 'locks', 'serviceWorker'],
-    [document, 'cookie'],
-  ])
-    for (const name of names) {
-      const refuse = () => {
-        window.heard.push(name);
-        throw new DOMException(name, 'SecurityError');
-      };
-      Object.defineProperty(owner, name, { get: refuse, set: refuse, configurable: true });
-    }
-}
-
-async function visitor(url, options) {
-  const person = await personAt(browser, 'about:blank', options);
-  const { page } = person;
-  const [requests, sockets] = [[], []];
-  page.on('request', (request) => request.url().startsWith(node.url) && requests.push(request));
-  page.on('websocket', (socket) => sockets.push(socket));
-  await page.addInitScript(watch);
-  await page.goto(url);
-  const chat = page.frameLocator('madang-chat iframe');
-  const heard = async (name) =>
-    (await page.evaluate(() => window.heard)).flatMap(([n, detail]) => (n === name ? detail : []));
-  return {
-    ...person,
-    requests,
-    sockets,
-    chat,
-    heard,
-    frame: () => page.mainFrame().childFrames()[0],
-    element: page.locator('madang-chat'),
-    part: (name) => page.locator(`madang-chat [part=${name}]`),
-    row: (text) => chat.locator('.message[data-status=logged]').filter({ hasText: text }).last(),
-    hears: (name, field, value) =>
-      until(`${name} with ${value}`, async () => (await heard(name)).at(-1)?.[field] === value),
-    async say(text) {
-      await chat.locator('.composer-input').fill(text);
-      await chat.locator('[data-do=send]').click();
-    },
-  };
-}
-
-async function check(person, name) {
-  await person.shot(`embed-${name}`);
-  for (const rule of [fits, readable, accessible]) await rule({ page: person.frame() });
-  await accessible(person);
-}
+openShop(async () => {
+  order = await roomOf('minji', ORDER);
+  other = await roomOf('minji', RETURN);
+  await roomOf('haru', 'Order 8');
+}, [DEFAULT_SHARDS]);
 
 test('the closed button of the guide loads at most 10 KB, and counts what is unread', async (t) => {
   assert.ok(block('html').trim().split('\n').length <= 10);
@@ -406,18 +310,12 @@ test("a foreign frame in the shop's page cannot give it a token or hear it, even
 });
 
 test('the component of the guide renders on a server, keeps its frame over renders, and follows the user', async () => {
-  const bundle = async (code, options) => {
-    const stdin = { contents: block('jsx') + code, loader: 'jsx', resolveDir: SDK };
-    const alias = { 'madang/react': `${SDK}/src/react.ts` };
-    return (await build({ stdin, alias, bundle: true, write: false, jsx: 'automatic', ...options })).outputFiles[0]
-      .text;
-  };
   const server = `import { renderToString } from 'react-dom/server';
     export const html = renderToString(<Help userId={null} />);`;
-  await writeFile(`${folder}/server.cjs`, await bundle(server, { platform: 'node' }));
+  await writeFile(`${folder}/server.cjs`, await bundle(block('jsx') + server, { platform: 'node' }));
   const { html } = (await import(`${folder}/server.cjs`)).default;
   served['/react'] = pageWith(`<div id="help">${html}</div><script src="/react.js"></script>`);
-  served['/react.js'] = await bundle(`import { hydrateRoot } from 'react-dom/client';
+  served['/react.js'] = await bundle(`${block('jsx')}import { hydrateRoot } from 'react-dom/client';
     const root = hydrateRoot(document.querySelector('#help'), <Help userId={null} />);
     window.show = (id, token, word) =>
       root.render(<Help userId={id} token={() => token} onUnread={() => (document.title = word)} />);`);

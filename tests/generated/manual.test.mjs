@@ -153,7 +153,8 @@ async function tryAssistant(t, name, code, ...command) {
 
 test('each block of the two pages has its test', () => {
   const counts = (blocks) => Object.fromEntries(Object.entries(blocks).map(([name, all]) => [name, all.length]));
-  assert.deepEqual(counts(product), { toml: 1, sh: 4, python: 1, js: 1 });
+  // ../browser/embed-visitors.test.mjs runs the second block of JavaScript.
+  assert.deepEqual(counts(product), { toml: 1, sh: 4, python: 1, js: 2 });
   assert.deepEqual(counts(readme), { python: 4 });
 });
 

@@ -2,10 +2,20 @@
 // Nodes serve this module as /embed.js, and it counts towards the 10 KB of a closed button.
 
 import { ChatFrame } from './element/frame.js';
-import type { ChatColors, ChatEvents, ChatTexts, ChatToken, FromFrame, MadangChatElement } from './element/types.js';
+import { textOf } from './element/response.js';
+import type {
+  ChatBegin,
+  ChatColors,
+  ChatEvents,
+  ChatTexts,
+  ChatToken,
+  FromFrame,
+  MadangChatElement,
+} from './element/types.js';
+import * as unsent from './element/unsent.js';
 import { chatView, SMALL_SCREEN } from './element/view.js';
 
-export type { ChatColors, ChatEvents, ChatTexts, ChatToken, MadangChatElement };
+export type { ChatBegin, ChatColors, ChatEvents, ChatTexts, ChatToken, MadangChatElement };
 
 type ChatEventMap = { [Name in keyof ChatEvents as `madang-${Name}`]: CustomEvent<ChatEvents[Name]> };
 
@@ -30,9 +40,12 @@ const COLORS = {
 
 /** Registers the element, once. `server` is for elements without that attribute. Outside a browser it does nothing. */
 export function defineMadangChat(server = ''): void {
-  if (globalThis.customElements && !customElements.get('madang-chat'))
-    customElements.define('madang-chat', elementClass(server));
+  if (!globalThis.customElements || customElements.get('madang-chat')) return;
+  customElements.define('madang-chat', elementClass(server));
+  addEventListener('beforeunload', (leaving) => unsent.waits() && leaving.preventDefault());
 }
+
+let lastHolder = unsent.LEFT;
 
 const withDefaults = <All extends object>(defaults: All, own: object | undefined): All => ({
   ...defaults,
@@ -40,14 +53,17 @@ const withDefaults = <All extends object>(defaults: All, own: object | undefined
 });
 
 const elementClass = (server: string): CustomElementConstructor =>
-  class extends HTMLElement implements MadangChatElement {
+  class Chat extends HTMLElement implements MadangChatElement {
     static observedAttributes = ['server', 'button', 'room', 'open', 'lang', 'theme', 'font', 'font-src'];
     readonly #view = chatView(this);
+    #holder = ++lastHolder;
     #frame: ChatFrame | undefined;
     #token: ChatToken | null = null;
+    #begin: ChatBegin | null = null;
     #colors: ChatColors = {};
     #texts: ChatTexts = {};
     #unread = 0;
+    #threads = 0;
     #knownUrls: readonly string[] = [];
     /** What `show` has asked for, until the frame has drawn the chat. */
     #sought: string | undefined;
@@ -68,9 +84,18 @@ const elementClass = (server: string): CustomElementConstructor =>
     }
     set token(token) {
       if (token && typeof token !== 'function') throw new TypeError('token must be a function that returns a token');
+      if (this.#token && !token) this.#keepOnly();
       this.#token = token;
       this.#sought = undefined;
       this.#restart();
+    }
+
+    get begin() {
+      return this.#begin;
+    }
+    set begin(begin) {
+      this.#begin = begin;
+      this.#drawSoon();
     }
 
     get colors() {
@@ -108,17 +133,19 @@ const elementClass = (server: string): CustomElementConstructor =>
 
     connectedCallback() {
       // What a page has set before this script arrived hides the accessors.
-      for (const name of ['token', 'colors', 'texts', 'open'] as const) {
+      for (const name of ['token', 'begin', 'colors', 'texts', 'open'] as const) {
         const value = this[name];
         if (Object.hasOwn(this, name) && Reflect.deleteProperty(this, name)) Reflect.set(this, name, value);
       }
       addEventListener('pageshow', this.#returned);
-      this.#drawSoon();
+      this.#restart();
     }
 
     disconnectedCallback() {
       removeEventListener('pageshow', this.#returned);
-      this.#restart();
+      // The frame has ended, but a busy page may not have heard its last report yet. That of the courier is outdated.
+      if (this.#holder) setTimeout(() => this.isConnected || this.#restart());
+      else this.#restart();
     }
 
     attributeChangedCallback(name: string, before: string | null, now: string | null) {
@@ -136,9 +163,22 @@ const elementClass = (server: string): CustomElementConstructor =>
     #restart() {
       this.#frame?.remove();
       this.#frame = undefined;
-      this.#count(0);
+      if (this.#holder && !this.isConnected) unsent.leave(this.#holder, () => this.#courier());
+      this.#count({});
       if (this.#isInRoom) this.#hear({ room: { room: null } });
       this.#drawSoon();
+    }
+
+    #courier() {
+      const courier = new Chat();
+      courier.#holder = unsent.LEFT;
+      courier.#token = this.#token;
+      courier.#knownUrls = this.#urls();
+      return courier;
+    }
+
+    #keepOnly(user?: string) {
+      if (unsent.keepOnly(this.#holder, user)) this.#fail('not_sent', 'the user has changed');
     }
 
     #drawSoon() {
@@ -156,7 +196,8 @@ const elementClass = (server: string): CustomElementConstructor =>
       const scheme = theme === 'auto' ? 'light dark' : theme;
       const font = this.getAttribute('font') ?? '';
       const isInline = !this.hasAttribute('button');
-      const count = this.#unread > 99 ? '99+' : this.#unread;
+      const news = this.#unread + this.#threads;
+      const count = news > 99 ? '99+' : news;
 
       all.hidden = !this.#token || !this.isConnected;
       all.style.colorScheme = scheme;
@@ -178,7 +219,10 @@ const elementClass = (server: string): CustomElementConstructor =>
       frame?.el?.setAttribute('title', texts.title);
       this.#showPanel(this.open && !isInline && !all.hidden);
       const room = this.getAttribute('room') || null;
-      frame?.tell({ settings: { room, isShown: isInline || this.open, language, scheme, font, colors, texts } });
+      const isShown = isInline || this.open;
+      const mayBegin = !!this.#begin && !room;
+      const mustSend = unsent.waits(this.#holder);
+      frame?.tell({ settings: { room, isShown, language, scheme, font, colors, texts, mayBegin, mustSend } });
       if (!status.hidden || !this.#sought) return;
       frame?.tell({ show: this.#sought });
       this.#sought = undefined;
@@ -193,13 +237,17 @@ const elementClass = (server: string): CustomElementConstructor =>
       this.#frame?.el?.focus();
     }
 
+    /** The first of the known ones was connected last. */
+    #urls() {
+      const own = (this.getAttribute('server') ?? server).match(/https?:\S*[^\s/]/g) ?? [];
+      return [...new Set([...this.#knownUrls.slice(0, 1), ...own, ...this.#knownUrls])];
+    }
+
     #start() {
-      const own = (this.getAttribute('server') ?? server).match(/https?:\S*[^\s/]/g);
-      if (!own) return this.#emit('error', { name: 'no_server', message: 'set server to the http(s) URL of a node' });
+      if (!this.#urls().length) return this.#fail('no_server', 'set server to the http(s) URL of a node');
       const { body, status } = this.#view;
       this.#frame = new ChatFrame({
-        // The first of the known ones was connected last.
-        urls: () => [...new Set([...this.#knownUrls.slice(0, 1), ...own, ...this.#knownUrls])],
+        urls: () => this.#urls(),
         place: (el) => {
           // It may show the browser's own error page.
           el.style.opacity = '0';
@@ -214,13 +262,20 @@ const elementClass = (server: string): CustomElementConstructor =>
     }
 
     #hear(message: FromFrame) {
-      const { wants, urls, isDrawn, unread, toggle, room } = message;
+      const { wants, urls, isDrawn, unread, toggle, room, claim, begin } = message;
       if (room) this.#isInRoom = room.room !== null;
       if (wants === 'token') void this.#sendToken();
       if (wants === 'restart') this.#restart();
       if (wants === 'end') this.token = null;
       if (urls) this.#knownUrls = urls;
-      if (unread) this.#count(unread.count);
+      if (unread) this.#count(unread);
+      if (claim) {
+        const frame = this.#frame;
+        this.#keepOnly(claim.user);
+        if (frame === this.#frame) frame?.tell({ unsent: unsent.claim(this.#holder, claim.room) });
+      }
+      if (begin) void this.#makeRoom(begin);
+      if (message.unsent) unsent.replace(this.#holder, message.unsent);
       if (toggle) this.open = toggle.open;
       if (isDrawn) {
         this.#frame?.el?.style.removeProperty('opacity');
@@ -236,12 +291,24 @@ const elementClass = (server: string): CustomElementConstructor =>
       // A token that comes late must not reach the next user's frame.
       const frame = this.#frame;
       try {
-        const token = await this.#token?.();
-        if (token !== null && typeof token !== 'string') throw new TypeError('token() must return a string or null');
+        const token = await textOf(this.#token?.());
         frame?.tell({ token: token === null ? 'logged_out' : { token } });
       } catch (error) {
         frame?.tell({ token: 'later' });
-        this.#emit('error', { name: 'no_token', message: `${error}` });
+        this.#fail('no_token', error);
+      }
+    }
+
+    /** A new frame sends the message, since a visitor has a token only now. The element may be gone by then. */
+    async #makeRoom(message: NonNullable<FromFrame['begin']>) {
+      try {
+        const room = await textOf(this.#begin?.(message.first));
+        if (!room || !this.#token) throw new Error('no room or no user');
+        unsent.begun(this.#holder, { ...message, room, waits: true });
+        this.#restart();
+      } catch (error) {
+        this.#frame?.tell({ notBegun: true });
+        this.#fail('not_begun', error);
       }
     }
 
@@ -251,17 +318,25 @@ const elementClass = (server: string): CustomElementConstructor =>
       if (!url || !this.#view.status.hidden) return;
       fetch(url)
         .then(async (response) => this.#frame?.tell({ fontFile: await response.arrayBuffer() }))
-        .catch((error) => this.#emit('error', { name: 'no_font', message: `${error}` }));
+        .catch((error) => this.#fail('no_font', error));
     }
 
-    #count(count: number) {
-      if (count === this.#unread) return;
+    #count({ count = 0, threads = 0 }) {
+      if (count === this.#unread && threads === this.#threads) return;
       this.#unread = count;
+      this.#threads = threads;
       this.#drawSoon();
-      this.#emit('unread', { count });
+      this.#emit('unread', { count, threads });
+    }
+
+    #fail(name: string, why: unknown) {
+      this.#emit('error', { name, message: `${why}` });
     }
 
     #emit<Name extends keyof ChatEvents>(name: Name, detail: ChatEvents[Name]) {
-      this.dispatchEvent(new CustomEvent(`madang-${name}`, { detail, bubbles: true }));
+      // Nothing bubbles to the page from a removed element, or from the courier.
+      const isApart = name === 'error' && !(this.isConnected && this.#holder);
+      for (const target of isApart ? [this, document] : [this])
+        target.dispatchEvent(new CustomEvent(`madang-${name}`, { detail, bubbles: true }));
     }
   };

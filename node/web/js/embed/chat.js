@@ -1,9 +1,14 @@
 // @ts-check
 // Makes the chat page the frame of `<madang-chat>`: it follows the element's settings, and reports to it. This runs before
-// the page's own script, which finds it as `host` (host.js). It is bundled alone, so it imports nothing of the page.
+// the page's own script, which finds it as `host` (host.js). It is bundled alone, so it shares no state with the page.
 
-/** @import { ElementLink, Host } from './types.js' */
-/** @import { App, State, TextKey } from '../types.js' */
+import { beginView } from './begin.js';
+import { NOTHING, watchBand } from './sight.js';
+import { showSigns, unreadOf } from './signs.js';
+import { keepUnsent } from './unsent.js';
+
+/** @import { ElementLink, Host, Link } from './types.js' */
+/** @import { App, TextKey } from '../types.js' */
 
 /** The names that products use, which stay when a key changes. @type {Record<string, TextKey>} */
 const TEXT_KEYS = {
@@ -19,10 +24,22 @@ const TEXT_KEYS = {
 const NOT_IN_FRAME = ['copyLink', 'save', 'unsave', 'hide', 'my-room', 'listeners'];
 const NOT_IN_ONE_ROOM = ['forward', 'move-room'];
 const FONT_FILE = 'product';
+/** Less of the frame shows no more than its header or its composer. */
+const IN_SIGHT_PX = 96;
 
-/** @type {(link: ElementLink, user: string, token: string, knownUrls: readonly string[]) => void} */
-export function prepare(link, user, token, knownUrls) {
+/** `user` is empty for a visitor, for whom the page does not run. @type {(port: ElementLink, user: string, token: string, knownUrls: readonly string[]) => void} */
+export function prepare(port, user, token, knownUrls) {
   isolate();
+  /** @type {ElementLink['hear'][]} */
+  const listeners = [];
+  /** @type {Link} */
+  const link = Object.assign(port, { listen: listeners.push.bind(listeners) });
+  link.hear = (message) => {
+    for (const listener of listeners) listener(message);
+  };
+  followLook(link);
+  const begin = beginView(link, user);
+  if (!user) return welcome(link, begin);
   /** @type {Host} */
   const host = {
     user,
@@ -31,14 +48,38 @@ export function prepare(link, user, token, knownUrls) {
     ...wordsOf(link),
     room: null,
     isInSight: false,
+    band: NOTHING,
+    listFoot: begin.button,
     hides: (name) => NOT_IN_FRAME.includes(name) || (host.room !== null && NOT_IN_ONE_ROOM.includes(name)),
     started(app, client) {
       client.on('state', (state) => link.report(state, client.urls));
       report(link, host, app);
       follow(link, host, app);
+      showSigns(link, host, app);
+      keepUnsent(link, host, app, begin);
+      app.store.subscribe(begin.update);
     },
   };
   Object.assign(globalThis, { MADANG_HOST: host });
+}
+
+/** A visitor has only the form for a first message. @type {(link: Link, begin: ReturnType<typeof beginView>) => void} */
+function welcome(link, begin) {
+  const report = () => link.tell({ unsent: begin.unsent() });
+  link.listen(({ settings, unsent }) => {
+    if (settings && !settings.mayBegin) link.tell({ wants: 'restart' });
+    if (!unsent) return;
+    for (const { room, first } of unsent) {
+      if (first) begin.restore(first);
+      if (!room) continue;
+      begin.fail();
+      link.tell({ error: { name: 'not_sent', message: 'token() gives null although begin() has made a room' } });
+    }
+    begin.onChange(report);
+    report();
+    link.tell({ isDrawn: true });
+  });
+  link.tell({ claim: { user: '', room: null } });
 }
 
 /**
@@ -62,24 +103,43 @@ function isolate() {
   };
 }
 
-/** @param {ElementLink} link */
+/** @param {Link} link */
 const wordsOf = ({ settings: { language, texts } }) => ({
   language,
   texts: Object.fromEntries(Object.entries(TEXT_KEYS).map(([name, key]) => [key, Reflect.get(texts, name)])),
 });
 
-/** @type {(link: ElementLink, host: Host, app: App) => void} */
-function follow(link, host, app) {
+/** @param {Link} link */
+function followLook(link) {
   const root = document.documentElement;
   const ownFonts = getComputedStyle(root).fontFamily;
-  let isOnScreen = false;
 
   function apply() {
-    const { room, isShown, scheme, font, colors } = link.settings;
+    const { room, language, scheme, font, colors } = link.settings;
+    root.lang = language;
     root.style.colorScheme = scheme;
     root.style.fontFamily = ['emoji', FONT_FILE, font, ownFonts].filter(Boolean).join();
     for (const [name, value] of Object.entries(colors)) root.style.setProperty(`--product-${name}`, value);
     root.classList.toggle('one-room', room !== null);
+  }
+
+  link.listen(({ settings, fontFile }) => {
+    if (settings) apply();
+    if (fontFile)
+      new FontFace(FONT_FILE, fontFile).load().then(
+        (face) => document.fonts.add(face),
+        () => link.tell({ error: { name: 'no_font', message: 'font-src is not the address of a font file' } }),
+      );
+  });
+  apply();
+}
+
+/** @type {(link: Link, host: Host, app: App) => void} */
+function follow(link, host, app) {
+  let onScreen = NOTHING;
+
+  function apply() {
+    const { room, isShown } = link.settings;
     const words = wordsOf(link);
     if (words.language !== host.language || JSON.stringify(words.texts) !== JSON.stringify(host.texts))
       app.setLanguage(Object.assign(host, words).language);
@@ -87,8 +147,10 @@ function follow(link, host, app) {
       host.room = room;
       show(room);
     }
-    if (host.isInSight === (isShown && isOnScreen)) return;
-    host.isInSight = !host.isInSight;
+    const band = isShown ? onScreen : NOTHING;
+    if (band === host.band) return;
+    host.band = band;
+    host.isInSight = band === null || band.bottom - band.top >= IN_SIGHT_PX;
     dispatchEvent(new Event('sight-changed'));
     if (isShown) return;
     app.player.stop();
@@ -103,25 +165,20 @@ function follow(link, host, app) {
     dispatchEvent(new Event('sight-changed'));
   }
 
-  link.hear = ({ settings, fontFile, show: room }) => {
+  link.listen(({ settings, show: room }) => {
     if (settings) apply();
     if (room) show(room);
-    if (fontFile)
-      new FontFace(FONT_FILE, fontFile).load().then(
-        (face) => document.fonts.add(face),
-        () => link.tell({ error: { name: 'no_font', message: 'font-src is not the address of a font file' } }),
-      );
-  };
-  new IntersectionObserver((entries) => {
-    isOnScreen = entries.at(-1)?.isIntersecting ?? false;
+  });
+  watchBand((band) => {
+    onScreen = band;
     apply();
-  }).observe(root);
+  });
   apply();
 }
 
-/** @type {(link: ElementLink, host: Host, app: App) => void} */
+/** @type {(link: Link, host: Host, app: App) => void} */
 function report({ tell }, host, app) {
-  /** @type {{ count: number, room: string | null } | undefined} */
+  /** @type {{ count: number, threads: number, room: string | null } | undefined} */
   let told;
   app.store.subscribe((_, { type, room }) => {
     if (type === 'session_ended') tell({ wants: 'end' });
@@ -133,11 +190,12 @@ function report({ tell }, host, app) {
     const { state } = app.store;
     // Before that the page does not know what the server allows.
     if (state.me === null) return;
-    const [count, room] = [unreadIn(state, host.room), state.open];
+    const { count, threads: places } = unreadOf(state, host.room);
+    const [threads, room] = [places.length, state.open];
     if (told === undefined) tell({ isDrawn: true });
-    if (count !== told?.count) tell({ unread: { count } });
+    if (count !== told?.count || threads !== told.threads) tell({ unread: { count, threads } });
     if (room !== (told?.room ?? null)) tell({ room: { room } });
-    told = { count, room };
+    told = { count, threads, room };
   }
   const { press } = app;
   app.press = async (room, seq, button) => {
@@ -149,12 +207,4 @@ function report({ tell }, host, app) {
     const isFree = target instanceof Element && target.matches('body, .room-item, .room-column .composer-input');
     if (key === 'Escape' && isFree && !defaultPrevented && !isComposing) tell({ toggle: { open: false } });
   });
-}
-
-/** The same number that start.js gets from the server. @type {(state: State, only: string | null) => number} */
-function unreadIn({ rooms }, only) {
-  let count = 0;
-  for (const { room, my } of rooms.values())
-    if (my?.state === 'joined' && (only ?? room) === room) count += my.unread - (my.unread_in_threads ?? 0);
-  return count;
 }

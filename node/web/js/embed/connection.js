@@ -15,7 +15,7 @@ export const pause = (/** @type {number} */ ms) => new Promise((resolve) => setT
 
 /**
  * @param {ElementLink} link
- * @param {(user: string) => void} onOnline
+ * @param {(user: string) => void} onOnline With an empty name for a visitor, who gets no connection.
  * @param {(name: string) => void} onPush
  */
 export function stayConnected(link, onOnline, onPush) {
@@ -77,6 +77,7 @@ export function stayConnected(link, onOnline, onPush) {
     let error = /** @type {MadangError} */ ({ name: '' });
     for (let outageAt = 0; !isStopped; attempt += 1 / connection.urls.length) {
       const response = NEEDS_TOKEN.includes(error.name) ? await link.renewToken(error) : connection;
+      if (response === 'logged_out') return onOnline('');
       if (typeof response === 'object' && !isStopped) {
         connection.token = response.token;
         order(connection.urls);

@@ -60,7 +60,8 @@ function linkTo(port, settings) {
   port.onmessage = (/** @type {MessageEvent<ToFrame>} */ { data }) => {
     link.settings = data.settings ?? link.settings;
     link.urls = data.urls ?? link.urls;
-    if (data.token === 'logged_out') tell({ wants: 'end' });
+    const { mayBegin } = link.settings;
+    if (data.token === 'logged_out' && (user || !mayBegin)) tell({ wants: mayBegin ? 'restart' : 'end' });
     else if (data.token) tokenCame(data.token);
     else link.hear(data);
   };
@@ -70,7 +71,7 @@ function linkTo(port, settings) {
 /** @param {ElementLink} link */
 async function run(link) {
   const { connection, user, recount } = countUnread(link);
-  while (!link.settings.isShown) {
+  while (!link.settings.isShown && !link.settings.mustSend) {
     const { room } = link.settings;
     await new Promise((resolve) => {
       link.hear = resolve;
@@ -90,7 +91,7 @@ async function run(link) {
     const [{ prepare }] = await Promise.all([evaluate(files.embed), user, ...styles]);
     connection.stop();
     prepare(link, await user, connection.token, connection.urls);
-    await evaluate(files.page);
+    if (await user) await evaluate(files.page);
   } catch {
     // The node has gone, or has another release by now.
     link.tell({ wants: 'reload' });
@@ -122,7 +123,8 @@ function countUnread(link) {
     );
     if (!response) return false;
     const { unread = 0, unread_in_threads = 0 } = response.my ?? response;
-    link.tell({ unread: { count: unread - unread_in_threads } });
+    const threads = response.my?.threads?.filter((thread) => thread.unread).length ?? response.threads ?? 0;
+    link.tell({ unread: { count: unread - unread_in_threads, threads } });
     return !response.stale;
   }
 

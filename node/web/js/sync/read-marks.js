@@ -111,10 +111,11 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     const [known, log] = [windowOf(old, place), windowOf(store.state, place)];
     if (!known?.through || !log?.following || log.through <= known.through || input.where === 'first') return;
     const isNews = (/** @type {Event} */ event) => event.seq > known.through && isOfOthers(event);
-    if (!log.events.some(isNews) || isSeen(place)) return;
+    const isOffScreen = host?.band ? !(host.isInSight && progressOf(place).sight?.isEnd) : false;
+    if (!log.events.some(isNews) || (isSeen(place) && !isOffScreen)) return;
     // A page in sight follows the end, as on a second screen. A hidden one waits at the first new message.
     const divider = log.unseen ? log.divider : readSeq(place);
-    store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden || host?.isInSight === false });
+    store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden || isOffScreen });
   }
 
   /** @type {(event: Event) => boolean} */
@@ -160,7 +161,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     if (!log?.through || ('restored' in log && log.restored && state.connection.state !== 'waiting')) return;
     const own = progressOf(place);
     const { sight } = own;
-    const readsAll = log.newest && log.following && !log.skipped && !log.unseen;
+    const readsAll = log.newest && log.following && !log.skipped && !log.unseen && !host?.band;
     if (!readsAll && (sight === null || sight.above > readSeq(place))) return;
     const isEnd = readsAll || sight?.isEnd === true;
     const through = readsAll ? log.through : (sight?.through ?? 0);
@@ -209,7 +210,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
   function skip(place) {
     const log = windowOf(store.state, place);
     const divider = readSeq(place);
-    const isAtEnd = log?.newest && log.following && !log.skipped;
+    const isAtEnd = log?.newest && log.following && !log.skipped && !host?.band;
     const isAllSeen = log?.newest && log.through > 0 && log.through <= divider;
     if (unreadAt(store.state, place) === 0 || isAtEnd || isAllSeen) return false;
     progressOf(place).sight = null;

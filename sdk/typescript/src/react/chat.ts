@@ -1,7 +1,7 @@
 // `<madang-chat>` as a component. React 18 sets neither properties nor listeners of a custom element, so this does.
 
 import { createElement, forwardRef, useEffect, useImperativeHandle, useRef } from 'react';
-import type { ChatColors, ChatEvents, ChatTexts, ChatToken, MadangChatElement } from '../element/types.js';
+import type { ChatBegin, ChatColors, ChatEvents, ChatTexts, ChatToken, MadangChatElement } from '../element/types.js';
 import { defineMadangChat } from '../element.js';
 
 type Handlers = { [Name in keyof ChatEvents as `on${Capitalize<Name>}`]?: (detail: ChatEvents[Name]) => void };
@@ -12,6 +12,8 @@ export interface MadangChatProps extends Handlers {
   user: string | null | undefined;
   /** It may be a new function at each render. */
   token: ChatToken;
+  /** With it, a `user` of null is a visitor: `token` is called for her too. */
+  begin?: ChatBegin | undefined;
   room?: string | null | undefined;
   button?: boolean;
   /** A change opens or closes the chat. So does the user, which `onToggle` reports. */
@@ -34,6 +36,7 @@ export const MadangChat = /* @__PURE__ */ forwardRef<MadangChatElement, MadangCh
   const { server, user, room, button, open, lang, theme, font, fontSrc, colors, texts, className, style } = props;
   const element = useRef<MadangChatElement>(null as never);
   const latest = useRef(props);
+  const mayBegin = props.begin !== undefined;
   useImperativeHandle(ref, () => element.current, []);
   useEffect(() => {
     latest.current = props;
@@ -48,8 +51,9 @@ export const MadangChat = /* @__PURE__ */ forwardRef<MadangChatElement, MadangCh
     return () => until.abort();
   }, []);
   useEffect(() => {
-    element.current.token = (user ?? null) === null ? null : () => latest.current.token();
-  }, [user]);
+    element.current.begin = mayBegin ? (message) => latest.current.begin?.(message) ?? null : null;
+    element.current.token = (user ?? null) === null && !mayBegin ? null : () => latest.current.token();
+  }, [user, mayBegin]);
   useEffect(() => void Object.assign(element.current, { colors: colors ?? {}, texts: texts ?? {} }), [colors, texts]);
   useEffect(() => void Object.assign(element.current, { open }), [open]);
   return createElement('madang-chat', {

@@ -3,6 +3,7 @@
 // are there, and others keep their place. It tells sync/read-marks.js what it shows.
 
 import { h, icon, iconButton } from '../../dom.js';
+import { host } from '../../host.js';
 import { dayText, errorText, t } from '../../i18n/index.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
@@ -24,6 +25,8 @@ import { createScrollAnchor } from './scroll-anchor.js';
 const NEAR_PX = 1_600;
 /** The distance between the upper edge and the line "New messages". It leaves some read messages in view. */
 const DIVIDER_PX = 64;
+/** The end of a row that the screen's upper edge cuts shows no line of text within this height. */
+const SLIVER_PX = 32;
 /** A message that the user jumped to stands out for this long. */
 const MARKED_MS = 2_500;
 /** @type {never[]} */
@@ -117,6 +120,7 @@ export function timelineView(app, room, thread) {
   });
   resized.observe(scroll);
   resized.observe(rows.el);
+  addEventListener('sight-changed', noteSight);
 
   /** @type {(state: State) => unknown[]} What rows show beside their messages. A mute ends without an event. */
   function sharedOf(state) {
@@ -261,8 +265,8 @@ export function timelineView(app, room, thread) {
     if (log === undefined || drawn === undefined) return;
     const followsEnd = log.following && log.newest;
     const unread = unreadAt(store.state, place);
-    // At the end all is read, and nothing needs to be measured.
-    const needsSight = positioned && (!followsEnd || log.skipped || log.unseen);
+    // At the end all is read, and nothing needs to be measured, unless a part of the page is off the screen.
+    const needsSight = positioned && (!followsEnd || log.skipped || log.unseen || host?.band);
     const sight = needsSight ? sightOf(drawn, log.skipped) : null;
     above = sight?.above ?? 0;
     readMarks.shown(place, sight);
@@ -287,10 +291,14 @@ export function timelineView(app, room, thread) {
    * @type {(log: Timeline | Thread, isSkipped: boolean) => import('../../sync/read-marks.js').Sight | null}
    */
   function sightOf({ events, older, from, newest, through }, isSkipped) {
-    const { top, bottom, height } = scroll.getBoundingClientRect();
-    const inView = rows.rowsBetween(isSkipped ? top : top - height, bottom);
+    const box = scroll.getBoundingClientRect();
+    const band = host?.band ?? box;
+    const top = band.top > box.top ? band.top + SLIVER_PX : box.top;
+    const bottom = Math.min(box.bottom, band.bottom);
+    if (bottom <= top) return null;
+    const inView = rows.rowsBetween(isSkipped || top > box.top ? top : top - box.height, bottom);
     const last = Number(inView.findLast((row) => row.getBoundingClientRect().bottom <= bottom + 1)?.dataset.seq);
-    if (height === 0 || Number.isNaN(last)) return null;
+    if (Number.isNaN(last)) return null;
     const first = Number(inView[0]?.dataset.seq);
     const me = store.state.me?.user;
     const passed = events.findLast((event) => event.seq < first && event.kind === 'message' && event.user !== me);
@@ -360,6 +368,7 @@ export function timelineView(app, room, thread) {
     const isAway = positioned && windowOf(store.state, place)?.following === false;
     store.dispatch({ type: 'place_left', place, position: (isAway && anchor.positions()[0]) || null });
     resized.disconnect();
+    removeEventListener('sight-changed', noteSight);
     stopLayout();
     rows.destroy();
   }

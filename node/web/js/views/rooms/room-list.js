@@ -1,6 +1,7 @@
 // The sidebar: the room list in its groups, with the row of panels and the filters above it.
 
 import { h } from '../../dom.js';
+import { host } from '../../host.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { lastInRoom } from '../../sdk.js';
 import { inviterOf } from '../../state/contacts.js';
@@ -62,7 +63,17 @@ export function roomListView(app) {
   const stale = partialNote({ text: t('rooms.stale') });
   const scroll = h('div', { class: 'rooms-scroll' }, paused.el, stale.el, list, filter.none, none, more, ask.el);
   const edge = outOfSight(scroll);
-  const el = h('div', { class: 'sidebar-body' }, shortcuts.el, filter.el, scroll, edge.el, reminder.el, frame.foot);
+  const el = h(
+    'div',
+    { class: 'sidebar-body' },
+    shortcuts.el,
+    filter.el,
+    scroll,
+    edge.el,
+    reminder.el,
+    frame.foot,
+    host?.listFoot,
+  );
   const linkOf = (room) => list.querySelector(`[data-room="${CSS.escape(room)}"]`);
   const drawChanges = onChange((state) => [redraws, ...inputsOf(state)], draw);
   let redraws = 0;
