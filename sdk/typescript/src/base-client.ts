@@ -18,7 +18,7 @@ import { newId } from './new-id.js';
 import { type ClientOptions, type Settings, settings } from './options.js';
 import type { UnsentMessage } from './outbox/outbox.js';
 import { Sender } from './outbox/sender.js';
-import { clear, memoryStorage } from './outbox/storage.js';
+import { clear } from './outbox/storage.js';
 import { nextRequest } from './paging.js';
 import { Presses } from './presses.js';
 import { sameOr } from './snapshot.js';
@@ -137,8 +137,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
 
   /**
    * Connects, and stays connected until `close`. Resolves once the client is ready, however long that takes. Rejects if
-   * the session is not valid, or the address wrong. Without a `user` it is whoever has the token: then unsent messages
-   * stay in memory, and the connection is shared only from when no other tab has one.
+   * the session is not valid, or the address wrong. Without a `user` it is whoever has the token: then the storages are
+   * opened once the server has named the user, and the connection is shared only from when no other tab has one.
    */
   connect({ user = '', token }: { user?: string; token: string }): Promise<void> {
     this.close();
@@ -348,7 +348,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     const { storage, outboxMax, sendTries, countsOverload, timeoutMs } = this.settings;
     return new Sender({
       user,
-      storage: user === '' ? memoryStorage() : storage,
+      storage,
       outboxMax,
       sendTries,
       countsOverload,
@@ -366,7 +366,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   #enter(state: ConnectionState): void {
     if (state.state === 'online') {
       this.#server = state.server;
-      this.#user = state.server.user;
+      if (state.server.user !== this.#user) this.#named(state.server.user);
       this.#sender?.connected();
       void this.#synchronise(state);
     } else {
@@ -382,6 +382,18 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       if (SESSION_OVER.has(state.error.name)) this.#forgetUser();
     }
     this.emit('state', state as Events['state']);
+  }
+
+  /** After a `connect` without a user. A renewed token may then be that of yet another one. */
+  #named(user: string): void {
+    const wasUnknown = this.#user === '';
+    this.#user = user;
+    if (wasUnknown) this.#sender?.open(user);
+    else {
+      this.#sender?.close();
+      this.#sender = this.#createSender(user);
+    }
+    this.begin(user);
   }
 
   /** A node that has just started may refuse. */

@@ -20,6 +20,7 @@ export interface SendFailure {
 }
 
 export interface SenderOptions {
+  /** Empty until the server has named the user: see `open`. */
   user: string;
   storage: OutboxStorage;
   outboxMax: number;
@@ -55,7 +56,8 @@ export class Sender {
   readonly #pauses = new Map<string, number>();
   #pauseTimer: ReturnType<typeof setTimeout> | undefined;
   /** The tabs that share the storage: the leader sends. Null if there can be no others. */
-  readonly #tabs: TabGroup<Notice> | null;
+  #tabs: TabGroup<Notice> | null = null;
+  #user = '';
   #leads = false;
   #loaded: Promise<void> = Promise.resolve();
   #loadTimer: ReturnType<typeof setTimeout> | undefined;
@@ -68,19 +70,24 @@ export class Sender {
 
   constructor(options: SenderOptions) {
     this.#options = options;
-    const { sharedAs } = options.storage;
+    if (options.user !== '') this.open(options.user);
+  }
+
+  /** Begins to use this user's part of the storage. What was sent until now goes behind what is there. */
+  open(user: string): void {
+    this.#user = user;
+    const { sharedAs } = this.#options.storage;
     // Without locks each tab sends what it finds: the server takes each `cid` once.
-    if (sharedAs === undefined || !canShareTabs()) {
-      this.#tabs = null;
-      this.#lead();
-    } else
+    if (sharedAs === undefined || !canShareTabs()) this.#lead();
+    else
       this.#tabs = new TabGroup<Notice>({
-        name: `${sharedAs}-${options.user}`,
+        name: `${sharedAs}-${user}`,
         onLead: () => this.#lead(),
         onFollow: () => this.#follow(),
         onAsked: () => this.#pump(),
         onMessage: (notice) => this.#hear(notice),
       });
+    for (const { message } of [...this.#waiting.values()]) void this.#store(message);
   }
 
   /** What this client knows to be on its way, oldest first in each room. */
@@ -91,27 +98,14 @@ export class Sender {
 
   /** Resolves once the message is in the log. */
   async send(message: UnsentMessage): Promise<Sent> {
-    const { outboxMax, storage, user } = this.#options;
+    const { outboxMax } = this.#options;
     const known = this.#waiting.get(keyOf(message));
     if (known !== undefined) return known.sent.promise;
     if (Math.max(this.#waiting.size, this.#outbox.size) >= outboxMax) throw full(outboxMax);
     const sent = new Deferred<Sent>();
     this.#waiting.set(keyOf(message), { message, sent });
-    await storage.add(user, message).catch((error: unknown) => {
-      this.#waiting.delete(keyOf(message));
-      this.#options.onChange();
-      throw notStored(error);
-    });
-    if (this.#leads) {
-      await this.#loaded;
-      // It may have been read from the storage, and refused already.
-      if (this.#waiting.has(keyOf(message))) this.#outbox.add(message);
-      this.#pump();
-    } else {
-      this.#tabs?.tell({ added: true });
-      this.#tabs?.ask();
-    }
-    this.#options.onChange();
+    if (this.#user === '') this.#options.onChange();
+    else await this.#store(message);
     return sent.promise;
   }
 
@@ -135,6 +129,24 @@ export class Sender {
     this.#waiting.clear();
   }
 
+  async #store(message: UnsentMessage): Promise<void> {
+    try {
+      await this.#options.storage.add(this.#user, message);
+    } catch (error) {
+      return this.#settle({ room: message.room, cid: message.cid, refused: notStored(error).fields });
+    }
+    if (this.#leads) {
+      await this.#loaded;
+      // It may have been read from the storage, and refused already.
+      if (this.#waiting.has(keyOf(message))) this.#outbox.add(message);
+      this.#pump();
+    } else {
+      this.#tabs?.tell({ added: true });
+      this.#tabs?.ask();
+    }
+    this.#options.onChange();
+  }
+
   #lead(): void {
     this.#leads = true;
     this.#load();
@@ -155,12 +167,11 @@ export class Sender {
 
   /** What is finished stays out: it would be sent again. */
   async #read(): Promise<void> {
-    const { storage, user } = this.#options;
     const finished = new Set<string>();
     this.#finished = finished;
     try {
       await this.#removed;
-      const messages = await storage.read(user);
+      const messages = await this.#options.storage.read(this.#user);
       if (!this.#leads) return;
       for (const message of messages) if (!finished.has(keyOf(message))) this.#outbox.add(message);
     } finally {
@@ -231,7 +242,7 @@ export class Sender {
     this.#settle(notice);
     this.#tabs?.tell(notice);
     // If this fails, the message is repeated one day, and the server knows its cid.
-    const removal = this.#options.storage.remove(this.#options.user, message).catch(() => {});
+    const removal = this.#options.storage.remove(this.#user, message).catch(() => {});
     this.#removed = this.#removed.then(() => removal);
     this.#options.onChange();
   }

@@ -17,6 +17,8 @@ export type RoomListStatus = 'current' | 'stale' | 'partial';
 
 export class RoomList {
   readonly #rooms = new Map<string, Room>();
+  /** Rooms from before this `connect`. A backup may have made their logs shorter since. */
+  readonly #unconfirmed = new Set<string>();
   readonly #onChange: () => void;
   #list: Room[] = [];
   #isListed = true;
@@ -56,7 +58,16 @@ export class RoomList {
     this.#me = me;
     if (this.#rooms.size > 0) this.#onChange();
     this.#rooms.clear();
+    this.#unconfirmed.clear();
     this.setStatus('partial');
+  }
+
+  /** @internal Shows what was known earlier, until the server sends it. */
+  restore(rooms: readonly Room[]): void {
+    for (const room of rooms) {
+      this.#unconfirmed.add(room.room);
+      this.#change(room, { stale: true });
+    }
   }
 
   /** @internal */
@@ -68,7 +79,7 @@ export class RoomList {
 
   /** @internal */
   put(room: Room): void {
-    const known = this.#rooms.get(room.room);
+    const known = !room.stale && this.#unconfirmed.delete(room.room) ? undefined : this.#rooms.get(room.room);
     if (known?.my && room.my && room.last_seq < known.last_seq) {
       // Events came while the answer was on its way. They say nothing of the user's own settings.
       return this.#change(withStaleOf(room, known), { my: withCounts(room.my, known.my) });
@@ -85,6 +96,7 @@ export class RoomList {
 
   /** @internal */
   remove(room: string): void {
+    this.#unconfirmed.delete(room);
     if (this.#rooms.delete(room)) this.#onChange();
   }
 

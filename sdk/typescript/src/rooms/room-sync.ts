@@ -103,12 +103,20 @@ export class RoomSync {
     });
   }
 
+  /** An empty `me` is nobody, or a user whom the server is yet to name. The same user keeps rooms and timelines. */
   start(me: string): void {
     const { storage } = this.#options;
+    const isSame = me !== '' && (this.#me === me || this.#me === '');
+    const [rooms, timelines] = isSame ? [this.rooms.list(), [...this.#timelines]] : [[], []];
     this.#me = me;
     this.end();
     this.#restoring = null;
     this.#forget();
+    this.rooms.restore(rooms);
+    for (const [room, timeline] of timelines) {
+      this.#timelines.set(room, timeline);
+      timeline.outdate();
+    }
     if (me === '' || storage.readDelivered === undefined) return;
     this.#writer = new DeliveredWriter(storage, me);
     this.#restoring = this.#restore(this.#writer, storage.readDelivered(me));
@@ -158,7 +166,7 @@ export class RoomSync {
   /** The newest part of a room's log. The ones opened last stay up to date. */
   async open(room: string): Promise<Timeline> {
     const timeline = this.timeline(room);
-    if (!timeline.isLoaded) await timeline.open();
+    if (!timeline.isLoaded || timeline.isRestored) await timeline.open();
     return timeline;
   }
 
@@ -193,7 +201,7 @@ export class RoomSync {
   }
 
   readonly #handlers: { [Name in keyof Pushes]?: (body: Pushes[Name]) => void } = {
-    event: (event) => this.#restoring === null && this.#logs.hear(event),
+    event: (event) => this.#me !== '' && this.#restoring === null && this.#logs.hear(event),
     part: (part) => this.#timelines.get(part.room)?.hearPart(part),
     head: ({ room, last_seq }) => this.#logs.reaches(room, last_seq),
     shed: ({ room, level, spread_ms }) => this.#logs.spread(room, level === 'none' ? 0 : spread_ms),
@@ -266,6 +274,7 @@ export class RoomSync {
     this.#counter.forget(room);
     this.#logs.forget(room);
     void this.#options.store?.forget(room);
+    if (this.#timelines.get(room)?.isRestored) this.#timelines.get(room)?.clear();
     this.#timelines.delete(room);
   }
 
@@ -363,7 +372,7 @@ export class RoomSync {
       readEvent: (seq) => call('history', { room, after: seq - 1, limit: 1 }),
       readLive: (where) => this.#options.call('live_text', where),
       stream: (texts, options) => this.#options.stream(room, texts, options),
-      me: this.#me,
+      me: () => this.#me,
       eventsMax: this.#options.timelineEventsMax,
     });
   }

@@ -32,7 +32,7 @@ export interface TimelineOptions {
   readEvent(seq: number): Promise<Page>;
   readLive: LiveTextsOptions['read'];
   stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
-  me: string;
+  me(): string;
   eventsMax: number;
 }
 
@@ -46,12 +46,11 @@ export class Timeline extends Emitter<TimelineEvents> {
   viewers = 0;
   readonly #options: TimelineOptions;
   readonly #live: LiveTexts;
-  readonly #rules: WindowRules;
   #window = EMPTY_WINDOW;
   #messages: MessageEvent[] = [];
   /** The log is known to go through here. */
   #end = 0;
-  /** The window is from the device, and the server has not confirmed it. */
+  /** The window is from the device or from before a `connect`, and the server has not confirmed it. */
   #isRestored = false;
   #isCleared = false;
   #reading: Promise<void> | null = null;
@@ -60,7 +59,6 @@ export class Timeline extends Emitter<TimelineEvents> {
   constructor(options: TimelineOptions) {
     super();
     this.#options = options;
-    this.#rules = { me: options.me, isRow, rowsMax: options.eventsMax };
     this.#live = new LiveTexts({
       message: (_, seq) => this.#messages.findLast((message) => message.seq === seq),
       read: options.readLive,
@@ -124,11 +122,20 @@ export class Timeline extends Emitter<TimelineEvents> {
   async open(): Promise<void> {
     const reading = this.#options.readStored();
     const page = reading && (await reading);
-    if (this.isLoaded) return;
+    if (this.isLoaded && (reading !== null || !this.#isRestored)) return;
     if (page === null) return this.refresh();
     this.#begin(page);
     this.#isRestored = true;
     this.connected();
+  }
+
+  /** @internal The user connects anew, without a cursor. What is shown stays until the newest page takes its place. */
+  outdate(): void {
+    this.#isRestored = this.isLoaded;
+    this.#end = 0;
+    // A read may have ended with the session before.
+    this.#reading = this.#reading?.catch(() => this.refresh()) ?? null;
+    this.#reading?.catch(() => {});
   }
 
   /** @internal No resume repeats parts, or brings what the device has missed. */
@@ -170,6 +177,10 @@ export class Timeline extends Emitter<TimelineEvents> {
   /** @internal The server has taken the user's vote. */
   voted(seq: number, answers: readonly number[]): void {
     this.#change(seq, (message) => withOwnVote(message, answers));
+  }
+
+  get #rules(): WindowRules {
+    return { me: this.#options.me(), isRow, rowsMax: this.#options.eventsMax };
   }
 
   #change(seq: number, changed: (message: MessageEvent) => MessageEvent): void {

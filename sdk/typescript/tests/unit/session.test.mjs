@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client } from '../../dist/esm/index.js';
+import { fakeNode, until } from './fake-node.mjs';
 import { fakeSockets, turns } from './fake-socket.mjs';
 
 async function online(t) {
@@ -76,4 +77,95 @@ test('an upload that is cancelled while there is no connection ends at once', as
   await turns();
   cancelled.abort();
   await assert.rejects(upload, { name: 'AbortError' });
+});
+
+/** A storage with the unsent messages and the positions of each user. */
+function storageOf(unsent, delivered = {}) {
+  return {
+    read: async (user) => [...(unsent[user] ?? [])],
+    add: async (user, message) => void Object.assign(unsent, { [user]: [...(unsent[user] ?? []), message] }),
+    remove: async (user, { cid }) =>
+      void unsent[user].splice(
+        unsent[user].findIndex((each) => each.cid === cid),
+        1,
+      ),
+    readDelivered: async (user) => delivered[user] ?? null,
+    writeDelivered: async (user, changes) =>
+      void Object.assign(delivered, { [user]: { ...delivered[user], ...changes } }),
+  };
+}
+
+test('after a refused token, a connect with `client.user` sends what waited and hears what was missed', async (t) => {
+  const node = fakeNode();
+  const client = await node.connect(node.client(t, { storage: storageOf({}) }));
+  const heard = [];
+  client.on('message', ({ text }) => heard.push(text));
+  node.refuse = (name) => name === 'connect' && 'unauthenticated';
+  node.hangUp();
+  await assert.rejects(client.send('r', 'waited'), { name: 'unauthenticated' });
+  node.log({ text: 'missed' });
+  node.refuse = () => {};
+  await client.connect({ user: client.user, token: 'new' });
+  await until(() => heard.length === 2);
+  assert.deepEqual(heard, ['missed', 'waited']);
+});
+
+test('what is sent or opened before the server has named the user belongs to that user', async (t) => {
+  const node = fakeNode();
+  const unsent = { minji: [{ room: 'r', cid: 'c', text: 'stored' }], jun: [{ room: 'r', cid: 'j', text: 'of jun' }] };
+  const storage = storageOf(unsent);
+  const added = t.mock.method(storage, 'add');
+  const client = node.client(t, { storage });
+  const connected = client.connect({ token: 't' });
+  const [early, opened] = [client.send('r', 'early'), client.open('r')];
+  client.on('state', ({ state }) => state === 'online' && client.send('r', 'at once'));
+  assert.equal(client.unsent[0].text, 'early');
+  const [timeline] = await Promise.all([opened, connected, early]);
+  await until(() => timeline.messages.length === 3);
+  assert.equal(timeline.messages.map(({ text }) => text).join(), 'stored,early,at once');
+  assert.equal(added.mock.calls.map((call) => call.arguments[0]).join(), 'minji,minji');
+  assert.equal(client.rooms.get('r').my.unread, 0);
+});
+
+test("without a `user`, one user's unsent message does not go out with the token of the next", async (t) => {
+  const node = fakeNode();
+  const unsent = {};
+  const client = node.client(t, { storage: storageOf(unsent) });
+  await client.connect({ token: 't' });
+  const { connect } = node.operations;
+  node.operations.connect = () => ({ ...connect(), user: 'jun' });
+  node.hangUp();
+  await assert.rejects(client.send('r', 'of minji'), { name: 'closed' });
+  await client.send('r', 'of jun');
+  assert.deepEqual([node.named('send').map(({ text }) => text), unsent.minji.length], [['of jun'], 1]);
+});
+
+test('the rooms and open timelines outlive `close` and `connect` of the same user', async (t) => {
+  const node = fakeNode();
+  const client = await node.connect(node.client(t));
+  const [timeline, left] = [await client.open('r'), await client.open('s')];
+  client.close();
+  node.log({ text: 'meanwhile' });
+  delete node.logs.s;
+  const connected = node.connect(client);
+  assert.deepEqual([client.rooms.list().map(({ stale }) => stale), client.rooms.status], [[true, true], 'partial']);
+  assert.equal((await client.open('r')).messages.length, 1);
+  await connected;
+  node.log({ text: 'afterwards' });
+  await until(() => timeline.messages.length === 2);
+  assert.deepEqual(
+    [client.rooms.list().map(({ room, stale }) => [room, stale]), left.events],
+    [[['r', undefined]], []],
+  );
+  client.connect({ user: 'jun', token: 't' }).catch(() => {});
+  assert.deepEqual(client.rooms.list(), []);
+});
+
+test('a room that was kept gives way to the list, also where a backup has made its log shorter', async (t) => {
+  const node = fakeNode();
+  node.log({ text: 'lost' });
+  const client = await node.connect(node.client(t));
+  node.logs.r.pop();
+  await node.connect(client);
+  assert.equal(client.rooms.get('r').last_seq, 1);
 });
