@@ -5,6 +5,7 @@ import { SERVER } from './base-client.js';
 import type { Client } from './client.js';
 import type { MessageEvent } from './rooms/messages.js';
 import type { StreamOptions } from './stream.js';
+import { ASYNC_ITERATOR } from './stream-source.js';
 
 type Text = string | AsyncIterable<string>;
 
@@ -52,7 +53,7 @@ export async function answerEvent(bot: Bot, answer: Answerer, event: Event): Pro
   const message = await questionIn(bot, event);
   const given = message && (await answer(message));
   if (!message || !given) return;
-  const { text, ...options } = typeof given === 'string' || Symbol.asyncIterator in given ? { text: given } : given;
+  const { text, ...options } = typeof given === 'string' || ASYNC_ITERATOR in given ? { text: given } : given;
   const { room, seq, user, thread } = message;
   // With positions, a half answer is that of this bot's last process. Without, it is that of one that still runs.
   const once = { cid: `answer-${seq}`, replace: true, shared: !bot.keepsPositions };

@@ -7,13 +7,13 @@ import { wrongAddresses } from './connection/address-check.js';
 import { type Call, type CallOptions, Calls } from './connection/calls.js';
 import { type ClientConnection, Connection, type ConnectionState } from './connection/connection.js';
 import { endSession, post, request } from './connection/http.js';
-import { watchPlatform } from './connection/platform.js';
+import type { Platform } from './connection/platform.js';
 import { reconnectDelayMs } from './connection/reconnect.js';
 import { repeat } from './connection/repeat.js';
 import { Deferred, firstOf, unlessAborted } from './deferred.js';
 import { Emitter, oncePerTurn } from './emitter.js';
 import { type Enrolment, enrol } from './enrolment.js';
-import { asMadangError, closed, MadangError } from './errors.js';
+import { asMadangError, closed, MadangError, reportBug } from './errors.js';
 import { newId } from './new-id.js';
 import { type ClientOptions, type Settings, settings } from './options.js';
 import type { UnsentMessage } from './outbox/outbox.js';
@@ -56,7 +56,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   #user = '';
   #isLoggedOut = false;
   #server: Connected | undefined;
-  #stopWatching = () => {};
+  #stopWatching: (() => void)[] = [];
   #ready = new Deferred<void>();
   readonly #atLogOut = new Set<() => Promise<void>>();
 
@@ -91,6 +91,16 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** @internal Whose things the storages hold, also after the session has ended. */
   get lastUser(): string {
     return this.#user;
+  }
+
+  /** @internal */
+  get platform(): Platform {
+    return this.settings.platform;
+  }
+
+  /** @internal Aborts when the client is closed. */
+  get session(): AbortSignal {
+    return this.connection.session;
   }
 
   get state(): ConnectionState {
@@ -148,10 +158,12 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     this.#typing = new TypingNotices(this.calls.call);
     this.#presses = new Presses(this.calls.call);
     this.begin(user);
-    this.#stopWatching = watchPlatform(
-      () => this.connection.check(),
-      () => this.connection.networkLost(),
-    );
+    const { platform } = this.settings;
+    this.#stopWatching = [
+      // Timers run late in the background, or not at all.
+      platform.onForeground(() => (platform.isForeground() ? this.connection.check() : this.leftForeground())),
+      platform.onNetwork((hasNetwork) => (hasNetwork ? this.connection.check() : this.connection.networkLost())),
+    ];
     this.#ready = new Deferred();
     this.connection.start(user, token);
     return this.#ready.promise;
@@ -180,7 +192,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     if (this.#sender !== null) this.connection.stop(closed());
   }
 
-  /** Looks at once whether the connection works. Browsers do it by themselves; elsewhere call it when a device wakes up. */
+  /** Asks the server whether the connection works, and reconnects if not. The `platform` does it when a device wakes up. */
   check(): void {
     this.connection.check();
   }
@@ -297,6 +309,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** @internal */
   protected disconnected(): void {}
 
+  /** @internal A phone may now end the app without a word. */
+  protected leftForeground(): void {}
+
   /** @internal */
   protected hear(name: string, body: unknown): void {
     this.emit(name as keyof Events, body as Events[keyof Events]);
@@ -375,7 +390,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     }
     this.calls.enter(state);
     if (state.state === 'closed') {
-      this.#stopWatching();
+      for (const stop of this.#stopWatching.splice(0)) stop();
       this.#sender?.close(state.error);
       this.#sender = null;
       this.#ready.reject(state.error);
@@ -405,6 +420,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
         await this.synchronise(attempt === 0 ? online.resume : 'ok');
         return this.#ready.resolve();
       } catch (error) {
+        if (reportBug(error) && this.state === online) return this.connection.stop(asMadangError(error));
         const delayMs = asMadangError(error).retryAfterMs || reconnectDelayMs(attempt, Date.now() - began);
         await new Promise((resolve) => setTimeout(resolve, delayMs));
       }

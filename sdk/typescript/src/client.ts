@@ -1,15 +1,18 @@
 // The client: what most applications use. It adds rooms and timelines to the session.
 
-import type { OperationName, Operations, Pushes } from './api.js';
+import type { OperationName, Operations, Pushes, UploadedFile } from './api.js';
 import { BaseClient, SERVER } from './base-client.js';
 import type { BaseClientEvents, Session } from './base-types.js';
 import type { CallOptions } from './connection/calls.js';
+import { unlessAborted } from './deferred.js';
 import type { ClientOptions } from './options.js';
+import { isPicked, type PickedFile, readPicked } from './picked-file.js';
 import type { MessageEvent } from './rooms/messages.js';
 import type { RoomList } from './rooms/room-list.js';
 import { RoomSync, type RoomSyncEvents } from './rooms/room-sync.js';
 import type { Timeline } from './rooms/timeline.js';
 import { EventStore } from './store/event-store.js';
+import type { UploadOptions } from './upload.js';
 
 /** All pushes of docs/protocol.md, except those that the client itself turns into events and connections. */
 export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncEvents {}
@@ -18,7 +21,7 @@ export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncE
 const HISTORY_PAGE = 50;
 
 export class Client extends BaseClient<ClientEvents> {
-  /** The events on the device, if the option `store` is given. */
+  /** The events on the device, if the option `store` or the `platform` has a storage for them. */
   readonly store: EventStore | undefined;
   readonly #sync: RoomSync;
   /** The active steps of load shedding, by room. */
@@ -27,7 +30,8 @@ export class Client extends BaseClient<ClientEvents> {
   /** `urls` are addresses of one or more nodes: `https://chat.example.org`. The client learns of the others. */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
     super(urls, options);
-    this.store = options.store && new EventStore(this, { call: this.calls.call, ...options.store });
+    const store = options.store ?? this.platform.store;
+    this.store = store && new EventStore(this, { call: this.calls.call, ...store });
     this.#sync = new RoomSync({
       store: this.store,
       isOnline: () => this.state.state === 'online',
@@ -61,6 +65,13 @@ export class Client extends BaseClient<ClientEvents> {
     const answer = await super.call(operation, request, options);
     this.#sync.answered(operation, request, answer);
     return answer;
+  }
+
+  /** It also takes the `{ uri }` of a phone's picker. */
+  override async upload(room: string, file: Blob | PickedFile, options: UploadOptions = {}): Promise<UploadedFile> {
+    if (!isPicked(file)) return super.upload(room, file, options);
+    const { blob, ...described } = await unlessAborted(this.session, () => readPicked(file));
+    return super.upload(room, blob, { ...described, ...options });
   }
 
   /** The newest part of a room's log, kept up to date. */
@@ -104,6 +115,11 @@ export class Client extends BaseClient<ClientEvents> {
   protected override disconnected(): void {
     this.#shed.clear();
     this.#sync.disconnected();
+  }
+
+  /** @internal */
+  protected override leftForeground(): void {
+    this.#sync.flush();
   }
 
   /** @internal */

@@ -13,6 +13,21 @@ export class Deferred<Value> {
   }
 }
 
+/** The signals of React Native have no `reason` and no `throwIfAborted`. These functions do without. */
+const reasons = new WeakMap<AbortSignal, unknown>();
+
+export function abort(controller: AbortController, reason: unknown): void {
+  if (!controller.signal.aborted) reasons.set(controller.signal, reason);
+  controller.abort(reason);
+}
+
+export const reasonOf = (signal: AbortSignal): unknown =>
+  signal.reason ?? reasons.get(signal) ?? Object.assign(new Error('it was aborted'), { name: 'AbortError' });
+
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted) throw reasonOf(signal);
+}
+
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /** Returns a function that ends the wait. All who wait share one listener, since Node.js warns of more than ten. */
@@ -28,9 +43,9 @@ function onAbort(signal: AbortSignal, handler: () => void): () => void {
 
 /** Does the work. Rejects with the reason of `signal` as soon as that aborts, even if the work goes on. */
 export async function unlessAborted<Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> {
-  signal.throwIfAborted();
+  throwIfAborted(signal);
   const aborted = new Deferred<never>();
-  const end = onAbort(signal, () => aborted.reject(signal.reason as Error));
+  const end = onAbort(signal, () => aborted.reject(reasonOf(signal) as Error));
   return Promise.race([work(), aborted.promise]).finally(end);
 }
 
@@ -38,9 +53,9 @@ export async function unlessAborted<Value>(signal: AbortSignal, work: () => Prom
 export function firstOf(...signals: AbortSignal[]): AbortSignal {
   const first = new AbortController();
   for (const signal of signals) {
-    if (signal.aborted) first.abort(signal.reason);
+    if (signal.aborted) abort(first, reasonOf(signal));
     if (first.signal.aborted) break;
-    const end = onAbort(signal, () => first.abort(signal.reason));
+    const end = onAbort(signal, () => abort(first, reasonOf(signal)));
     onAbort(first.signal, end);
   }
   return first.signal;

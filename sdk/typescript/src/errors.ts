@@ -75,5 +75,17 @@ export const closed = () => new MadangError({ name: 'closed', message: 'the clie
 /** Whatever was thrown, as an error of this class. */
 export function asMadangError(error: unknown): MadangError {
   if (error instanceof MadangError) return error;
-  return new MadangError({ name: 'internal', message: error instanceof Error ? error.message : String(error) });
+  const message = error instanceof Error ? error.message : String(error);
+  return Object.assign(new MadangError({ name: 'internal', message }), { cause: error });
+}
+
+/**
+ * For work in the background, whose failures nobody sees. An error in the program, ours or the application's, goes to the
+ * console. Returns whether it is one: then another try would fail alike.
+ */
+export function reportBug(error: unknown): boolean {
+  const cause = error instanceof MadangError ? error.cause : error;
+  const isBug = [TypeError, ReferenceError, RangeError].some((kind) => cause instanceof kind);
+  if (isBug) console.error('madang:', cause);
+  return isBug;
 }

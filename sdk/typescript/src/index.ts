@@ -7,6 +7,7 @@ export type { BaseClientEvents, PagedOperation, RequestOptions, Sendable, Sessio
 export { Client, type ClientEvents } from './client.js';
 export type { CallOptions } from './connection/calls.js';
 export type { ConnectionState, RenewToken } from './connection/connection.js';
+export type { Platform } from './connection/platform.js';
 export type { WebSocketClass, WebSocketLike } from './connection/socket.js';
 export type { Enrolment } from './enrolment.js';
 export { MadangError } from './errors.js';
@@ -16,6 +17,10 @@ export { indexedDbStorage } from './outbox/indexed-db.js';
 export type { UnsentMessage } from './outbox/outbox.js';
 export type { SendFailure } from './outbox/sender.js';
 export type { Delivered, OutboxStorage } from './outbox/storage.js';
+export type { KeyValueStorage } from './phone/key-value.js';
+export { type NotificationTarget, notificationTarget, registerPush } from './phone/notifications.js';
+export { type ReactNativeModules, reactNative } from './phone/react-native.js';
+export type { PickedFile } from './picked-file.js';
 export { isLinkRoom } from './rooms/link-room.js';
 export type { LogPage, PageQuery } from './rooms/log-window.js';
 export { applyToMessage, type MessageEvent, withOwnVote } from './rooms/messages.js';

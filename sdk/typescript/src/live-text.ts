@@ -6,14 +6,16 @@ type Part = Pushes['part'];
 type Where = Pick<Part, 'room' | 'seq'>;
 
 const encoder = new TextEncoder();
-/** A text may begin with U+FEFF, which counts. */
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+/** A text may begin with U+FEFF, which counts. React Native has no decoder. */
+const decoder = globalThis.TextDecoder && new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** @internal */
 export const toBytes = (text: string): Uint8Array => encoder.encode(text);
 
 /** @internal */
-export const toText = (bytes: Uint8Array): string => decoder.decode(bytes);
+export const toText = (bytes: Uint8Array): string =>
+  decoder?.decode(bytes) ??
+  decodeURIComponent(Array.from(bytes, (byte) => `%${byte.toString(16).padStart(2, '0')}`).join(''));
 
 /** @internal The offset itself, or where the character begins that it is in. At most the end. */
 export function characterStart(bytes: Uint8Array, offset: number): number {

@@ -1,6 +1,7 @@
 // What an application can set. All of it is optional.
 
 import type { RenewToken } from './connection/connection.js';
+import { browser, type Platform } from './connection/platform.js';
 import type { WebSocketClass } from './connection/socket.js';
 import { memoryStorage, type OutboxStorage } from './outbox/storage.js';
 import type { EventStoreOptions } from './store/event-store.js';
@@ -9,6 +10,8 @@ import { canShareTabs } from './tabs/tab-group.js';
 export interface ClientOptions {
   /** The class of WebSockets. Node.js has none before version 22: give that of the package `ws`. */
   WebSocket?: WebSocketClass;
+  /** Tells of foreground and network, and may bring the storages: `reactNative({ … })`. Default: the browser, if any. */
+  platform?: Platform;
   /** `client.urls` of an earlier run. They are tried too, until a node recommends others. */
   knownUrls?: readonly string[];
   /** Gets a new token when the server no longer takes the old one. Without it the client closes then. */
@@ -23,7 +26,7 @@ export interface ClientOptions {
    * delivered. Default: in memory.
    */
   storage?: OutboxStorage;
-  /** Keeps what the timelines of a `Client` read on the device: `{ storage: indexedDbEvents() }`. Default: nothing is kept. */
+  /** Keeps the rooms of a `Client`, and what its timelines read, on the device: `{ storage: indexedDbEvents() }`. Default: nothing is kept. */
   store?: EventStoreOptions;
   /**
    * How long a call may take, with its repeats and the wait for a connection. The wait behind earlier calls on a slow line
@@ -58,11 +61,12 @@ export function settings(options: ClientOptions): Settings {
     throw new TypeError('this platform has no WebSocket: give a class in the option `WebSocket`, such as that of `ws`');
   return {
     WebSocket,
+    platform: options.platform ?? browser,
     knownUrls: options.knownUrls ?? [],
     renewToken: options.renewToken,
     // Newer releases of Node.js have locks too, but no tabs.
     shareConnection: options.shareConnection === true && globalThis.document !== undefined && canShareTabs(),
-    storage: options.storage ?? memoryStorage(),
+    storage: options.storage ?? options.platform?.storage ?? memoryStorage(),
     timeoutMs: options.timeoutMs ?? 20_000,
     callsMax: options.callsMax ?? 1_000,
     outboxMax: options.outboxMax ?? 1_000,

@@ -106,7 +106,7 @@ export function useUnread(client: Client, room?: RoomId): { unread: number; ment
   return useMemo(() => ({ unread, mentions }), [unread, mentions]);
 }
 
-/** The newest messages of a room; live ones grow. With `markRead` they are marked as read while the page is visible. */
+/** The newest messages of a room; live ones grow. With `markRead` they are marked as read while the app is visible. */
 export function useTimeline(client: Client, room: RoomId, { markRead = false } = {}): TimelineView {
   const connection = useConnection(client);
   const membership = useClientValue(client, 'rooms', () => client.rooms.get(room ?? '')?.my?.state, undefined);
@@ -251,7 +251,8 @@ function useQuery<Value>(client: Client, source: Source<Value> | null): Loaded &
 
 /** Marks up to `seq`, which is beyond the last message once a live one has ended: only that makes it read. */
 function useReadMarks(client: Client, room: RoomId, seq: number): void {
-  const isVisible = useValue(onVisibilityChange, () => globalThis.document?.visibilityState !== 'hidden', false);
+  const subscribe = useCallback((changed: () => void) => client.platform.onForeground(changed), [client]);
+  const isVisible = useValue(subscribe, () => client.platform.isForeground(), false);
   const newest = useRef<() => void>(() => {});
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   useEffect(() => {
@@ -274,11 +275,6 @@ function useReadMarks(client: Client, room: RoomId, seq: number): void {
     },
     [client, room],
   );
-}
-
-function onVisibilityChange(changed: () => void): () => void {
-  globalThis.document?.addEventListener('visibilitychange', changed);
-  return () => globalThis.document?.removeEventListener('visibilitychange', changed);
 }
 
 /** `initial` is what a new client has. A server renders it, and so must a browser while it hydrates that page. */

@@ -2,6 +2,9 @@
 
 import { characterStart, toBytes } from './live-text.js';
 
+/** Where Hermes lacks the symbol, Babel gives async generators this key. */
+export const ASYNC_ITERATOR: typeof Symbol.asyncIterator = Symbol.asyncIterator ?? ('@@asyncIterator' as never);
+
 export class Source {
   hasEnded = false;
   failure: { thrown: unknown } | null = null;
@@ -11,7 +14,7 @@ export class Source {
   #wake = () => {};
 
   constructor(texts: AsyncIterable<string>) {
-    this.#iterator = texts[Symbol.asyncIterator]();
+    this.#iterator = texts[ASYNC_ITERATOR]();
   }
 
   /** All text so far, in whole characters. */

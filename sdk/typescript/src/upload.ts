@@ -4,6 +4,7 @@
 import type { UploadedFile } from './api.js';
 import { request } from './connection/http.js';
 import { reconnectDelayMs } from './connection/reconnect.js';
+import { throwIfAborted } from './deferred.js';
 import { asMadangError, MadangError } from './errors.js';
 
 export interface UploadOptions {
@@ -30,6 +31,7 @@ const WHOLE_BYTES_MAX = 1_000_000;
 const SLICE_BYTES = 4 * 1024 * 1024;
 /** Enough for a slice at 14 kB a second. */
 const SLICE_MS = 300_000;
+const SLICE_TYPE = 'application/offset+octet-stream';
 /** Tries in a row without any progress. An overloaded server is waited for without a limit. */
 const TRIES_MAX = 6;
 const TUS = { 'tus-resumable': '1.0.0' };
@@ -45,14 +47,14 @@ export async function upload(
 ): Promise<UploadedFile> {
   const transfer = new Transfer(access, room, blob, options);
   for (let tries = 0; ; ) {
-    options.signal?.throwIfAborted();
+    throwIfAborted(options.signal);
     const before = transfer.offset;
     try {
       const file = blob.size <= WHOLE_BYTES_MAX ? await transfer.whole() : await transfer.slice();
       if (file !== null) return file;
       tries = 0;
     } catch (thrown) {
-      options.signal?.throwIfAborted();
+      throwIfAborted(options.signal);
       const error = asMadangError(thrown);
       tries = transfer.offset > before || isOverload(error) ? 0 : tries + 1;
       if (!error.temporary || tries >= TRIES_MAX) throw error;
@@ -87,7 +89,7 @@ class Transfer {
 
   async whole(): Promise<UploadedFile> {
     const path = `files?name=${encodeURIComponent(this.#name)}`;
-    const response = await this.#ask('POST', path, { 'content-type': this.#type }, this.#blob);
+    const response = await this.#ask('POST', path, { 'content-type': this.#type }, this.#part(0, this.#type));
     this.#options.onProgress?.(this.#blob.size);
     return (await response.json()) as UploadedFile;
   }
@@ -101,13 +103,8 @@ class Transfer {
         this.#unsure = false;
         if (file !== null) return file;
       }
-      const headers = {
-        ...TUS,
-        'content-type': 'application/offset+octet-stream',
-        'upload-offset': String(this.offset),
-      };
-      const body = this.#blob.slice(this.offset, this.offset + SLICE_BYTES);
-      return this.#progress(await this.#ask('PATCH', path, headers, body));
+      const headers = { ...TUS, 'content-type': SLICE_TYPE, 'upload-offset': String(this.offset) };
+      return this.#progress(await this.#ask('PATCH', path, headers, this.#part(this.offset, SLICE_TYPE)));
     } catch (thrown) {
       const error = asMadangError(thrown);
       this.#unsure ||= !isOverload(error);
@@ -117,6 +114,11 @@ class Transfer {
       this.#upload = undefined;
       throw interrupted();
     }
+  }
+
+  /** The `fetch` of Expo sends the type of a body in the place of the header. */
+  #part(offset: number, type: string): Blob {
+    return this.#blob.slice(offset, offset + SLICE_BYTES, type);
   }
 
   async #create(): Promise<string> {

@@ -2,7 +2,7 @@
 // is harmless. It ends with the session in which it was asked for.
 
 import { type OperationName, type Operations, REPEATABLE } from '../api.js';
-import { Deferred, unlessAborted } from '../deferred.js';
+import { Deferred, throwIfAborted, unlessAborted } from '../deferred.js';
 import { MadangError, NotSent, offline } from '../errors.js';
 import { PlainWords } from '../plain-words.js';
 import type { ClientConnection, ConnectionState } from './connection.js';
@@ -74,7 +74,7 @@ export class Calls {
 
   #repeat(session: AbortSignal, operation: string, request: unknown): Promise<unknown> {
     const attempt = async (leftMs: number) => {
-      session.throwIfAborted();
+      throwIfAborted(session);
       const until = Date.now() + leftMs;
       this.#connection.leaveIfSilent();
       await this.#untilOnline(leftMs);

@@ -1,13 +1,15 @@
 // Stays connected: dials, resumes by cursor, and comes back after a break, to another node if need be.
 
 import type { Connected, TokenRenewed } from '../api.js';
-import { asMadangError, closed, MadangError, NotSent, offline } from '../errors.js';
+import { abort } from '../deferred.js';
+import { asMadangError, closed, MadangError, NotSent, offline, reportBug } from '../errors.js';
 import { wrongAddresses } from './address-check.js';
 import { NearestNode } from './nearest-node.js';
 import { NodeAddresses } from './node-addresses.js';
 import { NodeCheck } from './node-check.js';
+import { isDead } from './probe.js';
 import { afterClose, reconnectDelayMs } from './reconnect.js';
-import { Socket, type WebSocketClass } from './socket.js';
+import { Socket, type SocketEvents, type WebSocketClass } from './socket.js';
 import { TokenRenewal } from './token-renewal.js';
 
 /**
@@ -66,6 +68,8 @@ const RENEW_TOKEN_MS = 20_000;
 const PING_LATE_MS = 5_000;
 /** A connection that ends earlier does not start the back-off anew. */
 const STABLE_MS = 1_000;
+/** A handshake that is silent for this long when the device wakes up may have begun on a network that is gone. */
+const STUCK_MS = 3_000;
 /** Repeats of a refused `connect` on its socket, which spare a busy node the handshakes. Then another may have room. */
 const CONNECT_REPEATS_MAX = 3;
 /** The close code for a late `connect`. It can come while a repeat waits. */
@@ -82,6 +86,8 @@ export class Connection {
   #token = '';
   #cursor: string | undefined;
   #socket: Socket | null = null;
+  /** The socket that is being asked whether it lives. */
+  #probed: Socket | null = null;
   #silenceMaxMs = OPEN_MS;
   #onlineAt = 0;
   #attempt = 0;
@@ -130,14 +136,16 @@ export class Connection {
 
   stop(error: MadangError = closed()): void {
     // First: what `#drop` breaks would report a break.
-    this.#session.abort(error);
+    abort(this.#session, error);
     this.#drop();
     this.#enter({ state: 'closed', error });
   }
 
   /** Looks at once whether the connection still works: the device woke up, or the network changed. */
   check(): void {
-    if (this.#state.state !== 'waiting') return void this.leaveIfSilent();
+    const [{ state }, socket] = [this.#state, this.#socket];
+    if (state === 'online' && socket !== null) return void (this.leaveIfSilent() || this.#probe(socket));
+    if (state !== 'waiting' && (socket?.silentMs ?? 0) < STUCK_MS) return;
     this.#attempt = 0;
     this.#dial();
   }
@@ -177,6 +185,17 @@ export class Connection {
     return answer;
   }
 
+  async #probe(socket: Socket): Promise<void> {
+    if (socket === this.#probed) return;
+    this.#probed = socket;
+    const hasDied = await isDead(socket, (onOpen) => this.#open({ onOpen, onPush() {}, onClose() {} }));
+    if (socket !== this.#socket) return;
+    this.#probed = null;
+    if (!hasDied) return this.#moveNearer();
+    this.#attempt = 0;
+    this.#dial();
+  }
+
   /** Resumes at a nearer node, if one was found. Not while a command waits: it would fail, and may not be repeatable. */
   #moveNearer(): void {
     const { nearer } = this.#nearest;
@@ -189,7 +208,12 @@ export class Connection {
     this.#drop();
     this.#silenceMaxMs = OPEN_MS;
     try {
-      this.#socket = this.#open();
+      const socket = this.#open({
+        onOpen: () => void this.#connect(socket),
+        onPush: (name, body) => this.#push(name, body),
+        onClose: (code) => this.#ended(code),
+      });
+      this.#socket = socket;
     } catch (error) {
       // The platform does not allow this address: a page on https none on http, and none that its policy lacks.
       if (this.addresses.isOwn) return this.stop(asMadangError(error));
@@ -200,14 +224,8 @@ export class Connection {
     this.#enter({ state: 'connecting' });
   }
 
-  #open(): Socket {
-    const url = `${this.addresses.current.replace(/^http/, 'ws')}/v1/ws`;
-    const socket: Socket = new Socket(url, this.#options.WebSocket, {
-      onOpen: () => void this.#connect(socket),
-      onPush: (name, body) => this.#push(name, body),
-      onClose: (code) => this.#ended(code),
-    });
-    return socket;
+  #open(events: SocketEvents): Socket {
+    return new Socket(`${this.addresses.current.replace(/^http/, 'ws')}/v1/ws`, this.#options.WebSocket, events);
   }
 
   async #connect(socket: Socket, repeats = 0): Promise<void> {
@@ -293,7 +311,11 @@ export class Connection {
     this.#drop();
     const asking = { state: 'connecting' } as const;
     this.#enter(asking);
-    const answer = await renewToken(error).catch(() => 'later' as const);
+    const answer = await renewToken(error).catch((thrown: unknown) => {
+      // `fetch` too fails with a TypeError, so it is asked again.
+      reportBug(thrown);
+      return 'later' as const;
+    });
     if (this.#state !== asking) return;
     if (answer === 'logged_out') return this.stop(error);
     if (answer !== 'later') this.#token = answer.token;

@@ -1,7 +1,7 @@
 // Requests over HTTP: to log in, and for files.
 
 import type { Problem } from '../api.js';
-import { firstOf } from '../deferred.js';
+import { firstOf, reasonOf } from '../deferred.js';
 import { MadangError, offline } from '../errors.js';
 
 /** For refusals without a problem document: those of proxies, and all answers to HEAD. */
@@ -34,7 +34,7 @@ export interface HttpRequest {
 /** Resolves with an answer of 2xx. Rejects with the server's error, or with `offline` if there was no answer. */
 export async function request(asked: HttpRequest): Promise<Response> {
   const { method, url, token, headers, body, signal, timeoutMs, onSent } = asked;
-  const limit = AbortSignal.timeout(timeoutMs);
+  const [limit, timer] = timeLimit(timeoutMs);
   const sent = {
     method,
     headers: { ...(token !== undefined && { authorization: `Bearer ${token}` }), ...headers },
@@ -42,9 +42,14 @@ export async function request(asked: HttpRequest): Promise<Response> {
     signal: signal === undefined ? limit : firstOf(signal, limit),
   };
   const useXhr = onSent !== undefined && typeof XMLHttpRequest !== 'undefined';
-  const response = await (useXhr ? fetchWithProgress(url, sent, onSent) : fetch(url, sent)).catch((error: unknown) => {
-    throw signal?.aborted ? error : offline();
-  });
+  let response: Response;
+  try {
+    response = await (useXhr ? fetchWithProgress(url, sent, onSent) : fetch(url, sent));
+  } catch {
+    throw signal?.aborted ? reasonOf(signal) : offline();
+  } finally {
+    clearTimeout(timer);
+  }
   if (response.ok) return response;
   throw refusal(response.status, (await response.json().catch(() => null)) as Problem | null);
 }
@@ -70,6 +75,13 @@ export async function endSession(url: string, token: string, timeoutMs: number):
   } catch (error) {
     if ((error as MadangError).name !== 'unauthenticated') throw error;
   }
+}
+
+/** React Native has no `AbortSignal.timeout`. Its `fetch` resolves after the whole body, and the timer may end then. */
+function timeLimit(ms: number): [AbortSignal, ReturnType<typeof setTimeout>?] {
+  if (AbortSignal.timeout !== undefined) return [AbortSignal.timeout(ms)];
+  const late = new AbortController();
+  return [late.signal, setTimeout(() => late.abort(), ms)];
 }
 
 interface Sent {
@@ -102,7 +114,7 @@ function fetchWithProgress(url: string, sent: Sent, onSent: (bytes: number) => v
       const answered = Object.fromEntries(pairs.map(([, name, value]) => [name, value])) as Record<string, string>;
       resolve(new Response(xhr.responseText || null, { status: xhr.status, headers: answered }));
     };
-    xhr.onerror = xhr.onabort = () => reject(signal.aborted ? signal.reason : offline());
+    xhr.onerror = xhr.onabort = () => reject(offline());
     xhr.onloadend = () => {
       clearTimeout(stalled);
       signal.removeEventListener('abort', abort);

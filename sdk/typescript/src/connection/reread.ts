@@ -1,6 +1,6 @@
 // Repeats a read whose response was stale or partial. The server does not announce that a shard is back.
 
-import { asMadangError } from '../errors.js';
+import { asMadangError, reportBug } from '../errors.js';
 import { reconnectDelayMs } from './reconnect.js';
 
 /** Added to the backoff, which may be zero. */
@@ -49,7 +49,7 @@ export class Reread {
     try {
       await this.#read();
     } catch (error) {
-      this.#isDue ||= !FINAL.has(asMadangError(error).name);
+      this.#isDue ||= !reportBug(error) && !FINAL.has(asMadangError(error).name);
       retryAfterMs = asMadangError(error).retryAfterMs;
     }
     this.#isReading = false;

@@ -32,6 +32,8 @@ const CLOSING = 2;
 
 export class Socket {
   frameBytesMax = FRAME_BYTES_MAX;
+  /** How many have come. */
+  frames = 0;
   readonly #socket: WebSocketLike;
   readonly #events: SocketEvents;
   readonly #commands = new PendingCommands((sentAt) => {
@@ -95,6 +97,7 @@ export class Socket {
   /** A frame has one JSON object a line. */
   #receive(frame: string): void {
     this.#heardAt = Date.now();
+    this.frames += 1;
     for (const line of frame.split('\n')) {
       if (!this.#open) return;
       if (line.trim() === '') continue;

@@ -1,5 +1,7 @@
 // Asks for a new token before the one in use expires, so that the connection need not end with it.
 
+import { reportBug } from '../errors.js';
+
 /** Of the time that is left, how much passes before the next try. */
 const WAIT = 0.75;
 /** With less time left, the connection ends, and the next one gets a new token. */
@@ -23,7 +25,7 @@ export class TokenRenewal {
     const endsAt = Date.now() + leftMs;
     const timer = setTimeout(
       async () => {
-        const renewedMs = await this.#renew().catch(() => null);
+        const renewedMs = await this.#renew().catch((error: unknown) => void reportBug(error));
         if (timer === this.#timer) this.start(renewedMs ?? endsAt - Date.now());
       },
       Math.min(leftMs * WAIT, TIMER_MS_MAX),

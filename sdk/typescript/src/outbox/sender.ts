@@ -3,7 +3,7 @@
 import type { Operations } from '../api.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred } from '../deferred.js';
-import { asMadangError, closed, type ErrorFields, MadangError } from '../errors.js';
+import { asMadangError, closed, type ErrorFields, MadangError, reportBug } from '../errors.js';
 import { canShareTabs, TabGroup } from '../tabs/tab-group.js';
 import { keyOf, Outbox, type UnsentMessage } from './outbox.js';
 import type { OutboxStorage } from './storage.js';
@@ -63,7 +63,7 @@ export class Sender {
   #loadTimer: ReturnType<typeof setTimeout> | undefined;
   #loadFailures = 0;
   /** Resolves once the storage no longer has what is finished. */
-  #removed: Promise<void> = Promise.resolve();
+  #removed: Promise<unknown> = Promise.resolve();
   /** What is finished while the storage is being read. */
   #finished: Set<string> | null = null;
   #online = false;
@@ -162,7 +162,7 @@ export class Sender {
 
   /** Messages of an earlier page or of other tabs come first. */
   #load(): void {
-    this.#loaded = this.#loaded.then(() => this.#read()).catch(() => this.#loadLater());
+    this.#loaded = this.#loaded.then(() => this.#read()).catch((error: unknown) => this.#loadLater(error));
   }
 
   /** What is finished stays out: it would be sent again. */
@@ -183,7 +183,8 @@ export class Sender {
   }
 
   /** Other tabs wait for what could not be read. */
-  #loadLater(): void {
+  #loadLater(error: unknown): void {
+    reportBug(error);
     if (!this.#leads) return;
     clearTimeout(this.#loadTimer);
     this.#loadFailures += 1;
@@ -242,7 +243,7 @@ export class Sender {
     this.#settle(notice);
     this.#tabs?.tell(notice);
     // If this fails, the message is repeated one day, and the server knows its cid.
-    const removal = this.#options.storage.remove(this.#user, message).catch(() => {});
+    const removal = this.#options.storage.remove(this.#user, message).catch(reportBug);
     this.#removed = this.#removed.then(() => removal);
     this.#options.onChange();
   }

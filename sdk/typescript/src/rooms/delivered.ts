@@ -1,6 +1,7 @@
 // Writes to the storage how far each room was delivered, so that the next process goes on from there. An event
 // is delivered when its handlers have finished, so a room stays before the oldest event that is still being handled.
 
+import { reportBug } from '../errors.js';
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
 
 export class DeliveredWriter {
@@ -75,7 +76,8 @@ export class DeliveredWriter {
     try {
       await this.#storage.writeDelivered?.(this.#user, changes);
       return true;
-    } catch {
+    } catch (error) {
+      reportBug(error);
       this.#changes = Object.assign(changes, this.#changes);
       return false;
     }

@@ -2,7 +2,7 @@
 // history: after a long absence, or while a busy room gets less ("Hot rooms" in docs/protocol.md).
 
 import type { Event, Page } from '../api.js';
-import { asMadangError } from '../errors.js';
+import { asMadangError, reportBug } from '../errors.js';
 import type { Delivered } from '../outbox/storage.js';
 
 /** Events between `after` and `before` were not read, because they were too many, or a backup was restored. */
@@ -210,7 +210,7 @@ export class RoomLogs {
       const { name } = asMadangError(thrown);
       if (NO_MEMBER.has(name)) this.forget(room);
       // Without a connection the next one goes on here.
-      else retry = name !== 'offline' && name !== 'closed';
+      else retry = !reportBug(thrown) && name !== 'offline' && name !== 'closed';
     } finally {
       this.#reads -= 1;
       log.reading = false;

@@ -3,10 +3,12 @@
 import type { Connected, Event, OperationName, Operations, Pushes, ReadMark, Room } from '../api.js';
 import type { Call, CallOptions } from '../connection/calls.js';
 import { Reread } from '../connection/reread.js';
+import { reasonOf } from '../deferred.js';
 import { oncePerTurn } from '../emitter.js';
-import { asMadangError, MadangError, offline } from '../errors.js';
+import { asMadangError, MadangError, offline, reportBug } from '../errors.js';
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
 import type { EventStore } from '../store/event-store.js';
+import { StoredList } from '../store/stored-list.js';
 import type { Streamed, StreamOptions } from '../stream.js';
 import { DeliveredWriter } from './delivered.js';
 import { isNewest } from './log-window.js';
@@ -65,6 +67,7 @@ export class RoomSync {
   readonly #options: RoomSyncOptions;
   readonly #logs: RoomLogs;
   readonly #counter: UnreadCounter;
+  readonly #stored: StoredList | undefined;
   /** Whom the user blocks. Their messages are not unread. */
   #blocked = new Set<string>();
   readonly #timelines = new Map<string, Timeline>();
@@ -72,6 +75,8 @@ export class RoomSync {
   /** Whether a room may be older than the cursor. Then even a resume that is `ok` does not bring all that is missing. */
   #outdated = true;
   readonly #reread = new Reread(() => this.#readRooms({ once: true }));
+  /** Whether the server has sent a list. Until then the rooms are those from before, which the store has already. */
+  #isListed = false;
   /** Whether the client has been ready since its start or a `reset`. */
   #wasReady = false;
   /** For each list that is being read: the rooms that were added or removed meanwhile, which is newer than the list. */
@@ -86,7 +91,8 @@ export class RoomSync {
 
   constructor(options: RoomSyncOptions) {
     this.#options = options;
-    this.rooms = new RoomList(oncePerTurn(() => options.emit('rooms', this.rooms)));
+    this.#stored = options.store && new StoredList(options.store);
+    this.rooms = new RoomList(oncePerTurn(() => this.#roomsChanged()));
     this.#counter = new UnreadCounter({
       call: options.call,
       me: () => this.#me,
@@ -117,6 +123,8 @@ export class RoomSync {
       this.#timelines.set(room, timeline);
       timeline.outdate();
     }
+    this.#connections += 1;
+    if (me !== '' && rooms.length === 0) void this.#showStoredRooms();
     if (me === '' || storage.readDelivered === undefined) return;
     this.#writer = new DeliveredWriter(storage, me);
     this.#restoring = this.#restore(this.#writer, storage.readDelivered(me));
@@ -143,10 +151,10 @@ export class RoomSync {
       await this.#readRooms();
     } else {
       // Another device may have read meanwhile. Where this fails, the next connection brings the numbers.
-      await this.#counter.recountAll('if totals differ').catch(() => {});
+      await this.#counter.recountAll('if totals differ').catch(reportBug);
     }
     this.#wasReady = true;
-    this.#readBlocks().catch(() => {});
+    this.#readBlocks().catch(reportBug);
     this.#logs.connected();
     for (const [room, timeline] of this.#timelines) {
       const isLeft = timeline.isRestored && !this.#outdated && this.rooms.get(room)?.my?.state !== 'joined';
@@ -161,6 +169,13 @@ export class RoomSync {
     this.#logs.disconnected();
     this.#counter.pause();
     this.#writer?.flush();
+    this.#stored?.flush();
+  }
+
+  /** Writes what the store does not have yet. */
+  flush(): void {
+    this.#stored?.flush();
+    void this.#options.store?.flush();
   }
 
   /** The newest part of a room's log. The ones opened last stay up to date. */
@@ -214,6 +229,19 @@ export class RoomSync {
     size: (size) => this.rooms.resize(size),
   };
 
+  /** Not once a list is being read: it would not remove the rooms that the user has left. */
+  async #showStoredRooms(): Promise<void> {
+    const connections = this.#connections;
+    const rooms = await this.#stored?.read();
+    if (rooms && connections === this.#connections) this.rooms.restore(rooms);
+  }
+
+  #roomsChanged(): void {
+    if (this.#isListed) this.#stored?.keep(this.rooms.list());
+    if (!this.#options.isOnline()) this.#stored?.flush();
+    this.#options.emit('rooms', this.rooms);
+  }
+
   async #restore(writer: DeliveredWriter, reading: Promise<Delivered | null>): Promise<void> {
     const delivered = await reading.catch(notRead);
     // Another session has begun.
@@ -240,7 +268,7 @@ export class RoomSync {
       const finished = writer === this.#writer ? writer?.hold(event.room, event.seq) : undefined;
       void handler.then(finished, async (error: unknown) => {
         // The end of the session has interrupted it: the next one gets the event again.
-        if (session.aborted && error instanceof MadangError && error.name === asMadangError(session.reason).name)
+        if (session.aborted && error instanceof MadangError && error.name === asMadangError(reasonOf(session)).name)
           return;
         // Left uncaught it ends the process, which must not meet the same event at each start.
         await finished?.();
@@ -280,7 +308,7 @@ export class RoomSync {
 
   #forget(): void {
     this.#outdated = true;
-    this.#wasReady = false;
+    this.#wasReady = this.#isListed = false;
     this.#restored = {};
     this.#logs.clear();
     this.#counter.forget();
@@ -329,6 +357,7 @@ export class RoomSync {
       else this.#remove(room);
     }
     this.#outdated = flags.stale;
+    this.#isListed = true;
     if (!flags.stale) this.#restored = {};
     if (!flags.partial) this.#logs.complete();
     this.rooms.setStatus(statusOf(flags));
@@ -356,7 +385,7 @@ export class RoomSync {
   #block(users: string[]): void {
     const isSame = new Set(users).size === this.#blocked.size && users.every((user) => this.#blocked.has(user));
     this.#blocked = new Set(users);
-    if (!isSame) this.#counter.recountAll('always').catch(() => {});
+    if (!isSame) this.#counter.recountAll('always').catch(reportBug);
   }
 
   #createTimeline(room: string): Timeline {

@@ -3,7 +3,7 @@
 
 import type { Event, Page, Pushes } from '../api.js';
 import { Emitter } from '../emitter.js';
-import { MadangError } from '../errors.js';
+import { MadangError, reportBug } from '../errors.js';
 import { LiveTexts, type LiveTextsOptions } from '../live-text.js';
 import { sameOr } from '../snapshot.js';
 import type { Streamed, StreamOptions } from '../stream.js';
@@ -63,7 +63,7 @@ export class Timeline extends Emitter<TimelineEvents> {
       message: (_, seq) => this.#messages.findLast((message) => message.seq === seq),
       read: options.readLive,
       onText: (_, seq, text) => this.#change(seq, (message) => ({ ...message, text })),
-      onEnd: (_, seq) => void this.#readEnded(seq).catch(() => {}),
+      onEnd: (_, seq) => void this.#readEnded(seq).catch(reportBug),
     });
   }
 
@@ -98,7 +98,7 @@ export class Timeline extends Emitter<TimelineEvents> {
     if (before !== this.#window.from) return this.#window.older;
     const asOf = pageAsOf({ before }, page, end);
     this.#show(withOlder(this.#window, { ...page, asOf }, { ...this.#rules, rowsMax: Infinity }));
-    if (this.#window.applied < this.#end) this.refresh().catch(() => {});
+    if (this.#window.applied < this.#end) this.refresh().catch(reportBug);
     this.checkLive(page.events);
     return page.more;
   }
@@ -140,7 +140,7 @@ export class Timeline extends Emitter<TimelineEvents> {
 
   /** @internal No resume repeats parts, or brings what the device has missed. */
   connected(): void {
-    if (this.#isRestored) this.refresh().catch(() => {});
+    if (this.#isRestored) this.refresh().catch(reportBug);
     else this.checkLive();
   }
 
@@ -160,7 +160,7 @@ export class Timeline extends Emitter<TimelineEvents> {
   hear(event: Event): void {
     this.#end = Math.max(this.#end, event.seq);
     if (this.#reading === null && !this.#isRestored && event.seq === this.#window.applied + 1) this.#append([event]);
-    else if (this.#window.through > 0 && event.seq > this.#window.through) this.refresh().catch(() => {});
+    else if (this.#window.through > 0 && event.seq > this.#window.through) this.refresh().catch(reportBug);
     if (isBeingWritten(event)) this.#live.opened(event);
   }
 

@@ -7,7 +7,7 @@ import type { BaseClientEvents } from '../base-types.js';
 import type { Client } from '../client.js';
 import type { Call } from '../connection/calls.js';
 import type { ConnectionState } from '../connection/connection.js';
-import { asMadangError, MadangError } from '../errors.js';
+import { asMadangError, MadangError, reportBug } from '../errors.js';
 import { type LogPage, type PageQuery, pageAsOf } from '../rooms/log-window.js';
 import { withOwnVote } from '../rooms/messages.js';
 import { matcher, positionOf, type SearchQuery } from './search.js';
@@ -52,7 +52,8 @@ export class EventStore {
   readonly #storage: EventStorage;
   readonly #call: Call;
   readonly #missedMax: number;
-  #bytesMax: number;
+  /** @internal */
+  bytesMax: number;
   /** What the last transaction has found. */
   #bytes = 0;
   readonly #standings = new Map<string, Standing>();
@@ -66,6 +67,7 @@ export class EventStore {
   #gathered: Event[] = [];
   #queue: Promise<unknown> = Promise.resolve();
   #isSlow = false;
+  #hasReported = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #dueMs = Infinity;
   #isFollowing = false;
@@ -77,7 +79,7 @@ export class EventStore {
   ) {
     this.#client = client as BaseClient;
     this.#storage = storage;
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#missedMax = missedMax;
     this.#call = call ?? ((...asked) => client.call(...asked));
     this.#client.on('push', (push) => this.#hear(push));
@@ -98,7 +100,7 @@ export class EventStore {
 
   /** A page as the device has it, without a request. It ends where the device has a gap. Null: it has nothing there. */
   async stored(query: PageQuery): Promise<LogPage | null> {
-    return (await this.#transact(async (rooms) => (await rooms.log(query.room))?.page(query)))?.page ?? null;
+    return (await this.transact(async (rooms) => (await rooms.log(query.room))?.page(query)))?.page ?? null;
   }
 
   /** Searches the stored messages, without a request. The newest come first. */
@@ -109,7 +111,7 @@ export class EventStore {
     await this.flush();
     // One room at a time, so that other reads need not wait for all.
     for (const room of query.room ? [query.room] : [...this.#summaries.keys()]) {
-      const events = await this.#transact(async (rooms) => (await rooms.log(room))?.events());
+      const events = await this.transact(async (rooms) => (await rooms.log(room))?.events());
       for (const hit of events?.flatMap(match) ?? []) hits.push([positionOf(hit), hit]);
       hits = hits.filter(([position]) => !next || position < next);
       hits = hits.sort(([one], [other]) => (one < other ? 1 : -1)).slice(0, limit + 1);
@@ -131,19 +133,19 @@ export class EventStore {
 
   /** The server has taken the user's vote. Of a secret poll no event tells that. */
   async voted(room: string, seq: number, answers: readonly number[]): Promise<void> {
-    await this.#transact(async (rooms) => (await rooms.log(room))?.change(seq, (poll) => withOwnVote(poll, answers)));
+    await this.transact(async (rooms) => (await rooms.log(room))?.change(seq, (poll) => withOwnVote(poll, answers)));
   }
 
   /** Writes the pushes that are gathered. */
   async flush(): Promise<void> {
-    await this.#transact(async () => {});
+    await this.transact(async () => {});
   }
 
   /** Removes a room from the device. */
   async forget(room: string): Promise<void> {
     this.#standings.delete(room);
     this.#ends.delete(room);
-    await this.#transact((rooms) => rooms.remove(room));
+    await this.transact((rooms) => rooms.remove(room));
   }
 
   /** Removes everything from the device. Rejects with `storage_failed`. */
@@ -194,7 +196,7 @@ export class EventStore {
       // A tab that is closed by now may have stored the room.
       const removes = body.kind === 'deleted' || body.kind === 'expired';
       if (!removes && !this.#summaries.has(body.room)) return;
-      if (this.#gathered.push(structuredClone(body)) >= GATHERED_MAX) void this.flush();
+      if (this.#gathered.push(copyOf(body)) >= GATHERED_MAX) void this.flush();
       if (removes) this.#followIn(0);
     }
   }
@@ -212,7 +214,7 @@ export class EventStore {
 
   #current(query: PageQuery): Promise<LogPage | undefined> {
     const { room } = query;
-    return this.#transact(async (rooms) => {
+    return this.transact(async (rooms) => {
       const log = await rooms.log(room);
       if (!log || !this.#isOnline || this.#standings.get(room)?.is !== 'kept') return undefined;
       log.summary.used_ms = Date.now();
@@ -228,10 +230,10 @@ export class EventStore {
     const page = await this.#asMember(room, fetchPage(this.#call, query));
     if (page.stale || standing?.is !== 'kept' || standing !== this.#standings.get(room)) return { page };
     // The caller may change its page.
-    const [copy, applied] = [structuredClone(page), pageAsOf(query, page, end)];
+    const [copy, applied] = [copyOf(page), pageAsOf(query, page, end)];
     this.#reaches(room, applied);
     const isLost = this.#missed(room) > this.#missedMax;
-    const kept = this.#transact(async (rooms) => {
+    const kept = this.transact(async (rooms) => {
       if (isLost) await rooms.remove(room);
       const log = (await rooms.log(room)) ?? (used_ms && rooms.create(room, { applied, used_ms, days: standing.days }));
       if (log) await log.keep(query, copy, applied);
@@ -276,7 +278,7 @@ export class EventStore {
       for (const [room] of rooms) {
         if (!this.#isOnline || this.#shed.has(room)) continue;
         const error = await this.#catchUp(room).catch(asMadangError);
-        if (!error || NO_MEMBER.has(error.name) || !this.#isOnline) continue;
+        if (!error || reportBug(error) || NO_MEMBER.has(error.name) || !this.#isOnline) continue;
         this.#retryAtMs = Date.now() + error.retryAfterMs + RETRY_MS * (0.5 + Math.random());
         this.#followIn(this.#retryAtMs - Date.now());
         if (error.name === 'rate_limited' || error.name === 'overloaded') return;
@@ -299,7 +301,7 @@ export class EventStore {
     if (this.#missed(room) === 0) return;
     const end = this.#ends.get(room) ?? 0;
     // A log gets shorter if an operator puts back a copy of the data folder.
-    if (end < before || this.#missed(room) > this.#missedMax) return this.#transact((rooms) => rooms.remove(room));
+    if (end < before || this.#missed(room) > this.#missedMax) return this.transact((rooms) => rooms.remove(room));
     if (this.#gathered.length > 0) await this.flush();
     while (this.#missed(room) > 0 && applied() < end) {
       const after = applied();
@@ -319,8 +321,8 @@ export class EventStore {
     });
   }
 
-  /** Runs some work after all that was heard so far. Resolves with nothing if the storage fails. */
-  #transact<T>(work: (rooms: StoredRooms) => Promise<T>): Promise<T | undefined> {
+  /** @internal Runs some work after all that was heard so far. Resolves with nothing if the storage fails. */
+  transact<T>(work: (rooms: StoredRooms) => Promise<T>): Promise<T | undefined> {
     const { user, state } = this.#client;
     const cluster = state.state === 'online' ? state.server.cursor.slice(0, CLUSTER_CHARS) : undefined;
     const heard = this.#gathered.splice(0);
@@ -337,7 +339,7 @@ export class EventStore {
         await rooms.expire(Date.now());
         this.#bytes = rooms.bytes;
         const result = await work(rooms);
-        await rooms.commit(this.#bytesMax);
+        await rooms.commit(this.bytesMax);
         return [result, rooms.summaries] as const;
       });
       this.#summaries = summaries;
@@ -353,10 +355,11 @@ export class EventStore {
     try {
       return await attempt().catch((error: unknown) => {
         if (!isFull(error)) throw error;
-        this.#bytesMax = this.#bytes / 2;
+        this.bytesMax = this.#bytes / 2;
         return attempt();
       });
     } catch (error) {
+      this.#hasReported ||= reportBug(error);
       if (this.#summaries.size > 0) this.#followIn(RETRY_MS);
       this.#summaries = new Map();
       if (isFull(error) || error instanceof Damaged) await this.#clear().catch(() => {});
@@ -377,6 +380,9 @@ export class EventStore {
     return result;
   }
 }
+
+/** React Native has no `structuredClone`. */
+const copyOf = <Json>(value: Json): Json => JSON.parse(JSON.stringify(value));
 
 /** Only the server knows how the user has voted on another device. */
 const hasSecretVotes = (event: Event) =>

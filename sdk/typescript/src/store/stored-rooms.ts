@@ -18,6 +18,7 @@ export interface Owner {
 interface Index extends Owner {
   version: number;
   rooms: Record<string, Summary>;
+  list_bytes?: number;
 }
 
 /** A record is missing or unreadable. */
@@ -68,8 +69,17 @@ export class StoredRooms implements Records {
   get bytes(): number {
     return Object.values(this.#index.rooms).reduce(
       (sum, { bytes }) => sum + bytes,
-      bytesOf(JSON.stringify(this.#index)),
+      bytesOf(JSON.stringify(this.#index)) + this.listBytes,
     );
+  }
+
+  /** The size of the record of `StoredList`, or 0 if there is none. */
+  get listBytes(): number {
+    return this.#index.list_bytes ?? 0;
+  }
+
+  set listBytes(bytes: number) {
+    this.#index.list_bytes = bytes;
   }
 
   async log(room: string): Promise<StoredLog | undefined> {
@@ -98,7 +108,7 @@ export class StoredRooms implements Records {
     do this.#save();
     while (await this.#evict(bytesMax));
     if (JSON.stringify(this.#index) !== this.#indexBefore)
-      this.write(INDEX, this.summaries.size > 0 ? this.#index : null);
+      this.write(INDEX, this.summaries.size + this.listBytes > 0 ? this.#index : null);
     for (const [key, text] of this.#writes)
       await (text === null ? this.#table.delete(key) : this.#table.set(key, text));
   }

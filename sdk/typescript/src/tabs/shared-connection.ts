@@ -10,6 +10,7 @@ import {
   forNode,
 } from '../connection/connection.js';
 import { endSession } from '../connection/http.js';
+import { abort } from '../deferred.js';
 import { closed, MadangError, NotSent, offline } from '../errors.js';
 import { newId } from '../new-id.js';
 import { BROADCAST_VERSION, type Broadcast, follows, type Holding, type News, type Place } from './broadcast.js';
@@ -136,7 +137,7 @@ export class SharedConnection implements ClientConnection {
     const group = this.#group;
     this.#group = null;
     this.#isAlone = false;
-    this.#session.abort(error);
+    abort(this.#session, error);
     clearTimeout(this.#dueTimer);
     this.#own.stop(error);
     this.#commands.break();

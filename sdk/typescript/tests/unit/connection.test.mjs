@@ -331,3 +331,59 @@ test('nothing is written to a socket that is closing, and its close code still c
   t.mock.timers.tick(60_000);
   assert.equal(last(), socket);
 });
+
+test('`check` asks the server, and leaves a silent connection as soon as another socket opens', async (t) => {
+  const { connection, sockets, last } = startConnection(t);
+  await last().welcome({ cursor: 'c7' });
+  const dead = last();
+  connection.check();
+  connection.check();
+  // It lay in a buffer while the app slept.
+  dead.say({});
+  assert.equal(dead.sent.filter((command) => 'nodes' in command).length, 1);
+  t.mock.timers.tick(500);
+  sockets[1].onopen();
+  await turns();
+  assert.deepEqual([dead.closed, sockets[1].closed, sockets.length], [true, true, 3]);
+  await last().welcome();
+  assert.deepEqual([last().sent[0].connect.cursor, connection.state.state], ['c7', 'online']);
+});
+
+for (const [what, afterMs, speak] of [
+  ['answers at once', 0, (socket) => socket.say({ id: socket.sent.at(-1).id, nodes: {} })],
+  ['refuses', 0, (socket) => socket.say({ id: socket.sent.at(-1).id, error: { name: 'overloaded', message: '' } })],
+  ['is as slow as a handshake', 8_000, (socket) => socket.say({ id: socket.sent.at(-1).id, nodes: {} })],
+  ['still brings pushes', 600, (socket) => socket.say({ cursor: 'c2' })],
+])
+  test(`\`check\` keeps a connection that ${what}`, async (t) => {
+    const { connection, sockets, last, states } = startConnection(t);
+    await last().welcome();
+    connection.check();
+    t.mock.timers.tick(afterMs);
+    speak(sockets[0]);
+    sockets[1]?.onopen();
+    await turns();
+    t.mock.timers.tick(1_000);
+    await turns();
+    assert.deepEqual(
+      [states, sockets.map(({ closed }) => closed)],
+      [['connecting', 'online'], afterMs ? [undefined, true] : [undefined]],
+    );
+  });
+
+test('`check` gives up a silent connection if no other opens, and a handshake that hangs', async (t) => {
+  const { connection, sockets, last } = startConnection(t);
+  await last().welcome();
+  connection.check();
+  t.mock.timers.tick(500);
+  t.mock.timers.tick(9_500);
+  await turns();
+  assert.deepEqual([sockets[0].closed, sockets[1].closed], [true, true]);
+  connection.check();
+  const hanging = last();
+  connection.check();
+  assert.equal(last(), hanging);
+  t.mock.timers.tick(3_000);
+  connection.check();
+  assert.deepEqual([hanging.closed, last().closed], [true, undefined]);
+});
