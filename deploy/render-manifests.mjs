@@ -52,8 +52,9 @@ the CronJob in madang.yaml, and write \`args: [restore, "s3://chat-backups/madan
   kubectl apply -f recover.yaml
   kubectl logs -f job/madang-recover --pod-running-timeout=5m
 
-The Job also counts as failed if it has saved all but damaged data (exit code 3). If the new cluster is written, the log
-ends with the commands that delete the other claims. Run them, and then:
+The Job also counts as failed if data is or may be missing (exit code 3), as always with one claim of three. If the new
+cluster is written, the log ends with the commands that delete the other claims. After exit code 3, first take snapshots of
+those that can be read. Run the commands, and then:
 
   kubectl scale statefulset madang --replicas=3`,
   },

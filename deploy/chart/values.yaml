@@ -35,7 +35,7 @@ nodes:
   storage: 20Gi
   # Empty: the default class.
   storageClassName: ""
-  # As in madang.toml, such as `auth: { sign_up: closed }`. Changing them restarts the pods one at a time.
+  # As in madang.toml, such as `auth: { sign_up: closed }`. Changing them restarts the nodes one at a time, and the gateways.
   settings:
     log: { format: json }
   # These are passed to the pod as they are. Use env for settings from Secrets, and volumes for files that settings name.
@@ -67,6 +67,8 @@ backup:
   enabled: false
   schedule: "17 3 * * *"
   keep: 14
+  # Reads each backup again, with all its files. Without this, damage in the store shows only at a full copy.
+  verify: true
   # The folder in the bucket. Empty: NAME.
   folder: ""
   # The Secret with the store's `access-key` and `secret-key`. Empty: NAME-backup.

@@ -41,6 +41,8 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7300"
+        # Gateways take some settings from the nodes only at their start, so they restart when those change.
+        madang/nodes-settings: "67c8ea69d826769118c377aab7220e1eaefbc967dc5b0db7cee4a9f597fdd807"
     spec:
       # Time to send the clients away: drain.limit_ms and node.shutdown_grace_ms, and some more.
       terminationGracePeriodSeconds: 60
@@ -132,4 +134,4 @@ spec:
       stabilizationWindowSeconds: 600
       policies:
         - { type: Pods, value: 1, periodSeconds: 120 }
-# Generated from deploy/chart by `make docs` (c035334882af6bdc). Edit a copy.
+# Generated from deploy/chart by `make docs` (790769c168ebda6a). Edit a copy.

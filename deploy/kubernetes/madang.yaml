@@ -178,7 +178,7 @@ spec:
     spec:
       # Each try goes on where the one before has stopped.
       backoffLimit: 3
-      # 3: the backup is written, but lacks damaged rows. More of those would only push older ones out.
+      # 3: the backup is written, but needs a look. Another try would only add one more.
       podFailurePolicy:
         rules:
           - { action: FailJob, onExitCodes: { operator: In, values: [3] } }
@@ -204,6 +204,16 @@ spec:
           containers:
             - name: backup
               args: [backup, "s3://chat-backups/madang", --keep, "14"]
+              # Reads the new backup again. The next one replaces what is found damaged.
+              command:
+                - sh
+                - -c
+                - |
+                  madang "$@"
+                  code=$?
+                  case $code in 0 | 3) madang verify "$2" || code=3 ;; esac
+                  exit $code
+                - madang
               image: madang:0.4.0
               resources:
                 limits:
@@ -229,4 +239,4 @@ spec:
                   valueFrom: { secretKeyRef: { name: "madang-backup", key: access-key } }
                 - name: MADANG_FILES__S3_SECRET_KEY
                   valueFrom: { secretKeyRef: { name: "madang-backup", key: secret-key } }
-# Generated from deploy/chart by `make docs` (7a21478192302565). Edit a copy.
+# Generated from deploy/chart by `make docs` (c14c1b1c551b6df1). Edit a copy.

@@ -9,8 +9,9 @@
 #   kubectl apply -f recover.yaml
 #   kubectl logs -f job/madang-recover --pod-running-timeout=5m
 #
-# The Job also counts as failed if it has saved all but damaged data (exit code 3). If the new cluster is written, the log
-# ends with the commands that delete the other claims. Run them, and then:
+# The Job also counts as failed if data is or may be missing (exit code 3), as always with one claim of three. If the new
+# cluster is written, the log ends with the commands that delete the other claims. After exit code 3, first take snapshots of
+# those that can be read. Run the commands, and then:
 #
 #   kubectl scale statefulset madang --replicas=3
 
@@ -55,12 +56,12 @@ spec:
               madang "$@"
               code=$?
               case $code in
-                0) ;;
-                3) echo 'Damaged data was left out. Take snapshots of the other claims before you go on.' ;;
+                0) echo 'The new cluster is written, and nothing is missing.' ;;
+                3) echo 'The new cluster is written, but data is or may be missing. Delete no claim until you have a snapshot of it.' ;;
                 *) echo 'Delete no claim.'; exit $code ;;
               esac
               cat <<'END'
-              The new cluster is written. These commands delete the claims of all other nodes. Then start the nodes.
+              The other nodes must start with empty claims. These commands delete theirs:
                 kept=$$(kubectl -n $(POD_NAMESPACE) get job madang-recover -o 'jsonpath={.spec.template.spec.volumes[?(@.name=="data")]..claimName}') &&
                 kubectl -n $(POD_NAMESPACE) delete job madang-recover &&
                 kubectl -n $(POD_NAMESPACE) delete pvc -l app=madang --field-selector 'metadata.name!='"${kept:?}"
@@ -89,4 +90,8 @@ spec:
             - { name: MADANG_LOG__FORMAT, value: "json" }
             - name: POD_NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-# Generated from deploy/chart by `make docs` (7ffa0fd35cbb2c2a). Edit a copy.
+            # Where clients reach the chat, and from where the proxy in front of it calls.
+            - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
+            - { name: MADANG_HTTP__TRUSTED_PROXIES, value: "10.0.0.0/8" }
+            - { name: MADANG_HTTP__PUBLIC_URL, value: "https://chat.example.org" }
+# Generated from deploy/chart by `make docs` (538531ff7c87d9f0). Edit a copy.

@@ -100,6 +100,11 @@ env:
 - { name: MADANG_HTTP__TRUSTED_PROXIES, value: {{ join "," .Values.trustedProxies | quote }} }
 {{- end }}
 
+{{- define "madang.nodeEnv" -}}
+{{ include "madang.clientEnv" . }}
+- { name: MADANG_HTTP__PUBLIC_URL, value: {{ include "madang.url" . | quote }} }
+{{- end }}
+
 {{- define "madang.probes" -}}
 livenessProbe:
   httpGet: { path: /livez, port: http }

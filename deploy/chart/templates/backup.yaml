@@ -17,7 +17,7 @@ spec:
     spec:
       # Each try goes on where the one before has stopped.
       backoffLimit: 3
-      # 3: the backup is written, but lacks damaged rows. More of those would only push older ones out.
+      # 3: the backup is written, but needs a look. Another try would only add one more.
       podFailurePolicy:
         rules:
           - { action: FailJob, onExitCodes: { operator: In, values: [3] } }
@@ -31,5 +31,18 @@ spec:
           containers:
             - name: backup
               args: [backup, {{ include "madang.backupFolder" . | quote }}, --keep, {{ int $backup.keep | quote }}]
+              {{- /* With `--reuse-values` from an older chart the value is missing. */}}
+              {{- if ne (toString $backup.verify) "false" }}
+              # Reads the new backup again. The next one replaces what is found damaged.
+              command:
+                - sh
+                - -c
+                - |
+                  madang "$@"
+                  code=$?
+                  case $code in 0 | 3) madang verify "$2" || code=3 ;; esac
+                  exit $code
+                - madang
+              {{- end }}
               {{- include "madang.container" (dict "root" . "part" $backup) | nindent 14 }}
                 {{- include "madang.backupKeys" . | nindent 16 }}

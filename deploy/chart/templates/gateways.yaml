@@ -42,6 +42,8 @@ spec:
       labels: { app: {{ $name }}-gateway }
       annotations:
         {{- include "madang.scrape" . | nindent 8 }}
+        # Gateways take some settings from the nodes only at their start, so they restart when those change.
+        madang/nodes-settings: {{ pick .Values.nodes "settings" "env" "volumes" "volumeMounts" | toJson | sha256sum | quote }}
     spec:
       # Time to send the clients away: drain.limit_ms and node.shutdown_grace_ms, and some more.
       terminationGracePeriodSeconds: 60

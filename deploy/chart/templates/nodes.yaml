@@ -103,8 +103,7 @@ spec:
               # At most 64 bytes. Since Kubernetes 1.35 the real zone is "metadata.labels['topology.kubernetes.io/zone']".
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
               {{- end }}
-            {{- include "madang.clientEnv" . | nindent 12 }}
-            - { name: MADANG_HTTP__PUBLIC_URL, value: {{ include "madang.url" . | quote }} }
+            {{- include "madang.nodeEnv" . | nindent 12 }}
           ports:
             - { name: http, containerPort: 7300 }
             - { name: peer, containerPort: 7400 }

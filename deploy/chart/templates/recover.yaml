@@ -48,12 +48,12 @@ spec:
               madang "$@"
               code=$?
               case $code in
-                0) ;;
-                3) echo 'Damaged data was left out. Take snapshots of the other claims before you go on.' ;;
+                0) echo 'The new cluster is written, and nothing is missing.' ;;
+                3) echo 'The new cluster is written, but data is or may be missing. Delete no claim until you have a snapshot of it.' ;;
                 *) echo 'Delete no claim.'; exit $code ;;
               esac
               cat <<'END'
-              The new cluster is written. These commands delete the claims of all other nodes. Then start the nodes.
+              The other nodes must start with empty claims. These commands delete theirs:
                 kept=$$(kubectl -n $(POD_NAMESPACE) get job {{ $name }}-recover -o 'jsonpath={.spec.template.spec.volumes[?(@.name=="data")]..claimName}') &&
                 kubectl -n $(POD_NAMESPACE) delete job {{ $name }}-recover &&
                 kubectl -n $(POD_NAMESPACE) delete pvc -l app={{ $name }} --field-selector 'metadata.name!='"${kept:?}"
@@ -65,5 +65,7 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             {{- if $recovery.fromBackup }}
             {{- include "madang.backupKeys" . | nindent 12 }}
+            {{- else }}
+            {{- include "madang.nodeEnv" . | nindent 12 }}
             {{- end }}
 {{- end }}

@@ -20,6 +20,8 @@ const VALUES = {
       // More than a node can free by itself.
       storage: { disk_free_bytes_min: 300_000_000 },
       safety: { words: ['ca$$h', 'a, b'] },
+      // It needs http.public_url, which the chart sets. Nobody logs in there.
+      openid: { issuer: 'http://127.0.0.1:8333', client_id: 'chat', label: 'Company' },
       // A busy machine must not end links or leaderships.
       peer: { heartbeat_ms: 1000 },
       raft: { election_min_ms: 3000, election_max_ms: 4000 },
@@ -144,7 +146,7 @@ test('the CronJob makes a backup, which the Job does not restore beside the runn
       () => false,
     ),
   );
-  await backUp();
+  assert.match(await backUp(), /is good/);
   await send('after the backup');
   const { code, log } = await recover({ claim: 'data-madang-0', fromBackup: true });
   assert.equal(code, 1);
@@ -159,8 +161,10 @@ test('a fourth node joins with the same seeds and certificate', async () => {
 
 test('the Job recovers the cluster onto the claim of the third node', async () => {
   await stop([...nodes, gateway]);
-  const log = await succeeded(recover({ claim: 'data-madang-2', otherClaims: ['data-madang-3'] }));
-  assert.match(log, /kubectl -n chat delete pvc/);
+  const { code, log } = await recover({ claim: 'data-madang-2', otherClaims: ['data-madang-3'] });
+  // The two other nodes are the majority of some shards.
+  assert.equal(code, 3, log);
+  assert.match(log, /until you have a snapshot.*kubectl -n chat delete pvc/s);
   assert.deepEqual(await startFrom('data-madang-2', [0, 1, 2]), sent);
 });
 

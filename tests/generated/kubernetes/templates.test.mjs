@@ -41,6 +41,43 @@ test('the packaged chart has the alerts and the dashboard, and its objects find 
   assert.deepEqual(routes, ['/metrics 9', '/ http']);
 });
 
+test('the recovery has the settings of the nodes, and gateways restart when those change', async () => {
+  const withNodes = (nodes) => rendered({ gateways: { enabled: true }, recovery: { claim: 'data-madang-0' }, nodes });
+  const objects = await withNodes({});
+  const [ofNode, ofJob] = ['StatefulSet madang', 'Job madang-recover'].map((name) =>
+    objects[name].spec.template.spec.containers[0].env.map((variable) => variable.name),
+  );
+  assert.deepEqual(
+    ofNode.filter((name) => !ofJob.includes(name)),
+    ['POD_NAME', 'MADANG_PEER__LISTEN', 'MADANG_PEER__ADVERTISE', 'MADANG_PEER__ZONE'],
+  );
+  const gateway = (objects) => JSON.stringify(objects['Deployment madang-gateways'].spec.template);
+  for (const [nodes, restarts] of [
+    [{ settings: { http: { allowed_origins: ['https://a.example'] } } }, true],
+    [{ env: [{ name: 'MADANG_MAIL__USER', value: 'chat' }] }, true],
+    [{ replicas: 4 }, false],
+  ])
+    assert.equal(gateway(await withNodes(nodes)) !== gateway(objects), restarts, JSON.stringify(nodes));
+});
+
+test('a backup is verified, and is tried again only if none was written', async () => {
+  const jobOf = async (backup) => (await rendered({ backup }))['CronJob madang-backup'].spec.jobTemplate.spec;
+  const { template, podFailurePolicy } = await jobOf({});
+  assert.deepEqual(podFailurePolicy.rules, [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [3] } }]);
+  const [{ command, args }] = template.spec.containers;
+  for (const [backup, verify, expected] of [
+    [0, 0, 'backup verify 0'],
+    [0, 1, 'backup verify 3'],
+    [3, 0, 'backup verify 3'],
+    [1, 0, 'backup 1'],
+  ]) {
+    const madang = `madang() { printf '%s ' "$1"; case $1 in backup) return ${backup} ;; *) return ${verify} ;; esac; }`;
+    const said = await shell(`sh -s ${args.join(' ')} && echo 0 || echo $?`, { input: `${madang}\n${command[2]}` });
+    assert.equal(said.trim(), expected);
+  }
+  assert.equal((await jobOf({ verify: false })).template.spec.containers[0].command, undefined);
+});
+
 test('values that cannot work are refused by name', async () => {
   for (const [value, reason] of [
     ['publicUrl=', /Set publicUrl/],
