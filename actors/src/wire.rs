@@ -26,7 +26,7 @@ pub fn write<T: Serialize + ?Sized>(message: &T) -> Result<Bytes, WireError> {
     Ok(bytes.into())
 }
 
-/// Decodes what [`write`] has encoded.
+/// Decodes what [`write()`] has encoded.
 pub fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
     Ok(madang_model::msgpack::from_slice(bytes)?)
 }

@@ -2,7 +2,7 @@
 //!
 //! A log becomes a [`Script`] of steps; every nick is a user with a WebSocket. Per log a scheduler starts the steps
 //! in order, and one client per nick and room carries them out. Afterwards a new member reads every room in three
-//! ways, and [`compare`] finds the differences. `user_id`, `script`, `log_recognition`, `resumed_steps`, `compare`
+//! ways, and [`compare()`] finds the differences. `user_id`, `script`, `log_recognition`, `resumed_steps`, `compare`
 //! and `file_report` are pure.
 
 mod user_id;

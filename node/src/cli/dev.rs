@@ -1,7 +1,7 @@
 //! `madang dev`: starts a cluster of several nodes on this machine, to try things out.
 //!
 //! [`plan`] lists the nodes and their addresses, [`keeper`] decides what to do when a node is ready or ends,
-//! [`child`] is a running node, and [`run`] connects them. [`child_signals`] makes sure that no child outlives
+//! [`child`] is a running node, and [`mod@run`] connects them. [`child_signals`] makes sure that no child outlives
 //! this process.
 
 pub(crate) mod args;

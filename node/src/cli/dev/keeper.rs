@@ -1,4 +1,4 @@
-//! Decides when nodes are started and restarted, and what is printed. Pure; [`super::run`] carries out its
+//! Decides when nodes are started and restarted, and what is printed. Pure; [`mod@super::run`] carries out its
 //! effects.
 
 use std::collections::BTreeMap;
