@@ -137,7 +137,9 @@ async fn parts_of_a_file_are_read_as_players_ask_for_them() {
     assert!(whole.headers()["content-disposition"].to_str().unwrap().starts_with("attachment"));
     let tag = whole.headers()["etag"].clone();
     let again = Http::new().get(&url).bearer_auth(&minji.token).header("if-none-match", tag);
-    assert_eq!(again.send().await.unwrap().status(), StatusCode::NOT_MODIFIED);
+    let again = again.send().await.unwrap();
+    assert_eq!(again.status(), StatusCode::NOT_MODIFIED);
+    assert_eq!(again.headers()["cross-origin-resource-policy"], "cross-origin");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -27,6 +27,9 @@ use crate::operations::file_error;
 /// Nothing of a file may run, and it may be shown in any page of ours.
 pub(super) const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
+/// A product's page, or that of another node, may show a file.
+const ANY_PAGE: (&str, &str) = ("Cross-Origin-Resource-Policy", "cross-origin");
+
 /// The fields of an address.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
@@ -60,7 +63,11 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
     if let Ok(IfNoneMatch::Items(known)) = IfNoneMatch::parse(request)
         && known.iter().any(|known| known.weak_eq(&tag))
     {
-        return Ok(HttpResponse::NotModified().insert_header(header::ETag(tag)).finish());
+        // The browser's copy takes these headers, so the default policy would block it.
+        return Ok(HttpResponse::NotModified()
+            .insert_header(header::ETag(tag))
+            .insert_header(ANY_PAGE)
+            .finish());
     }
     let (from, to, mut response) = match range(request, &tag)
         .map(|range| range.to_satisfiable_range(stored.bytes))
@@ -85,8 +92,7 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
         .insert_header((header::ACCEPT_RANGES, "bytes"))
         .insert_header((header::CACHE_CONTROL, "private, no-cache"))
         .insert_header((header::CONTENT_SECURITY_POLICY, POLICY))
-        // A page of another node of this cluster may show it.
-        .insert_header(("Cross-Origin-Resource-Policy", "cross-origin"))
+        .insert_header(ANY_PAGE)
         .content_type(mime);
     Ok(response.body(SizedStream::new(to - from, parts(reader))))
 }
