@@ -1,17 +1,36 @@
 //! The server's one address, and the settings that replace it for one purpose.
 
-use url::Url;
+use url::{Host, Url};
 
+use super::address;
 use super::section::Config;
 
 impl Config {
     /// Where people open the chat page, without a slash at the end; empty: no setting of the cluster says so.
     pub fn public_url(&self) -> String {
         let named = [&self.http.public_url, &self.push.page_url, &self.mail.page_url, &self.openid.address];
-        match named.into_iter().map(|url| url.trim_end_matches('/')).find(|url| !url.is_empty()) {
-            Some(url) if !url.contains("://") => format!("{}://{url}", self.http.scheme()),
-            url => url.unwrap_or_default().to_owned(),
+        let url = named.into_iter().map(|url| url.trim_end_matches('/')).find(|url| !url.is_empty());
+        self.with_scheme(url.unwrap_or_default())
+    }
+
+    /// An address of the page that lacks a scheme means https, unless it is on this machine: people type passwords
+    /// there, and a node behind a proxy has no certificate itself.
+    pub(crate) fn with_scheme(&self, page: &str) -> String {
+        if page.is_empty() || page.contains("://") {
+            return page.to_owned();
         }
+        let is_here = host_of(page).is_some_and(|host| match host {
+            Host::Domain(name) => name == "localhost",
+            Host::Ipv4(ip) => ip.is_loopback(),
+            Host::Ipv6(ip) => ip.is_loopback(),
+        });
+        format!("{}://{page}", if is_here { self.http.scheme() } else { "https" })
+    }
+
+    /// The hosts at which the settings tell clients to reach this machine.
+    pub(crate) fn hosts_for_clients(&self) -> Vec<String> {
+        let hosts = [host_of(&self.public_url()), host_of(&self.http.advertise)];
+        hosts.iter().flatten().map(address::bare).collect()
     }
 
     /// These settings with the server's address for mail and the provider, where they have none.
@@ -44,6 +63,12 @@ impl Config {
     }
 }
 
+/// Of an address with or without a scheme.
+fn host_of(text: &str) -> Option<Host> {
+    let rest = text.split_once("://").map_or(text, |(_, rest)| rest);
+    Url::parse(&format!("https://{rest}")).ok()?.host().map(|host| host.to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -62,6 +87,23 @@ mod tests {
             let filled = config.with_page_addresses();
             assert_eq!((filled.mail.page_url.as_str(), filled.openid.address.as_str()), (mail, provider));
             assert_eq!(config.check_mail_address().is_err(), mail.is_empty());
+        }
+    }
+
+    #[test]
+    fn an_address_without_a_scheme_means_https_beyond_this_machine() {
+        for (named, meant) in [
+            ("chat.example/", "https://chat.example"),
+            ("10.0.0.7:7300", "https://10.0.0.7:7300"),
+            ("localhost.example", "https://localhost.example"),
+            ("http://chat.example", "http://chat.example"),
+            ("localhost:7300", "http://localhost:7300"),
+            ("[::1]:7300", "http://[::1]:7300"),
+            ("", ""),
+        ] {
+            let mut config = Config::default();
+            config.mail.page_url = named.into();
+            assert_eq!(config.public_url(), meant);
         }
     }
 }

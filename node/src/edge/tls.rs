@@ -22,7 +22,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::RwLock;
-use rustls_pki_types::PrivatePkcs8KeyDer;
+use rustls_pki_types::{CertificateDer, PrivatePkcs8KeyDer, UnixTime};
 use tokio::sync::Semaphore;
 use tokio_rustls::TlsAcceptor;
 
@@ -30,7 +30,7 @@ pub(crate) use certificate::Validity;
 pub use error::TlsError;
 pub use meters::TlsMeters;
 
-use certificate::Certificate;
+use certificate::{Certificate, is_for_host};
 use meters::TlsCounters;
 
 /// The certificate and limits for handshakes.
@@ -74,6 +74,8 @@ pub struct Tls {
 struct Current {
     acceptor: TlsAcceptor,
     valid: Validity,
+    /// The first of its chain.
+    own: Option<CertificateDer<'static>>,
 }
 
 impl Tls {
@@ -84,6 +86,7 @@ impl Tls {
     /// Which file cannot be used, and why.
     pub fn load(options: TlsOptions) -> Result<Arc<Self>, TlsError> {
         let current = Current::read(&options)?;
+        current.log(&options);
         Ok(Arc::new(Self {
             places: Semaphore::new(options.handshakes_max.clamp(1, Semaphore::MAX_PERMITS)),
             current: RwLock::new(current),
@@ -95,12 +98,17 @@ impl Tls {
     /// Reads both files again, if there are any. New connections use the new certificate; open ones are not affected.
     ///
     /// # Errors
-    /// As [`load`](Self::load); the old certificate stays in force.
-    pub fn reload(&self) -> Result<(), TlsError> {
-        if matches!(self.options.certificate, CertificateSource::Files { .. }) {
-            let current = Current::read(&self.options)?;
-            *self.current.write() = current;
+    /// As [`load`](Self::load). Also if the old certificate is valid now, and the new one is not, or lacks one of these
+    /// `hosts` that the old one has. The old one stays in force.
+    pub fn reload(&self, hosts: &[String]) -> Result<(), TlsError> {
+        let CertificateSource::Files { certificate, .. } = &self.options.certificate else { return Ok(()) };
+        let new = Current::read(&self.options)?;
+        let mut current = self.current.write();
+        if let Some(why) = current.refusal_of(&new, hosts) {
+            return Err(TlsError::Worse { certificate: certificate.clone(), why });
         }
+        new.log(&self.options);
+        *current = new;
         Ok(())
     }
 
@@ -154,14 +162,34 @@ impl Current {
             CertificateSource::Files { certificate, key } => (certificate, key),
             CertificateSource::Issued { names } => return Self::new(Certificate::untrusted(names)?),
         };
-        let (file, certificate) = (certificate.display(), Certificate::read(certificate, key)?);
-        tracing::info!(%file, "the certificate for clients is valid until {}", certificate.validity().until());
-        Self::new(certificate)
+        Self::new(Certificate::read(certificate, key)?)
+    }
+
+    fn log(&self, options: &TlsOptions) {
+        if let CertificateSource::Files { certificate, .. } = &options.certificate {
+            let file = certificate.display();
+            tracing::info!(%file, "the certificate for clients is valid until {}", self.valid.until());
+        }
+    }
+
+    /// Why clients that accept this certificate would refuse the `new` one, as the end of a sentence.
+    fn refusal_of(&self, new: &Self, hosts: &[String]) -> Option<String> {
+        let now = UnixTime::now().as_secs();
+        if !self.valid.seconds().contains(&now) {
+            return None;
+        }
+        if !new.valid.seconds().contains(&now) {
+            return new.valid.concern(now);
+        }
+        let names =
+            |current: &Self, host: &str| current.own.as_ref().is_some_and(|own| is_for_host(own, host));
+        let lost = hosts.iter().find(|host| names(self, host) && !names(new, host))?;
+        Some(format!("is not for `{lost}`, which the settings name as this server's address"))
     }
 
     fn new(certificate: Certificate) -> Result<Self, TlsError> {
-        let valid = certificate.validity();
-        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(certificate.into_config()?)), valid })
+        let (valid, own) = (certificate.validity(), certificate.own());
+        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(certificate.into_config()?)), valid, own })
     }
 }
 

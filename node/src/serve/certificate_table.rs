@@ -20,7 +20,7 @@ use crate::config::address::host_and_port;
 use crate::edge::{Tls, Validity};
 
 /// The certificates in force.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct CertificateTable {
     /// By setting.
     pub(super) rows: BTreeMap<&'static str, Validity>,
@@ -46,8 +46,18 @@ impl CertificateTable {
         table
     }
 
+    /// This table with the files between nodes as they are now. Errors: those would be refused, and these are not.
+    pub(super) fn renewed(&self, config: &Config) -> Result<Self, String> {
+        let mut new = self.clone();
+        new.read_peer(config);
+        if new.verify(config).is_ok() || self.verify(config).is_err() {
+            return Ok(new);
+        }
+        Err(new.refusal(config).unwrap_or_else(|| "`peer.tls_certificate` is not valid now".to_owned()))
+    }
+
     /// A chain ends with its first certificate that does. Of several authorities, the one counts that has signed it.
-    pub(super) fn read_peer(&mut self, config: &Config) {
+    fn read_peer(&mut self, config: &Config) {
         self.chain = certificates(&config.peer.tls_certificate);
         self.authorities = certificates(&config.peer.tls_ca);
         let own =
@@ -121,4 +131,49 @@ fn last_to_end<'a>(all: impl Iterator<Item = &'a CertificateDer<'static>>) -> Op
 fn is_issuer(authority: &[u8], of: &[u8]) -> bool {
     let both = parse_x509_certificate(authority).ok().zip(parse_x509_certificate(of).ok());
     both.is_some_and(|((_, authority), (_, of))| authority.subject().as_raw() == of.issuer().as_raw())
+}
+
+#[cfg(test)]
+mod tests {
+    use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair, date_time_ymd};
+
+    use super::*;
+
+    #[test]
+    fn files_that_other_nodes_would_refuse_replace_only_such_that_they_refuse_already() {
+        let authorities = [(); 2].map(|()| {
+            let mut params = CertificateParams::default();
+            params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+            CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap()
+        });
+        let (folder, mut config) = (tempfile::tempdir().unwrap(), Config::default());
+        [config.peer.tls_certificate, config.peer.tls_ca] =
+            ["a.pem", "ca.pem"].map(|it| folder.path().join(it));
+        config.peer.advertise = "a.example:7400".to_owned();
+        let write = |(host, until, signer, trusted): (&str, i32, usize, usize)| {
+            let mut params = CertificateParams::new([host.to_owned()]).unwrap();
+            params.not_after = date_time_ymd(until, 1, 1);
+            let signed = params.signed_by(&KeyPair::generate().unwrap(), &authorities[signer]).unwrap();
+            std::fs::write(&config.peer.tls_certificate, signed.pem()).unwrap();
+            std::fs::write(&config.peer.tls_ca, authorities[trusted].pem()).unwrap();
+        };
+        write(("a.example", 2020, 0, 0));
+        let expired = CertificateTable::read(&config);
+        write(("a.example", 3000, 0, 0));
+        let sound = CertificateTable::read(&config);
+        for (files, refusal) in [
+            (("a.example", 3001, 0, 0), None),
+            (("a.example", 3000, 1, 1), None),
+            (("a.example", 3000, 1, 0), Some("must be signed by")),
+            (("a.example", 3000, 0, 1), Some("must be signed by")),
+            (("b.example", 3000, 0, 0), Some("not valid for name")),
+            (("a.example", 2020, 0, 0), Some("not valid now")),
+        ] {
+            write(files);
+            let said = sound.renewed(&config).err();
+            assert_eq!(said.is_some(), refusal.is_some(), "{files:?}: {said:?}");
+            assert!(said.unwrap_or_default().contains(refusal.unwrap_or_default()), "{files:?}");
+            assert!(expired.renewed(&config).is_ok(), "{files:?}");
+        }
+    }
 }

@@ -42,10 +42,17 @@ struct TrustState {
     table: CertificateTable,
     /// Of the files when they were last read.
     stamps: Vec<(u64, u64, i64, i64)>,
-    /// Why files are not in force.
-    failures: Vec<String>,
+    failures: ReloadFailures,
     reported: Vec<String>,
     exchange: Option<SettingsExchange>,
+}
+
+/// Why files are not in force.
+#[derive(Default)]
+struct ReloadFailures {
+    for_clients: Option<String>,
+    between_nodes: Option<String>,
+    secret: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -115,37 +122,38 @@ impl TrustKeeper {
         }
     }
 
-    /// Files that cannot be used change nothing.
+    /// Files that cannot work change nothing. Such a certificate is read again each time: its period may begin.
     fn reload(&self, config: &Config, cause: ReloadCause, state: &mut TrustState) {
         let Config { peer, http, .. } = config;
         let (of_peer, of_http) =
             ([&peer.tls_certificate, &peer.tls_key, &peer.tls_ca], [&http.tls_certificate, &http.tls_key]);
-        if std::mem::replace(&mut state.stamps, stamps(config)) == state.stamps && cause == ReloadCause::Timer
+        let is_due = std::mem::replace(&mut state.stamps, stamps(config)) != state.stamps
+            || cause == ReloadCause::Signal;
+        let TrustState { failures, table, .. } = state;
+        if (is_due || failures.for_clients.is_some())
+            && let Some(tls) = self.for_clients.as_ref().filter(|_| !has_pipe(&of_http))
         {
-            return;
+            let failure = tls.reload(&config.hosts_for_clients()).err();
+            failures.for_clients =
+                failure.map(|error| format!("the old certificate stays in force. {error}"));
         }
-        let mut failures = Vec::new();
-        if let Some(tls) = self.for_clients.as_ref().filter(|_| !has_pipe(&of_http)) {
-            failures.extend(
-                tls.reload().err().map(|error| format!("the old certificate stays in force. {error}")),
-            );
+        if (is_due || failures.between_nodes.is_some()) && !has_pipe(&of_peer) {
+            let failure = self.reload_links(config, table).err();
+            failures.between_nodes =
+                failure.map(|why| format!("the old certificates between nodes stay in force: {why}"));
         }
-        if let Some(files) = options::tls(config).filter(|_| !has_pipe(&of_peer)) {
-            match self.links.load_tls(&files) {
-                Ok(()) => state.table.read_peer(config),
-                Err(error) => {
-                    failures.push(format!("the old certificates between nodes stay in force: {error}"))
-                }
-            }
+        if is_due && !has_pipe(&[&peer.secret_file]) {
+            let failure = self.reload_secret(config, cause).err();
+            failures.secret = failure.map(|why| format!("the old secret stays in force: {why}"));
         }
-        if !has_pipe(&[&peer.secret_file]) {
-            failures.extend(
-                self.reload_secret(config, cause)
-                    .err()
-                    .map(|why| format!("the old secret stays in force: {why}")),
-            );
-        }
-        state.failures = failures;
+    }
+
+    fn reload_links(&self, config: &Config, table: &mut CertificateTable) -> Result<(), String> {
+        let Some(files) = options::tls(config) else { return Ok(()) };
+        let renewed = table.renewed(config)?;
+        self.links.load_tls(&files).map_err(|error| error.to_string())?;
+        *table = renewed;
+        Ok(())
     }
 
     fn reload_secret(&self, config: &Config, cause: ReloadCause) -> Result<(), String> {
@@ -183,7 +191,9 @@ impl TrustKeeper {
                 family.get_or_create(&[("setting", *setting)]).set(i64::try_from(time).unwrap_or(i64::MAX));
             }
         }
-        let mut concerns = state.failures.clone();
+        let ReloadFailures { for_clients, between_nodes, secret } = &state.failures;
+        let mut concerns: Vec<String> =
+            [for_clients, between_nodes, secret].into_iter().flatten().cloned().collect();
         concerns.extend(state.table.concerns().chain(state.table.refusal(config)));
         let secret = self.links.secret();
         concerns.extend(secret.each().nth(1).map(|accepted| {

@@ -1,4 +1,4 @@
-//! TLS for clients as operators set it up: messages at the start, and SIGHUP.
+//! TLS as operators set it up: messages at the start, and SIGHUP.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -55,6 +55,31 @@ fn a_renewed_certificate_is_taken_over_on_sighup_and_open_connections_stay() {
     assert!(Command::new("kill").args(["-s", "HUP", &pid]).status().unwrap().success());
     block_for("the new certificate", LIMIT, || connect(address, issued.client()).ok());
     assert_eq!(ask(&mut old).unwrap(), "HTTP/1.1 200 OK");
+}
+
+#[test]
+fn a_certificate_of_another_authority_does_not_replace_the_one_between_nodes() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    for name in ["node", "other"] {
+        assert_eq!(run(&["certificates", &path(name), "127.0.0.1", "operator"]).code, Some(0));
+    }
+    let flags = |name: &str| {
+        [("certificate", format!("{name}.pem")), ("key", format!("{name}.key")), ("ca", "ca.pem".to_owned())]
+            .map(|(setting, file)| format!("--set=peer.tls_{setting}={}/{file}", path("node")))
+    };
+    let (own, of_operator) = (flags("127.0.0.1"), flags("operator"));
+    let node = Serving::start(&own.each_ref().map(String::as_str));
+    for file in ["127.0.0.1.pem", "127.0.0.1.key"] {
+        std::fs::rename(path(&format!("other/{file}")), path(&format!("node/{file}"))).unwrap();
+    }
+    let pid = node.about["pid"].to_string();
+    assert!(Command::new("kill").args(["-s", "HUP", &pid]).status().unwrap().success());
+    // Each call makes a new connection, and trusts only the first authority.
+    let status = [["status", "--node", node.peer()], of_operator.each_ref().map(String::as_str)].concat();
+    block_for("the node to say that it has refused the files", LIMIT, || {
+        run(&status).out.contains("stay in force: `peer.tls_certificate` must be signed by").then_some(())
+    });
 }
 
 #[test]

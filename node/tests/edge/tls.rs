@@ -152,7 +152,7 @@ async fn a_renewed_certificate_is_shown_to_new_connections_and_the_others_stay()
     let renewed = issued.renew();
     let after = Arc::new(issued.client());
     assert_ne!(shown(&open(server.addr(), &before).await), renewed, "not read again yet");
-    tls.reload().unwrap();
+    tls.reload(&[]).unwrap();
     assert_eq!(shown(&open(server.addr(), &after).await), renewed);
     let socket = TcpStream::connect(server.addr()).await.unwrap();
     // With the ticket of a session under the old certificate.
@@ -162,14 +162,41 @@ async fn a_renewed_certificate_is_shown_to_new_connections_and_the_others_stay()
 
     // An invalid file changes nothing.
     std::fs::write(&issued.key, "no key").unwrap();
-    let error = tls.reload().unwrap_err().to_string();
+    let error = tls.reload(&[]).unwrap_err().to_string();
     assert!(error.contains("key.pem cannot be used"), "{error}");
     assert_eq!(shown(&open(server.addr(), &after).await), renewed);
     let (other, _) = (Issued::new(), std::fs::remove_file(&issued.key).unwrap());
     std::fs::copy(&other.key, &issued.key).unwrap();
-    let error = tls.reload().unwrap_err().to_string();
+    let error = tls.reload(&[]).unwrap_err().to_string();
     assert!(error.contains("does not belong to the certificate"), "{error}");
     assert_eq!(shown(&open(server.addr(), &after).await), renewed);
+}
+
+#[test]
+fn a_certificate_that_clients_would_refuse_replaces_only_one_that_they_refuse_already() {
+    let (issued, hosts) = (Issued::new(), ["localhost".to_owned(), "proxy.example".to_owned()]);
+    let write = |host: &str, (from, until)| {
+        let key = rcgen::KeyPair::generate().unwrap();
+        let mut params = rcgen::CertificateParams::new([host.to_owned()]).unwrap();
+        [params.not_before, params.not_after] = [from, until].map(|year| rcgen::date_time_ymd(year, 1, 1));
+        std::fs::write(&issued.certificate, params.self_signed(&key).unwrap().pem()).unwrap();
+        std::fs::write(&issued.key, key.serialize_pem()).unwrap();
+    };
+    write("localhost", (2000, 2001));
+    let tls = Tls::load(options(&issued)).unwrap();
+    for (host, years, refusal) in [
+        ("localhost", (2000, 2002), None),
+        ("localhost", (2000, 3000), None),
+        ("localhost", (2000, 2020), Some("has expired")),
+        ("localhost", (2999, 3001), Some("is valid only from")),
+        ("other.example", (2000, 3002), Some("is not for `localhost`")),
+        ("localhost", (2000, 3003), None),
+    ] {
+        write(host, years);
+        let (before, said) = (tls.valid(), tls.reload(&hosts).err().map(|error| error.to_string()));
+        assert_eq!(tls.valid() == before, refusal.is_some(), "{host} {years:?}: {said:?}");
+        assert!(said.unwrap_or_default().contains(refusal.unwrap_or_default()), "{host} {years:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

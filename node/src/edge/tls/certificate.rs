@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use madang_link::pem;
 use madang_link::pem::PemError;
+use rustls::client::verify_server_name;
 use rustls::crypto::aws_lc_rs::{Ticketer, default_provider};
-use rustls::server::NoServerSessionStorage;
+use rustls::server::{NoServerSessionStorage, ParsedCertificate};
 use rustls::sign::CertifiedKey;
 use rustls::version::{TLS12, TLS13};
 use rustls::{Error, InconsistentKeys, ServerConfig};
 use rustls_pki_types::pem::PemObject;
-use rustls_pki_types::{CertificateDer, PrivatePkcs8KeyDer};
+use rustls_pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName};
 use x509_parser::parse_x509_certificate;
 use x509_parser::time::ASN1Time;
 
@@ -78,6 +79,11 @@ impl Certificate {
         self.validity
     }
 
+    /// The first of its chain.
+    pub(super) fn own(&self) -> Option<CertificateDer<'static>> {
+        self.key.cert.first().cloned()
+    }
+
     /// Builds the configuration that the documentation of the parent module describes.
     pub(super) fn into_config(self) -> Result<ServerConfig, TlsError> {
         let system = |error: Error| TlsError::System(error.to_string());
@@ -124,6 +130,11 @@ impl Validity {
             None
         }
     }
+}
+
+pub(super) fn is_for_host(certificate: &CertificateDer<'_>, host: &str) -> bool {
+    let both = ParsedCertificate::try_from(certificate).ok().zip(ServerName::try_from(host).ok());
+    both.is_some_and(|(certificate, host)| verify_server_name(&certificate, &host).is_ok())
 }
 
 fn seconds(time: ASN1Time) -> u64 {

@@ -22,6 +22,14 @@ pub enum TlsError {
         /// `http.tls_key`.
         key: PathBuf,
     },
+    /// Clients would refuse a new certificate, and accept the one in force.
+    #[error("TLS with clients: the certificate in {} {why}", .certificate.display())]
+    Worse {
+        /// `http.tls_certificate`.
+        certificate: PathBuf,
+        /// The end of the sentence.
+        why: String,
+    },
     /// A certificate that an authority has issued cannot be used.
     #[error("TLS with clients: the certificate of the cluster cannot be used: {0}")]
     Issued(String),
