@@ -13,7 +13,7 @@
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
 //! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `jobs`, `turns`,
-//! `transfer`; `open_uploads`, `uploads`, `upload_writer`, `complete`, `pictures`, `copies`; `part_cache`, `fetches`,
+//! `transfer`, `majority`; `open_uploads`, `uploads`, `upload_writer`, `complete`, `pictures`, `copies`; `part_cache`, `fetches`,
 //! `reading`; `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`; `bucket`, `unnamed_objects`,
 //! `bucket_reconciler`.
 
@@ -26,6 +26,7 @@ mod fetches;
 mod for_backups;
 mod handoff;
 mod jobs;
+mod majority;
 mod missing;
 mod named_files;
 mod nodes;

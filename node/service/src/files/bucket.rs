@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::StreamExt;
-use madang_bucket::{Bucket, BucketError, BucketRead, SILENCE_MAX};
+use madang_bucket::{Bucket, BucketError, BucketRead, BucketUpload, SILENCE_MAX};
 use madang_model::row::{FileHash, StoredFile};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
@@ -17,9 +17,11 @@ use super::transfer::first_part_bytes;
 use super::{FilesError, FilesShared};
 use crate::destination::{Destination, RequestEnd, WindowLimits};
 
-/// How many files are put into the bucket at the same time. Each takes the memory of one part.
+/// How many parts are put into the bucket at the same time. Each takes its memory.
 const PUTS: WindowLimits = WindowLimits { first: 4, max: 16, timeout: SILENCE_MAX };
-/// How long a file waits for the others.
+/// Files up to this size have places of their own: a part of a large one may take minutes.
+const SMALL_PUT_BYTES_MAX: u64 = 1 << 20;
+/// How long a part waits for the others.
 const PUT_WAIT_MAX: Duration = Duration::from_secs(3_600);
 /// The pause of all puts if the store still asks for fewer requests after the retries of one.
 const THROTTLED_FOR: Duration = Duration::from_secs(1);
@@ -43,6 +45,7 @@ pub struct FileBucket {
 pub(super) struct FilesInBucket {
     pub(super) options: FileBucket,
     puts: Destination,
+    small_puts: Destination,
     /// Files of one part: previews, as a rule, which a whole room reads at the same time.
     small: Cache<FileHash, Bytes>,
 }
@@ -52,7 +55,7 @@ impl FilesInBucket {
         let weight =
             |_: &FileHash, bytes: &Bytes| u32::try_from(bytes.len() + CACHE_ENTRY_BYTES).unwrap_or(u32::MAX);
         let small = Cache::builder().max_capacity(options.cache_bytes_max).weigher(weight).build();
-        Self { options, puts: Destination::new(PUTS), small }
+        Self { options, puts: Destination::new(PUTS), small_puts: Destination::new(PUTS), small }
     }
 }
 
@@ -106,40 +109,64 @@ impl FilesShared {
 
     async fn put_now(&self, stored: StoredFile) -> Result<(), FilesError> {
         let Some(to) = &self.bucket else { return Ok(()) };
-        let Some(place) = to.puts.place(Instant::now() + PUT_WAIT_MAX).await else {
-            return Err(FilesError::Unavailable {
-                why: "the store of files is busy: try again later".to_owned(),
-            });
-        };
-        let StoredFile { hash, bytes } = stored;
-        let mut upload = to.options.bucket.upload(&hash.to_string(), bytes);
-        let part_bytes = usize::try_from(upload.part_bytes()).unwrap_or(usize::MAX);
-        let sent = async {
-            let mut at = 0;
-            while at < bytes {
-                let part = self.working(move |store| Ok(store.read(&hash, at, part_bytes)?)).await?;
-                let Some(part) = part.filter(|part| !part.is_empty()) else {
-                    let why = format!("this node does not have the file {hash} any more");
-                    return Err(FilesError::Unavailable { why });
-                };
-                at += part.len() as u64;
-                self.noted(upload.write(part.into()).await)?;
-            }
-            self.noted(upload.finish().await)
-        };
-        let sent = place.send(sent, |sent| match sent {
-            Ok(()) => RequestEnd::Responded,
-            Err(FilesError::Store { why }) if madang_bucket::is_throttled(why) => {
-                RequestEnd::Later(THROTTLED_FOR)
-            }
-            Err(_) => RequestEnd::Failed,
-        });
-        let sent = sent.await;
+        let puts = if stored.bytes <= SMALL_PUT_BYTES_MAX { &to.small_puts } else { &to.puts };
+        let mut upload = to.options.bucket.upload(&stored.hash.to_string(), stored.bytes);
+        let sent = self.put_parts(puts, &mut upload, stored).await;
         match &sent {
             Ok(()) => _ = self.counters.put.fetch_add(1, Ordering::Relaxed),
             Err(_) => upload.give_up().await,
         }
         sent
+    }
+
+    /// Each part waits for a place of its own, so that files alternate.
+    async fn put_parts(
+        &self,
+        puts: &Destination,
+        upload: &mut BucketUpload<'_>,
+        stored: StoredFile,
+    ) -> Result<(), FilesError> {
+        let mut at = 0;
+        loop {
+            let Some(place) = puts.place(Instant::now() + PUT_WAIT_MAX).await else {
+                let why = "the store of files is busy: try again later".to_owned();
+                return Err(FilesError::Unavailable { why });
+            };
+            let sent = place.send(self.put_part(upload, stored, at), |sent| match sent {
+                Ok(_) => RequestEnd::Responded,
+                Err(FilesError::Store { why }) if madang_bucket::is_throttled(why) => {
+                    RequestEnd::Later(THROTTLED_FOR)
+                }
+                Err(_) => RequestEnd::Failed,
+            });
+            at = sent.await?;
+            if at >= stored.bytes {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Puts the part that begins `at`, and ends the object after the last one. Returns where the next begins.
+    async fn put_part(
+        &self,
+        upload: &mut BucketUpload<'_>,
+        StoredFile { hash, bytes }: StoredFile,
+        at: u64,
+    ) -> Result<u64, FilesError> {
+        let (mut end, part_bytes) = (at, usize::try_from(upload.part_bytes()).unwrap_or(usize::MAX));
+        if at < bytes {
+            let part = self.working(move |store| Ok(store.read(&hash, at, part_bytes)?)).await?;
+            let Some(part) = part.filter(|part| !part.is_empty()) else {
+                let why = format!("this node does not have the file {hash} any more");
+                return Err(FilesError::Unavailable { why });
+            };
+            end += part.len() as u64;
+            self.noted(upload.write(part.into()).await)?;
+        }
+        if end >= bytes {
+            self.noted(upload.finish().await)?;
+        }
+        Ok(end)
     }
 
     /// Counts a failure of the store.

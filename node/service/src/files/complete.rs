@@ -86,7 +86,7 @@ impl FilesShared {
         file: FileId,
         about: &UploadAbout,
     ) -> Result<CompleteUpload, FilesError> {
-        let (mut lengths, mut failures) = (self.upload_lengths(holders, file).await, Vec::new());
+        let (mut lengths, mut failures) = (self.upload_lengths(holders, file, about.bytes).await, Vec::new());
         lengths.retain(|(_, bytes)| *bytes >= about.bytes);
         for (node, _) in lengths {
             match self.ask(node, FileRequest::Complete { file, about: about.clone() }).await {

@@ -21,6 +21,14 @@ pub(super) fn detach<T: Send + 'static>(
     FilesShared::done(tokio::spawn(work)).boxed()
 }
 
+/// Runs `work` also while nobody polls for the result, until that is dropped.
+pub(super) fn in_task<T: Send + 'static>(work: FileFuture<T>) -> FileFuture<T> {
+    let mut task = JoinSet::new();
+    task.spawn(work);
+    let stopped = || Err(FilesError::Unavailable { why: "the work on it was stopped".to_owned() });
+    async move { task.join_next().await.and_then(Result::ok).unwrap_or_else(stopped) }.boxed()
+}
+
 /// The jobs of which somebody has a clone.
 pub(super) struct FileJobs<K, T>(Mutex<BTreeMap<K, WeakShared<FileFuture<T>>>>);
 
@@ -54,11 +62,7 @@ impl<K: Ord, T: Clone + Send + Sync + 'static> FileJobs<K, T> {
         if jobs.len().is_power_of_two() {
             jobs.retain(|_, job| job.upgrade().is_some());
         }
-        let mut task = JoinSet::new();
-        task.spawn(work);
-        let stopped = || Err(FilesError::Unavailable { why: "the work on it was stopped".to_owned() });
-        let job = async move { task.join_next().await.and_then(Result::ok).unwrap_or_else(stopped) };
-        let job = job.boxed().shared();
+        let job = in_task(work).shared();
         jobs.extend(job.downgrade().map(|job| (key, job)));
         on_new(&job);
         job

@@ -7,6 +7,7 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, OptionFuture};
 use madang_actors::wire;
 use madang_cluster::PeerService;
+use madang_model::id::FileId;
 use tokio::sync::OwnedMutexGuard;
 
 use super::jobs::FileFuture;
@@ -40,9 +41,9 @@ impl FilesShared {
     /// Carries out a request on this node. Order: the pieces of one file are handled in the order of the calls.
     pub(super) fn answer(self: &Arc<Self>, request: FileRequest) -> FileFuture<FileReply> {
         let subject = match &request {
-            FileRequest::Append { file, .. } | FileRequest::RemoveUpload(file) => {
-                Some(TurnSubject::Upload(*file))
-            }
+            FileRequest::Begin { file, .. }
+            | FileRequest::Append { file, .. }
+            | FileRequest::RemoveUpload(file) => Some(TurnSubject::Upload(*file)),
             FileRequest::Relay { file, .. } => Some(TurnSubject::Relay(*file)),
             FileRequest::Read { hash, .. } => Some(TurnSubject::Stored(*hash)),
             _ => None,
@@ -69,19 +70,15 @@ impl FilesShared {
                 self.blocking(move |store| Ok(store.begin_upload(&file, &about)?)).await?;
                 Ok(FileReply::Done)
             }
-            FileRequest::Look(file) => {
-                let upload = self.blocking(move |store| Ok(store.upload(&file)?)).await?;
-                // What cannot be read was written by a node that died while it wrote: there is no upload yet.
-                let told = upload.and_then(|upload| {
-                    let about: UploadAbout = wire::read(&upload.about).ok()?;
-                    Some((about, upload.bytes))
-                });
-                Ok(FileReply::Upload(told))
-            }
+            FileRequest::Look(file) => Ok(FileReply::Upload(self.upload_here(file).await?)),
             FileRequest::Append { file, writer, at, bytes } => self.append(file, writer, at, bytes).await,
             FileRequest::Relay { file, writer, at, bytes, nodes } => {
-                let replies = self.begin_appends(&nodes, (file, writer), at, &bytes).await;
+                let asked = self.begin_appends(&nodes, (file, writer), at, &bytes);
                 drop(turn);
+                // `nodes` are only those that the writer has left.
+                let upload = self.upload_here(file).await.ok().flatten();
+                let majority = upload.map_or(nodes.len(), |(about, _)| self.holders(&about.room).majority());
+                let replies = self.appended(asked, majority, at + bytes.len() as u64);
                 let reached = |(node, reply)| Some((node, FileReply::from_result(reply).ok()?));
                 Ok(FileReply::Relayed(replies.await.into_iter().filter_map(reached).collect()))
             }
@@ -119,5 +116,12 @@ impl FilesShared {
                 })
             }
         }
+    }
+
+    /// An upload on this node, with its number of bytes.
+    async fn upload_here(&self, file: FileId) -> Result<Option<(UploadAbout, u64)>, FilesError> {
+        let upload = self.blocking(move |store| Ok(store.upload(&file)?)).await?;
+        // What cannot be read was written by a node that died while it wrote: there is no upload yet.
+        Ok(upload.and_then(|upload| Some((wire::read::<UploadAbout>(&upload.about).ok()?, upload.bytes))))
     }
 }

@@ -1,8 +1,8 @@
 //! Writes an upload to the nodes that hold its room, with several parts under way. A node that is not among them sends
 //! each part to one of them, which relays it to the others.
 //!
-//! A node that misses a part is left out. If no majority remains, the nodes that are behind catch up, and the parts that
-//! were under way are sent again.
+//! A node that misses a part, or is much slower than a majority, is left out. If no majority remains, the nodes that are
+//! behind catch up, and the parts that were under way are sent again.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -11,10 +11,12 @@ use std::sync::atomic::Ordering;
 
 use bytes::{Bytes, BytesMut};
 use futures_util::FutureExt;
-use futures_util::future::{BoxFuture, Shared, join_all};
+use futures_util::future::{BoxFuture, Shared};
 use madang_model::id::FileId;
 use tokio::sync::OwnedSemaphorePermit;
 
+use super::jobs::in_task;
+use super::majority::AskedNodes;
 use super::nodes::{Holders, NodeReplies, too_few};
 use super::transfer::TransferDirection;
 use super::wire::{FileReply, FileRequest};
@@ -99,7 +101,12 @@ impl UploadWriter {
         let at = self.at + self.under_way.iter().map(|part| part.bytes.len() as u64).sum::<u64>();
         let replies = match self.nodes.first().filter(|_| self.files.delegates_to(&self.holders)) {
             Some(relay) => self.begin_relayed(*relay, at, &bytes).await,
-            None => self.files.begin_appends(&self.nodes, (self.file, self.writer), at, &bytes).await,
+            None => {
+                let asked = self.files.begin_appends(&self.nodes, (self.file, self.writer), at, &bytes);
+                let replies = self.files.appended(asked, self.holders.majority(), at + bytes.len() as u64);
+                // The pieces leave while the writer waits for its client.
+                in_task(replies.map(Ok).boxed()).map(Result::unwrap_or_default).boxed()
+            }
         };
         self.under_way.push_back(UnconfirmedPart { bytes, replies: replies.shared(), memory });
     }
@@ -153,7 +160,7 @@ impl UploadWriter {
         }
         // A relay that was cut off may still pass pieces on, and each would shorten the upload.
         self.writer += 1;
-        let lengths = self.files.upload_lengths(&self.holders, self.file).await;
+        let lengths = self.files.upload_lengths(&self.holders, self.file, self.at).await;
         let (whole, behind): (Vec<_>, Vec<_>) = lengths.into_iter().partition(|(_, bytes)| *bytes >= self.at);
         self.nodes = whole.into_iter().map(|(node, _)| node).collect();
         let Some(&source) = self.nodes.first() else { return false };
@@ -181,29 +188,46 @@ impl UploadWriter {
 }
 
 impl FilesShared {
-    /// Sends bytes of an upload to these nodes. Returns when they have left, with the responses to come.
-    pub(super) async fn begin_appends(
+    /// Queues bytes of an upload for these nodes during the call, so that parts leave in the order of the calls. What has
+    /// not left for a node when its future is dropped is not sent.
+    pub(super) fn begin_appends(
         self: &Arc<Self>,
         nodes: &[u64],
         (file, writer): (FileId, u64),
         at: u64,
         bytes: &Bytes,
-    ) -> BoxFuture<'static, NodeReplies> {
-        let request = |piece: Range<usize>| FileRequest::Append {
-            file,
-            writer,
-            at: at + piece.start as u64,
-            bytes: bytes.slice(piece),
-        };
-        let mut begun = Vec::new();
+    ) -> AskedNodes {
+        let mut asked = AskedNodes::new();
         for &node in nodes {
-            begun.push(self.begin_part((node, TransferDirection::Out), bytes.len(), request).boxed());
+            let (files, bytes) = (Arc::clone(self), bytes.clone());
+            let reply = async move {
+                let request = |piece: Range<usize>| FileRequest::Append {
+                    file,
+                    writer,
+                    at: at + piece.start as u64,
+                    bytes: bytes.slice(piece),
+                };
+                let replies = files.begin_part((node, TransferDirection::Out), bytes.len(), request).await;
+                last(replies.await)
+            };
+            // The first poll joins the node's queue, which a task that has used up its budget would skip.
+            let mut reply = tokio::task::unconstrained(reply).boxed();
+            if let Some(done) = (&mut reply).now_or_never() {
+                reply = std::future::ready(done).boxed();
+            }
+            asked.push((node, reply));
         }
-        let (nodes, begun) = (nodes.to_vec(), join_all(begun).await);
-        Box::pin(async move {
-            let replies = join_all(begun).await;
-            nodes.into_iter().zip(replies.into_iter().map(last)).collect()
-        })
+        asked
+    }
+
+    /// Their responses, once a majority has the upload up to `end`.
+    pub(super) fn appended(
+        &self,
+        asked: AskedNodes,
+        majority: usize,
+        end: u64,
+    ) -> BoxFuture<'static, NodeReplies> {
+        self.majority_replies(asked, majority, move |reply| *reply == FileReply::Length(Some(end)))
     }
 }
 

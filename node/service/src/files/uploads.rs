@@ -1,5 +1,5 @@
 //! Uploads while they arrive. Each node that holds the room writes the same bytes; what a majority has counts.
-//! A node that was away meanwhile gets what it misses once a majority needs it, or else the complete file.
+//! A node that was away or slow meanwhile gets what it misses once a majority needs it, or else the complete file.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use madang_model::id::{FileId, RoomId};
 use parking_lot::Mutex;
 
-use super::nodes::{Holders, too_few};
+use super::nodes::{Holders, NodeReplies, too_few};
 use super::transfer::{RemoteFile, RemoteParts};
 use super::wire::{FileReply, FileRequest, UploadAbout};
 use super::{ClusterFiles, FilesError, FilesShared, UploadWriter};
@@ -30,7 +30,8 @@ impl ClusterFiles {
     /// Begins an upload on the nodes that hold the room.
     pub async fn begin_upload(&self, file: FileId, about: UploadAbout) -> Result<(), FilesError> {
         let holders = self.0.holders(&about.room);
-        let replies = self.0.ask_all(&holders.0, &FileRequest::Begin { file, about }).await;
+        let asked = self.0.begin_all(&holders.0, &FileRequest::Begin { file, about });
+        let replies = self.0.majority_replies(asked, holders.majority(), |_| true).await;
         let begun = replies.iter().filter(|(_, reply)| reply.is_ok()).count();
         if begun >= holders.majority() {
             return Ok(());
@@ -43,7 +44,7 @@ impl ClusterFiles {
     /// How far an upload is; `None`: there is none. Errors: too few nodes can be asked to know it.
     pub async fn upload(&self, room: &RoomId, file: FileId) -> Result<Option<UploadProgress>, FilesError> {
         let holders = self.0.holders(room);
-        let replies = self.0.ask_all(&holders.0, &FileRequest::Look(file)).await;
+        let replies = self.0.look(&holders, file, 0).await;
         let (mut told, mut lengths, mut without) = (None, Vec::new(), Vec::new());
         for (node, reply) in &replies {
             match reply {
@@ -73,13 +74,14 @@ impl ClusterFiles {
 
     /// Removes an upload from all nodes that hold the room.
     pub async fn remove_upload(&self, room: &RoomId, file: FileId) {
-        let (mut nodes, me) = (self.0.holders(room).0, self.0.cluster.node_id());
+        let (Holders(mut nodes), me) = (self.0.holders(room), self.0.cluster.node_id());
         // This node counts the upload, and has a copy if it has prepared the file.
         if !nodes.contains(&me) {
             nodes.push(me);
         }
         // Nodes that cannot be reached remove it after a day.
-        self.0.ask_all(&nodes, &FileRequest::RemoveUpload(file)).await;
+        let asked = self.0.begin_all(&nodes, &FileRequest::RemoveUpload(file));
+        self.0.majority_replies(asked, Holders(nodes).majority(), |_| true).await;
     }
 }
 
@@ -111,9 +113,22 @@ impl FilesShared {
         self.cluster.now_ms() << 16 | u64::from(rand::random::<u16>())
     }
 
-    /// The nodes that respond and have an upload, the nearest first, each with its number of bytes.
-    pub(super) async fn upload_lengths(self: &Arc<Self>, holders: &Holders, file: FileId) -> Vec<(u64, u64)> {
-        let replies = self.ask_all(&self.nearest_first(holders.0.clone()), &FileRequest::Look(file)).await;
+    /// What the nodes have of an upload, the nearest first. Slow ones are left out if a majority has the bytes `wanted`.
+    async fn look(self: &Arc<Self>, holders: &Holders, file: FileId, wanted: u64) -> NodeReplies {
+        let asked = self.begin_all(&self.nearest_first(holders.0.clone()), &FileRequest::Look(file));
+        let has_them =
+            move |reply: &FileReply| matches!(reply, FileReply::Upload(Some((_, bytes))) if *bytes >= wanted);
+        self.majority_replies(asked, holders.majority(), has_them).await
+    }
+
+    /// Those of them that have the upload, each with its number of bytes.
+    pub(super) async fn upload_lengths(
+        self: &Arc<Self>,
+        holders: &Holders,
+        file: FileId,
+        wanted: u64,
+    ) -> Vec<(u64, u64)> {
+        let replies = self.look(holders, file, wanted).await;
         let length = |(node, reply)| match reply {
             Ok(FileReply::Upload(Some((_, bytes)))) => Some((node, bytes)),
             _ => None,

@@ -23,6 +23,7 @@ scripts![
     an_upload_and_a_download_go_on_when_their_node_dies,
     a_node_that_was_away_catches_up_without_the_gateway_when_the_upload_needs_it,
     a_cleaned_file_is_copied_once_however_long_the_line_takes,
+    an_upload_does_not_wait_for_a_node_behind_a_thin_line,
 ];
 
 fn readers_share_one_fetch_that_fills_the_line_also_if_the_first_leaves() -> Script {
@@ -129,6 +130,35 @@ fn a_cleaned_file_is_copied_once_however_long_the_line_takes() -> Script {
         let file = finish(&http, &path, &bytes, 4_500_000).await;
         assert_once(traffic.on_busiest_line(), bytes.len());
         assert!(download(&minji, node, &room, &file).await == cleaned);
+    })
+}
+
+fn an_upload_does_not_wait_for_a_node_behind_a_thin_line() -> Script {
+    Script::nodes(3).shards(1).gateways(1).fast_machines().run(async |cluster| {
+        let ([minji], [gateway]) = (cluster.people(["minji"]).await, cluster.gateways());
+        let room = cluster.room_of(&[&minji]).await;
+        cluster.wait_until_balanced().await;
+        let near = cluster.leader_of_room(&room).await;
+        // The gateway has the first of its own order relay.
+        let me = gateway.cluster().expect("a gateway").node_id();
+        let others = cluster.nodes::<3>().into_iter().filter(|node| *node != near);
+        let far = others.max_by_key(|node| cluster.id_of(node) ^ me).expect("a third node");
+        let thin = Line::new(millis(20), 1_000);
+        cluster.set_lines_of(far, thin);
+        for (number, at) in [near, gateway].into_iter().enumerate() {
+            let (bytes, began) = (noise((3 << 20) + number), Instant::now());
+            let file = upload(&minji, at, &room, &bytes).await;
+            let took = began.elapsed();
+            assert!(took < thin.time_for(bytes.len()) / 8, "the upload at {at} took {took:?}");
+            assert!(download(&minji, far, &room, &file).await == bytes);
+            let copied = || {
+                ready(
+                    (far.node().expect("a node").metrics()["files_copied_total"] > number as f64)
+                        .then_some(()),
+                )
+            };
+            wait_for("the third node has its copy", PATIENCE, copied).await;
+        }
     })
 }
 

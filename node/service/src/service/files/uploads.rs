@@ -1,11 +1,15 @@
 //! Uploads: who may begin them, how large they may be, and what becomes of them.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+
 use futures_util::future::join;
 use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::MemberState;
 use madang_rules::command::{FileOp, Refusal, RoomOp};
 use madang_rules::room::secret::SECRET_FILE_NAME;
+use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
@@ -202,22 +206,17 @@ impl From<FilesError> for ServiceError {
     }
 }
 
-/// Lets requests for the same file wait for each other.
-pub(crate) struct FileTurns([tokio::sync::Mutex<()>; 64]);
-
-impl Default for FileTurns {
-    fn default() -> Self {
-        Self(std::array::from_fn(|_| tokio::sync::Mutex::default()))
-    }
-}
+/// Lets requests for the same file wait for each other. Those for other files do not: a store may take minutes.
+#[derive(Default)]
+pub(crate) struct FileTurns(parking_lot::Mutex<BTreeMap<FileId, Weak<Mutex<()>>>>);
 
 impl FileTurns {
-    /// Waits for the turn of a file. Few files share one, which only makes them wait longer.
-    pub(crate) async fn lock(&self, file: &FileId) -> Option<tokio::sync::MutexGuard<'_, ()>> {
-        let chosen = file.0.last().map_or(0, |byte| usize::from(*byte)) % self.0.len();
-        match self.0.get(chosen) {
-            Some(turn) => Some(turn.lock().await),
-            None => None,
-        }
+    /// Waits for the earlier requests about a file.
+    pub(crate) fn lock(&self, file: &FileId) -> impl Future<Output = OwnedMutexGuard<()>> + use<> {
+        let mut locks = self.0.lock();
+        locks.retain(|_, lock| lock.strong_count() > 0);
+        let lock = locks.get(file).and_then(Weak::upgrade).unwrap_or_default();
+        locks.insert(*file, Arc::downgrade(&lock));
+        lock.lock_owned()
     }
 }
