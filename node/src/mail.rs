@@ -308,6 +308,13 @@ mod tests {
     }
 
     #[test]
+    fn a_page_without_a_scheme_is_linked_by_https() {
+        let mut config = config();
+        config.mail.page_url = "chat.example.org".into();
+        assert_eq!(SmtpServer::new(&config).unwrap().page, "https://chat.example.org");
+    }
+
+    #[test]
     fn a_setting_that_is_missing_or_wrong_is_named() {
         let said = |change: fn(&mut Config)| {
             let mut config = config();

@@ -25,6 +25,7 @@ mod crowds;
 mod decision;
 mod delivery;
 mod destinations;
+mod device_limits;
 mod due;
 mod focus;
 mod follower;

@@ -136,7 +136,9 @@ impl Webhook {
         let answer = place.send(Box::pin(timeout(self.timeout, asked)), |answer| match (answer, self.down) {
             (Ok(Ok(_)), _) => RequestEnd::Responded,
             // With `open`, a pause would let all texts through unchecked.
-            (Ok(Err(WebhookError::Later(_, pause))), HookDown::Closed) => RequestEnd::LaterFor(user, *pause),
+            (Ok(Err(WebhookError::Later(_, pause))), HookDown::Closed) => {
+                RequestEnd::LaterFor { user, room: None, pause: *pause }
+            }
             _ => RequestEnd::Failed,
         });
         answer.await.map_err(|_| WebhookError::Timeout(self.timeout))?

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use lettre::Message;
 use madang_service::destination::RequestEnd;
 use madang_service::service::Service;
 use tokio::time::{Instant, sleep};
@@ -14,7 +15,7 @@ const TRIED_FOR: Duration = Duration::from_secs(15 * 60);
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
 /// … up to this one.
 const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// The most tries without a reply, since each of them may deliver the mail.
+/// The most tries without a reply to the text, since each of them may deliver the mail.
 const SILENT_TRIES_MAX: u32 = 2;
 
 impl Mailer {
@@ -23,16 +24,16 @@ impl Mailer {
         let (until, (user, _)) = (Instant::now() + TRIED_FOR, mail.recipient());
         let reset_link = mail.code().filter(|_| matches!(mail, OutgoingMail::Reset(..)));
         let mut why = "the SMTP server was busy with other mails, or unavailable".to_owned();
-        let (mut pause, mut silent_tries) = (FIRST_PAUSE, 0);
+        let (mut pause, mut silent_tries, mut message) = (FIRST_PAUSE, 0, None);
         while let Some(place) = self.0.destination.place(until).await {
             if let Some(link) = reset_link
                 && service.has_reset_link_ended(link).await
             {
                 return self.count("limited");
             }
-            let sent = place.send(Box::pin(self.send(mail)), |sent| match sent {
+            let sent = place.send(Box::pin(self.send(mail, &mut message)), |sent| match sent {
                 Ok(()) | Err(MailFailure::Refused(_)) => RequestEnd::Responded,
-                Err(MailFailure::Later(_)) => RequestEnd::LaterFor(user, FIRST_PAUSE),
+                Err(MailFailure::Later(_)) => RequestEnd::LaterFor { user, room: None, pause: FIRST_PAUSE },
                 Err(MailFailure::Unavailable(_)) => RequestEnd::Later(FIRST_PAUSE),
                 Err(MailFailure::Silent) => RequestEnd::Failed,
             });
@@ -63,10 +64,14 @@ impl Mailer {
         tracing::warn!(%user, why, "a mail was not sent: check the settings `mail.*`");
     }
 
-    async fn send(&self, mail: &OutgoingMail) -> Result<(), MailFailure> {
+    /// `message` is made at the first try.
+    async fn send(&self, mail: &OutgoingMail, message: &mut Option<Message>) -> Result<(), MailFailure> {
         match (&self.0.sink, &self.0.server) {
             (Some(sink), _) => sink(mail),
-            (None, Some(server)) => server.send(mail).await,
+            (None, Some(server)) => {
+                let composed = message.take().map_or_else(|| server.compose(mail), Ok)?;
+                server.send(message.insert(composed)).await.map(drop)
+            }
             (None, None) => Err(MailFailure::Refused("`mail.host` is not set".to_owned())),
         }
     }

@@ -1,4 +1,7 @@
 //! The SMTP server of the settings. Each mail has a connection of its own.
+//!
+//! Each reply has its own time limit. What fails before the text has left is safe to repeat; afterwards the mail may have
+//! arrived. Source: RFC 5321, section 4.5.3.2.
 
 use std::error::Error;
 use std::fmt::Display;
@@ -10,10 +13,13 @@ use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, 
 use lettre::transport::smtp::Error as SmtpError;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters};
-use lettre::transport::smtp::extension::ClientId;
+use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
+use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
+use lettre::transport::smtp::response::{Response, Severity};
 use lettre::{Address, Message};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;
+use tokio::time::timeout;
 
 use super::text::{OutgoingMail, of_test, subject_and_body};
 use crate::config::{Config, MailSecurity, MailSettings, address};
@@ -21,6 +27,9 @@ use crate::push_services::page_address;
 
 /// The largest file with a password or with certificates.
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
+/// How long the reply to `QUIT` is waited for. It changes nothing.
+const QUIT_WITHIN: Duration = Duration::from_secs(1);
+const NO_REPLY: &str = "the SMTP server did not reply within `mail.timeout_ms`";
 
 /// A setting of mail that keeps the node from starting.
 #[derive(Debug, thiserror::Error)]
@@ -33,14 +42,16 @@ pub struct MailSettingsError {
 /// Why the SMTP server has not taken a mail. Source: RFC 5321, section 4.2.1.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum MailFailure {
-    /// A reply of 4xx, which may be about this recipient only.
+    /// A reply of 4xx, or none to the recipient. It may be about this recipient only.
     #[error("{0}")]
     Later(String),
-    /// The connection has failed, or the reply is 421.
+    /// The connection has failed before the text has left, or the reply is 421.
     #[error("{0}")]
     Unavailable(String),
-    /// It may have taken the mail all the same.
-    #[error("the SMTP server did not take it within `mail.timeout_ms`")]
+    /// The text has left, so the server may have taken the mail all the same.
+    #[error(
+        "it may have arrived, but the connection ended or `mail.timeout_ms` passed before the SMTP server said so"
+    )]
     Silent,
     /// Another try would fail too.
     #[error("{0}")]
@@ -63,7 +74,7 @@ pub(super) struct SmtpServer {
     login: Option<Credentials>,
     from: Mailbox,
     /// Where the chat page is, without a slash at the end.
-    page: String,
+    pub(super) page: String,
     timeout: Duration,
 }
 
@@ -73,7 +84,7 @@ impl SmtpServer {
         let from = sender(mail.from.trim())
             .ok_or_else(|| wrong("from", "a sender is wanted, such as \"Our chat <chat@example.org>\""))?;
         let named = if mail.page_url.is_empty() { &config.push.page_url } else { &mail.page_url };
-        let page = page_address(named, &config.http);
+        let page = page_address(&config.with_scheme(named), &config.http);
         if address::url(&page).is_err() {
             return Err(wrong(
                 "page_url",
@@ -87,18 +98,27 @@ impl SmtpServer {
         Ok(Self { address, security: mail.security, tls, login, from, page, timeout })
     }
 
-    pub(super) async fn send(&self, mail: &OutgoingMail) -> Result<(), MailFailure> {
-        self.send_text(mail.recipient().1, subject_and_body(mail, &self.page)).await.map(drop)
+    /// All tries send the same message, so that a mailbox can merge copies by their `Message-ID`.
+    pub(super) fn compose(&self, mail: &OutgoingMail) -> Result<Message, MailFailure> {
+        self.message(mail.recipient().1, subject_and_body(mail, &self.page))
     }
 
     pub(super) async fn send_test(&self, to: &str) -> Result<String, MailFailure> {
-        self.send_text(to, of_test(&self.page)).await
+        self.send(&self.message(to, of_test(&self.page))?).await
     }
 
-    /// Returns the server's reply. Nothing that a user has written is in a header, but for the checked address.
-    async fn send_text(&self, to: &str, (subject, body): (&str, String)) -> Result<String, MailFailure> {
+    /// Returns the server's reply.
+    pub(super) async fn send(&self, message: &Message) -> Result<String, MailFailure> {
+        let mut connection = Box::pin(self.connect()).await?;
+        let reply = Box::pin(self.hand_over(&mut connection, message)).await;
+        let _ = timeout(QUIT_WITHIN, connection.abort()).await;
+        reply.map(|reply| format!("{} {}", reply.code(), reply.first_line().unwrap_or_default()))
+    }
+
+    /// Nothing that a user has written is in a header, but for the checked address.
+    fn message(&self, to: &str, (subject, body): (&str, String)) -> Result<Message, MailFailure> {
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
-        let message = Message::builder()
+        Message::builder()
             .from(self.from.clone())
             .to(Mailbox::new(None, recipient(to).map_err(MailFailure::Refused)?))
             .subject(subject)
@@ -107,27 +127,68 @@ impl SmtpServer {
             .header(ContentType::TEXT_PLAIN)
             .header(ContentTransferEncoding::Base64)
             .body(body)
-            .map_err(|error| MailFailure::Refused(error.to_string()))?;
-        let sent = async {
-            let mut connection = self.connect().await?;
-            if let Some(login) = &self.login {
-                connection.auth(DEFAULT_MECHANISMS, login).await.map_err(failure)?;
-            }
-            let reply = connection.send(message.envelope(), &message.formatted()).await.map_err(failure)?;
-            connection.abort().await;
-            Ok(format!("{} {}", reply.code(), reply.first_line().unwrap_or_default()))
-        };
-        tokio::time::timeout(self.timeout, Box::pin(sent)).await.unwrap_or(Err(MailFailure::Silent))
+            .map_err(|error| MailFailure::Refused(error.to_string()))
+    }
+
+    async fn hand_over(
+        &self,
+        connection: &mut AsyncSmtpConnection,
+        message: &Message,
+    ) -> Result<Response, MailFailure> {
+        if let Some(login) = &self.login {
+            self.step(3, connection.auth(DEFAULT_MECHANISMS, login)).await?;
+        }
+        let text = message.formatted();
+        let from = Mail::new(Some(self.from.email.clone()), self.parameters(connection, &text)?);
+        self.step(1, connection.command(from)).await?;
+        for to in message.envelope().to() {
+            // A relay may ask the recipient's own server first.
+            let reply = timeout(self.timeout, connection.command(Rcpt::new(to.clone(), Vec::new()))).await;
+            reply.map_err(|_| MailFailure::Later(NO_REPLY.to_owned()))?.map_err(failure)?;
+        }
+        let code = self.step(1, connection.command(Data)).await?.code();
+        if code.severity != Severity::PositiveIntermediate {
+            return Err(MailFailure::Unavailable(format!("unexpected reply {code} to DATA")));
+        }
+        match timeout(self.timeout, connection.message(&text)).await {
+            Ok(Ok(reply)) if reply.code().severity == Severity::PositiveCompletion => Ok(reply),
+            Ok(Err(error)) if error.status().is_some() => Err(failure(error)),
+            _ => Err(MailFailure::Silent),
+        }
+    }
+
+    /// What the server must be told of a sender or a text beyond ASCII (RFC 6531, RFC 6152). Recipients are ASCII.
+    fn parameters(&self, to: &AsyncSmtpConnection, text: &[u8]) -> Result<Vec<MailParameter>, MailFailure> {
+        let all = [
+            (self.from.email.to_string().is_ascii(), Extension::SmtpUtfEight, MailParameter::SmtpUtfEight),
+            (text.is_ascii(), Extension::EightBitMime, MailParameter::Body(MailBodyParameter::EightBitMime)),
+        ];
+        let needed = all.into_iter().filter(|(is_ascii, ..)| !is_ascii).map(|(_, extension, parameter)| {
+            let lacking =
+                || MailFailure::Refused(format!("the server lacks {extension}: write `mail.from` in ASCII"));
+            to.server_info().supports_feature(extension).then_some(parameter).ok_or_else(lacking)
+        });
+        needed.collect()
+    }
+
+    /// A call before the text has left, which waits for up to so many replies.
+    async fn step<T>(
+        &self,
+        replies: u32,
+        call: impl Future<Output = Result<T, SmtpError>>,
+    ) -> Result<T, MailFailure> {
+        let result = timeout(replies * self.timeout, call).await;
+        result.map_err(|_| MailFailure::Unavailable(NO_REPLY.to_owned()))?.map_err(failure)
     }
 
     /// `openssl req -x509` marks a relay's own certificate as an authority, and rustls lets no server use such a one.
     async fn connect(&self) -> Result<AsyncSmtpConnection, MailFailure> {
-        let Some(tls) = &self.tls else { return self.open(None).await.map_err(failure) };
+        let Some(tls) = &self.tls else { return self.open(None).await };
         match self.open_encrypted(&tls.by_authority).await {
             Err(error) if error.to_string().contains("CaUsedAsEndEntity") => {}
-            opened => return opened.map_err(failure),
+            opened => return opened,
         }
-        let connection = self.open_encrypted(&tls.by_key).await.map_err(failure)?;
+        let connection = self.open_encrypted(&tls.by_key).await?;
         if !tls.listed.contains(&connection.peer_certificate().map_err(failure)?.into()) {
             return Err(MailFailure::Refused(
                 "the server's own certificate is not in `mail.ca_file`".to_owned(),
@@ -137,7 +198,7 @@ impl SmtpServer {
     }
 
     /// Providers also say "TLS" for STARTTLS, so a server that greets in plain text is asked for that.
-    async fn open_encrypted(&self, tls: &TlsParameters) -> Result<AsyncSmtpConnection, SmtpError> {
+    async fn open_encrypted(&self, tls: &TlsParameters) -> Result<AsyncSmtpConnection, MailFailure> {
         if self.security == MailSecurity::Tls {
             match self.open(Some(tls.clone())).await {
                 Err(error) if error.to_string().contains("InvalidContentType") => {}
@@ -145,19 +206,14 @@ impl SmtpServer {
             }
         }
         let mut connection = self.open(None).await?;
-        connection.starttls(tls.clone(), &self.hello()).await?;
+        self.step(2, Box::pin(connection.starttls(tls.clone(), &self.hello()))).await?;
         Ok(connection)
     }
 
-    async fn open(&self, tls: Option<TlsParameters>) -> Result<AsyncSmtpConnection, SmtpError> {
-        AsyncSmtpConnection::connect_tokio1(
-            self.address.clone(),
-            Some(self.timeout),
-            &self.hello(),
-            tls,
-            None,
-        )
-        .await
+    async fn open(&self, tls: Option<TlsParameters>) -> Result<AsyncSmtpConnection, MailFailure> {
+        let (address, hello) = (self.address.clone(), self.hello());
+        let greeted = AsyncSmtpConnection::connect_tokio1(address, Some(self.timeout), &hello, tls, None);
+        self.step(2, Box::pin(greeted)).await
     }
 
     fn hello(&self) -> ClientId {

@@ -73,6 +73,7 @@ mod search;
 mod second_factor;
 mod secret;
 mod sections;
+mod senders;
 mod sending;
 mod server_as_member;
 mod server_keys;

@@ -7,8 +7,11 @@ use tokio::time::Instant;
 
 /// The window is as large as this rate needs at the destination's latency. It is more than one node can send.
 const REQUESTS_PER_MS: u128 = 10;
-/// If so many users in a row are told to wait, the whole destination is meant.
+/// If so many users in a row are told to wait, each about another room, the whole destination is meant. The members of
+/// one room reach their own limits together.
 const USERS_FOR_PAUSE: usize = 5;
+/// So many requests in a row mean the same, whatever they are about.
+const REQUESTS_FOR_PAUSE: usize = 1_000;
 
 /// The limits of a destination.
 #[derive(Debug, Clone, Copy)]
@@ -38,7 +41,14 @@ pub enum RequestEnd<'u> {
     /// It asks for a pause.
     Later(Duration),
     /// The same from a destination that also limits single users, and does not say which limit was reached.
-    LaterFor(&'u UserId, Duration),
+    LaterFor {
+        /// Whose request it was.
+        user: &'u UserId,
+        /// The room, if one message there causes requests for several users.
+        room: Option<&'u str>,
+        /// For how long.
+        pause: Duration,
+    },
 }
 
 /// The window of a destination. Each response moves it by one, so it doubles at most within a round trip.
@@ -47,14 +57,37 @@ pub(crate) struct DestinationWindow {
     limits: WindowLimits,
     size: usize,
     paused_until: Option<Instant>,
-    /// Who was told to wait since the last success.
-    told_to_wait: Vec<UserId>,
+    told_to_wait: ToldToWait,
+}
+
+/// The requests that were told to wait since the last success or pause.
+#[derive(Debug, Default)]
+struct ToldToWait {
+    /// Those that share neither user nor room, each until its own wait ends.
+    unrelated: Vec<(UserId, Option<String>, Instant)>,
+    requests: usize,
+}
+
+impl ToldToWait {
+    /// Counts one more. Returns whether the whole destination is meant.
+    fn add(&mut self, (user, room): (&UserId, Option<&str>), pause: Duration, now: Instant) -> bool {
+        self.unrelated.retain(|(.., until)| *until > now);
+        self.requests = if self.unrelated.is_empty() { 1 } else { self.requests + 1 };
+        let is_related = self
+            .unrelated
+            .iter()
+            .any(|(other, of, _)| other == user || (room.is_some() && of.as_deref() == room));
+        if !is_related {
+            self.unrelated.push((user.clone(), room.map(str::to_owned), now + pause));
+        }
+        self.unrelated.len() >= USERS_FOR_PAUSE || self.requests >= REQUESTS_FOR_PAUSE
+    }
 }
 
 impl DestinationWindow {
     pub(crate) fn new(limits: WindowLimits) -> Self {
         let limits = WindowLimits { first: limits.first.min(limits.max), ..limits };
-        Self { limits, size: limits.first, paused_until: None, told_to_wait: Vec::new() }
+        Self { limits, size: limits.first, paused_until: None, told_to_wait: ToldToWait::default() }
     }
 
     /// How many requests may be in flight, once it is open.
@@ -70,25 +103,23 @@ impl DestinationWindow {
     /// No request begins before this time, and then one. A longer pause goes on.
     pub(crate) fn pause(&mut self, until: Instant) {
         (self.paused_until, self.size) = (Some(self.open_at(until)), 1);
+        self.told_to_wait = ToldToWait::default();
     }
 
     /// A request has ended. It `took` so long, and left as the last of so many `in_flight`.
     pub(crate) fn end(&mut self, end: RequestEnd<'_>, (took, in_flight): (Duration, usize), now: Instant) {
         match end {
             RequestEnd::Later(pause) => self.pause(now + pause),
-            RequestEnd::LaterFor(user, pause) => {
-                if self.told_to_wait.len() < USERS_FOR_PAUSE && !self.told_to_wait.contains(user) {
-                    self.told_to_wait.push(user.clone());
-                }
-                if self.told_to_wait.len() == USERS_FOR_PAUSE {
+            // It has left before the pause.
+            _ if self.open_at(now) > now => {}
+            RequestEnd::LaterFor { user, room, pause } => {
+                if self.told_to_wait.add((user, room), pause, now) {
                     self.pause(now + pause);
                 }
             }
-            // It has left before the pause.
-            _ if self.open_at(now) > now => {}
             RequestEnd::Failed => self.move_towards(self.limits.first),
             RequestEnd::Responded => {
-                self.told_to_wait.clear();
+                self.told_to_wait = ToldToWait::default();
                 self.move_towards(self.size_for(took, in_flight));
             }
         }
@@ -160,18 +191,35 @@ mod tests {
         assert_eq!(window.size(), 2);
     }
 
+    /// `a1`: the user a is told to wait, about room 1. `a`: about no room. `ok`: a success. `later`: that wait has ended.
+    fn is_paused_after(ends: &str) -> bool {
+        let (mut window, mut now) = (DestinationWindow::new(LIMITS), Instant::now());
+        for word in ends.split_whitespace() {
+            let (name, room) = word.split_at(1);
+            let (user, room) = (&user(&format!("user{name}")), Some(room).filter(|room| !room.is_empty()));
+            match word {
+                "later" => now += SECOND,
+                "ok" => window.end(RequestEnd::Responded, (SECOND, 1), now),
+                _ => window.end(RequestEnd::LaterFor { user, room, pause: SECOND }, (SECOND, 1), now),
+            }
+        }
+        window.open_at(now) > now
+    }
+
     #[test]
     fn the_limits_of_single_users_pause_nobody_else() {
-        // A letter: that user is told to wait. A dot: a success.
-        for (ends, is_paused) in [("aaaaaaaa", false), ("abcd.efgh", false), ("abcde", true)] {
-            let (mut window, now) = (DestinationWindow::new(LIMITS), Instant::now());
-            for letter in ends.chars() {
-                let told = (letter != '.').then(|| user(&format!("user{letter}")));
-                let end =
-                    told.as_ref().map_or(RequestEnd::Responded, |told| RequestEnd::LaterFor(told, SECOND));
-                window.end(end, (SECOND, 1), now);
-            }
-            assert_eq!(window.open_at(now) > now, is_paused, "{ends}");
+        for (ends, is_paused) in [
+            ("a a a a a a a a", false),
+            ("a1 a2 a3 a4 a5 a6", false),
+            ("a1 b1 c1 d1 e1 f1 g1", false),
+            ("a b c d ok e f g h", false),
+            ("a b c d later e", false),
+            ("a b c d e later a", false),
+            ("a b c d e", true),
+            ("a1 b2 c3 d4 e5", true),
+            ("a1 b1 ".repeat(REQUESTS_FOR_PAUSE / 2).as_str(), true),
+        ] {
+            assert_eq!(is_paused_after(ends), is_paused, "{ends}");
         }
     }
 }

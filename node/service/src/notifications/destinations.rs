@@ -13,8 +13,9 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
 use super::delivery::PAUSE_MAX;
+use super::device_limits::{DeviceLimits, LimitedDevice};
 use super::{PushGateway, PushMessage, PushOutcome, WebPushHost};
-use crate::destination::{Destination, RequestEnd, WindowLimits};
+use crate::destination::{Destination, RequestEnd, RequestPlace, WindowLimits};
 
 /// The requests in flight to a service of which nothing is known.
 const FIRST_IN_FLIGHT: usize = 64;
@@ -50,6 +51,7 @@ pub(super) struct PushDestinations {
     web: Semaphore,
     /// The same for those that users may run.
     others: Semaphore,
+    devices: Mutex<DeviceLimits>,
     /// The time of the oldest notification that was postponed, and until when that counts.
     held: Mutex<Option<(u64, Instant)>>,
 }
@@ -62,6 +64,7 @@ impl PushDestinations {
             known: Mutex::default(),
             web: Semaphore::new(max),
             others: Semaphore::new((max / OTHERS_SHARE).clamp(1, FIRST_IN_FLIGHT)),
+            devices: Mutex::default(),
             held: Mutex::default(),
         }
     }
@@ -102,17 +105,31 @@ impl PushDestinations {
         if !destination.paused_for().is_zero() {
             return Err(postpone());
         }
-        let user = push.to.clone();
+        self.send_in(place, push).await
+    }
+
+    /// Errors: the device must wait for so long. That is no backlog.
+    async fn send_in(&self, place: RequestPlace<'_>, push: PushMessage) -> Result<PushOutcome, Duration> {
+        // These services also ask for a pause when one device gets too much, which any user can cause.
+        let device = match &push.address {
+            PushAddress::Fcm(address) | PushAddress::Web { endpoint: address, .. } => {
+                Some(LimitedDevice::new(&push.to, address))
+            }
+            PushAddress::Page | PushAddress::Apns(_) | PushAddress::Webhook(_) => None,
+        };
+        if let Some(device) = device {
+            self.devices.lock().take(device, Instant::now())?;
+        }
+        let (user, room) = (push.to.clone(), push.room.clone());
         let sent = place.send(self.gateway.send(push), |outcome| match outcome {
             PushOutcome::Taken | PushOutcome::Gone | PushOutcome::Refused { .. } => RequestEnd::Responded,
             PushOutcome::Later { after: None, .. } | PushOutcome::Denied { .. } => RequestEnd::Failed,
-            PushOutcome::Later { after: Some(pause), .. } => match key {
-                PushServiceKey::Apns | PushServiceKey::Webhook => RequestEnd::Later(PAUSE_MAX.min(*pause)),
-                // They say the same of one device that gets too much, which any user can cause.
-                PushServiceKey::Fcm | PushServiceKey::Web(_) => {
-                    RequestEnd::LaterFor(&user, PAUSE_MAX.min(*pause))
-                }
-            },
+            PushOutcome::Later { after: Some(pause), .. } => {
+                let pause = PAUSE_MAX.min(*pause);
+                let Some(device) = device else { return RequestEnd::Later(pause) };
+                self.devices.lock().pause(device, pause, Instant::now());
+                RequestEnd::LaterFor { user: &user, room: room.as_deref(), pause }
+            }
         });
         Ok(sent.await)
     }
@@ -213,8 +230,9 @@ mod tests {
     #[tokio::test]
     async fn a_host_of_web_push_pauses_only_itself() {
         let to = PushDestinations::new(Arc::new(NamedHosts::default()), 8, MINUTE);
-        for name in ["eve", "eve", "jun", "mia", "minji", "sora"] {
+        for name in ["eve", "jun", "mia", "minji", "sora"] {
             assert!(matches!(send(&to, "busy", name).await, Ok(PushOutcome::Later { .. })), "{name}");
+            assert!(send(&to, "busy", name).await.is_err_and(|pause| pause > 9 * MINUTE), "{name}");
         }
         assert!(send(&to, "busy", "hana").await.is_err_and(|pause| pause > 9 * MINUTE));
         for host in ["other", "common"] {

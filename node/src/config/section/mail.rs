@@ -27,14 +27,14 @@ section! {
         ca_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, With("mail.host");
         /// The sender, such as "Our chat <chat@example.org>".
         from: String = String::new(), ValueShape::Text("address"), Restart, With("mail.host"), Common;
-        /// Replaces `http.public_url` in the links of mails.
+        /// Replaces `http.public_url` in the links of mails. Without a scheme it means https.
         page_url: String = String::new(), ValueShape::Text("address"), Restart, With("mail.host");
         /// How many reset links one node sends to one address per hour. The same limit applies to the links that confirm
         /// an address, both for each address and for each user who asks. 0: no limit.
         per_address_per_hour: u32 = 5, number("mails per hour", 0, 1_000_000), Restart, Cluster;
         /// How many mails may wait on one node, for their first try or another. Further requests fail with `overloaded`.
         queue_max: usize = 1_000, number("mails", 1, 1_000_000), Restart, Machine;
-        /// The time limit for handing one mail to the SMTP server.
+        /// How long the SMTP server may take for each of its replies.
         timeout_ms: u64 = 30_000, number("milliseconds", 100, 600_000), Restart, With("mail.host");
     }
 }
