@@ -7,7 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use url::{Position, Url};
 
 /// Scheme, host and port of a page (RFC 6454), written as browsers do: lower case, names in punycode, no port
-/// if it is the scheme's default.
+/// if it is the scheme's default. The page of an app may have a scheme of its own, such as `capacitor://localhost`.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct WebOrigin(String);
 
@@ -28,10 +28,15 @@ impl WebOrigin {
     }
 
     /// The origin for `authority` (`host` or `host:port`) with this origin's scheme. A proxy in front of a node
-    /// may use another scheme than the node itself.
+    /// may use another scheme than the node itself. `None` for an app's scheme: no node serves that.
     pub fn with_authority(&self, authority: &str) -> Option<Self> {
-        let (scheme, _) = self.0.split_once("://")?;
+        let (scheme, _) = self.0.split_once("://").filter(|_| self.is_web())?;
         format!("{scheme}://{authority}").parse().ok()
+    }
+
+    /// Whether its scheme is http or https.
+    pub fn is_web(&self) -> bool {
+        self.0.starts_with("http://") || self.0.starts_with("https://")
     }
 
     /// The origin as browsers write it.
@@ -50,23 +55,27 @@ impl FromStr for WebOrigin {
             let meant = read(&format!("https://{authority}")).map(|url| url.origin().ascii_serialization());
             return Err(wrong(meant.unwrap_or_else(|| "https://chat.example.org".to_owned())));
         };
-        let origin = url.origin().ascii_serialization();
+        // The standard gives other schemes no origin, but the web views of apps do.
+        let origin =
+            format!("{}://{}", url.scheme(), &url[Position::BeforeHost..Position::AfterPort]).to_lowercase();
         // Addresses copied from a browser end with a slash.
         let is_bare = matches!(&url[Position::BeforePath..], "" | "/") && !text.contains('@');
         if is_bare { Ok(Self(origin)) } else { Err(wrong(origin)) }
     }
 }
 
-/// Parses an http(s) address. The parser would accept `*` in a name, but no page has such a host.
+/// Parses the address of a web page or of an app's page. The parser would accept `*` in a name, but no page has such a host.
 fn read(text: &str) -> Option<Url> {
     // The parser would drop spaces and line breaks anywhere in the text.
     if text.contains(|c: char| c.is_whitespace() || c.is_control() || c == '*' || c == '\\') {
         return None;
     }
     let (scheme, authority) = text.split_once("://")?;
-    let is_web = ["http", "https"].iter().any(|web| web.eq_ignore_ascii_case(scheme));
+    let url =
+        Url::parse(text).ok().filter(|url| url.has_host() && url.scheme().eq_ignore_ascii_case(scheme))?;
+    let has_pages = !matches!(url.scheme(), "ws" | "wss" | "ftp" | "file");
     // The parser would skip additional slashes.
-    Url::parse(text).ok().filter(|_| is_web && !authority.starts_with('/'))
+    (has_pages && !authority.starts_with('/')).then_some(url)
 }
 
 impl fmt::Display for WebOrigin {
@@ -109,6 +118,8 @@ mod tests {
             ("https://마당.kr", "https://xn--ok1b32k.kr"),
             ("https://xn--OK1B32K.kr", "https://xn--ok1b32k.kr"),
             ("http://[2001:DB8::1]:7300", "http://[2001:db8::1]:7300"),
+            ("capacitor://localhost", "capacitor://localhost"),
+            ("Shop-App://Localhost:8100/", "shop-app://localhost:8100"),
         ] {
             assert_eq!(text.parse::<WebOrigin>().unwrap(), origin);
         }
@@ -127,6 +138,9 @@ mod tests {
             ("https:///chat.example", "https://chat.example.org"),
             ("https://chat example", "https://chat.example.org"),
             ("null", "https://null"),
+            ("file://chat.example", "https://chat.example"),
+            ("capacitor://", "https://chat.example.org"),
+            ("capacitor://localhost/shop", "capacitor://localhost"),
             ("", "https://chat.example.org"),
         ] {
             let wrong = text.parse::<WebOrigin>().unwrap_err().to_string();
@@ -141,11 +155,13 @@ mod tests {
         assert_eq!(page.with_authority("Chat.example:443"), Some(page.clone()));
         assert_ne!(page.with_authority("chat.example:80"), Some(page.clone()));
         assert_eq!(page.with_authority("chat.example/x"), None);
+        let app: WebOrigin = "capacitor://chat.example".parse().unwrap();
+        assert_eq!(app.with_authority("chat.example"), None, "an app must be listed");
     }
 
     proptest! {
         #[test]
-        fn the_normal_form_is_its_own(text in "(https?://)?[a-zA-Z0-9.:\\[\\]/@*마-맣-]{0,30}") {
+        fn the_normal_form_is_its_own(text in "(https?://|app://)?[a-zA-Z0-9.:\\[\\]/@*마-맣-]{0,30}") {
             if let Ok(origin) = text.parse::<WebOrigin>() {
                 prop_assert_eq!(origin.as_str().parse::<WebOrigin>(), Ok(origin.clone()));
             }

@@ -204,7 +204,7 @@ section! {
         /// The number of threads that serve connections. 0: one per CPU core.
         workers: usize = 0, number("threads", 0, 256), Restart, Machine;
         /// The origins, such as "https://chat.example.org", whose web pages may use this node (CORS) and show
-        /// `<madang-chat>`. The node's own origin may always use it.
+        /// `<madang-chat>`. An app's may be like "capacitor://localhost". The node's own origin may always use it.
         allowed_origins: Vec<WebOrigin> = Vec::new(), ValueShape::List("origins"), Restart, Cluster, Common;
         /// The addresses and networks of the proxies in front of this node, such as "10.0.0.7" or "10.1.0.0/16". For
         /// requests from these, rate limits and the log use the client address in `Forwarded` or `X-Forwarded-For`. For

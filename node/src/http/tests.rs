@@ -401,6 +401,30 @@ async fn only_named_origins_may_frame_and_only_the_frame_of_the_element() {
 }
 
 #[actix_web::test]
+async fn the_headers_of_the_frame_stay_small_however_many_origins_may_show_it() {
+    let mut config = Config::default();
+    config.http.allowed_origins =
+        (0..1_000).map(|number| format!("https://shop{number}.example").parse().unwrap()).collect();
+    let node = fixture_with(config);
+    for (referer, is_named) in [
+        ("https://shop900.example/", true),
+        ("https://shop900.example/orders?7", true),
+        ("https://shop900.example.org/", false),
+        ("https://shop901.example/", false),
+    ] {
+        let answer = node.ask(TestRequest::get().uri("/embed").insert_header(("referer", referer))).await;
+        let bytes: usize =
+            answer.headers.iter().map(|(name, value)| name.as_str().len() + value.len() + 4).sum();
+        assert!(bytes < 3_500, "{bytes} bytes of headers");
+        let policy = answer.header("content-security-policy");
+        assert_eq!(policy.contains(" https://shop900.example"), is_named, "{referer}");
+        assert!(policy.contains("frame-ancestors https://shop0.example "), "a page around that one");
+    }
+    let hidden = node.ask(TestRequest::get().uri("/embed")).await;
+    assert!(hidden.header("content-security-policy").contains(" https://shop900.example"));
+}
+
+#[actix_web::test]
 async fn answers_of_the_api_are_not_compressed() {
     // Compressing secrets together with text that somebody else chose would leak them (BREACH).
     let fixture = fixture();

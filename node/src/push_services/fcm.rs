@@ -14,13 +14,15 @@ use tokio::sync::Mutex;
 
 use super::answer::{ServiceAnswer, ask, later, refused};
 use super::error::{PushError, read_file, service_url};
-use super::payload::{closes, data, fit, hashed, language};
+use super::payload::{closes, data, fit, hashed, language, shorten};
 use super::token::TokenKey;
 use super::{KEPT_SECONDS, now_seconds};
 use crate::config::PushSettings;
 
 /// The longest data of a message; FCM takes 4,096 bytes.
 const DATA_BYTES_MAX: usize = 3_800;
+/// The longest `message`. It repeats the beginning of `body`, under the name that expo-notifications shows.
+const MESSAGE_BYTES_MAX: usize = 1_000;
 const SCOPE: &str = "https://www.googleapis.com/auth/firebase.messaging";
 const GRANT: &str = "urn:ietf:params:oauth:grant-type:jwt-bearer";
 /// How long the signed request for an access token is valid.
@@ -173,10 +175,12 @@ fn message(push: &PushMessage, device: &str) -> String {
     let (tag, lang) = (hashed(device, &push.tag), language(push.text.language));
     // Android slows an app down whose urgent messages show nothing.
     let priority = if closes(push) { "NORMAL" } else { "HIGH" };
+    let beginning = shorten(&push.text.body, MESSAGE_BYTES_MAX);
     fit(&push.text, DATA_BYTES_MAX, |title, body| {
         let shown = json!({
             "title": title,
             "body": body,
+            "message": beginning,
             "tag": tag,
             "lang": lang,
             "at_ms": push.at_ms,

@@ -28,7 +28,7 @@ pub(super) fn fit<J: ToString>(text: &PushText, bytes_max: usize, build: impl Fn
 }
 
 /// Cuts a text so that it takes at most `bytes_max` in JSON, between what people see as characters.
-fn shorten(text: &str, bytes_max: usize) -> String {
+pub(super) fn shorten(text: &str, bytes_max: usize) -> String {
     if json_bytes(text) <= bytes_max {
         return text.to_owned();
     }

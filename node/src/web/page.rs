@@ -43,6 +43,8 @@ const FRAME: &str = "embed.html";
 
 /// The most addresses in the policy, since proxies limit the size of headers. A page skips the gateways beyond them.
 const POLICY_NODES_MAX: usize = 64;
+/// The same for the origins that may frame the element, besides the one that asks. nginx takes 4 KB of headers.
+const POLICY_ORIGINS_BYTES_MAX: usize = 2_000;
 /// Scripts and styles may only come from the node itself. [`policy`] adds the other nodes.
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
                    form-action 'self'";
@@ -76,7 +78,11 @@ async fn file(request: HttpRequest, path: web::Path<String>, state: web::Data<Ht
     }
     let policy = match path {
         // Browsers ignore `X-Frame-Options` beside `frame-ancestors`. It stays, in case a proxy drops the policy.
-        FRAME => with_frame_script(&policy(&(state.nodes)(), &state.config.get().http.allowed_origins)),
+        FRAME => {
+            let referer = request.headers().get(header::REFERER).and_then(|referer| referer.to_str().ok());
+            let ancestors = ancestors(&state.config.get().http.allowed_origins, referer);
+            with_frame_script(&policy(&(state.nodes)(), &ancestors))
+        }
         // A closed button loads few bytes, and the policy of a script has no effect.
         ELEMENT => "frame-ancestors 'none'".to_owned(),
         _ => policy(&(state.nodes)(), &[]),
@@ -85,8 +91,23 @@ async fn file(request: HttpRequest, path: web::Path<String>, state: web::Data<Ht
     if path == ELEMENT {
         let everybody = HeaderValue::from_static("cross-origin");
         response.headers_mut().insert(header::CROSS_ORIGIN_RESOURCE_POLICY, everybody);
+    } else if path == FRAME {
+        response.headers_mut().append(header::VARY, HeaderValue::from_static("referer"));
     }
     response
+}
+
+/// Who may be around the frame: the page that asks, if it is allowed, and the first of the list. That page may itself be
+/// in a frame, which no header tells. A page that hides its address may be any of the list.
+fn ancestors(allowed: &[WebOrigin], referer: Option<&str>) -> Vec<WebOrigin> {
+    let Some(referer) = referer else { return allowed.to_vec() };
+    let mut bytes = 0;
+    let named = allowed.iter().filter(|origin| {
+        bytes += origin.as_str().len() + 1;
+        let rest = referer.strip_prefix(origin.as_str());
+        bytes <= POLICY_ORIGINS_BYTES_MAX || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    });
+    named.cloned().collect()
 }
 
 /// The frame's first script stands in its page, and `make page` writes its hash.

@@ -54,7 +54,7 @@ fn openid_errors(openid: &Openid) -> Vec<String> {
     if openid.label.trim().is_empty() {
         wrong.push("openid.label is missing: the provider's name on the button".to_owned());
     }
-    if openid.address.parse::<WebOrigin>().is_err() {
+    if !openid.address.parse::<WebOrigin>().is_ok_and(|origin| origin.is_web()) {
         wrong.push(format!(
             "openid.address: `{}` is not an origin, such as \"https://chat.example.org\": correct it, or set http.public_url instead",
             openid.address

@@ -88,7 +88,19 @@ async fn a_message_has_data_only_and_the_access_token_is_kept() {
         assert!(data.values().all(Value::is_string), "{data:?}");
         let shown = ["title", "body", "badge", "seq", "url", "lang"].map(|name| data[name].as_str().unwrap());
         assert_eq!(shown, ["Minji", "점심 먹을래?", "3", "17", "/#01JROOM/17", "ko"]);
+        assert_eq!(data["message"], data["body"]);
     }
+}
+
+#[test]
+fn a_long_text_fits_under_both_of_its_names() {
+    let mut push = push_to(PushAddress::Page);
+    push.text.body = "가".repeat(5_000);
+    let sent = message(&push, "phone");
+    assert!(sent.len() <= DATA_BYTES_MAX, "{} bytes", sent.len());
+    let sent: Value = serde_json::from_str(&sent).unwrap();
+    let [body, beginning] = ["body", "message"].map(|name| sent["message"]["data"][name].as_str().unwrap());
+    assert!(beginning.len() > 900 && body.starts_with(beginning.trim_end_matches('…')), "{sent}");
 }
 
 #[test]
