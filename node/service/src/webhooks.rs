@@ -87,6 +87,8 @@ pub struct ProductNames {
 pub struct WebhookOptions {
     /// After so long without any success, a receiver is switched off.
     pub off_after: Duration,
+    /// A message that is sent so long after the last one that was posted as unread is posted too. `None`: only after a read.
+    pub unread_again_ms: Option<u64>,
     /// Requests at the same time.
     pub requests_max: usize,
 }

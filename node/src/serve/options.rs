@@ -380,8 +380,9 @@ pub(super) fn notifications(config: &Config) -> NotificationOptions {
 
 /// How events are posted to webhooks.
 pub(super) fn webhooks(config: &Config) -> WebhookOptions {
-    let Webhooks { off_after_ms, requests_max, .. } = config.webhooks;
-    WebhookOptions { off_after: Duration::from_millis(off_after_ms), requests_max }
+    let Webhooks { off_after_ms, unread_again_ms, requests_max, .. } = config.webhooks;
+    let unread_again_ms = (unread_again_ms > 0).then_some(unread_again_ms);
+    WebhookOptions { off_after: Duration::from_millis(off_after_ms), unread_again_ms, requests_max }
 }
 
 /// The limits that clients are told, unless `Operations::client_limits` has newer ones.

@@ -164,6 +164,27 @@ async fn users_see_who_shares_a_room_and_do_what_the_product_permits() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn whoever_may_read_a_message_sees_the_name_of_its_author_and_no_more() {
+    let (node, mut shop) = closed(|config| {
+        config.product.users_may = vec![Permission::CreateRooms, Permission::LeaveRooms];
+    })
+    .await;
+    let (mut buyer, mut agent) =
+        (customer(&node, &mut shop, "buyer").await, customer(&node, &mut shop, "agent").await);
+    let mut silent = customer(&node, &mut shop, "silent").await;
+    let ticket = json!({ "title": "Ticket", "members": ["buyer", "agent", "silent"] });
+    let room = shop.ask("server_room", ticket).await["room"].take();
+    agent.send(room.as_str().unwrap(), "c1", "it is on its way").await;
+    for former in [&mut agent, &mut silent] {
+        former.ask("leave", json!({ "room": room })).await;
+    }
+    assert_eq!(buyer.refused("profile", json!({ "user": "silent" })).await, "not_found");
+    assert_eq!(buyer.refused("create_room", json!({ "kind": "direct", "with": "agent" })).await, "not_found");
+    assert_eq!(buyer.ask("profile", json!({ "user": "agent" })).await["user"], "agent");
+    assert_eq!(silent.refused("profile", json!({ "user": "agent" })).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_bot_of_the_product_talks_with_any_number_of_people() {
     let (node, mut shop) = closed(|config| config.limits.rooms_per_user_max = 1).await;
     assert_eq!(shop.ask("create_bot", json!({ "bot": "helper" })).await["owner"], "_server");

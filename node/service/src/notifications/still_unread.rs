@@ -27,11 +27,22 @@ pub(crate) struct StillUnread {
     pub(crate) cut_seq: Option<u64>,
 }
 
-/// `events` are of one room, in order. Errors: also if the shard of one of the people does not answer.
+/// Which messages count for a member.
+#[derive(Clone, Copy)]
+struct CountedMessages {
+    room: RoomNotifications,
+    account: AccountNotifications,
+    /// Earlier ones follow too soon on one that was posted.
+    from_ms: u64,
+}
+
+/// `events` are of one room, in order. `again_ms`: for how long a message that was posted and is unread holds later ones
+/// back; `None`: for ever. Errors: also if the shard of one of the people does not answer.
 pub(crate) async fn find(
     cluster: &Cluster,
     reader: &ShardReader,
     events: &[Arc<RoomEvent>],
+    again_ms: Option<u64>,
 ) -> Result<StillUnread, ClusterError> {
     let (mut found, mut choices) = (StillUnread::default(), BTreeMap::new());
     for event in events {
@@ -43,10 +54,11 @@ pub(crate) async fn find(
             let choice = match choices.entry(notice.to.clone()) {
                 Entry::Occupied(known) => *known.get(),
                 Entry::Vacant(place) => {
-                    *place.insert(choice_of(cluster, reader, &event.room, &notice).await?)
+                    *place.insert(choice_of(cluster, reader, &event.room, &notice, again_ms).await?)
                 }
             };
-            if let Some((room, account)) = choice
+            if let Some(CountedMessages { room, account, from_ms }) = choice
+                && event.row.at_ms >= from_ms
                 && is_wanted(notice.reason, room.in_force(account, notice.class))
                 && !is_blocked(cluster, &notice).await?
             {
@@ -88,29 +100,37 @@ async fn choice_of(
     reader: &ShardReader,
     room: &RoomId,
     UserNotice { to, by, .. }: &UserNotice,
-) -> Result<Option<(RoomNotifications, AccountNotifications)>, ClusterError> {
-    if is_posted(reader, room, to).await? {
-        return Ok(None);
-    }
+    again_ms: Option<u64>,
+) -> Result<Option<CountedMessages>, ClusterError> {
+    let from_ms = match (posted_at_ms(reader, room, to).await?, again_ms) {
+        (None, _) => 0,
+        (Some(at_ms), Some(again_ms)) => at_ms.saturating_add(again_ms),
+        (Some(_), None) => return Ok(None),
+    };
     let home = validity::current(cluster, cluster.slots().of_user(to)).await?;
     let callee = home.callee(to, Some(room), by).await?;
     let is_left_out = callee.room.as_ref().is_some_and(|listed| listed.quiet.holds(cluster.now_ms()))
         || home.user(to).await?.is_none_or(|row| row.bot_owner().is_some())
         || validity::of_account(cluster, to).await? != AccountValidity::Good;
     let chosen = callee.room.as_ref().map_or(RoomNotifications::All, |listed| listed.notify);
-    Ok((!is_left_out).then_some((chosen, callee.settings.notify)))
+    Ok((!is_left_out).then_some(CountedMessages { room: chosen, account: callee.settings.notify, from_ms }))
 }
 
-/// Whether the message that was last posted for a member is still there, and unread. Reading the room is enough even for a
-/// reply, or a thread that the member never opens would silence the room for ever.
-async fn is_posted(reader: &ShardReader, room: &RoomId, user: &UserId) -> Result<bool, ClusterError> {
-    let Some(posted) = reader.unread_posted(room, user).await? else { return Ok(false) };
+/// The time of the message that was last posted for a member, if it is still there, and unread. Reading the room is enough
+/// even for a reply, or a thread that the member never opens would silence the room for ever.
+async fn posted_at_ms(
+    reader: &ShardReader,
+    room: &RoomId,
+    user: &UserId,
+) -> Result<Option<u64>, ClusterError> {
+    let Some(posted) = reader.unread_posted(room, user).await? else { return Ok(None) };
     let (message, member) = (reader.event(room, posted.seq).await?, reader.member(room, user).await?);
-    Ok(message.zip(member).is_some_and(|(message, member)| {
+    Ok(message.zip(member).and_then(|(message, member)| {
         let seq = concerned::news_seq(&message);
-        matches!(message.row.body, EventBody::Message { .. })
+        let is_unread = matches!(message.row.body, EventBody::Message { .. })
             && member.read_seq < seq
-            && !member.has_read(seq, concerned::only_thread(&message))
+            && !member.has_read(seq, concerned::only_thread(&message));
+        is_unread.then_some(message.row.at_ms)
     }))
 }
 

@@ -15,6 +15,9 @@ section! {
         /// An outgoing webhook is switched off when its requests have failed for this long without any success. Until
         /// then they are retried, with pauses that grow from a second to ten minutes.
         off_after_ms: u64 = 72 * HOUR_MS, number("milliseconds", 1, 8_760 * HOUR_MS), Restart, Cluster;
+        /// `room.unread` is posted again for a member who has not read the last posted message, if another one is sent at
+        /// least this long after that one. 0: only after the member has read it.
+        unread_again_ms: u64 = 0, number("milliseconds", 0, 8_760 * HOUR_MS), Restart, Cluster;
         /// The maximum number of concurrent requests for all outgoing webhooks. A room's webhook makes one request at a
         /// time. The webhooks of one person and that person's bots may use a quarter of this number, and so may the product's.
         requests_max: usize = 256, number("requests", 1, 65_536), Restart, Machine;

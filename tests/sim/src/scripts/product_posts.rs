@@ -24,6 +24,7 @@ const SURELY_AFTER: Duration = secs(25);
 
 scripts![
     only_who_would_be_notified_is_posted_and_once_until_the_room_is_read,
+    a_later_message_is_posted_without_a_read_if_the_settings_ask_for_that,
     only_a_new_message_that_is_still_there_is_posted,
     unread_messages_and_reports_outlive_a_failing_receiver_a_dead_node_and_a_split,
 ];
@@ -70,6 +71,24 @@ fn only_who_would_be_notified_is_posted_and_once_until_the_room_is_read() -> Scr
         shop.call(&away, Method::POST, &path("read"), json!({ "seq": third["seq"] })).await;
         say(&minji, &shop.url, &room, "four").await;
         shop.gets_within(SURELY_AFTER, &["order: away four"]).await;
+    })
+}
+
+fn a_later_message_is_posted_without_a_read_if_the_settings_ask_for_that() -> Script {
+    setup(1).set("webhooks.unread_again_ms", 40_000).run(async |cluster| {
+        let mut shop = Product::new(cluster, cluster.any()).await;
+        let [minji, _] = cluster.people(["minji", "jun"]).await;
+        let room = shop.room("order", &["minji", "jun"]).await;
+        shop.listen().await;
+        for (text, posted) in [
+            ("greeting", &["order: jun greeting"][..]),
+            ("soon", &[]),
+            ("answer", &["order: jun answer"]),
+            ("more", &[]),
+        ] {
+            say(&minji, &shop.url, &room, text).await;
+            shop.gets_within(SURELY_AFTER, posted).await;
+        }
     })
 }
 

@@ -23,6 +23,8 @@ use crate::service::{Service, ServiceError};
 /// Rooms that are read of each of two lists at first, and by which factor that grows while both have more.
 const ROOMS_AT_FIRST: usize = 16;
 const ROOMS_GROWTH: usize = 4;
+/// Rooms of each of two lists in which the messages of a former member are looked for.
+const ROOMS_FOR_AUTHORS: usize = 100;
 
 /// What a request needs on a closed server.
 enum ClosedNeed<'r> {
@@ -31,6 +33,8 @@ enum ClosedNeed<'r> {
     Sees(&'r UserId),
     /// The same, or the two are contacts, or one has asked to be.
     SeesOrHasContact(&'r UserId),
+    /// The caller can see this user, or what the user has written.
+    SeesOrReads(&'r UserId),
     /// The caller has a place in this room, or may use open rooms.
     Finds(RoomId),
     /// The caller is only invited to this room, or may leave rooms.
@@ -64,7 +68,11 @@ impl Service {
         if request.operation().closed_rule().permission().is_some_and(|it| self.nobody_lacks(it)) {
             return Ok(());
         }
-        self.check_needs(caller, needs_of(request)).await
+        let needs = match request {
+            Request::Profile(asked) => vec![ClosedNeed::SeesOrReads(&asked.user)],
+            _ => needs_of(request),
+        };
+        self.check_needs(caller, needs).await
     }
 
     /// The same for a route that is no operation.
@@ -113,6 +121,11 @@ impl Service {
                     readers.visible_room(me, &room).await?.1.ok_or(ServiceError::NoRoom(room))?;
                 }
                 ClosedNeed::Sees(user) => readers.check_sees(me, user).await?,
+                ClosedNeed::SeesOrReads(user) => {
+                    if !(readers.sees(me, user).await? || Box::pin(readers.has_written_to(me, user)).await?) {
+                        return Err(ServiceError::NoUser(user.clone()));
+                    }
+                }
                 ClosedNeed::SeesOrHasContact(user) => {
                     let contact = readers.of_user(me).await?.contact(me, user).await?;
                     if contact.is_none_or(|row| row.relation() == Relation::None) {
@@ -221,6 +234,27 @@ impl ShardReaders {
             }
             limit = limit.saturating_mul(ROOMS_GROWTH);
         }
+    }
+
+    /// Whether `author` has written in a room that the viewer has joined. A list forgets former rooms, so the author's
+    /// only helps out if the viewer's is long.
+    async fn has_written_to(&self, viewer: &UserId, author: &UserId) -> Result<bool, ServiceError> {
+        if !self.supports(Since::LongRoomLists) {
+            return Ok(false);
+        }
+        let mut rooms = self.first_rooms(viewer, ROOMS_FOR_AUTHORS).await?;
+        if rooms.len() == ROOMS_FOR_AUTHORS {
+            rooms.extend(self.first_rooms(author, ROOMS_FOR_AUTHORS).await?);
+        }
+        for room in rooms.into_iter().rev() {
+            let listed = self.of_user(viewer).await?.user_room(viewer, &room).await?;
+            if listed.is_some_and(|row| row.state == Some(MemberState::Joined))
+                && !self.of_room(&room).await?.sends(&room, author, None, 1).await?.is_empty()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// The first rooms in a user's list by id, former ones included.

@@ -48,7 +48,7 @@ impl WebhookTurn<'_> {
             .into_iter()
             .take_while(|event| due_in_ms(event.row.at_ms, wanted.after_ms, now_ms) == 0)
             .collect();
-        let found = still_unread::find(cluster, &reader, &due).await?;
+        let found = still_unread::find(cluster, &reader, &due, self.unread_again_ms()).await?;
         let until_seq = found.cut_seq.or(due.last().map(|last| last.seq)).unwrap_or(done_seq);
         let done_seq = if found.users.is_empty() { until_seq } else { done_seq };
         self.advance_unread(stored, OwnDeliveryRow { webhook: wanted.id, done_seq, until_seq }, Vec::new())
@@ -65,7 +65,8 @@ impl WebhookTurn<'_> {
         let (room, places) = (self.room, self.places().await);
         let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
         let events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
-        let found = still_unread::find(self.shared.cluster(), reader, &events).await?;
+        let found =
+            still_unread::find(self.shared.cluster(), reader, &events, self.unread_again_ms()).await?;
         let posted: Vec<_> = found.users.iter().map(|(user, message)| (user.clone(), message.seq)).collect();
         let end = if posted.is_empty() { WebhookTurnEnd::Planned } else { WebhookTurnEnd::Taken };
         if !posted.is_empty() {
@@ -89,6 +90,10 @@ impl WebhookTurn<'_> {
         let done_seq = found.cut_seq.unwrap_or(until_seq);
         self.advance_unread(Some(from), OwnDeliveryRow { done_seq, ..from }, posted).await?;
         Ok(end)
+    }
+
+    fn unread_again_ms(&self) -> Option<u64> {
+        self.shared.webhooks.options.unread_again_ms
     }
 
     async fn advance_unread(
