@@ -1,6 +1,6 @@
 //! The command line: parses arguments, runs the subcommand and returns the exit code.
 //!
-//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 3 done without damaged data, 69 the node was
+//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 3 done, but data is or may be missing, 69 the node was
 //! removed, 74 the disk failed, 130 stopped by a second signal.
 
 mod backup;
@@ -42,7 +42,7 @@ const EXIT_DONE: i32 = 0;
 const EXIT_FAILED: i32 = 1;
 /// Wrong arguments or settings: the same code that clap uses.
 const EXIT_USAGE: i32 = 2;
-/// A backup or a new cluster is written, but lacks damaged data.
+/// A backup or a new cluster is written, but data is or may be missing.
 const EXIT_LOSSES: i32 = 3;
 /// The cluster has removed the node: starting it again is of no use. `EX_UNAVAILABLE` in `sysexits.h`.
 const EXIT_REMOVED: i32 = 69;
@@ -106,7 +106,7 @@ enum CliCommand {
     /// Start a new cluster from the data folders of stopped nodes, after the majority of the nodes was lost.
     ///
     /// It also saves a damaged node: it corrects flipped bits, leaves out what cannot be read, and lists the rooms and
-    /// accounts in it. Exit code 3 means that the new cluster is written, but lacks damaged data.
+    /// accounts in it. Exit code 3 means that the new cluster is written, but data is or may be missing.
     Recover(recover::RecoverArgs),
     /// Import an export of Slack, Mattermost or KakaoTalk into the running cluster.
     Import(import::ImportArgs),
@@ -167,7 +167,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Backup(args) => backup::back_up(args),
         CliCommand::Verify(args) => backup::verify(args),
         CliCommand::Restore(args) => backup::restore(args),
-        CliCommand::Recover(args) => done(recover::run(args)),
+        CliCommand::Recover(args) => recover::run(args),
         CliCommand::Import(args) => import::run(args),
         CliCommand::User(action) => operator::user::run(action),
         CliCommand::Key(action) => operator::key::run(action),
@@ -195,7 +195,7 @@ fn report(error: &anyhow::Error) -> i32 {
     });
     match error {
         _ if error.is::<ConfigError>() => EXIT_USAGE,
-        _ if error.is::<losses::SavedWithLosses>() => EXIT_LOSSES,
+        _ if error.is::<losses::SavedWithLosses>() || error.is::<losses::OlderBackupsStay>() => EXIT_LOSSES,
         _ if error.is::<DiskFailed>() => EXIT_DISK_FAILED,
         _ if error.is::<NodeRemoved>() => EXIT_REMOVED,
         _ => EXIT_FAILED,

@@ -3,7 +3,7 @@
 //! There are three layers, and later ones win: the TOML file, the environment (`MADANG_HTTP__LISTEN`), and
 //! flags (`--http-listen`). The tables in [`section`] are the single source for defaults, range checks, `madang
 //! config print` and `docs/madang.toml`. Read [`section`] first, then [`load`] (with `file`, `variable`,
-//! `value` and `legacy_values`), [`check`] and [`print`].
+//! `value` and `legacy_values`), [`mod@check`] and [`mod@print`].
 
 pub(crate) mod address;
 mod check;
@@ -26,6 +26,7 @@ mod value;
 mod variable;
 mod warnings;
 
+pub(crate) use check::UsedSettings;
 pub use check::check;
 pub use choice::{HookDown, LinkRule, LogFormat, MailSecurity, SignUpRule};
 pub use error::{ConfigError, Origin};

@@ -1,5 +1,6 @@
 //! Begins a new cluster with what stopped nodes have, when the majority is gone for good. Of each shard it takes the
 //! replica that is furthest, and goes on as a restore does. A split that has begun anywhere is completed.
+//! Where there is damage, the rows of one folder may go on with the log of another.
 //! The shards may be of different ages, so they are made to agree before the new cluster starts.
 
 mod folder;
@@ -9,7 +10,7 @@ use std::sync::Arc;
 
 use madang_model::GroupId;
 use madang_model::id::ShardId;
-use madang_model::row::{FileHash, Row, table};
+use madang_model::row::{FileHash, RoomLife, RoomRow, Row, table};
 use madang_rules::command_scope::ShardCounters;
 use madang_rules::meta::{META_KEY, MetaRow, ShardGrowth};
 use madang_rules::reconcile::{Losses, Repairs};
@@ -32,8 +33,6 @@ pub struct Recovery {
     shards: Vec<RecoveredShard>,
     damage: Vec<String>,
     losses: Losses,
-    /// Whether a shard may lack something because its folder is damaged.
-    is_cut_short: bool,
 }
 
 /// The rows of a new cluster.
@@ -78,10 +77,7 @@ impl Recovery {
         let (mut slots, mut found) = (meta.slots(), Vec::<Vec<FoundReplica>>::new());
         while found.len() < usize::from(slots.shards()) {
             let group = GroupId(u16::try_from(found.len() + 1).unwrap_or(u16::MAX));
-            let mut of_shard = Vec::new();
-            for source in &mut sources {
-                of_shard.extend(source.replica(group, slots)?);
-            }
+            let of_shard = replicas_of(&mut sources, group, slots)?;
             // The nodes may not have heard from META of the newest splits.
             slots = slots
                 .with_shards(of_shard.iter().map(|one| one.replica.shards).fold(slots.shards(), u16::max));
@@ -92,14 +88,10 @@ impl Recovery {
             meta.growth =
                 Some(ShardGrowth { first: slots.first_shards(), wanted: meta.shards, is_splitting: false });
         }
-        let (chosen, shards): (Vec<_>, Vec<_>) =
-            slots.all().map(|shard| choose(&found, slots, shard)).unzip();
+        let chosen = slots.all().map(|shard| choose(&found, slots, shard));
+        let (chosen, shards): (Vec<_>, Vec<_>) = chosen.collect::<Result<Vec<_>, _>>()?.into_iter().unzip();
         let mut losses = Losses::default();
         chosen.iter().flatten().for_each(|one| losses.merge(one.losses.clone()));
-        let is_cut_short = chosen
-            .iter()
-            .zip(&shards)
-            .any(|(one, known)| one.is_some_and(|one| one.node.is_none()) && *known != RecoveredShard::Whole);
         let replicas = chosen.iter().map(|one| one.map(|one| Arc::clone(&one.replica))).collect();
         let logs = folders.iter().filter_map(|folder| folder.log.clone()).collect();
         Ok(Self {
@@ -108,7 +100,6 @@ impl Recovery {
             replicas,
             shards,
             losses,
-            is_cut_short,
             damage: sources.iter().flat_map(SourceFolder::damage).collect(),
         })
     }
@@ -121,11 +112,6 @@ impl Recovery {
     /// The rooms and accounts that may lack rows which no folder can read.
     pub fn losses(&self) -> &Losses {
         &self.losses
-    }
-
-    /// Whether damage may have cost anything of the shards that are taken.
-    pub fn has_losses(&self) -> bool {
-        self.is_cut_short || !self.losses.is_empty()
     }
 
     /// The id of the cluster that the nodes were part of, as hexadecimal text.
@@ -168,34 +154,84 @@ impl Recovery {
     }
 }
 
+/// The replicas of a shard in all folders. After damage, also those that the log of another folder takes further.
+fn replicas_of(
+    sources: &mut [SourceFolder<'_>],
+    group: GroupId,
+    slots: SlotMap,
+) -> Result<Vec<FoundReplica>, ClusterError> {
+    let mut own =
+        sources.iter_mut().map(|source| source.replica(group, slots)).collect::<Result<Vec<_>, _>>()?;
+    let sources: &[SourceFolder<'_>] = sources;
+    let mut continued = Vec::new();
+    if sources.iter().any(SourceFolder::is_damaged) {
+        for (source, own) in sources.iter().zip(&mut own) {
+            if let Some(own) = own {
+                continued.extend(source.continued(own, sources, (group, slots))?);
+            }
+        }
+    }
+    Ok(own.into_iter().flatten().chain(continued).collect())
+}
+
 /// The replica from which a shard is taken: one of its own, or else one of the shard that it was split from, on a node whose
 /// rows do not have the split behind them. `found` is by shard.
 fn choose(
     found: &[Vec<FoundReplica>],
     slots: SlotMap,
     shard: ShardId,
-) -> (Option<&FoundReplica>, RecoveredShard) {
+) -> Result<(Option<&FoundReplica>, RecoveredShard), ClusterError> {
     let lineage = std::iter::successors(Some(shard), |shard| slots.parent(*shard));
     let all =
         lineage.flat_map(|of| found.get(usize::from(of.0)).into_iter().flatten().map(move |one| (of.0, one)));
-    let all: Vec<_> = all.filter(|(_, one)| one.replica.has_rows_of(slots.range(shard))).collect();
+    let mut all: Vec<_> = all.filter(|(_, one)| one.replica.has_rows_of(slots.range(shard))).collect();
     // A shard has a higher number than the one that it was split from.
-    let best =
-        all.iter().max_by_key(|(of, one)| (one.is_sound, one.losses.is_empty(), *of, one.replica.last));
-    let Some(&(best_of, best)) = best else { return (None, RecoveredShard::Lost) };
-    // A replica that was passed over for its damage may be further.
-    let covered = all
-        .iter()
-        .filter(|(of, one)| one.is_sound && (*of, one.replica.last) <= (best_of, best.replica.last));
-    let has_all_entries =
-        meets_every_majority(&best.replica.voters, &covered.filter_map(|(_, one)| one.node).collect());
+    all.sort_by_key(|(of, one)| (one.is_sound, *of, one.replica.last, one.losses.is_empty()));
+    let Some(&(newest_of, newest)) = all.last() else { return Ok((None, RecoveredShard::Lost)) };
+    let (mut best_of, mut best) = (newest_of, newest);
+    // Damage may have cost the newest replica more than an older one lacks.
+    if !newest.losses.is_empty() && all.len() > 1 {
+        let mut most = 0;
+        for &(of, one) in all.iter().filter(|(_, one)| one.is_sound == newest.is_sound) {
+            let events = count_events(&one.replica, (slots, shard))?;
+            if events >= most {
+                (best_of, best, most) = (of, one, events);
+            }
+        }
+    }
+    let is_furthest = all.iter().all(|(of, one)| (*of, one.replica.last) <= (best_of, best.replica.last));
+    let nodes: BTreeSet<u64> =
+        all.iter().filter(|(_, one)| one.is_sound).filter_map(|(_, one)| one.node).collect();
+    let has_all_entries = is_furthest && meets_every_majority(&best.replica.voters, &nodes);
     let known = match best.is_sound {
         false => RecoveredShard::Damaged,
         true if !has_all_entries => RecoveredShard::Until { last_ms: best.replica.last_ms },
         true if best.losses.is_empty() => RecoveredShard::Whole,
         true => RecoveredShard::Partial,
     };
-    (Some(best), known)
+    Ok((Some(best), known))
+}
+
+/// How many events of a shard's rooms a replica accounts for. Those that were deleted on purpose count too, so that an
+/// older replica gains nothing by still having them.
+fn count_events(replica: &StoppedReplica, shard: (SlotMap, ShardId)) -> Result<u64, ClusterError> {
+    let mut events = 0_u64;
+    replica.export(shard, &mut |rows| {
+        for (key, value) in &rows {
+            if key.first() == Some(&table::id::ROOM) {
+                let room = RoomRow::decode(value)?;
+                events += if room.life == RoomLife::Deleted {
+                    room.last_seq
+                } else {
+                    room.retention.expired.through
+                };
+            } else if key.first() == Some(&table::id::ROOM_LOG) {
+                events += 1;
+            }
+        }
+        Ok(())
+    })?;
+    Ok(events)
 }
 
 /// Whether nothing can have been committed without one of `nodes`.

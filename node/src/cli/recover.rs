@@ -1,30 +1,25 @@
 //! `madang recover`: writes what stopped nodes have into the empty data folder of a node, which then begins a new cluster.
 
-use std::collections::BTreeMap;
+mod files;
+
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use futures_util::TryStreamExt;
 use madang_bucket::{Bucket, BucketOptions};
 use madang_cluster::{RecoveredRows, RecoveredShard, Recovery};
-use madang_model::row::FileHash;
 use madang_rules::reconcile::{Losses, Repair, Repairs};
-use madang_storage::{DataDisk, FileStore, correct_flipped_bits};
+use madang_storage::{StoppedFolder, correct_flipped_bits};
 
-use super::losses::SavedWithLosses;
+use self::files::{OldStore, copy_files};
+use super::losses::{LockoutFlag, SavedWithLosses};
 use super::operator::wait;
-use super::output::{note, print};
+use super::output::{CommandEnd, note, print};
 use super::replaces::ReplacesFlag;
 use super::set_aside::SetAsideFlag;
 use super::settings::{SettingFlags, path};
-use crate::config::{Config, unused_shards};
-use crate::serve::{bucket_options, data_disk, open_stopped_node, open_stores};
-
-/// How much of a file is copied at once.
-const PIECE_BYTES: usize = 1 << 20;
+use crate::config::{Config, UsedSettings, unused_shards};
+use crate::serve::{bucket_options, open_stopped_node, open_stores};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RecoverArgs {
@@ -42,6 +37,9 @@ pub(super) struct RecoverArgs {
     leave_files_in_store: bool,
 
     #[command(flatten)]
+    lockouts: LockoutFlag,
+
+    #[command(flatten)]
     old_data: SetAsideFlag,
 
     #[command(flatten)]
@@ -51,8 +49,9 @@ pub(super) struct RecoverArgs {
     settings: SettingFlags,
 }
 
-pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
-    let loaded = args.settings.layers()?.load()?;
+/// Exits with 0 only if the folders prove that nothing is missing.
+pub(super) fn run(args: RecoverArgs) -> anyhow::Result<CommandEnd> {
+    let loaded = args.settings.layers()?.load_for(UsedSettings::PeerAndStore)?;
     let (shards_set, config) = (loaded.shards_set(), loaded.config);
     let data_dir = &config.node.data_dir;
     let is_target = |folder: &PathBuf| {
@@ -71,7 +70,10 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         .iter()
         .flat_map(|folder| correct_flipped_bits(folder))
         .for_each(|what| note(&format!("{what}.\n")));
-    let mut recovery = read(&config, &folders, note)?;
+    let mut opened = open_all(&config, &folders)?;
+    opened.iter().flat_map(|folder| &folder.damage).for_each(|what| note(&format!("{what}.\n")));
+    let mut recovery = Recovery::open(&opened)?;
+    recovery.damage().iter().for_each(|what| note(&format!("{what}.\n")));
     wait(args.old_cluster.check(&config, recovery.meta()))?;
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
     if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
@@ -80,11 +82,18 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
              are left, or restore a backup. `--without-lost-shards` continues without those rooms and accounts"
         );
     }
+    if !args.lockouts.accepts(recovery.losses())? {
+        return Ok(CommandEnd::Unhealthy);
+    }
     // The data is moved only now, so that a refusal leaves the node as it was.
     if let Some(folder) = target.and_then(|target| folders.get_mut(target)) {
         drop(recovery);
+        // Some damage shows only the first time that a store is opened.
+        let damage: Vec<Vec<String>> = opened.into_iter().map(|folder| folder.damage).collect();
         *folder = args.old_data.carry_out(&config)?.context("node.data_dir has no data any more")?;
-        recovery = read(&config, &folders, |_| {})?;
+        opened = open_all(&config, &folders)?;
+        opened.iter_mut().zip(damage).for_each(|(folder, damage)| folder.damage.extend(damage));
+        recovery = Recovery::open(&opened)?;
     } else {
         args.old_data.carry_out(&config)?;
     }
@@ -94,11 +103,14 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         let RecoveredRows { restore, files, repairs } = recovery.write(log, state).await?;
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let (old, new) = (recovery.cluster_id(), restore.cluster_id());
-        let store = bucket_options(&config.files)?.filter(|_| !args.leave_files_in_store);
-        let store = store
-            .map(|options| Bucket::new(&BucketOptions { folder: old.clone(), ..options }))
-            .transpose()?;
-        let (missing, damaged) = copy_files(&config, &folders, store, &files).await?;
+        let store = match bucket_options(&config.files)? {
+            Some(options) => {
+                let bucket = Bucket::new(&BucketOptions { folder: old.clone(), ..options })?;
+                if args.leave_files_in_store { OldStore::Left(bucket) } else { OldStore::Copied(bucket) }
+            }
+            None => OldStore::Unknown,
+        };
+        let missing = copy_files(&config, &folders, &store, &files).await?;
         restore.replacing(args.old_cluster.replaces).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
@@ -106,81 +118,14 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
             ))?;
         }
         print(&report(recovery.shards(), recovery.losses(), &repairs, (files.len(), missing), data_dir))?;
-        ensure!(!recovery.has_losses() && damaged == 0, SavedWithLosses);
-        Ok(())
+        let is_whole = recovery.shards().iter().all(|shard| *shard == RecoveredShard::Whole);
+        ensure!(is_whole && missing == 0, SavedWithLosses);
+        Ok(CommandEnd::Done)
     })
 }
 
-/// Reads the folders, and passes on a line for each damage.
-fn read(config: &Config, folders: &[PathBuf], damaged: fn(&str)) -> anyhow::Result<Recovery> {
-    let folders = folders.iter().map(|folder| open_stopped_node(config, folder));
-    let folders = folders.collect::<anyhow::Result<Vec<_>>>()?;
-    folders.iter().flat_map(|folder| &folder.damage).for_each(|what| damaged(&format!("{what}.\n")));
-    let recovery = Recovery::open(&folders)?;
-    recovery.damage().iter().for_each(|what| damaged(&format!("{what}.\n")));
-    Ok(recovery)
-}
-
-/// Puts the uploaded files onto the node's disk, from the folders or from the old cluster's part of the store. Answers
-/// how many are in none of them, and how many of these a folder has with other bytes.
-async fn copy_files(
-    config: &Config,
-    folders: &[PathBuf],
-    bucket: Option<Bucket>,
-    wanted: &BTreeMap<FileHash, u64>,
-) -> anyhow::Result<(usize, usize)> {
-    let files = FileStore::open(&config.node.data_dir.join("files"), data_disk(config))?;
-    let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), DataDisk::default()));
-    let sources = sources.collect::<Result<Vec<_>, _>>()?;
-    let (path, mut missing, mut damaged) = (files.scratch().join("recovered"), 0, 0);
-    for (hash, &bytes) in wanted {
-        files.check_space(bytes)?;
-        let (mut is_there, is_stored) = (false, sources.iter().any(|source| source.has(hash)));
-        for source in sources.iter().map(FileSource::Folder).chain(bucket.iter().map(FileSource::Store)) {
-            let mut copy =
-                File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
-            is_there = source.copy(hash, bytes, &mut copy).await? && files.keep(&path)?.hash == *hash;
-            fs::remove_file(&path).with_context(|| format!("cannot remove {}", path.display()))?;
-            if is_there {
-                break;
-            }
-        }
-        missing += usize::from(!is_there);
-        if is_stored && !is_there {
-            note(&format!("The uploaded file {hash} is damaged, and is left out. Its messages stay.\n"));
-            damaged += 1;
-        }
-    }
-    Ok((missing, damaged))
-}
-
-/// Where an uploaded file may be.
-enum FileSource<'a> {
-    Folder(&'a FileStore),
-    Store(&'a Bucket),
-}
-
-impl FileSource<'_> {
-    /// Answers whether the file is there.
-    async fn copy(&self, hash: &FileHash, bytes: u64, to: &mut File) -> anyhow::Result<bool> {
-        match self {
-            Self::Folder(files) => {
-                for at in (0..bytes).step_by(PIECE_BYTES) {
-                    let Some(piece) = files.read(hash, at, PIECE_BYTES)? else { return Ok(false) };
-                    to.write_all(&piece)?;
-                }
-            }
-            Self::Store(bucket) => {
-                let Some(mut pieces) = bucket.read(&hash.to_string(), 0..bytes).await? else {
-                    return Ok(false);
-                };
-                while let Some(piece) = pieces.try_next().await? {
-                    to.write_all(&piece)?;
-                }
-            }
-        }
-        Ok(true)
-    }
+fn open_all(config: &Config, folders: &[PathBuf]) -> anyhow::Result<Vec<StoppedFolder>> {
+    folders.iter().map(|folder| open_stopped_node(config, folder)).collect()
 }
 
 /// Names the shards of which something holds; `None`: there are none.
@@ -242,7 +187,7 @@ fn report(
         ),
         (
             shards_that(shards, |shard| matches!(shard, RecoveredShard::Until { .. })),
-            format!("what only the other nodes stored{until} may be missing"),
+            format!("what only other nodes or damaged files stored{until} may be missing"),
         ),
         (
             shards_that(shards, |shard| *shard == RecoveredShard::Damaged),
@@ -295,7 +240,7 @@ mod tests {
             report(&shards, &Losses::default(), &[(Repair::Contact, 3)].into(), (7, 2), Path::new("new"));
         let expected = "\
   shard 0: nothing is missing, unless a folder is a copy from before its node stopped
-  shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
+  shards 1, 2, 3: what only other nodes or damaged files stored after 1970-01-01 00:00:05 UTC may be missing
   shard 4: lost, with all rooms and accounts. Give new backups a new folder
   uploaded files: 2 of 7 are missing
 Changed, to make shards from different points in time consistent:
@@ -310,6 +255,6 @@ The newest bans, blocks, removals from rooms and deletions of accounts may be un
             (0, 0),
             Path::new("new"),
         );
-        assert!(text.contains("other nodes stored may be missing"), "{text}");
+        assert!(text.contains("damaged files stored may be missing"), "{text}");
     }
 }

@@ -18,10 +18,7 @@ impl SetAsideFlag {
     pub(super) fn carry_out(&self, config: &Config) -> anyhow::Result<Option<PathBuf>> {
         let aside = if self.set_aside { set_data_aside(config)? } else { None };
         if let Some(aside) = &aside {
-            note(&format!(
-                "the old data is now in {}: delete it once the new cluster works\n",
-                aside.display()
-            ));
+            note(&format!("the old data is now in {}\n", aside.display()));
         }
         Ok(aside)
     }

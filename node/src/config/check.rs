@@ -15,6 +15,29 @@ const COMMAND_BYTES: usize = 1024;
 /// The maximum size of a page of history.
 const HISTORY_PAGE_BYTES: usize = 256 * 1024;
 
+/// The settings that a command uses. It runs whatever the others are.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum UsedSettings {
+    All,
+    /// How the nodes are reached.
+    Peer,
+    /// The S3-compatible store.
+    Store,
+    PeerAndStore,
+}
+
+impl UsedSettings {
+    pub(super) fn check(self, config: &Config) -> Result<(), Vec<String>> {
+        let wrong = match self {
+            Self::All => return check(config),
+            Self::Peer => peer::errors(&config.peer),
+            Self::Store => files::errors(&config.files),
+            Self::PeerAndStore => [peer::errors(&config.peer), files::errors(&config.files)].concat(),
+        };
+        if wrong.is_empty() { Ok(()) } else { Err(wrong) }
+    }
+}
+
 /// Checks all rules between settings.
 ///
 /// # Errors

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use config::{Value, ValueKind};
 
-use super::check::check;
+use super::check::UsedSettings;
 use super::file::SettingsFile;
 use super::section::Config;
 use super::setting::SettingInfo;
@@ -88,21 +88,35 @@ impl Loaded {
 impl Layers {
     /// Reads all layers, refuses unknown keys and checks every value.
     pub fn load(self) -> Result<Loaded, ConfigError> {
-        let file = self.file.as_deref().map(SettingsFile::read).transpose()?;
-        self.load_with(file)
+        self.load_for(UsedSettings::All)
     }
 
-    /// The same with the contents of the file.
+    /// The same for a command: of the rules between settings it checks only those of the settings that it uses.
+    pub(crate) fn load_for(self, used: UsedSettings) -> Result<Loaded, ConfigError> {
+        let file = self.file.as_deref().map(SettingsFile::read).transpose()?;
+        self.load_checked(file, used)
+    }
+
+    /// Like [`Self::load`], with the contents of the file.
     pub(super) fn load_with(self, file: Option<SettingsFile>) -> Result<Loaded, ConfigError> {
-        self.combine(file.clone(), value::split_lines).or_else(|error| {
+        self.load_checked(file, UsedSettings::All)
+    }
+
+    fn load_checked(self, file: Option<SettingsFile>, used: UsedSettings) -> Result<Loaded, ConfigError> {
+        self.combine(file.clone(), value::split_lines, used).or_else(|error| {
             // Releases have started with several lines as one item.
-            let Ok(mut loaded) = self.combine(file, |_| {}) else { return Err(error) };
+            let Ok(mut loaded) = self.combine(file, |_| {}, used) else { return Err(error) };
             loaded.warnings.push(format!("no list is split at its line breaks, because then: {error}"));
             Ok(loaded)
         })
     }
 
-    fn combine(&self, file: Option<SettingsFile>, split: fn(&mut Value)) -> Result<Loaded, ConfigError> {
+    fn combine(
+        &self,
+        file: Option<SettingsFile>,
+        split: fn(&mut Value),
+        used: UsedSettings,
+    ) -> Result<Loaded, ConfigError> {
         let mut given = CollectedSettings::default();
         if let Some(file) = &file {
             given.add_file(file)?;
@@ -113,7 +127,7 @@ impl Layers {
         let mut warnings = std::mem::take(&mut given.warnings);
         let (mut config, origins) = given.resolve(&mut warnings)?;
         config.mail.settle(|key| origins.contains_key(key));
-        check(&config).map_err(ConfigError::Invalid)?;
+        used.check(&config).map_err(ConfigError::Invalid)?;
         Ok(Loaded {
             config,
             origins,

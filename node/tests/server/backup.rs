@@ -4,6 +4,7 @@ mod damaged;
 mod fake_store;
 mod in_store;
 mod incremental;
+mod seeded_damage;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
@@ -307,6 +308,25 @@ async fn a_backup_has_the_markers_of_threads() {
     let node = restored(&folder).await;
     let my = node.again("minji").await.ask("room", json!({ "room": room })).await["my"].take();
     assert_eq!(my["threads"], json!([{ "thread": root, "read_seq": root, "unread": 1, "mentions": 0 }]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_commands_check_only_the_settings_that_they_use() {
+    let (node, folder) = start().await;
+    let (peer, home) = (node.peer(), TempDir::new().unwrap());
+    let [restored, recovered] = ["a", "b"].map(|name| home.path().join(name).to_str().unwrap().to_owned());
+    let unfinished = [("MADANG_OPENID__ISSUER", "https://id.example.org")];
+    assert!(run_with(&unfinished, &["config", "check"]).unwrap_err().contains("openid.client_id"));
+    for command in [
+        &["backup", text(&folder), "--node", &peer][..],
+        &["verify", text(&folder)],
+        &["restore", text(&folder), "--data-dir", &restored],
+        &["recover", &restored, "--data-dir", &recovered],
+    ] {
+        let said = run_with(&[("MADANG_FILES__S3_BUCKET", "b")], command).unwrap_err();
+        assert!(said.contains("files.s3_endpoint"), "{said}");
+        run_with(&unfinished, command).unwrap();
+    }
 }
 
 async fn last_backup_s(node: &TestNode) -> u64 {

@@ -14,6 +14,7 @@ use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::damage::{flip_bit_at, garble};
 use madang_tests::node::binary;
 use madang_tests::people::{LIMIT, PASSWORD, Person, messages, read_forwards};
+use madang_tests::terminal::{has_terminal, run_typing};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -214,6 +215,32 @@ async fn check_rooms_work(cluster: &TestCluster, user: &Person, found: &RoomMess
     cluster.node(0).operate(&["backup", backup.to_str().unwrap()]);
     let verified = Command::new(binary()).arg("verify").arg(backup).output().unwrap();
     assert!(verified.status.success(), "{verified:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recovery_that_would_lock_people_out_says_how_many_and_asks_first() {
+    if !has_terminal() {
+        return;
+    }
+    let (_cluster, folder, _) = killed_node(60).await;
+    let table = largest_table(&folder).1;
+    let data = part_bytes(&folder, &table, "data");
+    // The accounts, and where their second factors would be.
+    [data - 5_000, data - 20].into_iter().for_each(|at| garble(&table, at));
+    let mut command = Command::new(binary());
+    command.arg("recover").arg(&folder).args(["--set-aside", "--data-dir"]).arg(&folder);
+    let (_, asked) = run_typing(&command, "n\n");
+    assert!(asked.contains("Nothing was done") && table.exists(), "a refusal moves nothing: {asked}");
+    let (_, said) = run_typing(command.arg("--yes"), "n\n");
+    let locked =
+        said.lines().filter(|line| line.starts_with("  account ") && line.contains("password")).count();
+    assert!(locked > 0 && !said.contains("Go on?"), "{said}");
+    assert!(
+        asked
+            .lines()
+            .any(|line| line.contains(&format!("up to {locked} account")) && line.contains("password"))
+    );
+    assert!(said.contains("Keep the old data") && !said.contains("delete it"), "{said}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

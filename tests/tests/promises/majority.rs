@@ -93,10 +93,13 @@ async fn a_node_that_waits_for_its_seeds_is_alive_and_names_them() {
     cluster.node(0).operate(&["status", "--exit-when-healthy", "--timeout", "2m"]);
 }
 
+const EXIT_LOSSES: i32 = 3;
+
 fn recover(folder: &Path, data_dir: &Path) -> Result<String, String> {
     recover_with(&[], folder, data_dir)
 }
 
+/// Returns what it says, as an error unless it has written a cluster that may lack something.
 fn recover_with(flags: &[&str], folder: &Path, data_dir: &Path) -> Result<String, String> {
     let ran = Command::new(binary())
         .arg("recover")
@@ -107,7 +110,7 @@ fn recover_with(flags: &[&str], folder: &Path, data_dir: &Path) -> Result<String
         .output()
         .unwrap();
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
-    if ran.status.success() { Ok(said) } else { Err(said) }
+    if ran.status.code() == Some(EXIT_LOSSES) { Ok(said) } else { Err(said) }
 }
 
 /// Uploads a file and sends it. Answers where it is read.
@@ -167,7 +170,7 @@ async fn of_three_machines_two_are_gone_and_a_new_cluster_has_every_message_of_t
     assert!(recover(&folder, &elsewhere).unwrap_err().contains("not the data folder of a node"));
     std::fs::rename(&data_dir, &folder).unwrap();
     let said = recover(&folder, &data_dir).unwrap();
-    assert!(said.contains("all shards: what only the other nodes stored after 20"), "{said}");
+    assert!(said.contains("all shards: what only other nodes or damaged files stored after 20"), "{said}");
     assert!(said.contains("0 of 1 are missing"), "{said}");
     assert!(recover(&folder, &data_dir).unwrap_err().contains("has the data of a node"));
 

@@ -343,7 +343,8 @@ async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
         let said = begin_at_first_node(&cluster, &["recover", "--replaces", wrong], &folder).unwrap_err();
         assert!(said.contains(why), "{said}");
     }
-    begin_at_first_node(&cluster, &["recover", "--replaces", &id], &folder).unwrap();
+    let said = begin_at_first_node(&cluster, &["recover", "--replaces", &id], &folder).unwrap_err();
+    assert!(said.ends_with("exit status: 3"), "one folder of three may lack something: {said}");
     cluster.node_mut(2).kill();
     cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
 

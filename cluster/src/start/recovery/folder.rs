@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_model::{GroupId, StorageError};
+use madang_model::GroupId;
 use madang_rules::meta::{META_KEY, MetaRow};
 use madang_rules::reconcile::Losses;
 use madang_rules::slots::SlotMap;
-use madang_storage::{StateStore, StoppedFolder};
+use madang_storage::{StateStore, StoppedFolder, is_damage};
 
 use crate::error::ClusterError;
 use crate::membership::meta_follower::recall;
@@ -36,12 +36,8 @@ pub(super) struct SourceFolder<'f> {
 }
 
 impl<'f> SourceFolder<'f> {
-    /// Errors: `Misfit`, if it is whole and has no data of a node.
     pub(super) fn open(folder: &'f StoppedFolder) -> Result<Self, ClusterError> {
         let identity = folder.log.as_ref().map_or(Ok(None), Identity::load);
-        if matches!(identity, Ok(None)) && folder.damage.is_empty() {
-            return Err(ClusterError::Misfit(format!("{} has no data of a node", folder.path.display())));
-        }
         // Both stores have META's state, so one of them may be damaged.
         let stored = |state: &StateStore| -> Result<Option<MetaRow>, ClusterError> {
             Ok(GroupState::open(state.clone(), GroupId::META)?.load(META_KEY)?)
@@ -74,8 +70,8 @@ impl<'f> SourceFolder<'f> {
             match opened.and_then(|one| one.map(|one| Ok((one.check()?, one))).transpose()) {
                 Ok(Some(checked)) => checked,
                 Ok(None) => return Ok(None),
-                Err(ClusterError::Storage(StorageError::Corrupt { what })) => {
-                    self.note("left out", what, group);
+                Err(ClusterError::Storage(error)) if is_damage(&error) => {
+                    self.note("left out", error.to_string(), group);
                     return Ok(None);
                 }
                 Err(error) => return Err(error),
@@ -92,13 +88,49 @@ impl<'f> SourceFolder<'f> {
         Ok(Some(FoundReplica { node, is_sound: !state.is_condemned(), losses, replica: Arc::new(replica) }))
     }
 
+    /// The rows of its replica `own` with the log of another folder, if that follows them without a gap and goes further.
+    /// If a log of the same node goes further, `own` is an old copy, and counts for no majority any more.
+    pub(super) fn continued(
+        &self,
+        own: &mut FoundReplica,
+        all: &[Self],
+        shard: (GroupId, SlotMap),
+    ) -> Result<Option<FoundReplica>, ClusterError> {
+        let Some(state) = &self.folder.state else { return Ok(None) };
+        let (mut furthest, mut last) = (None, own.replica.last);
+        for other in all {
+            let Some(identity) = other.identity else { continue };
+            let opened = unless_damaged(StoppedReplica::open(other.folder.log.as_ref(), state, shard))?;
+            let Some(one) = opened else { continue };
+            if own.node == Some(identity.node) && (one.log_damage.is_some() || one.last > own.replica.last) {
+                own.node = None;
+            }
+            if one.log_damage.is_none() && one.last > last {
+                last = one.last;
+                furthest = Some(one);
+            }
+        }
+        let Some(replica) = furthest else { return Ok(None) };
+        let Some(losses) = unless_damaged(replica.check().map(Some))? else { return Ok(None) };
+        Ok(Some(FoundReplica { node: None, is_sound: own.is_sound, losses, replica: Arc::new(replica) }))
+    }
+
+    /// Whether anything that was read of it so far is damaged.
+    pub(super) fn is_damaged(&self) -> bool {
+        !self.folder.damage.is_empty()
+            || !self.damaged.is_empty()
+            || self.folder.state.as_ref().is_some_and(StateStore::is_condemned)
+    }
+
     /// The replicas that cannot be read to their end, in sentences.
     pub(super) fn damage(&self) -> Vec<String> {
         let sentence = |(cost, (what, shards)): (&&str, &(String, Vec<String>))| {
             let (path, shards) = (self.folder.path.display(), shards.join(", "));
             format!("{path} is damaged: {what}. These of its shards are {cost}: {shards}")
         };
-        self.damaged.iter().map(sentence).collect()
+        let unnamed = (self.identity.is_none() && self.folder.damage.is_empty())
+            .then(|| format!("{} is damaged: its log has no data of a node", self.folder.path.display()));
+        unnamed.into_iter().chain(self.damaged.iter().map(sentence)).collect()
     }
 
     fn note(&mut self, cost: &'static str, what: String, group: GroupId) {
@@ -108,7 +140,7 @@ impl<'f> SourceFolder<'f> {
 
 fn unless_damaged<T>(read: Result<Option<T>, ClusterError>) -> Result<Option<T>, ClusterError> {
     match read {
-        Err(ClusterError::Storage(StorageError::Corrupt { .. })) => Ok(None),
+        Err(ClusterError::Storage(error)) if is_damage(&error) => Ok(None),
         other => other,
     }
 }

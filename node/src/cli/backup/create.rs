@@ -20,7 +20,7 @@ use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
 use super::prune::prune;
 use super::target::{BackupTarget, OtherBytesArrived};
-use crate::cli::losses::SavedWithLosses;
+use crate::cli::losses::{OlderBackupsStay, SavedWithLosses};
 use crate::cli::operator::contact::{ContactError, ContactFlags};
 use crate::cli::operator::{self, patiently, wait};
 use crate::cli::output::{CommandEnd, note, print};
@@ -39,11 +39,12 @@ pub(in crate::cli) struct BackupArgs {
     #[arg(value_name = "FOLDER")]
     place: String,
 
-    /// Afterwards, delete all but the newest N backups of this cluster from the folder [default: keep all]
+    /// Afterwards, delete all but the newest N backups of this cluster from the folder. Incomplete ones are counted
+    /// apart, and replace no complete one [default: keep all]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     keep: Option<u16>,
 
-    /// Copy all rows again if the last full copy is this many days old. Only a full copy leaves out deleted messages. 0: now
+    /// Copy all rows again, and check the stored files, if the last full copy is this many days old. Only a full copy leaves out deleted messages. 0: now
     #[arg(long, value_name = "DAYS", default_value_t = 30)]
     full_every: u16,
 
@@ -55,7 +56,7 @@ pub(in crate::cli) struct BackupArgs {
     contact: ContactFlags,
 }
 
-/// Exits with 1 if files were missing, and with 3 if rows were damaged; everything else is in the backup then.
+/// Exits with 1 only if no backup is written, so that another try adds none. With 3, it has all but what it names.
 pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
     let (target, lock) = BackupTarget::create(&args.place, &args.contact.config()?)?;
     let mut contact = args.contact.open()?;
@@ -96,13 +97,12 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
         print(&backup.summary())?;
         if let Some(keep) = args.keep {
             let removed = prune(&target, &mut lineage, &name, usize::from(keep)).await;
-            let removed = removed
-                .with_context(|| format!("{name} is complete, but older backups could not be removed"))?;
+            let removed = removed.with_context(|| OlderBackupsStay(name.clone()))?;
             let backups = if removed == 1 { "backup was" } else { "backups were" };
             note(&format!("{removed} older {backups} removed\n"));
         }
-        anyhow::ensure!(backup.manifest.losses().is_empty(), SavedWithLosses);
-        Ok(if backup.manifest.missing.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
+        anyhow::ensure!(backup.manifest.is_complete(), SavedWithLosses);
+        Ok(CommandEnd::Done)
     })
 }
 
@@ -199,8 +199,7 @@ impl RunningBackup<'_> {
         let objects = self.manifest.objects();
         let replaced = catalog.damaged().filter(|object| objects.contains_key(object));
         self.forget(replaced.map(|object| damaged_note(&object)).chain([begun_note(&self.name)])).await;
-        if self.manifest.missing.is_empty()
-            && self.manifest.losses().is_empty()
+        if self.manifest.is_complete()
             && Since::BackupTimes.is_in(self.manifest.format)
             && let Err(error) = patiently(async || self.node.note_backup().await).await
         {
@@ -236,17 +235,30 @@ impl RunningBackup<'_> {
         Ok(named)
     }
 
-    /// Copies those files that are not there.
+    /// Copies those files that are not there. A full copy of a shard also reads those that are, and replaces damaged ones.
     async fn files(&mut self) -> anyhow::Result<()> {
         let named = self.named_files().await?;
         let mut progress = BackupProgress::begin("files", named.values().map(|(bytes, ..)| bytes).sum());
         let (node, target, budget, known) = (self.node, self.target, &self.budget, &self.known);
+        let chains = &self.manifest.chains;
         let copies = stream::iter(&named).map(|(&sha256, &(bytes, shard, _))| async move {
             let object = BackupObject { sha256, bytes, rows: None };
-            if known.get(&sha256) == Some(&bytes) {
+            let is_known = known.get(&sha256) == Some(&bytes);
+            if is_known && chains.get(usize::from(shard.0) + 1).is_some_and(|chain| chain.continued > 0) {
                 return anyhow::Ok((object, CopiedFile::Known));
             }
-            Ok((object, copy_file(node, target, budget, shard, StoredFile { hash: sha256, bytes }).await?))
+            if is_known {
+                budget.spend(bytes).await;
+                if target.check(&object).await.is_ok() {
+                    return Ok((object, CopiedFile::Known));
+                }
+            }
+            let copied = copy_file(node, target, budget, shard, StoredFile { hash: sha256, bytes }).await?;
+            if is_known && matches!(copied, CopiedFile::Missing(_)) {
+                // Or the next backup would take it by its size.
+                target.note(&damaged_note(&sha256)).await?;
+            }
+            Ok((object, copied))
         });
         let mut copies = std::pin::pin!(copies.buffer_unordered(OBJECTS_AT_ONCE));
         let (mut files, mut missing) = (Vec::new(), Vec::new());

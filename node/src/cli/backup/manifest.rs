@@ -38,6 +38,13 @@ pub(super) struct BackupManifest {
     pub(super) missing: Vec<BackupObject>,
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("{name} is damaged: {why}")]
+pub(super) struct DamagedManifest {
+    name: String,
+    why: String,
+}
+
 /// An object of a backup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct BackupObject {
@@ -66,10 +73,11 @@ impl BackupManifest {
     }
 
     pub(super) fn parse(name: &str, json: &[u8]) -> anyhow::Result<Self> {
-        let manifest: Self = match serde_json::from_slice(json) {
-            Ok(manifest) => manifest,
-            Err(error) => bail!("{name} is damaged: {error}"),
-        };
+        let damaged = |why: String| DamagedManifest { name: name.to_owned(), why };
+        let manifest: Self = serde_json::from_slice(json).map_err(|error| damaged(error.to_string()))?;
+        if manifest.version == VERSION_WITH_CHAINS && manifest.is_plain() {
+            return Err(damaged("it lacks its list of changes".to_owned()).into());
+        }
         if ![VERSION, VERSION_WITH_CHAINS].contains(&manifest.version) {
             bail!(
                 "{name} was made by madang {}, and this one cannot read it: use that release",
@@ -81,8 +89,12 @@ impl BackupManifest {
 
     /// Sets the lowest version whose readers restore it rightly.
     pub(super) fn set_version(&mut self) {
-        let is_plain = self.chains.iter().all(|chain| chain.changes.is_empty() && chain.losses.is_empty());
-        self.version = if is_plain { VERSION } else { VERSION_WITH_CHAINS };
+        self.version = if self.is_plain() { VERSION } else { VERSION_WITH_CHAINS };
+    }
+
+    /// Whether the cluster gave it all rows and all files.
+    pub(super) fn is_complete(&self) -> bool {
+        self.missing.is_empty() && self.losses().is_empty()
     }
 
     /// The parts of a group in the order in which they are restored.
@@ -115,6 +127,10 @@ impl BackupManifest {
     /// A row that has changed counts once more.
     pub(super) fn rows(&self) -> u64 {
         self.parts().filter_map(|part| part.rows).sum()
+    }
+
+    fn is_plain(&self) -> bool {
+        self.chains.iter().all(|chain| chain.changes.is_empty() && chain.losses.is_empty())
     }
 
     fn parts(&self) -> impl Iterator<Item = &BackupObject> {
@@ -156,6 +172,9 @@ mod tests {
                 .to_string()
                 .contains("use that release")
         );
-        assert!(BackupManifest::parse("m", b"{").unwrap_err().to_string().contains("m is damaged"));
+        for damaged in ["{", &json.replace(r#""version":1"#, r#""version":2"#)] {
+            let error = BackupManifest::parse("m", damaged.as_bytes()).unwrap_err();
+            assert!(error.to_string().contains("m is damaged"), "{error}");
+        }
     }
 }

@@ -1,8 +1,8 @@
 //! `madang backup --keep`: the only place that removes backups and objects.
 //!
 //! A backup goes if it is known to be of this lineage, and enough of those have higher numbers. An object goes if every
-//! manifest was read, and none that stays names it. The backup that was just made always stays, and so does
-//! the newest one without losses.
+//! manifest was read, and none that stays names it. The backup that was just made always stays, and incomplete ones never
+//! shorten the span of time that the folder covers.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use super::manifest::BackupManifest;
 use super::target::BackupTarget;
 use crate::cli::output::note;
 
-/// Removes all backups but `newest` and the `keep - 1` before it, and the objects that only they need. Answers the
+/// Removes the backups that `keep` newer ones replace, and the objects that only they need. Answers the
 /// number of backups.
 pub(super) async fn prune(
     target: &BackupTarget,
@@ -30,22 +30,23 @@ pub(super) async fn prune(
         "{} does not list the new backup as its newest one",
         target.name()
     );
-    let (mut needed, mut kept, mut old) = (BTreeSet::<FileHash>::new(), 0, Vec::new());
-    let mut has_whole = false;
+    let (mut needed, mut old) = (BTreeSet::<FileHash>::new(), Vec::new());
+    let (mut kept, oldest) = (KeptBackups::new(keep), backups.last().copied());
     for name in backups {
         let backup = BackupManifest::parse(name, &target.read_manifest(name).await?)
             .with_context(|| format!("remove {name} yourself if it is of no use"))?;
-        let is_whole = backup.losses().is_empty();
+        let kind = match backup.is_complete() {
+            true => BackupKind::Complete,
+            false if oldest == Some(name) => BackupKind::IncompleteAndOldest,
+            false => BackupKind::Incomplete,
+        };
         match lineage.has(target, &backup).await {
-            Ok(true) if kept >= keep && is_whole && !has_whole => {
-                note(&format!("{name} is kept: it is the newest backup that lacks no rows\n"));
-                has_whole = true;
+            Ok(true) => {
+                if !kept.keeps(kind) {
+                    old.push(name);
+                    continue;
+                }
             }
-            Ok(true) if kept >= keep => {
-                old.push(name);
-                continue;
-            }
-            Ok(true) => (kept, has_whole) = (kept + 1, has_whole || is_whole),
             Ok(false) => note(&format!("{name} is kept: it belongs to another cluster\n")),
             Err(error) => note(&format!("{name} is kept: it may belong to another cluster: {error:#}\n")),
         }
@@ -63,4 +64,66 @@ pub(super) async fn prune(
         target.remove(&damaged_note(&object)).await?;
     }
     Ok(old.len())
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BackupKind {
+    Complete,
+    Incomplete,
+    IncompleteAndOldest,
+}
+
+/// Decides which backups stay, from the newest to the oldest.
+struct KeptBackups {
+    keep: usize,
+    newest: Option<BackupKind>,
+    complete: usize,
+    incomplete: usize,
+}
+
+impl KeptBackups {
+    fn new(keep: usize) -> Self {
+        Self { keep, newest: None, complete: 0, incomplete: 0 }
+    }
+
+    fn keeps(&mut self, kind: BackupKind) -> bool {
+        if *self.newest.get_or_insert(kind) == BackupKind::Complete && self.complete >= self.keep {
+            return false;
+        }
+        if kind == BackupKind::Complete {
+            self.complete += 1;
+        } else {
+            self.incomplete += 1;
+        }
+        kind != BackupKind::Incomplete || self.incomplete <= self.keep
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incomplete_backups_replace_only_each_other_and_never_the_oldest() {
+        // Newest first: complete, incomplete, and incomplete as the oldest.
+        for (before, after) in [
+            ("cccc", "cc--"),
+            ("iccc", "iccc"),
+            ("iiiicc", "ii--cc"),
+            ("iiio", "ii-o"),
+            ("ciiicc", "cii-c-"),
+            ("ccio", "cc--"),
+        ] {
+            let mut kept = KeptBackups::new(2);
+            let decide = |letter: char| {
+                let kind = match letter {
+                    'c' => BackupKind::Complete,
+                    'i' => BackupKind::Incomplete,
+                    _ => BackupKind::IncompleteAndOldest,
+                };
+                if kept.keeps(kind) { letter } else { '-' }
+            };
+            assert_eq!(before.chars().map(decide).collect::<String>(), after);
+        }
+    }
 }

@@ -50,8 +50,7 @@ impl RunningBackup<'_> {
     pub(super) async fn take_chains(&mut self, catalog: &BackupCatalog, age_ms_max: u64) -> bool {
         let interrupted = catalog.unfinished().map(begun_note);
         for name in interrupted.as_deref().into_iter().chain(catalog.backups()) {
-            let earlier =
-                self.target.read_manifest(name).await.and_then(|json| BackupManifest::parse(name, &json));
+            let earlier = self.target.load(name).await;
             let Some(earlier) = earlier.ok().filter(|earlier| earlier.cluster == self.manifest.cluster)
             else {
                 continue;
@@ -173,18 +172,20 @@ impl RunningBackup<'_> {
         Ok(BackupStep { content, is_last: parts.is_empty(), parts, ..BackupStep::default() })
     }
 
-    /// Stores those parts that are not there.
+    /// Stores those parts that are not there, or do not have their bytes any more.
     async fn store(&mut self, cut: &BackupCut, group: u16, parts: &[BackupPart]) -> anyhow::Result<()> {
-        let new: Vec<&BackupPart> =
-            parts.iter().filter(|part| self.known.get(&part.name) != Some(&part.bytes)).collect();
-        let (node, target) = (self.node, self.target);
-        let stored = stream::iter(new.clone()).map(|part| async move {
+        let (node, target, known) = (self.node, self.target, &self.known);
+        let stored = stream::iter(parts).map(|part| async move {
+            if known.get(&part.name) == Some(&part.bytes) && target.check(&object_of(part)).await.is_ok() {
+                return anyhow::Ok(None);
+            }
             let bytes =
                 patiently(async || node.backup_part(cut, group, part).await).await.map_err(stopped)?;
-            target.store(object_of(part), stream::iter([Ok(Bytes::from(bytes))])).await
+            target.store(object_of(part), stream::iter([Ok(Bytes::from(bytes))])).await?;
+            Ok(Some(part))
         });
-        stored.buffer_unordered(OBJECTS_AT_ONCE).try_collect::<()>().await?;
-        for part in new {
+        let stored: Vec<Option<&BackupPart>> = stored.buffer_unordered(OBJECTS_AT_ONCE).try_collect().await?;
+        for part in stored.into_iter().flatten() {
             self.known.insert(part.name, part.bytes);
             self.written += part.bytes;
         }

@@ -64,6 +64,18 @@ pub(super) enum BackupObjectError {
     Unread { name: FileHash, why: anyhow::Error },
 }
 
+impl BackupObjectError {
+    /// Whether the object is lost, also to a sector that the disk cannot read. Any other error may pass, or can be mended.
+    pub(super) fn is_damage(&self) -> bool {
+        match self {
+            Self::Missing { .. } | Self::Damaged { .. } => true,
+            Self::Unread { why, .. } => {
+                why.downcast_ref::<io::Error>().is_some_and(|error| error.raw_os_error() == Some(libc::EIO))
+            }
+        }
+    }
+}
+
 #[derive(Debug, thiserror::Error)]
 #[error("{name} arrived with other bytes, whose hash is {found}")]
 pub(super) struct OtherBytesArrived {
@@ -128,7 +140,12 @@ impl BackupTarget {
                  `--at`\n"
             ));
         }
-        Ok(((*name).to_owned(), BackupManifest::parse(name, &self.read_manifest(name).await?)?))
+        Ok(((*name).to_owned(), self.load(name).await?))
+    }
+
+    /// The manifest of this name.
+    pub(super) async fn load(&self, name: &str) -> anyhow::Result<BackupManifest> {
+        BackupManifest::parse(name, &self.read_manifest(name).await?)
     }
 
     /// What is in the manifest of a backup.
@@ -208,6 +225,11 @@ impl BackupTarget {
         Ok(bytes)
     }
 
+    /// Reads an object only to compare it with its hash.
+    pub(super) async fn check(&self, object: &BackupObject) -> Result<(), BackupObjectError> {
+        self.read_pieces(object, |_| Ok(())).await
+    }
+
     /// Reads an object piece by piece. Damage shows after the last piece.
     pub(super) async fn read_pieces(
         &self,
@@ -217,7 +239,8 @@ impl BackupTarget {
         let (name, mut hash) = (object.sha256, Sha256::new());
         let take = |piece: &[u8]| {
             hash.update(piece);
-            take(piece)
+            // Not to be taken for an error of the place.
+            take(piece).map_err(io::Error::other)
         };
         let read = match self {
             Self::Folder(folder) => folder.read_pieces(&name, take),

@@ -16,14 +16,16 @@ use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
 use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, print};
+use crate::config::UsedSettings;
 use crate::plural::counted;
 
 /// After so many objects in a row that could not be read, the rest is not tried: each may take a minute.
 const UNREAD_IN_A_ROW_MAX: usize = 5;
 
-/// Exits with 1 if something is wrong, or could not be read, and with 3 if the backup was made of damaged rows.
+/// Exits with 1 if something is wrong, or could not be read, and with 3 if the cluster could not give the backup everything.
 pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
-    let target = BackupTarget::open(&chosen.place, &chosen.settings.layers()?.load()?.config)?;
+    let target =
+        BackupTarget::open(&chosen.place, &chosen.settings.layers()?.load_for(UsedSettings::Store)?.config)?;
     wait(async {
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
         let mut check = ObjectCheck {
@@ -46,7 +48,7 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
         drop(progress);
         print(&report(&name, &manifest, &wrong, &unread))?;
         match wrong.is_empty() && unread.is_empty() {
-            true if losses.is_empty() => Ok(CommandEnd::Done),
+            true if manifest.is_complete() => Ok(CommandEnd::Done),
             true => Err(SavedWithLosses.into()),
             false => Ok(CommandEnd::Unhealthy),
         }
@@ -146,11 +148,9 @@ fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[Str
         )
     } else if !manifest.losses().is_empty() {
         format!("{name} is INCOMPLETE. The cluster could not read rows of:\n{}{list}", manifest.losses())
+    } else if !manifest.missing.is_empty() {
+        format!("{name} is INCOMPLETE:\n{list}")
     } else {
-        format!(
-            "{name} is good: {} and {}\n{list}",
-            counted(rows, "row", "rows"),
-            counted(files, "file", "files")
-        )
+        format!("{name} is good: {} and {}\n", counted(rows, "row", "rows"), counted(files, "file", "files"))
     }
 }

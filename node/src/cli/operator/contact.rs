@@ -17,7 +17,7 @@ use madang_service::service::operators::client::Answered;
 use crate::admission::{OverloadReports, request_reports};
 use crate::cli::settings::SettingFlags;
 use crate::config::address::{host_and_port, reachable};
-use crate::config::{Config, ConfigError};
+use crate::config::{Config, ConfigError, UsedSettings};
 use crate::serve::{SecretForms, link_client};
 
 /// Flags that say how to reach the cluster.
@@ -128,14 +128,14 @@ impl ContactError {
 }
 
 impl ContactFlags {
-    /// The settings of this program.
+    /// The settings of this program, for a command that uses the S3-compatible store.
     pub(in crate::cli) fn config(&self) -> anyhow::Result<Config> {
-        Ok(self.settings.clone().layers()?.load()?.config)
+        Ok(self.settings.clone().layers()?.load_for(UsedSettings::Store)?.config)
     }
 
     /// Reads the settings and collects the addresses.
     pub(in crate::cli) fn open(self) -> anyhow::Result<OperatorContact> {
-        let config = self.settings.layers()?.load()?.config;
+        let config = self.settings.layers()?.load_for(UsedSettings::Peer)?.config;
         let addresses = match self.node {
             Some(node) => VecDeque::from([checked(node)?]),
             None => addresses(&config),
