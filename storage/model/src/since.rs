@@ -179,6 +179,13 @@ features! {
         ProductPosts,
         /// A session can end with the request that its device deletes its data.
         WipedSessions;
+    14:
+        /// META has the record of the cluster's settings.
+        SettingsRecord,
+        /// A new message rings at once on each device that has not failed.
+        DevicePauses,
+        /// An import brings admins, pins and ways to log in, and an existing account can be given its subject.
+        TeamImports;
 }
 
 impl Since {
