@@ -12,8 +12,10 @@ pub const FIRST: &str = "f1c2bb5";
 pub const FORMAT_5: &str = "34bbc988";
 /// The second 0.2.0. It writes format 11.
 pub const FORMAT_11: &str = "0a1c6ae2";
-/// The release before this one: 0.3.0. It writes format 12.
-pub const PREVIOUS: &str = "5860d34d";
+/// 0.3.0. It writes format 12.
+pub const FORMAT_12: &str = "5860d34d";
+/// The release before this one: 0.4.0. It writes format 13.
+pub const PREVIOUS: &str = "8dde897d";
 
 /// The script's exit code when the repository lacks the commit.
 const NO_SUCH_COMMIT: i32 = 3;

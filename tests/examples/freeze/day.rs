@@ -14,7 +14,7 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use crate::visit::Visit;
-use crate::{BEGINS_S, product, team};
+use crate::{BEGINS_S, office, product, team};
 
 /// What jun changes the password to.
 pub(crate) const NEW_PASSWORD: &str = "새 비밀번호 하나";
@@ -160,6 +160,9 @@ pub(crate) async fn evening(visit: &mut Visit, host: &FrozenHost, receiver: &str
     }
     if visit.format >= 12 {
         team::evening(visit).await;
+    }
+    if visit.format >= 13 {
+        office::evening(visit, host).await;
     }
     if visit.format >= 11 {
         product::evening(visit, host, receiver).await;

@@ -4,11 +4,12 @@
 //! deploy/with-env.sh cargo run -p madang-tests --example freeze -- COMMIT
 //! ```
 //!
-//! `day` and `team` are what people do, `product` what a server and its bot do, `reads` what they are shown afterwards,
+//! `day`, `team` and `office` are what people do, `product` what a server and its bot do, `reads` what they are shown afterwards,
 //! `visit` how all ask.
 
 mod day;
 mod mailbox;
+mod office;
 mod product;
 mod reads;
 mod team;
@@ -67,6 +68,9 @@ async fn main() {
         // The answers are those of a node without mail, like the one that opens the folder later.
         host.set("MADANG_MAIL__HOST", "");
         host.set("MADANG_MAIL__FROM", "");
+    }
+    if format >= 13 {
+        office::morning(&mut visit, &host, home.path()).await;
     }
     settled(&visit).await;
     assert!(node.stop().await.success());

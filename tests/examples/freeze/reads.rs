@@ -10,7 +10,7 @@ use crate::visit::Visit;
 const PEOPLE: &str = "minji jun haru sol";
 
 /// From which format on, who asks, and for which paths.
-const READS: [(u64, &str, &str); 23] = [
+const READS: [(u64, &str, &str); 26] = [
     (1, PEOPLE, "/v1/me /v1/me/sessions /v1/me/unread /v1/me/mentions /v1/me/contacts /v1/me/blocks /v1/me/privacy
                  /v1/me/invitations /v1/rooms /v1/open-rooms /v1/open-rooms?search=über /v1/rooms/{yard}"),
     (1, "minji haru", "/v1/rooms/{yard}/messages?limit=100 /v1/rooms/{yard}/pins /v1/rooms/{yard}/receipts"),
@@ -51,6 +51,11 @@ const READS: [(u64, &str, &str); 23] = [
     (12, "agency", "/v1/server/rooms /v1/server/rooms?field=queue&value=ticket /v1/me/bots"),
     (12, "minji", "/v1/audit?by=staff /v1/audit?by=keys&limit=200 /v1/audit?user=eun /v1/accounts/ara"),
     (12, "anybody", "{logo}"),
+    (13, "dal", "/v1/me/sessions /v1/me/notifications /v1/me/inbox?account=true&logins=true /v1/rooms?archived=false
+                 /v1/rooms/{case-0} /v1/rooms/{case-1} /v1/rooms/{case-pm} /v1/rooms/{keyed}/messages
+                 /v1/rooms/{keyed}/files/{receipt}"),
+    (13, "dal bom", "/v1/rooms/{lobby}/messages"),
+    (13, "wiped-am wiped-pm", "/v1/me"),
 ];
 
 pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {

@@ -409,14 +409,16 @@ async fn recover_and_restore_set_the_old_data_aside_within_the_data_folder() {
 
 /// `make test-release` runs these, since they compile that release.
 mod older_releases {
-    use madang_tests::release::{PREVIOUS, Release};
+    use madang_tests::release::{FORMAT_12, PREVIOUS, Release};
 
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn a_restored_node_yields_to_a_majority_of_the_release_before() {
-        let Some(before) = Release::find(PREVIOUS) else { return };
-        let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
-        check_restored_node_yields_later(&mut cluster, &backup).await;
+    async fn a_restored_node_yields_to_a_majority_of_the_two_releases_before() {
+        for commit in [FORMAT_12, PREVIOUS] {
+            let Some(before) = Release::find(commit) else { return };
+            let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
+            check_restored_node_yields_later(&mut cluster, &backup).await;
+        }
     }
 }
