@@ -184,6 +184,8 @@ features! {
         SettingsRecord,
         /// A new message rings at once on each device that has not failed.
         DevicePauses,
+        /// A session can have an end of its own.
+        SessionLimits,
         /// An import brings admins, pins and ways to log in, and an existing account can be given its subject.
         TeamImports;
 }
