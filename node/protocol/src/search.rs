@@ -24,7 +24,7 @@ pub enum HasContent {
 #[serde(deny_unknown_fields)]
 pub struct SearchMessages {
     /// Words in any order, or their beginnings; in scripts without spaces, any part of a word. `"Quoted words"` are
-    /// a phrase.
+    /// a phrase. May be absent if a filter is given.
     #[serde(default)]
     #[schema(required = false)]
     pub text: String,
@@ -52,8 +52,10 @@ pub struct SearchMessages {
 
 impl Check for SearchMessages {
     fn check(&self) -> Result<(), String> {
-        if self.text.trim().is_empty() && self.has.is_none() && self.from.is_none() {
-            return Err("field `text`: say what to search for, or set `from` or `has`".into());
+        let has_time = self.after_ms.is_some() || self.before_ms.is_some();
+        let has_filter = self.room.is_some() || self.from.is_some() || self.has.is_some() || has_time;
+        if self.text.trim().is_empty() && !has_filter {
+            return Err("field `text`: say what to search for, or set `room`, `from`, `has`, `after_ms` or `before_ms`".into());
         }
         Ok(())
     }

@@ -85,6 +85,22 @@ async fn messages_of_ones_own_rooms_are_found_as_they_are_now() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_room_or_a_time_is_searched_without_words() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let (one, other) = (minji.create_room("group", &[]).await, minji.create_room("group", &[]).await);
+    for (room, cid, text) in [(&one, "c1", "first"), (&one, "c2", ":)"), (&other, "c3", "elsewhere")] {
+        minji.send(room, cid, text).await;
+    }
+    ask_until("all are found", LIMIT, async || found(&mut minji, json!({ "after_ms": 0 })).await.len() == 3)
+        .await;
+    assert_eq!(pages_of(&mut minji, json!({ "room": one, "limit": 1 })).await, [":)", "first"]);
+    assert!(found(&mut minji, json!({ "before_ms": 9, "other_forms": true })).await.is_empty());
+    assert!(found(&mut jun, json!({ "after_ms": 0 })).await.is_empty());
+    assert_eq!(jun.refused("search", json!({ "room": one })).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_search_finds_what_people_mean() {
     let node = TestNode::start().await;
     let (mut minji, mut jisu) = (node.newcomer("minji").await, node.newcomer("jisu").await);
