@@ -25,6 +25,7 @@ mod unknown;
 mod value;
 mod variable;
 mod warnings;
+mod word_list;
 
 pub(crate) use check::UsedSettings;
 pub use check::check;
@@ -41,6 +42,7 @@ pub use section::{
 pub use setting::{Applies, Prominence, Section, SettingInfo, SettingScope, Strictest, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
 pub use warnings::{automatic_despite, setting_warnings, unusable_settings, unused_shards};
+pub(crate) use word_list::WordListError;
 
 #[cfg(test)]
 mod tests;

@@ -25,7 +25,7 @@ fn list(text: &str, what: &str) -> (Value, Option<String>) {
 
 /// Parses a list: a TOML array, or else items separated by commas. Also says whether it only looks like an
 /// array. An IPv6 address may begin with a bracket too.
-pub(super) fn items(text: &str) -> (Vec<String>, bool) {
+fn items(text: &str) -> (Vec<String>, bool) {
     let is_address =
         |inner: &str| inner.split(']').next().is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok());
     let is_like_array = text.strip_prefix('[').is_some_and(|inner| !is_address(inner));
@@ -57,6 +57,12 @@ fn word(words: &[&str], text: &str) -> Result<Value, String> {
     } else {
         Err(format!("must be one of {}, not `{text}`", words.join(", ")))
     }
+}
+
+/// Parses a TOML array that has only strings.
+pub(super) fn strings(text: &str) -> Option<Vec<String>> {
+    let string = |item: Value| if let ValueKind::String(text) = item.kind { Some(text) } else { None };
+    array(text)?.into_iter().map(string).collect()
 }
 
 fn array(text: &str) -> Option<Vec<Value>> {

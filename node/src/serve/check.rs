@@ -15,16 +15,18 @@ use crate::identity::Issuers;
 use crate::mail::Mailer;
 use crate::push_services::PushServices;
 
-/// Reads every file that the settings name.
+/// Reads every file that the settings name. Returns the number of words in `safety.words_file`, which may be a pipe.
 ///
 /// # Errors
 /// All errors, each as a sentence that names the file or the setting.
-pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
+pub(crate) fn check(config: &Config) -> Result<usize, ConfigError> {
     let config = &config.with_page_addresses();
     let mut wrong = unusable_settings(config);
     wrong.extend(certificate_errors(config));
     let mut note = |what: Result<(), String>| wrong.extend(what.err());
-    note(config.safety.words_of_file().map(drop));
+    let words = config.safety.words_of_file();
+    let word_count = words.as_ref().map_or(0, Vec::len);
+    note(words.map(drop).map_err(|error| error.to_string()));
     note(peer(config));
     let files = &config.files;
     let bucket = bucket::options(files).and_then(|options| bucket::open(files, options, String::new()));
@@ -44,7 +46,7 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
     if collide(config.http.listen, config.peer.listen) {
         note(Err("http.listen and peer.listen have the same port: give them one each".to_owned()));
     }
-    if wrong.is_empty() { Ok(()) } else { Err(ConfigError::Invalid(wrong)) }
+    if wrong.is_empty() { Ok(word_count) } else { Err(ConfigError::Invalid(wrong)) }
 }
 
 /// Also warns of those that end soon.

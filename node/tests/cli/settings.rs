@@ -42,6 +42,25 @@ fn log_of_a_start(variables: &[(&str, &str)], flags: &[&str]) -> String {
 }
 
 #[test]
+fn a_list_of_words_is_counted_or_refused_and_stops_no_node() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("words");
+    let setting = format!("safety.words_file={}", path.display());
+    for (text, is_good, expected) in [
+        ("casino\nroulette\n", true, "words in safety.words_file: 2"),
+        (r#"{"words": ["casino"]}"#, false, "looks like JSON"),
+        ("word,kind\ncasino,gambling\n", false, "looks like a table"),
+    ] {
+        std::fs::write(&path, text).unwrap();
+        let done = madang(folder.path(), &["config", "check", "--set", &setting]).output().unwrap();
+        let said = String::from_utf8(done.stderr).unwrap();
+        assert!(done.status.success() == is_good && said.contains(expected), "{text}: {said}");
+    }
+    let log = log_of_a_start(&[], &["--set", &setting]);
+    assert!(log.contains("none of its words is forbidden"), "{log}");
+}
+
+#[test]
 fn a_node_starts_with_the_variables_of_an_operators_script_and_names_them() {
     let variables = [("MADANG_ZONE", "a"), ("MADANG_SECRET", "5ecret"), ("MADANG_FILES_DIR", "/srv")];
     let log = log_of_a_start(&variables, &["--set", "safety.link_hosts=example.org/docs"]);

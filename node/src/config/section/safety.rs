@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use crate::config::choice::{HookDown, LinkRule};
 use crate::config::setting::{ValueShape, number, section};
-use crate::config::value;
+use crate::config::word_list::{self, WordListError};
 
 section! {
     /// Safety: the first admins, the content filter, and the addresses to which nodes may connect.
@@ -22,7 +22,8 @@ section! {
         /// character width and Unicode composition. A word in Latin letters matches only as a whole word; other words
         /// also match inside longer ones.
         words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Rule(Union), Common;
-        /// A file with more such words, one on each line, of up to 256 KiB. They count as this machine's `words`.
+        /// A file of up to 256 KiB with more such words: one on each line, or a JSON list of strings. They count as this
+        /// machine's `words`.
         words_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Machine, Common;
         /// Which links are allowed in content that other users can see, including links to media and pictures. `allow`:
         /// all links. `listed`: only links to `link_hosts`. `refuse`: none.
@@ -59,21 +60,13 @@ section! {
 const WORDS_BYTES_MAX: u64 = 256 << 10;
 
 impl Safety {
-    /// Reads `words_file`, without its comments. Errors: a sentence for the operator.
-    pub(crate) fn words_of_file(&self) -> Result<Vec<String>, String> {
+    /// Reads `words_file`, without its comments.
+    pub(crate) fn words_of_file(&self) -> Result<Vec<String>, WordListError> {
         if self.words_file.as_os_str().is_empty() {
             return Ok(Vec::new());
         }
         let text = madang_text::read(&self.words_file, WORDS_BYTES_MAX)
-            .map_err(|error| format!("safety.words_file {error}"))?;
-        let lines = text.split(['\n', '\r']).map(|line| madang_text::trim(line).trim_end_matches(','));
-        let lines: Vec<_> = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
-        // Some lists are JSON, or one line with commas. In the others a comma is part of a phrase.
-        let (items, is_doubtful) = value::items(madang_text::trim(&text));
-        Ok(match lines.as_slice() {
-            [line] => value::items(line).0,
-            _ if text.trim_start().starts_with('[') && !is_doubtful => items,
-            _ => lines.into_iter().map(str::to_owned).collect(),
-        })
+            .map_err(|error| WordListError::Unreadable(error.to_string()))?;
+        word_list::parse(&text)
     }
 }
