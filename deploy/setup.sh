@@ -9,7 +9,7 @@
 #   deploy/setup.sh python         the Python packages: linters, pytest, what the SDK needs, and a generator of clients
 #   deploy/setup.sh lint           what `make lint` and `make check` need: build, node, python, and ShellCheck
 #   deploy/setup.sh helm           Helm, which packs the chart and renders deploy/kubernetes
-#   deploy/setup.sh dist           what `make dist` needs (Helm, and tools for the Debian package and the image)
+#   deploy/setup.sh dist           what `make dist` needs (Helm, mdBook, and tools for the Debian package and the image)
 #   deploy/setup.sh test           what `make test` needs: build, node, python, and small tools
 #   deploy/setup.sh test-all       also what `make test-all` needs (nextest, Chromium, fonts, tools for faults)
 #   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes)
@@ -325,6 +325,10 @@ from_conda_forge() {
     echo "not installed: $*, for $purpose" >&2
 }
 
+mdbook_program() {
+  has mdbook || from_conda_forge mdbook "the manual's site" mdbook=0.5
+}
+
 helm_program() {
   has helm || from_conda_forge helm deploy/chart kubernetes-helm=4
 }
@@ -370,6 +374,7 @@ case $verb in
     node_packages
     python_packages
     helm_program
+    mdbook_program
     ;;
   test | test-all | test-release)
     provide "check_${verb/-/_}"
@@ -379,6 +384,7 @@ case $verb in
     nextest
     [ "$verb" = test-release ] || exit 0
     helm_program
+    mdbook_program
     from_conda_forge seaweedfs "the tests of files.s3_endpoint" seaweedfs
     from_conda_forge proxies "the tests of deploy/proxy" nginx caddy
     from_conda_forge kubernetes "the tests of deploy/chart" kubernetes-server=1.34 kubernetes-client=1.34 etcd

@@ -10,8 +10,8 @@ for program in "$built"/madang{,-loadtest}; do [ -x "$program" ] || fail "$progr
 [ ! -e "$folder" ] || [ -z "$(ls -A "$folder")" ] || fail "$folder is not empty: name a new folder"
 cd "$(dirname "$0")/../.."
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/madang
-PATH=$cache/python/bin:$PATH:$cache/helm/bin
-for tool in dpkg-shlibdeps hatchling helm jq mmdebstrap npm umoci; do
+PATH=$cache/python/bin:$PATH:$cache/helm/bin:$cache/mdbook/bin
+for tool in dpkg-shlibdeps hatchling helm jq mdbook mmdebstrap npm umoci; do
   command -v $tool > /dev/null || fail "$tool is missing: run deploy/setup.sh dist, or install it yourself"
 done
 
@@ -38,13 +38,20 @@ cp -r LICENSE sdk/python/{README.md,pyproject.toml,src} "$work/python"
 (cd "$work/python" && hatchling build --target wheel --directory "$work" > /dev/null)
 collect sdk/python "madang-$version-py3-none-any.whl"
 
+# Takes the name of a folder in $work.
+archive() {
+  tar -c --sort=name --owner=0 --group=0 --numeric-owner -C "$work" "$1" | gzip -n "-${MADANG_GZIP_LEVEL:-9}" > "$out/$1.tar.gz"
+}
+
+node deploy/manual-site.mjs "$work/madang-manual-$version" >&2
+archive "madang-manual-$version"
+
 install -m 755 "$built"/madang{,-loadtest} "$files"
 strip --strip-unneeded "$files"/madang{,-loadtest}
 install -m 644 LICENSE CHANGELOG.md "$files"
 licences=$files/THIRD-PARTY-LICENSES
 python3 deploy/dist/licences.py > "$licences"
-tar -c --sort=name --owner=0 --group=0 --numeric-owner -C "$work" "$name" |
-  gzip -n "-${MADANG_GZIP_LEVEL:-9}" > "$out/$name.tar.gz"
+archive "$name"
 deploy/debian/build.sh "$files/madang" "$out" "$licences" > /dev/null
 deploy/dist/image.sh "$files/madang" "$out/$name.oci.tar" LICENSE "$licences"
 

@@ -441,6 +441,14 @@ fn every_link_of_a_document_leads_somewhere() {
 }
 
 #[test]
+fn every_page_is_in_the_summary_of_the_manual() {
+    let summary = fs::read_to_string(root().join("docs/SUMMARY.md")).unwrap();
+    let mut pages = files("docs", ".md");
+    pages.retain(|(path, text)| *text != summary && !summary.contains(&path.replacen("docs/", "](", 1)));
+    check(pages.into_iter().map(|(path, _)| format!("docs/SUMMARY.md lacks {path}")).collect());
+}
+
+#[test]
 fn every_document_that_the_program_or_a_deployment_names_exists() {
     let mut broken = Vec::new();
     for (path, text) in files("node/src", ".rs").into_iter().chain(files("deploy", "")) {

@@ -18,7 +18,7 @@ const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mad
 const folder = await mkdtemp(join(tmpdir(), 'madang-dist-'));
 /** @type {NodeJS.ProcessEnv} */
 const env = environment({ ROOT, CACHE, PYTHONPATH: '', MADANG_GZIP_LEVEL: '1', DPKG_DEB_COMPRESSOR_TYPE: 'none' });
-env.PATH += `:${CACHE}/helm/bin`;
+env.PATH += `:${CACHE}/helm/bin:${CACHE}/mdbook/bin`;
 
 /**
  * Resolves with what the script prints.
@@ -55,7 +55,7 @@ async function assertLicences(documents) {
 
 before(async () => {
   needs(process.getuid?.() === 0, 'root');
-  for (const tool of ['hatchling', 'helm', 'mmdebstrap', 'skopeo', 'systemd-nspawn', 'umoci'])
+  for (const tool of ['hatchling', 'helm', 'mdbook', 'mmdebstrap', 'skopeo', 'systemd-nspawn', 'umoci'])
     needs(spawnSync('which', [tool], { env }).status === 0, `${tool} (deploy/setup.sh test-release)`);
   env.VERSION = (await sh('"$1" --version', String(binary()))).split(' ')[1];
   env.ARCH = await sh('dpkg --print-architecture');
@@ -81,7 +81,7 @@ test('the folder has the files that the manual lists, each with its checksum, an
 test('a first message from the archive, in a fresh root', async () => {
   await freshRoot();
   await assertFirstMessage(async () => {
-    await sh('tar -xf dist/*.tar.gz --strip-components=1 -C root/opt');
+    await sh('tar -xf dist/*-linux-*.tar.gz --strip-components=1 -C root/opt');
     return ['root', 'nobody', '/tmp', '/opt/madang', 'serve'];
   });
   assert.doesNotMatch(await sh('readelf --sections root/opt/madang{,-loadtest}'), /\.symtab|\.debug_info/);
