@@ -2,6 +2,5 @@
 
 mod following;
 mod rights;
-mod scale;
 mod story;
 mod verdicts;
