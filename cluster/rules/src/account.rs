@@ -347,7 +347,15 @@ fn log_in(
         return Ok(SessionOpening::Repeated);
     }
     let (token_hash, device) = (*token_hash, device.clone());
-    let opened = SessionRow { token_hash, device, created_ms, seen_ms: scope.at_ms, scopes: None, late };
+    let opened = SessionRow {
+        token_hash,
+        device,
+        created_ms,
+        seen_ms: scope.at_ms,
+        scopes: None,
+        late,
+        ends_ms: None,
+    };
     open(scope, (user, row), (session, &opened), (*sessions_max, in_use))?;
     Ok(SessionOpening::Done)
 }

@@ -46,6 +46,7 @@ pub(super) fn decide(
                 seen_ms: 0,
                 scopes,
                 late: None,
+                ends_ms: None,
             };
             scope.rows.save(table::SESSION, (user, session), &added)?;
             row.sessions.push(*session);

@@ -67,6 +67,11 @@ pub(super) fn decide(
         GuardOp::RightPassword(from) => guard.wrong.retain(|wrong| wrong.from != *from),
         GuardOp::HandOut => guard.given_ms = Some(at_ms),
         GuardOp::Announce { .. } => return Ok(()),
+        GuardOp::LimitSession { session, for_ms } => {
+            let Some(mut open) = scope.rows.load(table::SESSION, (user, session))? else { return Ok(()) };
+            open.ends_ms = Some(at_ms.saturating_add(*for_ms));
+            return Ok(scope.rows.save(table::SESSION, (user, session), &open)?);
+        }
     }
     Ok(save(scope, user, &guard)?)
 }

@@ -45,8 +45,15 @@ pub(super) fn decide(
             end_links(scope, user)?;
             end(scope, user, &std::mem::replace(&mut row.sessions, vec![*session]), SessionEnd::Revoked)?;
             let (token_hash, device, created_ms) = (*token_hash, device.clone(), now_ms);
-            let opened =
-                SessionRow { token_hash, device, created_ms, seen_ms: now_ms, scopes: None, late: None };
+            let opened = SessionRow {
+                token_hash,
+                device,
+                created_ms,
+                seen_ms: now_ms,
+                scopes: None,
+                late: None,
+                ends_ms: None,
+            };
             scope.rows.save(table::SESSION, (user, session), &opened)?;
             row.password_hash.clone_from(new_hash);
             save(scope, user, &row)?;

@@ -32,8 +32,15 @@ pub(super) fn decide(
     match op {
         ServerAccountOp::AddKey { session, token_hash, name, scopes, by } => {
             let (token_hash, device, scopes) = (*token_hash, name.clone(), Some(*scopes));
-            let key =
-                SessionRow { token_hash, device, created_ms: scope.at_ms, seen_ms: 0, scopes, late: None };
+            let key = SessionRow {
+                token_hash,
+                device,
+                created_ms: scope.at_ms,
+                seen_ms: 0,
+                scopes,
+                late: None,
+                ends_ms: None,
+            };
             add_key(scope, (user, known), (session, &key), by)
         }
         ServerAccountOp::RevokeKey { session, by } => revoke_key(scope, (user, known), session, by),

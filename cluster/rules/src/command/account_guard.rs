@@ -26,6 +26,9 @@ pub enum GuardOp {
     /// Announce a change that other rows than the user's store.
     #[serde(rename = "5")]
     Announce { change: AccountChange, by: UserId },
+    /// The session expires so long after this command, instead of at the end that it had. From format 14 on.
+    #[serde(rename = "6")]
+    LimitSession { session: SessionId, for_ms: u64 },
 }
 
 /// What a command has announced to the user's devices. The node that submitted it sends the mails.
@@ -55,6 +58,7 @@ mod tests {
         check(GuardOp::WrongPassword(None), "81a132c0");
         check(GuardOp::RightPassword(Some(session)), &format!("81a133{id}"));
         check(GuardOp::Announce { change, by: user("ab") }, "81a13592a132a26162");
+        check(GuardOp::LimitSession { session, for_ms: 7 }, &format!("81a13692{id}07"));
         let op = Box::new(AccountOp::Guard(GuardOp::HandOut));
         check(AccountOp::Guarded { session: None, op }, "81a331383392c081a3313832a134");
         check(AccountOp::WipeSession(session), &format!("81a3313834{id}"));

@@ -154,7 +154,10 @@ fn guard() -> impl Strategy<Value = GuardOp> {
         (session(), prop::option::of(hash()))
             .prop_map(|(session, checked)| GuardOp::Prove { session, checked }),
         prop::option::of(session()).prop_map(GuardOp::WrongPassword),
-        prop::option::of(session()).prop_map(GuardOp::RightPassword),
+        prop::option::of(session()).prop_map(|from| match from {
+            Some(session) if matches!(session.0[0], 1 | 3) => GuardOp::LimitSession { session, for_ms: 9 },
+            _ => GuardOp::RightPassword(from),
+        }),
         Just(GuardOp::HandOut),
         user().prop_map(|by| GuardOp::Announce { change: AccountChange::Restored, by }),
     ]

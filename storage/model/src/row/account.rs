@@ -100,12 +100,16 @@ pub struct SessionRow {
     /// Set while the issuer of its tokens seems to date them back. From format 8 on.
     #[serde(default)]
     pub late: Option<LateTokens>,
+    /// When it expires at its device's request, milliseconds since the epoch. From format 14 on.
+    #[serde(default)]
+    pub ends_ms: Option<u64>,
 }
 
 serialize_row! { SessionRow {
     token_hash = TokenHashBytes(*token_hash), device, created_ms, seen_ms;
     scopes if scopes.is_some(),
     late if late.is_some(),
+    ends_ms if ends_ms.is_some(),
 } }
 
 #[derive(Serialize)]

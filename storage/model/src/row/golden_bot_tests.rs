@@ -21,7 +21,15 @@ fn bots_and_their_tokens_keep_their_bytes() {
     check(bot, "95a142a0019081a331313091a56d696e6a69");
     let of = |scopes: &[BotScope]| {
         let scopes = Some(scopes.iter().copied().collect());
-        SessionRow { token_hash: [9; 32], device: "d".into(), created_ms: 1, seen_ms: 2, scopes, late: None }
+        SessionRow {
+            token_hash: [9; 32],
+            device: "d".into(),
+            created_ms: 1,
+            seen_ms: 2,
+            scopes,
+            late: None,
+            ends_ms: None,
+        }
     };
     check(
         of(&[BotScope::Read]),

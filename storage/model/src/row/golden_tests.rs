@@ -112,8 +112,11 @@ fn account_and_outbox_rows_keep_their_bytes() {
         seen_ms: 2,
         scopes: None,
         late: None,
+        ends_ms: None,
     };
     check(session.clone(), &format!("94c420{}a1640102", "09".repeat(32)));
+    let limited = SessionRow { ends_ms: Some(5), ..session.clone() };
+    check(limited, &format!("97c420{}a1640102c0c005", "09".repeat(32)));
     let late = Some(LateTokens { newest_issued_ms: 3, behind_ms: 4 });
     check(SessionRow { late, ..session }, &format!("96c420{}a1640102c0920304", "09".repeat(32)));
     let state = Some(MemberState::Joined);
