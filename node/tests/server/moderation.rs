@@ -67,6 +67,8 @@ async fn an_open_room_is_read_before_joining_only_while_its_admins_allow_it() {
     let preview = |room: &str, on: bool| json!({ "room": room, "features": { "preview": on } });
     let (here, about_jun) = (json!({ "room": room }), json!({ "room": room, "user": "jun" }));
     owner.send(&room, "c1", "welcome").await;
+    owner.ask("send", json!({ "room": room, "cid": "c3", "text": "a reply", "thread": 2 })).await;
+    let thread = json!({ "room": room, "seq": 2 });
     assert_eq!(jun.refused("history", here.clone()).await, "forbidden");
     assert_eq!(owner.ask("set_room", preview(&room, true)).await["features"]["preview"], true);
     assert_eq!(owner.refused("set_room", preview(&group, true)).await, "bad_request");
@@ -86,7 +88,9 @@ async fn an_open_room_is_read_before_joining_only_while_its_admins_allow_it() {
     ] {
         owner.ask(close, closing).await;
         assert_eq!(jun.refused("history", here.clone()).await, error, "{close}");
+        assert_eq!(jun.refused("thread", thread.clone()).await, error, "{close}");
         owner.ask(open, opening).await;
+        assert_eq!(jun.ask("thread", thread.clone()).await["events"][0]["text"], "a reply", "{open}");
         assert_eq!(jun.ask("history", here.clone()).await["events"][1]["text"], "welcome", "{open}");
     }
     assert_eq!(owner.ask("room", here).await["members"], 1);

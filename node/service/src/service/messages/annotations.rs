@@ -27,7 +27,7 @@ impl Service {
         let limit = Operation::Thread.page_items(limit);
         let wanted = before.map(LogPage::Before).or(after.map(LogPage::After)).unwrap_or(LogPage::Newest);
         let (readers, bytes_max) = (self.readers(), self.0.options.history_bytes_max);
-        readers.joined(&caller.user, &room).await?;
+        self.check_reads_history(&readers, caller, &room).await?;
         let page = readers.of_room(&room).await?.thread(&room, seq, wanted, limit, bytes_max).await?;
         self.page_response(&readers, (caller, room), page, wanted).await
     }

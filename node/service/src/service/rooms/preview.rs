@@ -1,5 +1,5 @@
 //! Reading an open room before joining it. Members do not see such a reader, so the room's admins have to allow it. It
-//! opens only `history`: files, members, search and pushes need a membership.
+//! opens only `history` and `thread`: files, members, search and pushes need a membership.
 
 use madang_model::Since;
 use madang_model::id::RoomId;
