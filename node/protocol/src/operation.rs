@@ -628,7 +628,7 @@ macro_rules! for_each_operation {
                     Service::end_poll { closed: Nothing, way_in: No, bots: Send, in_room, repeatable };
                 /// Returns a page of the replies in a thread. Paging works as in `history`.
                 ///
-                /// Who: Members of the room.
+                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
                 /// Errors: `not_found`; `forbidden`.
                 Thread "thread" [GET "/v1/rooms/{room}/messages/{seq}/thread" 200] (ThreadPage => Page)
                     Service::thread { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room, priority: Read };
