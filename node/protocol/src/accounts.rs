@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 
 use self::invitations::SignUpCode;
 use super::custom::Custom;
-use super::fields::{Check, DeviceName, DisplayName, Password, Secret};
+use super::fields::{Check, DeviceName, DisplayName, DurationMs, Password, Secret};
 use super::server::Permission;
 
 /// An object without fields.
@@ -267,10 +267,23 @@ pub struct SessionInfo {
     pub online: bool,
     /// Whether it is the session of this request.
     pub current: bool,
+    /// Present and true if it has expired. It is listed until its device comes back, so that it can still be wiped.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub expired: bool,
     /// Only in the user's own list: the key of its device in secret rooms, if it is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub secret_key: Option<DeviceKey>,
+}
+
+/// Gives the caller's session an end.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LimitSession {
+    /// How long the session lasts from now on.
+    #[schema(value_type = u64, minimum = 1)]
+    pub for_ms: DurationMs,
 }
 
 /// Ends one of the caller's own sessions.
@@ -368,5 +381,6 @@ impl Check for Login {}
 impl Check for SetProfile {}
 impl Check for ChangePassword {}
 impl Check for DeleteAccount {}
+impl Check for LimitSession {}
 impl Check for Revoke {}
 impl Check for GetProfile {}

@@ -208,18 +208,26 @@ macro_rules! for_each_operation {
                 /// Lists the caller's sessions, one for each login.
                 Sessions "sessions" [GET "/v1/me/sessions" 200] (Empty => Sessions)
                     Service::sessions { closed: Nothing, way_in: No };
+                /// Lets the caller's session expire after a time, as on a shared computer.
+                ///
+                /// Each call replaces the end that the last one has set, so call it again while the user is there. The
+                /// server's own limits still apply.
+                ///
+                /// Errors: `bad_request` for a token of another issuer.
+                LimitSession "limit_session" [POST "/v1/me/session-limit" 200] (LimitSession => Empty)
+                    Service::limit_session { closed: Nothing, way_in: WithSession, place: Entry, without_factor, priority: Always };
                 /// Ends one of the caller's sessions.
                 ///
                 /// With `wipe`, its token is then refused with the `reason` `wiped`, and the chat page and the TypeScript
                 /// SDK delete their data. A device that never connects again, or runs another client, keeps them.
                 ///
-                /// Errors: `not_found`.
+                /// Errors: `not_found`; `reauthentication_required` for a wipe without a fresh proof.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
                     Service::revoke { closed: Nothing, way_in: WithSession, priority: Always };
                 /// Returns whether the caller has a second factor, and whether the server demands one.
                 ///
                 /// If it is `required` and not `enabled`, the account can run only this operation, `me`, `logout`,
-                /// `begin_second_factor` and `confirm_second_factor`, over HTTP. Everything else fails with
+                /// `limit_session`, `begin_second_factor` and `confirm_second_factor`, over HTTP. Everything else fails with
                 /// `second_factor_required`.
                 SecondFactor "second_factor" [GET "/v1/me/second-factor" 200] (Empty => SecondFactor)
                     Service::second_factor { closed: Nothing, way_in: No, without_factor };

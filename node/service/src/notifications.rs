@@ -14,7 +14,7 @@
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
 //! `gathered`, `skipped_homes`, `crowds`, `held`, `follower`, `home_requests`, `home`, `pager`, `changes`, `focus`, `causes`,
-//! `review`, `queue_cursor`, `queue`, `due`, `delivery`, `immediate`, `destinations`, `text`, `peers`, `still_unread`.
+//! `review`, `queue_cursor`, `queue`, `due`, `expired`, `delivery`, `immediate`, `destinations`, `text`, `peers`, `still_unread`.
 
 mod account_text;
 pub(crate) mod addresses;
@@ -27,6 +27,7 @@ mod delivery;
 mod destinations;
 mod device_limits;
 mod due;
+mod expired;
 mod focus;
 mod follower;
 mod gathered;
@@ -48,7 +49,7 @@ mod text;
 mod wire;
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use madang_actors::connected_devices::Devices;
@@ -80,6 +81,7 @@ use wire::{NotificationRequest, UserNotice, UserReview};
 
 pub use account_text::account_change_text;
 pub use causes::InboxCause;
+pub(crate) use expired::SessionExpiry;
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays, WebPushHost};
 pub(crate) use review::is_too_old;
@@ -124,6 +126,7 @@ pub struct Notifications(Arc<NotificationsShared>, Arc<Mutex<Option<TaskGuard>>>
 struct NotificationsShared {
     parts: NotificationParts,
     options: NotificationOptions,
+    expiry: OnceLock<Box<dyn SessionExpiry>>,
     focus: FocusTable,
     unstored: UnstoredCalls,
     /// When push services were last too slow for calls that are not stored yet.
@@ -151,6 +154,7 @@ impl Notifications {
         let cluster = parts.cluster.clone();
         let shared = Arc::new(NotificationsShared {
             options,
+            expiry: OnceLock::new(),
             focus: FocusTable::default(),
             unstored: UnstoredCalls::default(),
             found_slow_at: Mutex::default(),
@@ -181,6 +185,11 @@ impl Notifications {
             ])
         });
         Self(shared, Arc::new(Mutex::new(Some(tasks))))
+    }
+
+    /// Takes the rule for sessions. Until then notifications wait.
+    pub(crate) fn set_expiry(&self, expiry: Box<dyn SessionExpiry>) {
+        self.0.expiry.get_or_init(|| expiry);
     }
 
     /// Calls nobody any more. What is under way stays in the queues, for the nodes that lead next.

@@ -74,6 +74,7 @@ use accounts::identities::KnownIdentities;
 use accounts::last_seen::LastSeenWriter;
 use accounts::notices::NoticeMailer;
 use accounts::second_factor::MetDemands;
+use accounts::session_expiry::EndingSessions;
 use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
 use gateway_cache::GatewayCache;
@@ -211,6 +212,7 @@ struct ServiceShared {
     _reindexing: Reindexing,
     _removal: AccountRemoval,
     _expiry: TaskGuard,
+    ending: EndingSessions,
     notice_mailer: OnceLock<NoticeMailer>,
     _filling: DefaultRoomFilling,
     _review: ReportedFileReview,
@@ -251,6 +253,7 @@ impl Service {
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {
             cache: GatewayCache::start(&cluster, followed, options.cache_bytes),
             _expiry: accounts::session_expiry::start(&cluster, shared.clone()),
+            ending: EndingSessions::default(),
             notice_mailer: OnceLock::new(),
             _filling: DefaultRoomFilling::start(cluster.clone(), shared.clone()),
             cluster,
@@ -283,6 +286,7 @@ impl Service {
         service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
         service.serve_backlogs();
+        service.share_expiry();
         service
     }
 

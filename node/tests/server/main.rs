@@ -78,6 +78,7 @@ mod sending;
 mod server_as_member;
 mod server_keys;
 mod server_rooms;
+mod session_ends;
 mod splits;
 mod staff;
 mod stolen_keys;

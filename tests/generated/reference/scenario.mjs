@@ -45,6 +45,7 @@ async function accounts(story) {
   await show(minji, 'sessions');
   const phone = await show(null, 'login', { user: 'minji', password: PASSWORD, device: 'Phone' });
   await show(minji, 'revoke', { session: phone.session });
+  await show(minji, 'limit_session', { for_ms: 1_800_000 });
   await show(minji, 'nodes');
   await show(minji, 'stream_ticket');
   await show(minji, 'me');

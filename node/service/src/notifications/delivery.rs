@@ -20,6 +20,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::causes::Causes;
 use super::destinations::BUSY_PAUSE;
 use super::due::DueNotification;
+use super::expired::last_push;
 use super::metrics::count;
 use super::review::{ReviewScope, is_too_old};
 use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
@@ -114,7 +115,10 @@ impl NotificationsShared {
         let decided = async {
             let devices = std::mem::take(&mut callee.settings.devices);
             callee.settings.devices = addresses::still_own(cluster, user, devices).await?;
-            self.decide_due(causes, row, (&callee, &inbox)).await
+            let Some(mut due) = self.decide_due(causes, row, (&callee, &inbox)).await? else {
+                return Ok(None);
+            };
+            self.take_expired(causes, user, &mut due).await.map(|expired| Some((due, expired)))
         };
         // If the shard of an address or of the room does not answer, only this notification waits.
         let due = match decided.await {
@@ -125,10 +129,10 @@ impl NotificationsShared {
                 return Ok(Some(PushAttempt { pushed: PushedDevices::later(), shown: None }));
             }
         };
-        if !row.is_update && due.as_ref().is_none_or(|due| due.change.is_some()) {
+        if !row.is_update && due.as_ref().is_none_or(|(due, _)| due.change.is_some()) {
             count(&self.counters.read_before);
         }
-        let Some(due) = due else { return Ok(Some(PushAttempt::default())) };
+        let Some((due, expired)) = due else { return Ok(Some(PushAttempt::default())) };
         let badge = self.badge(causes, user, &inbox, &due.entry).await;
         let language = callee.settings.devices.last().map(|device| device.language).unwrap_or_default();
         let on_pages = match unstored {
@@ -137,6 +141,8 @@ impl NotificationsShared {
         };
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
         let pushes = others.map(|device| (device.session, push((user, &inbox), &due, device, badge)));
+        let last = expired.iter().map(|device| (device.session, last_push(user, device, row.at_ms)));
+        let pushes = pushes.chain(last).collect();
         let decided_at = Instant::now();
         // A message that was deleted, edited or read during the wait does not go out. The next turn finds what is left of it.
         let is_still_due = || async {
@@ -147,9 +153,21 @@ impl NotificationsShared {
                 Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), row, (&callee, &inbox))).await;
             now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
         };
-        let mut pushed = self.push_to_all(row, pushes.collect(), is_still_due).await;
+        let mut pushed = self.push_to_all(row, pushes, is_still_due).await;
+        let was_last = |session: &mut SessionId| expired.iter().any(|device| device.session == *session);
+        pushed.gone.extend(pushed.reached.extract_if(.., was_last));
         pushed.reached.extend(on_pages);
+        Ok(Some(self.attempted(row, &inbox, due, pushed)))
+    }
 
+    /// Adds what the devices show after a try.
+    fn attempted(
+        &self,
+        row: &QueuedPushRow,
+        inbox: &InboxRow,
+        due: DueNotification,
+        pushed: PushedDevices,
+    ) -> PushAttempt {
         let is_over = self.next_turn(row, &pushed).is_none();
         let before = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let devices = match due.change {
@@ -159,7 +177,7 @@ impl NotificationsShared {
         };
         let shown =
             devices.map(|devices| DeliveredNotification { entry: due.entry, edits: due.edits, devices });
-        Ok(Some(PushAttempt { pushed, shown }))
+        PushAttempt { pushed, shown }
     }
 
     /// Stores what became of a notification in the queue.

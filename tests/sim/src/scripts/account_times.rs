@@ -14,6 +14,8 @@ const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 
 scripts![
     a_login_or_a_reauthentication_is_a_proof_for_ten_minutes_and_one_session,
+    a_wipe_needs_a_fresh_proof_and_a_logout_does_not,
+    a_session_ends_when_it_has_last_asked_to_also_while_it_is_connected,
     by_default_only_sessions_of_the_staff_expire,
     a_connected_session_is_never_idle_and_still_ends_by_its_age,
     a_password_that_was_handed_out_works_for_a_week_and_wrong_ones_for_no_longer_than_their_wait
@@ -58,6 +60,49 @@ fn a_login_or_a_reauthentication_is_a_proof_for_ten_minutes_and_one_session() ->
         assert_refused(link(&laptop).await, "reauthentication_required");
         go_to(cluster, 22 * MINUTE_MS).await;
         assert_refused(link(&phone).await, "reauthentication_required");
+    })
+}
+
+fn a_wipe_needs_a_fresh_proof_and_a_logout_does_not() -> Script {
+    Script::nodes(1).set("auth.session_idle_ms", 5 * MINUTE_MS).run(async |cluster| {
+        let (url, [phone]) = (&cluster.urls()[0], cluster.people(["minji"]).await);
+        other_device(&phone, url).await;
+        let laptop = other_device(&phone, url).await;
+        let (connection, _pushes) = laptop.listen(url).await;
+        go_to(cluster, 20 * MINUTE_MS).await;
+        let listed = get(&laptop, url, "/v1/me/sessions").await.unwrap()["sessions"].take();
+        assert_eq!([0, 1, 2].map(|at| listed[at]["expired"] == true), [true, true, false]);
+        let revoke = async |at: usize, wipe: bool| {
+            let fields = json!({ "session": listed[at]["session"], "wipe": wipe });
+            connection.call::<Value>("revoke", &fields, secs(10)).await
+        };
+        assert_refused(revoke(0, true).await, "reauthentication_required");
+        revoke(1, false).await.unwrap();
+        post(&laptop, url, "/v1/me/reauthenticate", json!({ "password": PASSWORD })).await.unwrap();
+        revoke(0, true).await.unwrap();
+    })
+}
+
+fn a_session_ends_when_it_has_last_asked_to_also_while_it_is_connected() -> Script {
+    Script::nodes(1).run(async |cluster| {
+        let (url, [phone]) = (&cluster.urls()[0], cluster.people(["minji"]).await);
+        let (open_tab, closed_tab) = (other_device(&phone, url).await, other_device(&phone, url).await);
+        let _connection = open_tab.listen(url).await;
+        let limit = async |device: &Person| {
+            post(device, url, "/v1/me/session-limit", json!({ "for_ms": 30 * MINUTE_MS })).await
+        };
+        let count_at = async |minutes: i64| {
+            go_to(cluster, minutes * MINUTE_MS).await;
+            sleep(secs(11)).await;
+            get(&phone, url, "/v1/me/sessions").await.unwrap()["sessions"].as_array().unwrap().len()
+        };
+        limit(&open_tab).await.unwrap();
+        limit(&closed_tab).await.unwrap();
+        assert_eq!(count_at(20).await, 3);
+        limit(&open_tab).await.unwrap();
+        assert_eq!(count_at(40).await, 2);
+        assert_eq!(count_at(51).await, 1);
+        assert_refused(limit(&open_tab).await, "unauthenticated");
     })
 }
 

@@ -155,6 +155,12 @@ impl Service {
             links::opens(reset, account, &hash.unwrap_or(reset.link.hash), self.now_ms())
         });
         let Some((reset, _)) = found else { return Ok(None) };
+        if let ResetLinkMaker::Device(session) = reset.maker
+            && let Some(row) = reader.session(user, &session).await?
+            && self.has_expired(user, session, &row).await
+        {
+            return Ok(None);
+        }
         match self.check_reset_link_maker(user, &reset.maker).await {
             Ok(()) => Ok(Some(reset)),
             Err(

@@ -153,7 +153,7 @@ impl Service {
         }
     }
 
-    async fn current_session_row(
+    pub(super) async fn current_session_row(
         &self,
         user: &UserId,
         session: &SessionId,

@@ -295,6 +295,7 @@ impl Service {
             // A session that ended between the two reads is left out.
             if let Some(row) = reader.session(user, &session).await? {
                 let (online, current) = (connected.contains(&session), current == Some(session));
+                let expired = self.has_expired(user, session, &row).await;
                 let SessionRow { device, created_ms, seen_ms, .. } = row;
                 let seen_ms = seen_ms.max(created_ms);
                 let used_ms = if online { self.now_ms() } else { seen_ms };
@@ -306,6 +307,7 @@ impl Service {
                     used_ms,
                     online,
                     current,
+                    expired,
                     secret_key: None,
                 });
             }
@@ -325,6 +327,8 @@ impl Service {
         }
         let op = if wipe == Some(true) {
             self.check_format(Since::WipedSessions)?;
+            // The device may have the only copy of a secret history.
+            self.check_is_fresh(caller).await?;
             AccountOp::WipeSession(session)
         } else {
             AccountOp::CloseSession(session)

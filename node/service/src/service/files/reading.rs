@@ -101,10 +101,11 @@ impl Service {
     ) -> Result<Caller, ServiceError> {
         const WRONG: ServiceError =
             ServiceError::Unauthenticated("this address of a file is not valid (any more): get a new one");
-        let row = self.session_row_for_download(&address.user, &address.session).await?;
-        let SessionRow { token_hash, scopes, .. } = row.ok_or(WRONG)?;
+        let row = self.session_row_for_download(&address.user, &address.session).await?.ok_or(WRONG)?;
+        let SessionRow { token_hash, scopes, .. } = row;
         self.key_that_signed(&token_hash, |key| address.is_valid(key, (&room, &file), self.now_ms()))
             .ok_or(WRONG)?;
+        self.check_expiry(&address.user, address.session, &row).await?;
         let caller = self.caller(address.user, address.session, scopes).await?;
         // While older signatures count, whoever has a token can sign addresses with it.
         caller.check_scope(BotScope::Read).map(|()| caller)
