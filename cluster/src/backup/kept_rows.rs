@@ -109,8 +109,10 @@ mod tests {
     #[test]
     fn secret_rooms_stay_and_no_device_does() {
         let (room, user) = (RoomId([1; 16]), UserId::parse("minji").unwrap());
-        let device = SecretDevice { session: SessionId([1; 16]), key: DeviceKey([2; 32]) };
-        let of_user = |devices| SecretUserRow { version: 3, devices, rooms: [(room, 1)].into() };
+        let device =
+            SecretDevice { session: SessionId([1; 16]), key: DeviceKey([2; 32]), is_unlinked: false };
+        let of_user =
+            |devices| SecretUserRow { version: 3, devices, rooms: [(room, 1)].into(), reset_ms: Some(7) };
         assert_eq!(after(table::id::SECRET_USER, &of_user(vec![device])), of_user(Vec::new()));
         let of_room = |devices, commit_needed| {
             let members = [(user.clone(), SecretMember { joined_seq: 1, version: 2, devices })].into();

@@ -1375,7 +1375,7 @@ macro_rules! for_each_operation {
                 /// Publishes key packages, with which others add the caller's device to secret rooms.
                 ///
                 /// All packages have the same signature key. A new key makes the session a new device, and ends the device that it
-                /// was. A user has up to 10 devices: one more ends the device whose session was seen longest ago. A device has up to
+                /// was. A user has up to 10 devices: one more ends an unlinked one, or else the one seen longest ago. A device has up to
                 /// 32 packages, and further ones are dropped. For a known key, a `batch` that is not above the stored one changes
                 /// nothing.
                 ///
@@ -1384,6 +1384,13 @@ macro_rules! for_each_operation {
                 /// bytes; `switched_off` if `safety.secret_rooms` is off.
                 PublishKeyPackages "publish_key_packages" [POST "/v1/me/key-packages" 200] (PublishKeyPackages => OwnSecretDevice)
                     Service::publish_key_packages { closed: Nothing, way_in: WithSession, repeatable };
+                /// Gives up the account's person key, so that the caller can start over with a new one.
+                ///
+                /// It ends all devices of the user, but no session, and raises `person_since_ms` of `secret_device`.
+                ///
+                /// Errors: `switched_off` if `safety.secret_rooms` is off.
+                ResetPersonKey "reset_person_key" [DELETE "/v1/me/person-key" 200] (Empty => Empty)
+                    Service::reset_person_key { closed: Nothing, way_in: Fresh };
                 /// Returns the devices that may be in a secret room's group, and those that are.
                 ///
                 /// Who: Members of the room.

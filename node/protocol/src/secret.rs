@@ -18,6 +18,9 @@ pub struct OwnSecretDevice {
     pub packages: u64,
     /// The highest `batch` that it has published.
     pub batch: u64,
+    /// When the account's person key was last reset; 0: never. Absent if the account has had no device, or until the upgrade to 0.5.0 is finished.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub person_since_ms: Option<u64>,
 }
 
 /// Publishes key packages of the caller's device.
@@ -30,6 +33,8 @@ pub struct PublishKeyPackages {
     pub packages: Vec<String>,
     /// The key package that is handed out when no other is. It replaces the previous one. A new device needs it.
     pub last_resort: Option<String>,
+    /// Whether the device lacks the account's person key. Then only the room of a link lists it. It is the same in all requests with one key.
+    pub unlinked: Option<bool>,
 }
 
 /// The devices of a secret room, and where its log stands. Devices are lists of keys by user id.

@@ -31,7 +31,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
     server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
     reauthenticate check_password limit_session \
-    secret_device secret_room claim_key_packages commit secret_commit secret_send";
+    secret_device secret_room reset_person_key claim_key_packages commit secret_commit secret_send";
 
 /// The table of `docs/security.md` whose header begins so, with its header.
 fn table(first: &str) -> Vec<Vec<String>> {

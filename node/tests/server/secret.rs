@@ -279,9 +279,32 @@ async fn a_foreign_or_malformed_key_package_is_refused_and_changes_nothing() {
     refuses(&mut laptop, ("publish_key_packages", publication(&own, 1)), "bad_request", "session").await;
     assert_eq!(
         phone.ask("secret_device", json!({})).await,
-        json!({ "key": own.key(), "packages": 2, "batch": 1 })
+        json!({ "key": own.key(), "packages": 2, "batch": 1, "person_since_ms": 0 })
     );
-    assert_eq!(laptop.ask("secret_device", json!({})).await, json!({ "packages": 0, "batch": 0 }));
+    assert_eq!(
+        laptop.ask("secret_device", json!({})).await,
+        json!({ "packages": 0, "batch": 0, "person_since_ms": 0 })
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_room_of_a_link_lists_an_unlinked_device() {
+    let node = TestNode::start().await;
+    let (mut phone, mut laptop) = (with_device(&node, "minji", 1).await, node.again("minji").await);
+    let unlinked = with(publication(&FakeDevice::new("minji", 2), 1), json!({ "unlinked": true }));
+    laptop.ask("publish_key_packages", unlinked).await;
+    for (title, listed) in [("diary", 1), ("madang:link", 2)] {
+        let made = phone.ask("create_room", json!({ "kind": "group", "title": title, "secret": true })).await;
+        let room = json!({ "room": made["room"] });
+        ask_until("the devices to arrive", LIMIT, async || {
+            phone.ask("secret_room", room.clone()).await["pending"] == json!([])
+        })
+        .await;
+        assert_eq!(
+            phone.ask("secret_room", room).await["devices"]["minji"].as_array().unwrap().len(),
+            listed
+        );
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

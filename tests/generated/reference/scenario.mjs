@@ -312,6 +312,7 @@ async function secretRooms({ call, show }) {
   const { seq } = await show(yuna, 'commit', { room, cid: 'k1', previous: 0, ...restart });
   await show(taeho, 'secret_commit', { room, seq });
   await show(taeho, 'secret_send', { room, cid: 'c1', data: mls.message(room) });
+  await show(taeho, 'reset_person_key');
 }
 
 async function endings({ show, minji, jun }) {

@@ -13,7 +13,7 @@ use madang_model::row::{Effect, KeyPackagesRow, MemberState, SecretDevice, Secre
 use crate::command::{KeyPackageOp, Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 
-/// The most devices of a user. A further one ends the device whose session was seen longest ago.
+/// The most devices of a user. A further one ends an unlinked one, or else the one that was seen longest ago.
 pub const SECRET_DEVICES_MAX: usize = 10;
 /// The most packages in a device's stock. Further ones are dropped.
 pub const KEY_PACKAGES_MAX: usize = 32;
@@ -42,6 +42,16 @@ pub(super) fn decide(
             publish(scope, (user, device), *batch, (packages.as_slice(), last_resort.as_ref())).map(|()| None)
         }
         KeyPackageOp::Claim { by, keys } => Ok(Some(Reply::KeyPackages(claim(scope, user, by, keys)?))),
+        KeyPackageOp::ResetPersonKey => {
+            // Without a row there is no key, or no account.
+            let Some(mut row) = scope.rows.load(table::SECRET_USER, user)? else { return Ok(None) };
+            for device in std::mem::take(&mut row.devices) {
+                scope.rows.remove(table::KEY_PACKAGES, (user, &device.session));
+            }
+            row.reset_ms = Some(scope.at_ms.max(row.reset_ms.unwrap_or(0).saturating_add(1)));
+            save_changed(scope, user, row)?;
+            Ok(None)
+        }
     }
 }
 
@@ -91,10 +101,10 @@ fn add_device(
         let mut by_use = Vec::new();
         for other in &row.devices {
             let session = scope.rows.load(table::SESSION, (user, &other.session))?;
-            by_use
-                .push((session.map_or(0, |session| session.seen_ms.max(session.created_ms)), other.session));
+            let used_ms = session.map_or(0, |session| session.seen_ms.max(session.created_ms));
+            by_use.push(((!other.is_unlinked, used_ms), other.session));
         }
-        if let Some((_, unused)) = by_use.into_iter().min_by_key(|(used_ms, _)| *used_ms) {
+        if let Some((_, unused)) = by_use.into_iter().min_by_key(|(rank, _)| *rank) {
             row.devices.retain(|other| other.session != unused);
             scope.rows.remove(table::KEY_PACKAGES, (user, &unused));
         }

@@ -160,3 +160,24 @@ fn joins_and_departures_give_the_same_rooms_in_any_order_and_twice() {
         }
     }
 }
+
+#[test]
+fn unlinked_logins_displace_each_other_and_no_linked_device() {
+    let mut shard = with_packages(1);
+    for number in 2..20 {
+        shard.tell("minji", open_session(number)).unwrap();
+        shard.tell("minji", publish(SecretDevice { is_unlinked: true, ..device(number) }, 1, 1)).unwrap();
+    }
+    assert_eq!((row(&shard).devices[0], stocks(&shard)), (device(1), 10));
+}
+
+#[test]
+fn each_reset_of_the_person_key_is_later_than_the_last_and_ends_all_devices() {
+    let mut shard = with_packages(1);
+    for _ in 0..2 {
+        let before_ms = row(&shard).person_since_ms().unwrap();
+        shard.tell("minji", AccountOp::KeyPackages(KeyPackageOp::ResetPersonKey)).unwrap();
+        assert!(row(&shard).person_since_ms().unwrap() > before_ms);
+        assert_eq!((row(&shard).devices.len(), stocks(&shard)), (0, 0));
+    }
+}

@@ -55,12 +55,13 @@ fn commands_on_secret_rooms_keep_their_bytes() {
 #[test]
 fn commands_on_key_packages_and_unverified_reports_keep_their_bytes() {
     let packages = |op, golden: &str| check(AccountOp::KeyPackages(op), &format!("81a3323530{golden}"));
-    let ((id, key), device) = (id_and_key(), SecretDevice { session: SESSION, key: KEY });
+    let ((id, key), device) = (id_and_key(), SecretDevice { session: SESSION, key: KEY, is_unlinked: false });
     packages(
         KeyPackageOp::Publish { device, batch: 3, packages: vec![blob()], last_resort: None },
         &format!("81a1319492{id}{key}0391c40162c0"),
     );
     packages(KeyPackageOp::Claim { by: user(), keys: vec![KEY] }, &format!("81a13292{USER}91{key}"));
+    packages(KeyPackageOp::ResetPersonKey, "a133");
     check(Reply::KeyPackages(vec![(KEY, blob())]), &format!("81a33235309192{key}c40162"));
     let report = StaffOp::Report {
         report: ReportId([1; 16]),

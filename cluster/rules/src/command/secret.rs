@@ -75,6 +75,9 @@ pub enum KeyPackageOp {
     /// shares a secret room with the user.
     #[serde(rename = "2")]
     Claim { by: UserId, keys: Vec<DeviceKey> },
+    /// Give up the person key: end all devices, and store the time. From format 14 on.
+    #[serde(rename = "3")]
+    ResetPersonKey,
 }
 
 impl SecretOp {
@@ -101,6 +104,7 @@ impl KeyPackageOp {
                 packages.iter().chain(last_resort).map(Bytes::len).sum()
             }
             Self::Claim { keys, .. } => size_of_val(keys.as_slice()),
+            Self::ResetPersonKey => 0,
         }
     }
 }

@@ -14,8 +14,9 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
             return all.remove(table::SECRET_USER.by_bytes(), key);
         }
         // Newer than the devices that wait in the user's outbox, which the rooms then drop.
-        let version = SecretUserRow::decode(row)?.version + 1;
-        all.save(table::SECRET_USER.by_bytes(), key, &SecretUserRow { version, ..SecretUserRow::default() })
+        let SecretUserRow { version, reset_ms, .. } = SecretUserRow::decode(row)?;
+        let emptied = SecretUserRow { version: version + 1, reset_ms, ..SecretUserRow::default() };
+        all.save(table::SECRET_USER.by_bytes(), key, &emptied)
     })?;
     all.each(table::id::SECRET_ROOM, list_room)
 }

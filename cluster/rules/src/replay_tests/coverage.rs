@@ -228,6 +228,7 @@ kinds! {
     "send a ciphertext": Op::Room { op: RoomOp::Secret(SecretOp::Send { .. }), .. },
     "publish key packages": Op::User { op: AccountOp::KeyPackages(KeyPackageOp::Publish { .. }), .. },
     "claim key packages": Op::User { op: AccountOp::KeyPackages(KeyPackageOp::Claim { .. }), .. },
+    "reset a person key": Op::User { op: AccountOp::KeyPackages(KeyPackageOp::ResetPersonKey), .. },
     "hear of a secret room": Op::Effect(Effect::SecretJoined { .. }),
     "hear of devices": Op::Effect(Effect::SecretDevices { .. }),
     "split": Op::Split(_),

@@ -10,6 +10,9 @@ use madang_model::row::{
 
 use crate::command_scope::CommandScope;
 
+/// The title of the room in which two devices of one user link.
+const LINK_TITLE: &str = "madang:link";
+
 /// Adds a user who has joined, and requests the user's devices. Does nothing in a plain room.
 pub(super) fn add(
     scope: &mut CommandScope<'_, '_>,
@@ -57,6 +60,9 @@ pub(crate) fn apply_devices(
     };
     let is_older = |known: &SecretMember| known.joined_seq == joined_seq && known.version < version;
     let Some(known) = row.members.remove(user).filter(is_older) else { return Ok(()) };
+    let is_link = room_row.title == LINK_TITLE && row.members.is_empty();
+    let devices: Vec<SecretDevice> =
+        devices.iter().filter(|device| is_link || !device.is_unlinked).copied().collect();
     let mut ended = known.devices.iter().filter(|(device, _)| !devices.contains(device));
     let has_lost_a_right = ended.any(|(device, _)| row.is_in_roster(user, &device.key));
     row.commit_needed |= has_lost_a_right;

@@ -21,7 +21,7 @@ const FIRST_COMMIT: u64 = 6;
 
 /// The device with a session and a key of this number.
 pub(crate) fn device(number: u8) -> SecretDevice {
-    SecretDevice { session: SessionId([number; 16]), key: DeviceKey([number; 32]) }
+    SecretDevice { session: SessionId([number; 16]), key: DeviceKey([number; 32]), is_unlinked: false }
 }
 
 /// An epoch of the room's group with this number.
@@ -157,6 +157,8 @@ fn op(me: u8) -> BoxedStrategy<Op> {
         open_session(2),
         publish(device(2), 1, 1),
         publish(device(me), 2, 40),
+        publish(SecretDevice { is_unlinked: true, ..device(2) }, 1, 1),
+        AccountOp::KeyPackages(KeyPackageOp::ResetPersonKey),
         publish(SecretDevice { key: device(3).key, ..device(me) }, 1, 1),
         AccountOp::KeyPackages(KeyPackageOp::Claim { by: other, keys: vec![device(me).key, device(2).key] }),
     ]);

@@ -244,6 +244,7 @@ fn reads_of_secret_rooms_between_nodes() {
         (SecretQuery::Room(room), format!("81a131{id}")),
         (SecretQuery::Commit(room, 5), format!("81a13292{id}05")),
         (SecretQuery::Device(user(), SessionId([1; 16])), format!("81a13392a56d696e6a69{id}")),
+        (SecretQuery::PersonSince(user()), "81a135a56d696e6a69".to_owned()),
         (SecretQuery::Devices(user()), "81a134a56d696e6a69".to_owned()),
     ] {
         check(&Query::Secret(query), &format!("81a3323530{golden}"));

@@ -33,6 +33,16 @@ reads! {
         wire: "4" Devices(user: UserId) => "4" Devices,
         scope: of_user(user), many_rows: false,
         read: |local| devices(local, user);
+
+    /// Since when a user has their person key, if they have one. Only from format 14 on.
+    pub fn person_since_ms(user: &UserId) -> Option<u64>,
+        wire: "5" PersonSince(user: UserId) => "5" PersonSince,
+        scope: of_user(user), many_rows: false,
+        read: |local| person_since_ms(local, user);
+}
+
+fn person_since_ms(local: &LocalReader, user: &UserId) -> Result<Option<u64>, ClusterError> {
+    Ok(local.load(table::SECRET_USER, user)?.unwrap_or_default().person_since_ms())
 }
 
 fn devices(local: &LocalReader, user: &UserId) -> Result<Vec<SecretDevice>, ClusterError> {

@@ -7,7 +7,8 @@ use super::*;
 use crate::id::{Cid, DeviceKey, FileId, RoomId, SessionId};
 
 const USER: &str = "a56d696e6a69";
-const DEVICE: SecretDevice = SecretDevice { session: SessionId([1; 16]), key: DeviceKey([2; 32]) };
+const DEVICE: SecretDevice =
+    SecretDevice { session: SessionId([1; 16]), key: DeviceKey([2; 32]), is_unlinked: false };
 
 /// The bytes of an id of 16 ones, and of the device's key.
 fn id_and_key() -> (String, String) {
@@ -30,7 +31,15 @@ fn rows_of_secret_rooms_and_devices_keep_their_bytes() {
     check(room, &format!("960192c4016202c381{USER}91{key}81{USER}930304919292{id}{key}0592{id}06"));
     let commit = SecretCommitRow { roster, added: Roster::new(), commit: Some(blob()), welcome: None };
     check(commit, &format!("9481{USER}91{key}80c40162c0"));
-    let of_user = SecretUserRow { version: 1, devices: vec![DEVICE], rooms: [(RoomId([1; 16]), 2)].into() };
+    let of_user = SecretUserRow {
+        version: 1,
+        devices: vec![DEVICE],
+        rooms: [(RoomId([1; 16]), 2)].into(),
+        reset_ms: None,
+    };
+    let devices = vec![SecretDevice { is_unlinked: true, ..DEVICE }];
+    let reset = SecretUserRow { devices, reset_ms: Some(7), ..of_user.clone() };
+    check(reset, &format!("94019193{id}{key}c381{id}0207"));
     check(of_user, &format!("93019192{id}{key}81{id}02"));
     let stock =
         KeyPackagesRow { batch: 1, packages: vec![blob()], last_resort: blob(), claims: vec![(user(), 2)] };

@@ -16,6 +16,9 @@ pub type Roster = BTreeMap<UserId, BTreeSet<DeviceKey>>;
 pub struct SecretDevice {
     pub session: SessionId,
     pub key: DeviceKey,
+    /// It lacks the account's person key, and takes part only in links. From format 14 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unlinked: bool,
 }
 
 /// One epoch of one MLS group.
@@ -109,6 +112,18 @@ pub struct SecretUserRow {
     pub devices: Vec<SecretDevice>,
     /// The user's secret rooms, each with its [`SecretMember::joined_seq`].
     pub rooms: BTreeMap<RoomId, u64>,
+    /// When the person key was last reset, in milliseconds since the epoch. It only grows. From format 14 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reset_ms: Option<u64>,
+}
+
+impl SecretUserRow {
+    /// Since when the account has its person key; 0: since its first device. `None`: it has had no device.
+    /// After a recovery, every member of a secret room counts as having had one.
+    pub fn person_since_ms(&self) -> Option<u64> {
+        let has_had_device = self.version > 1 || !self.devices.is_empty();
+        self.reset_ms.or(has_had_device.then_some(0))
+    }
 }
 
 impl Row for SecretUserRow {}

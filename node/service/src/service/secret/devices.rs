@@ -33,9 +33,16 @@ impl Service {
         self.check_format(Since::SecretRooms)?;
         let readers = self.readers();
         let reader = up_to_date(readers.of_user(&caller.user).await?)?;
+        let person_since_ms = if self.0.cluster.supports(Since::UnlinkedDevices) {
+            reader.person_since_ms(&caller.user).await?
+        } else {
+            None
+        };
         Ok(match reader.secret_device(&caller.user, &caller.session).await? {
-            Some((key, packages, batch)) => OwnSecretDevice { key: Some(key), packages, batch },
-            None => OwnSecretDevice { key: None, packages: 0, batch: 0 },
+            Some((key, packages, batch)) => {
+                OwnSecretDevice { key: Some(key), packages, batch, person_since_ms }
+            }
+            None => OwnSecretDevice { key: None, packages: 0, batch: 0, person_since_ms },
         })
     }
 
@@ -46,9 +53,19 @@ impl Service {
         request: PublishKeyPackages,
     ) -> Result<OwnSecretDevice, ServiceError> {
         self.check_secret_rooms_are_on()?;
+        if request.unlinked == Some(true) {
+            self.check_format(Since::UnlinkedDevices)?;
+        }
         let op = publication(caller, request)?;
         self.change_user(&caller.user, AccountOp::KeyPackages(op)).await?;
         self.secret_device(caller, Empty {}).await
+    }
+
+    /// Ends all devices of the caller. Those that come back see that their person key is no longer the account's.
+    pub async fn reset_person_key(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
+        self.check_secret_rooms_are_on()?;
+        self.check_format(Since::UnlinkedDevices)?;
+        self.change_user(&caller.user, AccountOp::KeyPackages(KeyPackageOp::ResetPersonKey)).await
     }
 
     /// Takes the room's turn, and hands out a key package of each of these devices that the room knows.
@@ -131,6 +148,6 @@ fn publication(caller: &Caller, request: PublishKeyPackages) -> Result<KeyPackag
     }
     let last_resort = request.last_resort.as_deref().map(|text| read("last_resort", text)).transpose()?;
     let key = keys.pop_first().ok_or_else(|| bad_field("packages", "at least one, or `last_resort`"))?;
-    let device = SecretDevice { session: caller.session, key };
+    let device = SecretDevice { session: caller.session, key, is_unlinked: request.unlinked == Some(true) };
     Ok(KeyPackageOp::Publish { device, batch: request.batch, packages, last_resort })
 }
