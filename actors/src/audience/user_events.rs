@@ -261,6 +261,12 @@ impl UserEventParts {
             return;
         }
         match entry {
+            // A move to the shelf is no news, so it does not stand for an entering that it has overtaken.
+            Ok(Some(row)) if row.is_shelved() && row.pos >= pos => {
+                if row.pos > pos && row.state == state {
+                    self.follow(&user, vec![(room, UserRoomRow { pos, ..row })], 0).await;
+                }
+            }
             // A newer change follows in the queue, or was lost and is looked up.
             Ok(Some(row)) if row.pos > pos => {}
             Ok(Some(row)) if row.pos == pos => self.follow(&user, vec![(room, row)], 0).await,
@@ -293,12 +299,8 @@ impl UserEventParts {
     /// hear, and of invitations and removals behind `news_after`.
     async fn follow(&self, user: &UserId, rows: Vec<(RoomId, UserRoomRow)>, news_after: u64) {
         let entries = rows.iter().map(|(room, row)| {
-            let (seat, seq) = match row.state {
-                _ if row.is_shelved() => (RoomSeat::Out, row.archive.seq),
-                Some(MemberState::Joined) => (RoomSeat::In, row.heard_after()),
-                _ => (RoomSeat::Out, row.room_seq),
-            };
-            RoomListEntry { room: *room, seat, seq, pos: row.pos }
+            let seat = if row.state == Some(MemberState::Joined) { RoomSeat::In } else { RoomSeat::Out };
+            RoomListEntry { room: *room, seat, seq: row.room_seq, pos: row.pos }
         });
         let changed = self.hubs.set_rooms(user, &entries.collect::<Vec<_>>()).await;
         for (room, row) in rows {
@@ -324,7 +326,6 @@ impl UserEventParts {
                     self.hubs.deliver_user(user, at, &self.encoder.room_added(view));
                 }
             }
-            Some(MemberState::Joined) if row.is_shelved() => {}
             Some(MemberState::Joined) => {
                 let slots = self.cluster.slots();
                 let admission = match self.admission(user, room, row).await {
@@ -332,7 +333,7 @@ impl UserEventParts {
                     Err(_) if self.cluster.slots() != slots => self.admission(user, room, row).await,
                     admission => admission,
                 }?;
-                self.hubs.admit(&Admit { user: user.clone(), room, seq: row.heard_after(), admission });
+                self.hubs.admit(&Admit { user: user.clone(), room, seq: row.room_seq, admission });
             }
         }
         Ok(())

@@ -1,6 +1,6 @@
-//! Archived rooms in a user's list. They take no place, so there may be any number. The newest stay in the list, so that
-//! devices get their last events, also after a reconnect. Each further one *shelves* the oldest: its entry moves to a table
-//! that nothing reads as a whole.
+//! Archived rooms in a user's list. They take no place, so there may be any number. Beyond the newest few, each
+//! further one *shelves* the oldest: its entry moves to a second table, which limits, invitations and presence need not read.
+//! What a client sees comes from both tables, through the read `whole_room_list`.
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};

@@ -51,6 +51,7 @@ fn queries_between_nodes() {
     let deleted = |after| Query::People(ContactsQuery::DeletedAccounts { limit: 5, after });
     check(&deleted(None), "81a2363081a239309105");
     check(&deleted(Some(user.clone())), "81a2363081a239309205a56d696e6a69");
+    check(&Query::WholeRoomList(user.clone(), 5), "81a332313192a56d696e6a6905");
     let ids = Query::UserRoomIds { user: user.clone(), from: Some(room), limit: 5 };
     check(&ids, &format!("81a332313093a56d696e6a69{id}05"));
     let with_threads = UnreadQuery::WithThreads(user.clone(), vec![room]);

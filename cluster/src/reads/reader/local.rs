@@ -3,6 +3,7 @@
 //! Invariant: a reader belongs to one copy of the rows. Once that is replaced or removed, each read fails: it never
 //! returns "no rows" instead.
 
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -27,6 +28,9 @@ use crate::replication::raft::{GroupState, KeyPrefix, choose_within};
 
 /// Fewer rooms are read from their rows: it takes little time, and the lists of most people take no memory then.
 const CACHED_FROM_ROOMS: usize = 4;
+
+/// The entries of a user's list by id, and the id before which shelved ones are left out.
+pub(super) type WholeRoomList = (Vec<(RoomId, UserRoomRow)>, Option<RoomId>);
 
 /// Reads one group's rows on this node.
 #[derive(Clone)]
@@ -251,6 +255,36 @@ impl LocalReader {
         self.first_user_rooms(user, usize::MAX)
     }
 
+    /// The same with the newest `shelved_max` shelved rooms.
+    pub(super) fn whole_room_list(
+        &self,
+        user: &UserId,
+        shelved_max: usize,
+    ) -> Result<WholeRoomList, ClusterError> {
+        let unshelved = self.user_rooms(user)?;
+        if self.shelved_pos(user)? == 0 {
+            return Ok((unshelved, None));
+        }
+        let prefix = self.state.key(table::SHELVED_ROOM, &user.key_prefix());
+        let range = KeyRange { to: prefix_end(&prefix), from: prefix.clone() };
+        let mut shelved =
+            self.walk(&range, Direction::Descending, shelved_max.saturating_add(1), |key, row| {
+                Ok((room_id(key.get(prefix.len()..).unwrap_or_default())?, UserRoomRow::decode(row)?))
+            })?;
+        let has_more = shelved.len() > shelved_max;
+        shelved.truncate(shelved_max);
+        let rest_before = shelved.last().filter(|_| has_more).map(|(room, _)| *room);
+        // An entry may move either way between two reads. The last one that has it is right.
+        let mut rooms = BTreeMap::new();
+        rooms.extend(unshelved.into_iter().chain(shelved).chain(self.user_rooms(user)?));
+        Ok((rooms.into_iter().collect(), rest_before))
+    }
+
+    /// The position of the feed at which the last shelved room was archived; 0: there never was one.
+    pub(super) fn shelved_pos(&self, user: &UserId) -> Result<u64, ClusterError> {
+        Ok(self.load(table::RECENT_ARCHIVE, user)?.map_or(0, |recent| recent.shelved_pos))
+    }
+
     /// The first `limit` rooms in a user's list.
     pub(super) fn first_user_rooms(
         &self,
@@ -293,8 +327,7 @@ impl LocalReader {
     /// The user's list has every room that was left or archived after this position of the shard's feed.
     pub(crate) fn gone_before(&self, user: &UserId) -> Result<u64, ClusterError> {
         let gones = self.load(table::LEFT_ROOMS, user)?;
-        let shelved_pos = self.load(table::RECENT_ARCHIVE, user)?.map_or(0, |recent| recent.shelved_pos);
-        Ok(gones.map_or(0, |gones| gones.forgotten_pos).max(shelved_pos))
+        Ok(gones.map_or(0, |gones| gones.forgotten_pos).max(self.shelved_pos(user)?))
     }
 
     /// One room in a user's list.

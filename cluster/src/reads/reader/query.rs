@@ -16,6 +16,7 @@ use super::account_links::{AccountLinksQuery, AccountLinksResponse};
 use super::changed_users::{ChangedUsersQuery, ChangedUsersResponse};
 use super::contacts::{ContactsQuery, ContactsResponse};
 use super::files::{FilesQuery, FilesResponse};
+use super::local::WholeRoomList;
 use super::log_page::{EventPage, LogEnds, LogPage};
 use super::messages::ReactionAt;
 use super::notifications::{NotificationsQuery, NotificationsResponse};
@@ -182,7 +183,14 @@ reads! {
         scope: of_user(user), many_rows: true,
         read: |local| local.user_rooms(user);
 
-    /// The ids of the first `limit` of them and of the shelved ones, from `from` on. Only from format 12 on.
+    /// The same with up to `shelved_max` shelved rooms, those with the greatest ids. If there are more, also the id before
+    /// which they lie. Only from format 14 on.
+    pub fn whole_room_list(user: &UserId, shelved_max: usize) -> WholeRoomList,
+        wire: "211" WholeRoomList(user: UserId, shelved_max: usize) => "211" WholeRoomList,
+        scope: of_user(user), many_rows: true,
+        read: |local| local.whole_room_list(user, *shelved_max);
+
+    /// The ids of the first `limit` of all these, from `from` on. Only from format 12 on.
     pub fn user_room_ids(user: &UserId, from: Option<RoomId>, limit: usize) -> Vec<RoomId>,
         wire: "210" UserRoomIds { user: UserId, from: Option<RoomId>, limit: usize } => "210" UserRoomIds,
         scope: of_user(user), many_rows: true,
@@ -233,10 +241,15 @@ impl Query {
                 found => return found,
             }
         }
-        if let Self::UserRooms(user) = self {
+        if let Self::UserRooms(user) | Self::WholeRoomList(user, _) = self {
             let rooms = local.first_user_rooms(user, FEW_ROWS + 1)?;
             if rooms.len() <= FEW_ROWS {
-                return Ok(QueryResponse::UserRooms(rooms));
+                if matches!(self, Self::UserRooms(_)) {
+                    return Ok(QueryResponse::UserRooms(rooms));
+                }
+                if local.shelved_pos(user)? == 0 {
+                    return Ok(QueryResponse::WholeRoomList((rooms, None)));
+                }
             }
         }
         let (query, local) = (self.clone(), local.clone());

@@ -91,6 +91,37 @@ impl PageCursor for RoomsCursor {
     }
 }
 
+/// The cursor of the shelved rooms that follow the order of a list: those between two ids.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct ShelfCursor {
+    pub(super) after: RoomId,
+    pub(super) before: RoomId,
+}
+
+impl ShelfCursor {
+    /// Behind all ids. It is not written, as in format 13.
+    pub(super) const END: RoomId = RoomId([u8::MAX; 16]);
+}
+
+impl PageCursor for ShelfCursor {
+    fn write(&self) -> Vec<u8> {
+        if self.before == Self::END {
+            return self.after.0.to_vec();
+        }
+        // Without the byte between them it would read as a `RoomsCursor`.
+        [self.after.0.as_slice(), &[0], &self.before.0].concat()
+    }
+
+    fn read(bytes: &mut &[u8]) -> Option<Self> {
+        let after = RoomId(take(bytes)?);
+        if bytes.is_empty() {
+            return Some(Self { after, before: Self::END });
+        }
+        *bytes = bytes.strip_prefix(&[0])?;
+        Some(Self { after, before: RoomId(take(bytes)?) })
+    }
+}
+
 impl PageCursor for MessageHit {
     fn write(&self) -> Vec<u8> {
         [&self.at_ms.to_be_bytes()[..], &self.room.0, &self.seq.to_be_bytes()].concat()
@@ -376,6 +407,10 @@ mod tests {
             let behind = RoomKey { pinned_ms: last_message_ms / 7, last_message_ms, room };
             for as_of_ms in [None, Some(last_message_ms / 5)] {
                 comes_back(RoomsCursor { behind, as_of_ms });
+                assert!(parse::<ShelfCursor>(Some(&text(&RoomsCursor { behind, as_of_ms }))).is_err());
+            }
+            for before in [room, ShelfCursor::END] {
+                comes_back(ShelfCursor { after: room, before });
             }
             comes_back(("마당".to_owned(), room));
             comes_back(AuditCursor { at_ms: last_message_ms, shard, number: last_message_ms / 3 });
@@ -398,6 +433,7 @@ mod tests {
         fn anything_else_is_a_bad_request(text in ".{0,60}") {
             is_read_or_refused::<RoomsCursor>(&text);
             is_read_or_refused::<DirectoryEntry>(&text);
+            is_read_or_refused::<ShelfCursor>(&text);
             is_read_or_refused::<FoundBy>(&text);
             is_read_or_refused::<UserId>(&text);
             is_read_or_refused::<Name>(&text);

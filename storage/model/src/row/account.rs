@@ -163,12 +163,12 @@ impl UserRoomRow {
         self.state.is_some() && self.archive.stage == ArchiveStage::Counted
     }
 
-    /// Whether it is kept apart from the rooms to which connections listen.
+    /// Whether it is in the table of the older archived rooms.
     pub fn is_shelved(&self) -> bool {
         self.archive.stage == ArchiveStage::Shelved
     }
 
-    /// The seq behind which connections get the room's events. For them a return from the shelf is like an entering.
+    /// The seq behind which a connection that did not listen gets the room's events: the entering, or a return from the shelf.
     pub fn heard_after(&self) -> u64 {
         self.room_seq.max(self.archive.unheard_seq)
     }

@@ -12,10 +12,10 @@ pub enum ArchiveStage {
     #[default]
     #[serde(rename = "1")]
     Counted,
-    /// It was archived recently. It does not count, and connections still listen to it.
+    /// It was archived recently. It does not count.
     #[serde(rename = "2")]
     Recent,
-    /// Its entry is in [`SHELVED_ROOM`](super::table::SHELVED_ROOM), and no connection listens to it.
+    /// Its entry is in [`SHELVED_ROOM`](super::table::SHELVED_ROOM).
     #[serde(rename = "3")]
     Shelved,
 }
@@ -31,12 +31,19 @@ pub struct ArchiveMark {
     pub unheard_seq: u64,
 }
 
+impl ArchiveMark {
+    /// Whether the entry's position in the feed is that of a move to the shelf or back, and not that of the entering.
+    pub fn has_moved(&self) -> bool {
+        self.stage == ArchiveStage::Shelved || self.unheard_seq > 0
+    }
+}
+
 /// The rooms that were archived last in a user's list.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecentArchiveRow {
     /// Oldest first, each with the next position of the shard's feed at that time.
     pub rooms: Vec<(RoomId, u64)>,
-    /// That position of the room that was shelved last. An older cursor may lack its last events.
+    /// That position of the room that was shelved last. An older cursor may lack its entering.
     pub shelved_pos: u64,
 }
 

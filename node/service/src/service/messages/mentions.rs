@@ -157,7 +157,7 @@ impl ShardReaders {
         after: Option<EverybodyMentionKey>,
         limit: usize,
     ) -> Result<EverybodyMentions, ServiceError> {
-        let rooms = self.of_user(user).await?.user_rooms(user).await?;
+        let (rooms, _) = self.room_list(user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
         let rooms = joined.map(|(room, row)| async move {
             coop::consume_budget().await;

@@ -184,8 +184,9 @@ impl Search<'_> {
             return Err(SearchEnd::Answer(Resumed::Limited));
         }
 
+        // So a room that has been on the shelf was entered before the cursor.
         let (moved, stayed): (Vec<_>, Vec<_>) =
-            list.iter().cloned().partition(|(_, row)| row.pos > self.since.of(home));
+            list.iter().cloned().partition(|(_, row)| row.pos > self.since.of(home) && !row.is_shelved());
         if moved.len() > self.limits.moves_max {
             return Err(SearchEnd::Answer(Resumed::Limited));
         }
@@ -193,18 +194,19 @@ impl Search<'_> {
         let joined = moved.iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
         let (entered, ended): (Vec<_>, Vec<_>) =
             joined.partition(|(room, _)| added.iter().any(|view| view.room == *room));
-        let entered = entered.into_iter().map(|(room, row)| (room, row, 0));
+        let entered = entered.into_iter().map(|(room, row)| {
+            (room, row, if row.archive.has_moved() { self.since.of(slots.of_room(room)) } else { 0 })
+        });
         let stayed = stayed.iter().map(|(room, row)| (room, row, self.since.of(slots.of_room(room))));
         let mut by_shard: BTreeMap<ShardId, Vec<OwedRoom>> = BTreeMap::new();
         for (room, row, since_pos) in stayed.chain(entered) {
             if row.state == Some(MemberState::Joined) {
-                let owed = OwedRoom { room: *room, entered_seq: row.heard_after(), since_pos };
+                let owed = OwedRoom { room: *room, entered_seq: row.room_seq, since_pos };
                 by_shard.entry(slots.of_room(room)).or_default().push(owed);
             }
         }
         let behind = self.behind(by_shard, home, &mut told).await?;
-        let mut ended_stays: Vec<_> =
-            ended.into_iter().map(|(room, row)| (*room, row.heard_after())).collect();
+        let mut ended_stays: Vec<_> = ended.into_iter().map(|(room, row)| (*room, row.room_seq)).collect();
         let events = self.events(behind, &mut ended_stays).await?;
         added.retain(|view| ended_stays.iter().all(|(room, _)| *room != view.room));
         let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| room);

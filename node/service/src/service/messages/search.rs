@@ -52,7 +52,9 @@ impl Service {
             entry.filter(|row| row.state == Some(MemberState::Joined)).map(|_| room).into_iter().collect()
         } else {
             self.check_list_is_short(caller).await?;
-            let mut rooms = readers.joined_rooms(&caller.user).await?;
+            let mut unshelved = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
+            unshelved.retain(|(_, row)| row.state == Some(MemberState::Joined));
+            let mut rooms: Vec<RoomId> = unshelved.into_iter().map(|(room, _)| room).collect();
             let shelved_max = madang_search::QUERY_ROOMS_MAX.saturating_sub(rooms.len());
             let shelved = readers.shelved_rooms(&caller.user, None, shelved_max + 1).await?;
             lacks_rooms = shelved.len() > shelved_max;

@@ -61,7 +61,7 @@ impl ShardReaders {
 
     /// The rooms that a user has joined, by the user's list.
     pub(super) async fn joined_rooms(&self, user: &UserId) -> Result<Vec<RoomId>, ServiceError> {
-        let rooms = self.of_user(user).await?.user_rooms(user).await?;
+        let (rooms, _) = self.room_list(user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
         Ok(joined.map(|(room, _)| room).collect())
     }

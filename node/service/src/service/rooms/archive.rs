@@ -6,17 +6,36 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
+use madang_cluster::{Cluster, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{ArchivedForRow, MemberState, UserRoomRow};
 use madang_rules::command::{Op, Reply, SweepOp};
 
+use crate::service::page_cursor::ShelfCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 use crate::splits;
 
 /// Rooms that give up a place at the same time.
 const ROOMS_AT_ONCE: usize = 64;
+/// The most shelved rooms that are listened to, counted and sorted, so that a list fits into one message between nodes.
+const SHELVED_MAX: usize = 20_000;
+
+/// The entries of a user's list by id, and the id before which shelved ones may be left out.
+type ListEntries = (Vec<(RoomId, UserRoomRow)>, Option<RoomId>);
+
+/// The list that clients see. Connections, the order and all counts read it, so that they agree.
+pub(super) async fn read_list(
+    cluster: &Cluster,
+    reader: &ShardReader,
+    user: &UserId,
+) -> Result<ListEntries, ServiceError> {
+    if cluster.supports(Since::WholeRoomLists) {
+        return Ok(reader.whole_room_list(user, SHELVED_MAX).await?);
+    }
+    Ok((reader.user_rooms(user).await?, Some(ShelfCursor::END)))
+}
 
 impl Service {
     /// Has a room that was just archived give up its places.
@@ -102,6 +121,11 @@ impl Service {
 }
 
 impl ShardReaders {
+    /// See [`read_list`].
+    pub(in crate::service) async fn room_list(&self, user: &UserId) -> Result<ListEntries, ServiceError> {
+        read_list(self.cluster(), self.of_user(user).await?, user).await
+    }
+
     /// A user's shelved rooms by id, after `after`.
     pub(in crate::service) async fn shelved_rooms(
         &self,

@@ -15,7 +15,7 @@ use std::time::Duration;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::ShardReader;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::EventRow;
+use madang_model::row::{EventRow, UserRoomRow};
 use madang_rules::event::RoomEvent;
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
@@ -57,6 +57,10 @@ pub(crate) struct RoomOrder {
     /// Milliseconds since the epoch.
     pub(crate) as_of_ms: u64,
     pub(crate) keys: Vec<RoomKey>,
+    /// The shelved ones among them, by id. A list without archived rooms does not read them.
+    pub(crate) shelved: Vec<RoomId>,
+    /// Shelved rooms before this id are not among them.
+    pub(crate) rest_before: Option<RoomId>,
 }
 
 /// The cached orders, by user and time.
@@ -73,10 +77,22 @@ impl RoomOrder {
         behind.map_or(0, |behind| self.keys.partition_point(|key| key >= behind))
     }
 
+    /// The indexes and ids of up to `limit` rooms from an index on. `left_out` is sorted.
+    pub(crate) fn rooms_from(
+        &self,
+        start: usize,
+        limit: usize,
+        left_out: &[RoomId],
+    ) -> (Vec<usize>, Vec<RoomId>) {
+        let rooms = self.keys.iter().map(|key| key.room).enumerate().skip(start);
+        rooms.filter(|(_, room)| left_out.binary_search(room).is_err()).take(limit).unzip()
+    }
+
     /// The approximate size in bytes.
     fn weight(&self) -> u32 {
         const BASE: usize = 256;
-        u32::try_from(BASE + self.keys.len() * size_of::<RoomKey>()).unwrap_or(u32::MAX)
+        u32::try_from(BASE + self.keys.len() * size_of::<RoomKey>() + size_of_val(self.shelved.as_slice()))
+            .unwrap_or(u32::MAX)
     }
 }
 
@@ -137,7 +153,9 @@ impl RoomOrders {
         user: &UserId,
         as_of_ms: Option<u64>,
     ) -> Result<RoomOrder, ServiceError> {
-        let mut keys = self.keys(readers, user).await?;
+        let (rooms, rest_before) = readers.room_list(user).await?;
+        let shelved = rooms.iter().filter(|(_, row)| row.is_shelved()).map(|(room, _)| *room).collect();
+        let mut keys = self.keys(readers, rooms).await?;
         let newest_ms = keys.iter().map(|key| key.last_message_ms).max().unwrap_or_default();
         if let Some(as_of_ms) = as_of_ms {
             keys = self.put_back(readers, keys, as_of_ms).await?;
@@ -147,12 +165,15 @@ impl RoomOrders {
         // Before all later events, but not before events that are in the list: other nodes' clocks may be
         // ahead.
         let now = || newest_ms.max(readers.now_ms().saturating_sub(1));
-        Ok(RoomOrder { as_of_ms: as_of_ms.unwrap_or_else(now), keys })
+        Ok(RoomOrder { as_of_ms: as_of_ms.unwrap_or_else(now), keys, shelved, rest_before })
     }
 
     /// The current sort keys of the user's rooms. Each shard gets one request, however many rooms there are.
-    async fn keys(&self, readers: &ShardReaders, user: &UserId) -> Result<Vec<RoomKey>, ServiceError> {
-        let rooms = readers.of_user(user).await?.user_rooms(user).await?;
+    async fn keys(
+        &self,
+        readers: &ShardReaders,
+        rooms: Vec<(RoomId, UserRoomRow)>,
+    ) -> Result<Vec<RoomKey>, ServiceError> {
         self.count(rooms.len());
         let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
         let mut pinned: HashMap<RoomId, u64> = HashMap::new();

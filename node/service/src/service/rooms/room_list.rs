@@ -13,20 +13,21 @@ use madang_protocol::rooms::{Rooms, RoomsPage};
 use madang_rules::slots::SlotMap;
 use tokio::task::coop;
 
+use super::archive::read_list;
 use super::list_order::RoomOrderMetrics;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
-use crate::service::page_cursor::RoomsCursor;
+use crate::service::page_cursor::{RoomsCursor, ShelfCursor};
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::list_order::READS_AT_ONCE;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 impl Service {
     /// The caller's rooms: first the pinned ones, latest pin first, then the others, newest message first.
-    /// All pages show the order as of the first one. Shelved rooms follow, by id.
+    /// All pages show the order as of the first one. Shelved rooms that it lacks follow, by id.
     pub async fn rooms(&self, caller: &Caller, request: RoomsPage) -> Result<Rooms, ServiceError> {
         let limit = Operation::Rooms.page_items(request.limit);
-        if let Ok(Some(after)) = page_cursor::parse::<RoomId>(request.next.as_deref()) {
+        if let Ok(Some(after)) = page_cursor::parse::<ShelfCursor>(request.next.as_deref()) {
             return self.shelved_page(&caller.user, after, limit).await;
         }
         let with_archived = request.archived != Some(false);
@@ -35,15 +36,17 @@ impl Service {
         let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
         let order = orders.order(&readers, user, after.and_then(|after| after.as_of_ms)).await?;
         let mut end = order.start(after.as_ref().map(|after| &after.behind));
+        let left_out: &[RoomId] = if with_archived { &[] } else { &order.shelved };
         let mut rooms = Vec::new();
         // A page whose rooms were all left meanwhile is skipped.
         while rooms.is_empty() && end < order.keys.len() {
-            let page = order.keys.iter().skip(end).take(limit.max(1)).map(|key| key.room).collect();
+            let (places, mut page) = order.rooms_from(end, limit.max(1) + 1, left_out);
+            page.truncate(limit.max(1));
             let (found, taken) = self.views_of(&readers, user, page).await?;
             // Open rooms are visible to all users, including those who have just left.
             rooms.extend(found.into_iter().filter(|room| room.my.is_some()));
             rooms.retain(|room: &RoomView| with_archived || room.head.life == RoomLife::Live);
-            end += taken.max(1);
+            end = places.get(taken.max(1)).copied().unwrap_or(order.keys.len());
         }
         let last = end.checked_sub(1).and_then(|last| order.keys.get(last));
         let mut next = last.filter(|_| order.keys.len() > end).map(|behind| {
@@ -53,8 +56,12 @@ impl Service {
             }
             page_cursor::text(&RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) })
         });
-        if next.is_none() && with_archived && !readers.shelved_rooms(user, None, 1).await?.is_empty() {
-            let start = RoomId([0; 16]);
+        if next.is_none()
+            && with_archived
+            && let Some(before) = order.rest_before
+            && !readers.shelved_rooms(user, None, 1).await?.is_empty()
+        {
+            let start = ShelfCursor { after: RoomId([0; 16]), before };
             if rooms.is_empty() && !readers.completeness().is_stale() {
                 return self.shelved_page(user, start, limit).await;
             }
@@ -64,12 +71,18 @@ impl Service {
         Ok(Rooms { rooms: rooms.into_iter().map(responses::room).collect(), next, stale, partial })
     }
 
-    async fn shelved_page(&self, user: &UserId, after: RoomId, limit: usize) -> Result<Rooms, ServiceError> {
+    async fn shelved_page(
+        &self,
+        user: &UserId,
+        ShelfCursor { after, before }: ShelfCursor,
+        limit: usize,
+    ) -> Result<Rooms, ServiceError> {
         let readers = self.readers();
         let mut ids = readers.shelved_rooms(user, Some(after), limit + 1).await?;
+        ids.retain(|room| *room < before);
         let page = ids.iter().take(limit).copied().collect();
         let (found, taken) = self.views_of(&readers, user, page).await?;
-        let next = page_cursor::cut(&mut ids, taken, |room| *room);
+        let next = page_cursor::cut(&mut ids, taken, |room| ShelfCursor { after: *room, before });
         let rooms = found.into_iter().filter(|room| room.my.is_some()).map(responses::room).collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Rooms { rooms, next, stale, partial })
@@ -142,8 +155,8 @@ impl UserRoomList {
     pub async fn rooms(&self) -> Result<RoomList, ServiceError> {
         // Read first, so that the list is at least as new.
         let pos = self.pos().await?;
-        let mut rooms = self.reader()?.user_rooms(&self.caller.user).await?;
-        rooms.retain(|(_, row)| row.pos <= pos);
+        let (mut rooms, _) = read_list(&self.cluster, &self.reader()?, &self.caller.user).await?;
+        rooms.retain(|(_, row)| row.pos <= pos || row.archive.has_moved());
         Ok(RoomList { pos, rooms, left: Vec::new() })
     }
 
@@ -226,7 +239,7 @@ impl RoomList {
     /// All joined rooms, sorted, each with the seq by which the user entered it. The session listens to these.
     pub fn joined(&self) -> Vec<(RoomId, u64)> {
         let joined = self.rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-        let mut joined: Vec<_> = joined.map(|(room, row)| (*room, row.heard_after())).collect();
+        let mut joined: Vec<_> = joined.map(|(room, row)| (*room, row.room_seq)).collect();
         joined.sort_unstable();
         joined
     }
