@@ -19,8 +19,55 @@ use mocks::{Mock, MockKind, STALLS_ABOVE_BYTES};
 /// Longer than any test, so that what has stalled stays so.
 const NEVER_MS: u64 = 600_000;
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_full_devices_of_one_room_hold_up_no_other_device() {
+/// A test for each row: the sender and its fault, and the steps that end when the sound one has arrived.
+macro_rules! senders {
+    ($($name:ident: $steps:expr,)+) => {$(
+        #[tokio::test(flavor = "multi_thread")]
+        async fn $name() {
+            Box::pin($steps).await;
+        }
+    )+};
+}
+
+senders! {
+    a_device_that_fails_holds_up_no_other_of_its_user: beside_a_device("fails"),
+    a_device_that_is_full_holds_up_no_other_of_its_user: beside_a_device("is-full"),
+    a_silent_device_holds_up_no_other_of_its_user: beside_a_device("stalls"),
+    the_full_devices_of_one_room_hold_up_no_other_device: beside_full_devices(),
+    a_recipient_that_fails_holds_up_no_other_mail: beside_a_recipient("fails"),
+    a_recipient_without_a_reply_holds_up_no_other_mail: beside_a_recipient("stalls"),
+    a_receiver_that_fails_holds_up_no_other_webhook: beside_a_receiver("fails"),
+    a_receiver_that_is_full_holds_up_no_other_webhook: beside_a_receiver("is-full"),
+    a_silent_receiver_holds_up_no_other_webhook: beside_a_receiver("stalls"),
+    large_files_that_the_store_takes_slowly_hold_up_no_small_one: beside_large_files(),
+}
+
+async fn beside_a_device(fault: &str) {
+    let (bad, mut sound) = (Mock::start(MockKind::Http).await, PushService::that_says(201).await);
+    let node = TestNode::start_with(|config| {
+        notifications::settings(config);
+        config.push.timeout_ms = 60_000;
+    })
+    .await;
+    let (mut minji, mut jun, browser) =
+        (node.newcomer("minji").await, node.newcomer("jun").await, Browser::new());
+    let room = minji.create_room("group", &["jun"]).await;
+    jun.ask("join", json!({ "room": room })).await;
+    let mut device = subscription(&sound, &browser);
+    jun.ask("subscribe", device.clone()).await;
+    device["endpoint"] = bad.url(&format!("/{fault}")).into();
+    node.again("jun").await.ask("subscribe", device).await;
+    drop(jun);
+    // The bad device's pause would have grown to minutes by the last one.
+    for number in 0..8 {
+        let text = format!("parcel-{number}");
+        say(&mut minji, &room, &text, json!({ "text": text, "mentions": { "users": ["jun"] } })).await;
+        while !String::from_utf8(browser.decrypt(&sound.next().await.body)).unwrap().contains(&text) {}
+        bad.has_failed(1).await;
+    }
+}
+
+async fn beside_full_devices() {
     let (node, browser) = (TestNode::start_with(notifications::settings).await, Browser::new());
     let mut service = PushService::start(|request| {
         let status = if request.path == "/sound" { 201 } else { 429 };
@@ -48,8 +95,7 @@ async fn the_full_devices_of_one_room_hold_up_no_other_device() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn large_files_that_the_store_takes_slowly_hold_up_no_small_one() {
+async fn beside_large_files() {
     let store = Mock::start(MockKind::Http).await;
     let node = TestNode::start_with(|config| {
         let files = &mut config.files;
@@ -62,7 +108,7 @@ async fn large_files_that_the_store_takes_slowly_hold_up_no_small_one() {
     let large = [1, 2, 3, 4].map(|byte| vec![byte; STALLS_ABOVE_BYTES + 1]);
     let stalling = large.iter().map(|bytes| Box::pin(upload(&node, &minji, &room, "a.bin", "", bytes)));
     let small = async {
-        store.has_stalled(large.len()).await;
+        store.has_failed(large.len()).await;
         upload(&node, &minji, &room, "b.bin", "", &[5; 10_000]).await
     };
     tokio::select! {
@@ -71,8 +117,7 @@ async fn large_files_that_the_store_takes_slowly_hold_up_no_small_one() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_silent_receiver_holds_up_no_other_webhook() {
+async fn beside_a_receiver(fault: &str) {
     let receiver = Mock::start(MockKind::Http).await;
     let node = TestNode::start_with(|config| {
         config.safety.private_hosts = vec!["127.0.0.1".to_owned()];
@@ -81,21 +126,20 @@ async fn a_silent_receiver_holds_up_no_other_webhook() {
     .await;
     let mut minji = node.newcomer("minji").await;
     let room = minji.create_room("group", &[]).await;
-    for path in ["/stalls", "/sound"] {
+    for path in [format!("/{fault}").as_str(), "/sound"] {
         minji
             .ask("create_webhook", json!({ "room": room, "name": "CI", "address": receiver.url(path) }))
             .await;
         minji.send(&room, &path[1..], "hello").await;
-        receiver.has_stalled(1).await;
+        receiver.has_failed(1).await;
     }
     receiver.has_taken("POST /sound ").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_recipient_without_a_reply_holds_up_no_other_mail() {
+async fn beside_a_recipient(fault: &str) {
     let (relay, node) = with_relay(MockKind::Smtp, NEVER_MS).await;
-    mail_to(&node, "stalls").await;
-    relay.has_stalled(1).await;
+    mail_to(&node, fault).await;
+    relay.has_failed(1).await;
     mail_to(&node, "sound").await;
     relay.has_taken("To: sound@example.org").await;
 }

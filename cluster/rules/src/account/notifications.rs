@@ -24,6 +24,13 @@ pub const INBOX_MAX: usize = 100;
 /// How many logins it keeps besides.
 pub const LOGINS_MAX: usize = 5;
 
+/// What becomes of the tries and the pause of a notification when a newer one takes its place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum EarlierTries {
+    Kept,
+    Forgotten,
+}
+
 /// Applies one command.
 pub(super) fn decide(
     scope: &mut CommandScope<'_, '_>,
@@ -52,7 +59,8 @@ pub(super) fn decide(
                 }
             }
         }
-        NotificationOp::Call(call) => apply_call(scope, user, call)?,
+        NotificationOp::Call(call) => apply_call(scope, user, call, EarlierTries::Kept)?,
+        NotificationOp::CallAnew(call) => apply_call(scope, user, call, EarlierTries::Forgotten)?,
         NotificationOp::Read(read) => apply_read(scope, user, read)?,
         NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
             tried(scope, user, (subject, *seq), reached, *again_after_ms, 1)?;
@@ -214,6 +222,7 @@ fn apply_call(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
+    earlier: EarlierTries,
 ) -> Result<(), StorageError> {
     // The leader of the room's shard repeats what it did last when it changes.
     if call.inbox == Switch::On {
@@ -227,8 +236,10 @@ fn apply_call(
     }
     match call.ring {
         Ring::No => Ok(()),
-        Ring::Now => queue(scope, user, call, scope.at_ms, Switch::Off),
-        Ring::Later(after_ms) => queue(scope, user, call, scope.at_ms.saturating_add(after_ms), Switch::On),
+        Ring::Now => queue(scope, user, call, (scope.at_ms, Switch::Off), earlier),
+        Ring::Later(after_ms) => {
+            queue(scope, user, call, (scope.at_ms.saturating_add(after_ms), Switch::On), earlier)
+        }
     }
 }
 
@@ -242,7 +253,7 @@ fn apply_sent(
     let shown = DeliveredNotification { entry: call.entry(), edits: 0, devices: devices.to_vec() };
     let due = push_due(scope, user, &call.subject)?;
     if due.due_ms > 0 {
-        apply_call(scope, user, call)?;
+        apply_call(scope, user, call, EarlierTries::Kept)?;
         let delivery = NotificationDelivery {
             subject: call.subject.clone(),
             seq: call.seq,
@@ -317,8 +328,8 @@ fn queue(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
-    due_ms: u64,
-    unless_read: Switch,
+    (due_ms, unless_read): (u64, Switch),
+    earlier: EarlierTries,
 ) -> Result<(), StorageError> {
     let new = call.queued(user, unless_read);
     let Some((known_ms, known)) = queued(scope, &new.user, &new.subject)? else {
@@ -329,11 +340,11 @@ fn queue(
     if known.is_update {
         return save_queued(scope, due_ms.max(1), &new);
     }
-    // What rings at once does not wait for what rings later. What has failed keeps its pause, and its tries.
-    let due_ms = if known.tries > 0 { known_ms } else { due_ms.min(known_ms) };
+    let tries = if earlier == EarlierTries::Forgotten && new.seq >= known.seq { 0 } else { known.tries };
+    // What rings at once does not wait for what rings later.
+    let due_ms = if tries > 0 { known_ms } else { due_ms.min(known_ms) };
     let reason = new.reason.max(known.reason);
     let unless_read = if known.unless_read == Switch::Off { Switch::Off } else { new.unless_read };
-    let tries = known.tries;
     let newer = if new.seq >= known.seq { new } else { known };
     save_queued(
         scope,

@@ -138,6 +138,19 @@ fn reading_the_room_clears_what_it_covers_and_tells_the_devices() {
 }
 
 #[test]
+fn a_new_call_does_not_wait_for_the_pause_of_a_device_but_a_repeat_does() {
+    let mut callee = Callee::with_sessions(2);
+    callee.tell(NotificationOp::CallAnew(call(5, Reason::Direct, Ring::Now)));
+    let (subject, reached) = (Subject::Room(ROOM), vec![session(1)]);
+    callee.tell(NotificationOp::Tried { subject, seq: 5, reached, again_after_ms: Some(500) });
+    for (seq, expected) in [(5, (1_500, 1, 1)), (6, (1_000, 0, 0))] {
+        callee.tell(NotificationOp::CallAnew(call(seq, Reason::Direct, Ring::Now)));
+        let (due_ms, row) = callee.queue().remove(0);
+        assert_eq!((due_ms, row.tries, row.reached.len()), expected);
+    }
+}
+
+#[test]
 fn what_a_device_did_not_get_is_tried_again_unless_something_newer_came() {
     let mut callee = Callee::with_sessions(2);
     callee.tell(NotificationOp::Call(call(5, Reason::Direct, Ring::Now)));

@@ -103,6 +103,7 @@ fn a_call_that_was_sent_keeps_its_bytes() {
         inbox: Switch::On,
         ring: Ring::Now,
     };
+    check(NotificationOp::CallAnew(call.clone()), "81a2333097a136a136a56d696e6a690204a131a132");
     let sent = AccountOp::Notification(NotificationOp::Sent(Box::new(call), Vec::new()));
     check(account(sent), &format!("{USER_HEAD}81a2383081a231369297a136a136a56d696e6a690204a131a13290"));
 }

@@ -66,6 +66,10 @@ pub enum NotificationOp {
     /// rooms, so this follows [`Self::SetAccount`]. From format 13 on.
     #[serde(rename = "21")]
     UpdateSubscriptions(Vec<RoomId>),
+    /// Like [`Self::Call`], but it takes over neither the pause nor the tries of an older notification that has failed. From
+    /// format 14 on.
+    #[serde(rename = "30")]
+    CallAnew(NotificationCall),
 }
 
 /// What follows from a cause that has ended or changed.

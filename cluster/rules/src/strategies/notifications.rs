@@ -38,6 +38,8 @@ fn call() -> impl Strategy<Value = NotificationOp> {
             let call = NotificationCall { subject, reason, by, seq, at_ms, inbox, ring };
             if ring == Ring::Now && at_ms < 5 {
                 NotificationOp::Sent(Box::new(call), Vec::new())
+            } else if at_ms % 2 == 1 {
+                NotificationOp::CallAnew(call)
             } else {
                 NotificationOp::Call(call)
             }

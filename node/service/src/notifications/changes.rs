@@ -13,7 +13,7 @@ use madang_actors::options::shard_share;
 use madang_cluster::ClusterError;
 use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
-use madang_rules::command::{AccountOp, NotificationOp, Op, Outcome};
+use madang_rules::command::{AccountOp, NotificationCall, NotificationOp, Op, Outcome};
 use tokio::time::timeout;
 
 use super::NotificationsShared;
@@ -44,6 +44,15 @@ impl NotificationsShared {
     /// Whether all nodes know notifications that are sent before they are stored, and notices that are held.
     pub(super) fn has_immediate(&self) -> bool {
         self.parts.cluster.supports(Since::ImmediateNotifications)
+    }
+
+    /// The command that stores a call.
+    pub(super) fn call_op(&self, call: &NotificationCall) -> NotificationOp {
+        if self.parts.cluster.supports(Since::DevicePauses) {
+            NotificationOp::CallAnew(call.clone())
+        } else {
+            NotificationOp::Call(call.clone())
+        }
     }
 
     /// How long a page waits for further items.

@@ -137,8 +137,7 @@ impl NotificationsShared {
 
     /// Stores calls, and tells the queue of those that ring. Those with the reason `of_crowd` wait for their turn there.
     async fn store_calls(&self, calls: Vec<UserCall>, of_crowd: Option<Reason>) -> Result<(), ClusterError> {
-        let changes: Vec<_> =
-            calls.iter().map(|(to, call)| (to.clone(), NotificationOp::Call(call.clone()))).collect();
+        let changes: Vec<_> = calls.iter().map(|(to, call)| (to.clone(), self.call_op(call))).collect();
         self.change_all(changes).await?;
         for (to, call) in calls.into_iter().filter(|(_, call)| call.ring != Ring::No) {
             count(&self.counters.called);

@@ -201,7 +201,7 @@ impl NotificationsShared {
         for AwaitedPush { listed, reached, .. } in &ended {
             let op = match reached {
                 Some(devices) => NotificationOp::Sent(Box::new(listed.call.clone()), devices.clone()),
-                None => NotificationOp::Call(listed.call.clone()),
+                None => self.call_op(listed.call),
             };
             changes.push((listed.user.clone(), op));
         }

@@ -18,9 +18,10 @@ pub(super) const STALLS_ABOVE_BYTES: usize = 1 << 20;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum MockKind {
-    /// A receiver of webhooks, and an empty store. It stalls at the path `/stalls`, and at large requests.
+    /// A receiver of webhooks, and an empty store. It stalls at the path `/stalls`, and at large requests. It
+    /// refuses `/fails` and `/is-full`.
     Http,
-    /// It stalls at the recipient `stalls@`, as do those below.
+    /// It stalls at the recipient `stalls@` and defers `fails@`, as do those below.
     Smtp,
     /// Each reply takes half a second.
     SlowSmtp,
@@ -32,7 +33,8 @@ pub(super) enum MockKind {
 
 #[derive(Default)]
 pub(super) struct MockLog {
-    pub(super) stalled: usize,
+    /// Requests that have stalled or were refused.
+    pub(super) failed: usize,
     /// The heads of requests, or the texts of mails.
     pub(super) taken: Vec<String>,
 }
@@ -63,8 +65,8 @@ impl Mock {
         format!("http://{}{path}", self.address)
     }
 
-    pub(super) async fn has_stalled(&self, requests: usize) {
-        wait_until("requests to stall", LIMIT, || self.log.lock().stalled >= requests).await;
+    pub(super) async fn has_failed(&self, requests: usize) {
+        wait_until("requests to stall or be refused", LIMIT, || self.log.lock().failed >= requests).await;
     }
 
     pub(super) async fn has_taken(&self, part: &str) {
@@ -83,7 +85,7 @@ async fn read_until(socket: &mut BufReader<TcpStream>, end: &str) -> io::Result<
 }
 
 async fn stall(log: &Mutex<MockLog>) -> io::Result<()> {
-    log.lock().stalled += 1;
+    log.lock().failed += 1;
     pending().await
 }
 
@@ -96,10 +98,16 @@ async fn http(mut socket: BufReader<TcpStream>, log: Arc<Mutex<MockLog>>) -> io:
         return stall(&log).await;
     }
     let text = if head.starts_with("GET") { "<ListBucketResult></ListBucketResult>" } else { "" };
+    let status = match head.split(' ').nth(1) {
+        Some("/fails") => "500 Internal Server Error",
+        Some("/is-full") => "429 Too Many Requests\r\nretry-after: 600",
+        _ => "200 OK",
+    };
+    log.lock().failed += usize::from(status != "200 OK");
     log.lock().taken.push(head);
     let length = text.len();
     let response = format!(
-        "HTTP/1.1 200 OK\r\nconnection: close\r\netag: \"1\"\r\ncontent-length: {length}\r\n\r\n{text}"
+        "HTTP/1.1 {status}\r\nconnection: close\r\netag: \"1\"\r\ncontent-length: {length}\r\n\r\n{text}"
     );
     socket.write_all(response.as_bytes()).await
 }
@@ -113,11 +121,15 @@ async fn smtp(kind: MockKind, mut socket: BufReader<TcpStream>, log: Arc<Mutex<M
         socket.write_all(format!("{code} mock\r\n").as_bytes()).await?;
         let is_text = code == 354;
         let said = read_until(&mut socket, if is_text { "\r\n.\r\n" } else { "\r\n" }).await?;
-        let hangs = kind == MockKind::HangingSmtp && said.starts_with("MAIL") && log.lock().stalled < 2;
+        let hangs = kind == MockKind::HangingSmtp && said.starts_with("MAIL") && log.lock().failed < 2;
         if hangs || said.starts_with("RCPT TO:<stalls@") {
             return stall(&log).await;
         }
         code = if said.starts_with("DATA") { 354 } else { 250 };
+        if said.starts_with("RCPT TO:<fails@") {
+            log.lock().failed += 1;
+            code = 450;
+        }
         if is_text {
             log.lock().taken.push(said);
             if kind == MockKind::BreakingSmtp {
