@@ -96,13 +96,7 @@ async fn beside_full_devices() {
 }
 
 async fn beside_large_files() {
-    let store = Mock::start(MockKind::Http).await;
-    let node = TestNode::start_with(|config| {
-        let files = &mut config.files;
-        (files.s3_endpoint, files.s3_bucket) = (store.url(""), "chat".into());
-        (files.s3_access_key, files.s3_secret_key) = ("key".into(), "5ecret".into());
-    })
-    .await;
+    let (store, node) = with_store(MockKind::Http).await;
     let mut minji = node.newcomer("minji").await;
     let room = minji.create_room("group", &[]).await;
     let large = [1, 2, 3, 4].map(|byte| vec![byte; STALLS_ABOVE_BYTES + 1]);
@@ -161,6 +155,27 @@ async fn a_mail_that_may_have_arrived_is_repeated_once_as_the_same_message() {
     has_counted(&node, "failed").await;
     let copies = relay.log.lock().taken.clone();
     assert!(copies.len() == 2 && copies[0] == copies[1] && copies[0].contains("Message-ID: "), "{copies:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_put_that_fails_after_a_long_time_is_retried() {
+    let (store, node) = with_store(MockKind::SlowStore).await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("group", &[]).await;
+    let response = upload(&node, &minji, &room, "a.bin", "", &[5; 10_000]).await;
+    assert!(response.status().is_success(), "{}", response.status());
+    store.has_failed(1).await;
+}
+
+async fn with_store(kind: MockKind) -> (Mock, TestNode) {
+    let store = Mock::start(kind).await;
+    let node = TestNode::start_with(|config| {
+        let files = &mut config.files;
+        (files.s3_endpoint, files.s3_bucket) = (store.url(""), "chat".into());
+        (files.s3_access_key, files.s3_secret_key) = ("key".into(), "5ecret".into());
+    })
+    .await;
+    (store, node)
 }
 
 async fn with_relay(kind: MockKind, timeout_ms: u64) -> (Mock, TestNode) {

@@ -14,7 +14,7 @@ use object_store::{BackoffConfig, Error, GetOptions, ObjectMeta, ObjectStore, Ob
 use crate::client::StoreClient;
 use crate::{BucketError, BucketOptions, BucketUpload};
 
-/// For how long a request is tried again.
+/// For how long a request is tried again, from its beginning. Those of an upload have no such limit: one may take longer.
 pub const TRIED_FOR: Duration = Duration::from_secs(10);
 /// How often it is tried again meanwhile.
 const RETRIES_MAX: usize = 3;
@@ -24,7 +24,9 @@ const PATIENT_RETRIES_MAX: usize = 20;
 
 /// The files of a cluster in a bucket.
 pub struct Bucket {
-    pub(crate) store: AmazonS3,
+    store: AmazonS3,
+    /// The same store, with the retries of uploads.
+    pub(crate) uploads: AmazonS3,
     folder: Path,
 }
 
@@ -46,15 +48,23 @@ pub type BucketRead = BoxStream<'static, Result<Bytes, BucketError>>;
 impl Bucket {
     /// Contacts nobody yet.
     pub fn new(options: &BucketOptions) -> Result<Self, BucketError> {
-        Self::with_retry(options, retry(Duration::from_millis(100), RETRIES_MAX, TRIED_FOR))
+        Self::with_retry(options, retry(Duration::from_millis(100), RETRIES_MAX, TRIED_FOR), Duration::MAX)
     }
 
     /// As [`Bucket::new`], but each request is tried for a minute.
     pub fn patient(options: &BucketOptions) -> Result<Self, BucketError> {
-        Self::with_retry(options, retry(Duration::from_millis(500), PATIENT_RETRIES_MAX, PATIENT_FOR))
+        Self::with_retry(
+            options,
+            retry(Duration::from_millis(500), PATIENT_RETRIES_MAX, PATIENT_FOR),
+            PATIENT_FOR,
+        )
     }
 
-    fn with_retry(options: &BucketOptions, retry: RetryConfig) -> Result<Self, BucketError> {
+    fn with_retry(
+        options: &BucketOptions,
+        retry: RetryConfig,
+        puts_tried_for: Duration,
+    ) -> Result<Self, BucketError> {
         let wrong = |why: String| BucketError::Options { why };
         if let Some(error) = BucketOptions::endpoint_error(&options.endpoint) {
             return Err(wrong(format!("the endpoint {error}")));
@@ -68,7 +78,7 @@ impl Bucket {
         if options.sends_checksums() {
             builder = builder.with_checksum_algorithm(Checksum::SHA256);
         }
-        let store = builder
+        let builder = builder
             .with_endpoint(options.address().map_err(wrong)?)
             .with_virtual_hosted_style_request(options.bucket_in_host)
             .with_bucket_name(&options.bucket)
@@ -77,12 +87,13 @@ impl Bucket {
             .with_secret_access_key(&options.secret_key)
             .with_allow_http(options.endpoint.starts_with("http://"))
             .with_http_connector(client)
-            .with_retry(retry)
             // Not every store can do it.
-            .with_disable_bulk_delete(true)
-            .build()
-            .map_err(|error| wrong(error.to_string()))?;
-        Ok(Self { store, folder: Path::from(options.folder.as_str()) })
+            .with_disable_bulk_delete(true);
+        let build =
+            |retry| builder.clone().with_retry(retry).build().map_err(|error| wrong(error.to_string()));
+        let store = build(retry.clone())?;
+        let uploads = build(RetryConfig { retry_timeout: puts_tried_for, ..retry })?;
+        Ok(Self { store, uploads, folder: Path::from(options.folder.as_str()) })
     }
 
     /// Whether the store answers, and the key may list the bucket.

@@ -7,7 +7,7 @@
 //! - What [`BucketUpload::finish`] confirms is in the store. Until then a reader finds nothing, or what was there.
 //! - Memory is bounded: an upload holds one part, a read what the connection buffers.
 //! - Each request is tried a few times, for [`TRIED_FOR`] and one more silence of the store at most; by
-//!   [`Bucket::patient`] for a minute.
+//!   [`Bucket::patient`] for a minute. Otherwise those of an upload have their tries however long each takes.
 //! - Only the given endpoint is contacted, and only with the given key. No error or log line has the secret.
 //!
 //! Never here: which files are needed, and when they are removed. The crate depends on nothing else of the project,

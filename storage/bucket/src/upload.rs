@@ -39,7 +39,7 @@ impl<'a> BucketUpload<'a> {
             return Ok(());
         }
         if self.parts.is_none() {
-            self.parts = Some(self.bucket.store.put_multipart(&self.path).await?);
+            self.parts = Some(self.bucket.uploads.put_multipart(&self.path).await?);
         }
         match &mut self.parts {
             Some(parts) => Ok(parts.put_part(part.into()).await?),
@@ -51,7 +51,7 @@ impl<'a> BucketUpload<'a> {
     pub async fn finish(&mut self) -> Result<(), BucketError> {
         match &mut self.parts {
             Some(parts) => parts.complete().await?,
-            None => self.bucket.store.put(&self.path, self.whole.clone().into()).await?,
+            None => self.bucket.uploads.put(&self.path, self.whole.clone().into()).await?,
         };
         Ok(())
     }

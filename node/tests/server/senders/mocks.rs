@@ -21,6 +21,8 @@ pub(super) enum MockKind {
     /// A receiver of webhooks, and an empty store. It stalls at the path `/stalls`, and at large requests. It
     /// refuses `/fails` and `/is-full`.
     Http,
+    /// Its first put fails, later than other requests are retried.
+    SlowStore,
     /// It stalls at the recipient `stalls@` and defers `fails@`, as do those below.
     Smtp,
     /// Each reply takes half a second.
@@ -53,7 +55,7 @@ impl Mock {
             while let Ok((socket, _)) = listener.accept().await {
                 let (socket, log) = (BufReader::new(socket), Arc::clone(&log));
                 match kind {
-                    MockKind::Http => drop(tokio::spawn(http(socket, log))),
+                    MockKind::Http | MockKind::SlowStore => drop(tokio::spawn(http(kind, socket, log))),
                     _ => drop(tokio::spawn(smtp(kind, socket, log))),
                 }
             }
@@ -89,7 +91,7 @@ async fn stall(log: &Mutex<MockLog>) -> io::Result<()> {
     pending().await
 }
 
-async fn http(mut socket: BufReader<TcpStream>, log: Arc<Mutex<MockLog>>) -> io::Result<()> {
+async fn http(kind: MockKind, mut socket: BufReader<TcpStream>, log: Arc<Mutex<MockLog>>) -> io::Result<()> {
     let head = read_until(&mut socket, "\r\n\r\n").await?;
     let length = head.lines().find_map(|line| line.strip_prefix("content-length: "));
     let mut body = vec![0; length.map_or(0, |length| length.parse().unwrap())];
@@ -98,8 +100,12 @@ async fn http(mut socket: BufReader<TcpStream>, log: Arc<Mutex<MockLog>>) -> io:
         return stall(&log).await;
     }
     let text = if head.starts_with("GET") { "<ListBucketResult></ListBucketResult>" } else { "" };
+    let fails_late = kind == MockKind::SlowStore && head.starts_with("PUT") && log.lock().failed == 0;
+    if fails_late {
+        tokio::time::sleep(Duration::from_secs(11)).await;
+    }
     let status = match head.split(' ').nth(1) {
-        Some("/fails") => "500 Internal Server Error",
+        path if fails_late || path == Some("/fails") => "500 Internal Server Error",
         Some("/is-full") => "429 Too Many Requests\r\nretry-after: 600",
         _ => "200 OK",
     };
