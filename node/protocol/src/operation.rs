@@ -288,8 +288,7 @@ macro_rules! for_each_operation {
                 ///
                 /// The room that was pinned last comes first. Later pages keep the order that the rooms had when the
                 /// first page was requested, so no room is repeated or missed. To see rooms that were added since,
-                /// request the first page again. Archived rooms beyond the caller's newest 50 are *shelved*: they follow
-                /// all others, by id, and one that is shelved between two pages can come twice.
+                /// request the first page again.
                 Rooms "rooms" [GET "/v1/rooms" 200] (RoomsPage => Rooms)
                     Service::rooms { closed: Nothing, way_in: No, bots: Read, size: Pages(50) };
                 /// Lists the open rooms, which anybody may join, ordered by title.
@@ -454,9 +453,9 @@ macro_rules! for_each_operation {
                 /// `set_room`, fails with `archived`.
                 ///
                 /// It no longer counts towards `limits.rooms_per_user_max`, for up to 200 members and unless it is secret.
-                /// Once 50 more of a member's rooms are archived, it is *shelved* for that member: its events are not pushed,
-                /// and `unread`, `threads` and the mentions of everybody leave it out. `search` covers 20,000 rooms in all,
-                /// and is `partial` with more.
+                /// It is still listed, counted and pushed like any other room. If a member has over 20,000 archived rooms,
+                /// the oldest come last in `rooms`, have no pushes and are not counted as unread, and `search` is `partial`.
+                /// Changes of presence and profiles go only through a member's 50 most recently archived rooms.
                 ///
                 /// Who: Admins and the owner.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
@@ -464,7 +463,7 @@ macro_rules! for_each_operation {
                     Service::archive { closed: Nothing, way_in: No, bots: Rooms, in_room, repeatable };
                 /// Unarchives a room.
                 ///
-                /// Members for whom it was shelved receive `room_added` first.
+                /// Members may receive `room_added` for it, and always do if they had no pushes of it.
                 ///
                 /// Who: Admins and the owner.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if a member has too

@@ -184,6 +184,8 @@ features! {
         SettingsRecord,
         /// A new message rings at once on each device that has not failed.
         DevicePauses,
+        /// One read has a user's list with its shelved rooms.
+        WholeRoomLists,
         /// A device can wait outside the secret rooms until it is linked, and a person key can be reset.
         UnlinkedDevices,
         /// A session can have an end of its own.
