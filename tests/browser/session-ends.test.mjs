@@ -1,7 +1,8 @@
-// Each way in which a session ends, against each thing that its browser holds.
+// Each way in which a session ends, against each thing that its browser holds. What a device receives is in
+// node/tests/server/session_ends.rs.
 
 import assert from 'node:assert/strict';
-import { startWithAdmin } from './account-setup.mjs';
+import { SHORT_PROOFS, startWithAdmin, untilStale } from './account-setup.mjs';
 import { PASSWORD } from './api.mjs';
 import { after, before, test } from './harness.mjs';
 import { until } from './person.mjs';
@@ -61,6 +62,7 @@ const ENDS = {
     },
   },
   'a wipe': { stays: NOTHING, end: (scene) => revoke(scene, '?wipe=true') },
+  'a deleted account': { stays: NOTHING, end: ({ own }) => own.post('me/delete', { password: PASSWORD }) },
   'a logout from another device': { stays: ALL, end: (scene) => revoke(scene) },
   'an expiry': { stays: ALL, end: () => restart('auth.session_age_ms=1'), mend: () => restart() },
   'a suspension': {
@@ -164,6 +166,30 @@ for (const [index, [name, { stays, end, mend, password }]] of Object.entries(END
     }
     await person.context.close();
   });
+
+test('a login that was left open wipes another device only with the password', async (t) => {
+  await restart(SHORT_PROOFS);
+  t.after(() => restart());
+  const phone = await site.signUp('bora');
+  await phone.post('rooms', { kind: 'group', title: 'Diary', secret: true });
+  const left = await site.logIn('bora');
+  const person = await site.open('/', left);
+  await person.page.locator('.room-item').first().waitFor();
+  await untilStale(left);
+  await person.openAccount('security');
+  await person.press('revoke');
+  await chooseHistory(person, 'erase');
+  await person.sees('Your password (@bora)');
+  await phone.get('me');
+  await person.enter({ password: PASSWORD });
+  await until('it is wiped', () =>
+    phone.get('me').then(
+      () => false,
+      ({ message }) => /wiped/.test(message),
+    ),
+  );
+  await person.leave();
+});
 
 test('it all waits through the visit of another user, who sees none of it, and through the end of its tab', async () => {
   const scene = await withEverything('haru');

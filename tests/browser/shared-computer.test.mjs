@@ -93,6 +93,34 @@ test('the same search finds pictures and their names after an ordinary logout', 
     assert.ok(found.includes(name), found.join());
 });
 
+test('its session has an end, which input moves, and at which the page logs out', async () => {
+  await site.signUp('mina');
+  const person = await site.open('/');
+  const { page } = person;
+  const limited = () => page.waitForResponse((response) => response.url().endsWith('session-limit') && response.ok());
+  await page.locator('input[name=shared]').check();
+  const [first] = await Promise.all([limited(), person.logIn('mina')]);
+  assert.deepEqual(first.request().postDataJSON(), { for_ms: 1_800_000 });
+  await page.locator('.no-rooms:visible').waitFor();
+
+  // Two minutes later, and with a half hour that is over at once.
+  await page.evaluate(() => {
+    const [now, real] = [Date.now, fetch];
+    Date.now = () => now() + 120_000;
+    window.fetch = (url, init) => real(url, /session-limit/.test(url) ? { ...init, body: '{"for_ms":1}' } : init);
+  });
+  const own = createClient(site.node.url, await page.evaluate(() => sessionStorage.getItem('shared.madang.token')));
+  await Promise.all([limited(), page.keyboard.press('Shift')]);
+  await until('it has expired', () =>
+    own.get('me').then(
+      () => false,
+      ({ message }) => /unauthenticated/.test(message),
+    ),
+  );
+  await page.locator('.auth').waitFor();
+  await person.leave();
+});
+
 test('it becomes a device of secret chats only when its user asks, and not again after a reload', async () => {
   const sora = await site.signUp('sora');
   const { room } = await sora.post('rooms', { kind: 'group', title: 'Diary', secret: true });

@@ -30,6 +30,7 @@ import { createSecret } from './sync/secret.js';
 import { createSecretDevice } from './sync/secret-device.js';
 import { keepSections } from './sync/sections.js';
 import { createSender } from './sync/sender.js';
+import { limitSharedSessions } from './sync/session-limit.js';
 import { createSync } from './sync/sync.js';
 import { withWaiting } from './sync/waiting.js';
 import { keepWriterNames } from './sync/writer-names.js';
@@ -67,6 +68,7 @@ const client = createClient({
   onLink: connectionChanged,
   onPush: (name, body) => receivePush(name, body),
 });
+limitSharedSessions(client);
 const secret = createSecret(store, client, createSecretDevice(store, client));
 const receivePush = secret.pushesTo((name, body) => {
   if (name === 'part') receivePart(body);

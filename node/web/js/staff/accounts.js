@@ -188,7 +188,7 @@ function roleDialog(app, user, role, reload) {
   });
 }
 
-function sessionRow(app, { user, role }, { session, device, created_ms, seen_ms, online }, reload) {
+function sessionRow(app, { user, role }, { session, device, created_ms, seen_ms, online, expired }, reload) {
   const name = device || t('account.unknownDevice');
   const ask = () =>
     confirmDialog(t('account.revoke'), t('accounts.endText', { user, device: name }), t('account.revoke'), async () => {
@@ -203,7 +203,7 @@ function sessionRow(app, { user, role }, { session, device, created_ms, seen_ms,
     h(
       'div',
       { class: 'grow' },
-      h('strong', {}, name),
+      h('strong', {}, expired ? `${name} (${t('account.expired')})` : name),
       h('small', {}, `${seen} · ${t('account.since', { time: fullTime(created_ms) })}`),
     ),
     outranks(app, role) &&

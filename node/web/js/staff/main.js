@@ -5,6 +5,7 @@ import { isSharedComputer } from '../database.js';
 import { chooseLanguage, errorText, t } from '../i18n/index.js';
 import { sessionConfirmed, sessionEnded, sessionWiped } from '../session-end.js';
 import { createClient, createUserCall } from '../sync/client.js';
+import { limitSharedSessions } from '../sync/session-limit.js';
 import { loadTeam } from '../team.js';
 import { withFreshProof } from '../views/accounts/fresh-proof.js';
 import { createGate } from '../views/accounts/gate.js';
@@ -18,6 +19,7 @@ import { staffPageView } from './view.js';
 
 deliverMovedClicks();
 const client = createClient({ onLink: connectionChanged, onPush: () => {} });
+limitSharedSessions(client);
 let state = START;
 let view = null;
 /** The token of this page's session. Another tab may have stored a newer one. */

@@ -12,7 +12,7 @@ export default {
   'auth.invited': 'You’ve been invited to a room. Log in or sign up to join.',
   'auth.ended': 'You’ve been logged out. Please log in again.',
   'auth.shared': 'This is a shared computer',
-  'auth.sharedHint': 'Nothing is kept after you close this tab.',
+  'auth.sharedHint': 'Nothing is kept after you close this tab. You’re logged out after 30 idle minutes.',
   'auth.closed': 'You cannot sign up here. Ask whoever runs this server for an account.',
   'auth.invitation': 'Invitation link',
   'auth.invitationHint': 'You can sign up here only with an invitation. Ask whoever runs this server for one.',
@@ -29,6 +29,7 @@ export default {
   'openid.deleted': 'Your account here was deleted, so you can’t log in. Whoever runs this server can let you back in.',
   'auth.loggedIn': 'You are already logged in. Log out to use an invitation.',
 
+  'account.expired': 'expired',
   'account.online': 'online now',
   'account.seen': 'last seen {time}',
   'account.title': 'Account',

@@ -12,7 +12,7 @@ export default {
   'auth.invited': '대화방에 초대받았어요. 로그인하거나 가입하면 들어갈 수 있어요.',
   'auth.ended': '로그인이 끝났어요. 다시 로그인해 주세요.',
   'auth.shared': '공용 컴퓨터예요',
-  'auth.sharedHint': '이 탭을 닫으면 아무것도 남기지 않아요.',
+  'auth.sharedHint': '이 탭을 닫으면 아무것도 남기지 않아요. 30분 동안 쓰지 않으면 로그아웃돼요.',
   'auth.closed': '여기서는 직접 가입할 수 없어요. 서버 관리자에게 계정을 요청해 주세요.',
   'auth.invitation': '초대 링크',
   'auth.invitationHint': '초대받은 사람만 가입할 수 있어요. 서버 관리자에게 초대를 요청해 주세요.',
@@ -30,6 +30,7 @@ export default {
   'openid.deleted': '이곳의 계정이 삭제되어 로그인할 수 없어요. 서버 관리자가 다시 허용할 수 있어요.',
   'auth.loggedIn': '이미 로그인되어 있어요. 초대를 쓰려면 먼저 로그아웃해 주세요.',
 
+  'account.expired': '만료됨',
   'account.online': '접속 중',
   'account.seen': '마지막 접속 {time}',
   'account.title': '내 정보',

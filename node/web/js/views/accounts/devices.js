@@ -12,7 +12,7 @@ export function devicesSection(app) {
     sessions.sort((a, b) => b.current - a.current || b.online - a.online || b.seen_ms - a.seen_ms);
     return [h('h3', {}, t('account.sessions')), h('ul', { class: 'sessions' }, sessions.map(row))];
   });
-  const row = ({ session, device, created_ms, seen_ms, online, current, secret_key }) =>
+  const row = ({ session, device, created_ms, seen_ms, online, current, expired, secret_key }) =>
     h(
       'li',
       { data: { session } },
@@ -31,6 +31,7 @@ export function devicesSection(app) {
                 ? t('account.online')
                 : t('account.seen', { time: shortTime(seen_ms || created_ms) }),
             t('account.since', { time: fullTime(created_ms) }),
+            ...(expired ? [t('account.expired')] : []),
           ].join(' · '),
         ),
       ),
