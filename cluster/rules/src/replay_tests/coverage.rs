@@ -142,6 +142,7 @@ kinds! {
     "hear of a subscriber": Op::Effect(Effect::Subscriber { .. }),
     "delete a message and count it": Op::Room { op: RoomOp::Message(MessageOp::DeleteCounted { .. }), .. },
     "call a user": Op::User { op: AccountOp::Notification(NotificationOp::Call(_)), .. },
+    "call a user anew": Op::User { op: AccountOp::Notification(NotificationOp::CallAnew(_)), .. },
     "read notifications": Op::User { op: AccountOp::Notification(NotificationOp::Read(_)), .. },
     "try a notification": Op::User { op: AccountOp::Notification(NotificationOp::Tried { .. }), .. },
     "pause notifications": Op::User { op: AccountOp::Notification(NotificationOp::Pause(_)), .. },

@@ -1,6 +1,7 @@
 //! Delivers one notification: to open pages first, and to the push service of each device that did not show it.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -41,6 +42,8 @@ const DECISION_HOLDS: Duration = Duration::from_secs(1);
 const POSTPONED_MAX: Duration = Duration::from_secs(60);
 /// An older notification is not postponed any more, but uses its tries. So a service that never returns leaves no queue.
 const POSTPONED_WITHIN_MS: u64 = 24 * 3_600_000;
+/// How often a device that has not responded looks whether it holds up a newer notification.
+const REPLACED_CHECK: Duration = Duration::from_millis(500);
 /// How many notifications that have ended a push names to a browser.
 const ENDED_MAX: usize = 8;
 
@@ -153,7 +156,8 @@ impl NotificationsShared {
                 Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), row, (&callee, &inbox))).await;
             now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
         };
-        let mut pushed = self.push_to_all(row, pushes, is_still_due).await;
+        let device_count = callee.settings.devices.len();
+        let mut pushed = self.push_to_all(row, pushes, device_count, is_still_due).await;
         let was_last = |session: &mut SessionId| expired.iter().any(|device| device.session == *session);
         pushed.gone.extend(pushed.reached.extract_if(.., was_last));
         pushed.reached.extend(on_pages);
@@ -273,16 +277,43 @@ impl NotificationsShared {
         shown
     }
 
+    /// Ends when a newer notification is due in the place of this one, and some device `is_ready` for it.
+    async fn replaced(&self, row: &QueuedPushRow, is_ready: impl Fn() -> bool) {
+        let cluster = &self.parts.cluster;
+        loop {
+            tokio::time::sleep(REPLACED_CHECK).await;
+            if is_ready()
+                && cluster.supports(Since::DevicePauses)
+                && let Ok(reader) = cluster.reader_now(cluster.slots().of_user(&row.user))
+                && let Ok(queued) = Box::pin(reader.queued_push(&row.user, &row.subject)).await
+                && queued.iter().any(|(due_ms, newer)| newer.seq > row.seq && *due_ms <= cluster.now_ms())
+            {
+                return;
+            }
+        }
+    }
+
+    /// `device_count`: how many devices the user has. A subject has one delivery at a time, so a slow one is not waited for
+    /// while that holds up the others.
     async fn push_to_all<F: Future<Output = bool>>(
         &self,
         row: &QueuedPushRow,
         pushes: Vec<(SessionId, PushMessage)>,
+        device_count: usize,
         is_still_due: impl Fn() -> F,
     ) -> PushedDevices {
-        let is_still_due = &is_still_due;
+        let (is_still_due, under_way) = (&is_still_due, &AtomicUsize::new(pushes.len()));
         let pushes = pushes.into_iter().map(|(session, push)| async move {
             let is_page = push.address == PushAddress::Page;
-            let outcome = self.destinations.send(push, is_still_due()).await;
+            // The device may show what rings, and may lack an update.
+            let unknown = if push.change.is_none() { Ok(PushOutcome::Taken) } else { Err(Duration::ZERO) };
+            let is_ready = move || under_way.load(Ordering::Relaxed) < device_count;
+            let outcome = tokio::select! {
+                biased;
+                outcome = self.destinations.send(push, is_still_due()) => outcome,
+                () = self.replaced(row, is_ready) => return (session, unknown),
+            };
+            under_way.fetch_sub(1, Ordering::Relaxed);
             if outcome == Ok(PushOutcome::Taken) && !is_page {
                 count(&self.counters.pushed);
             }
