@@ -37,7 +37,8 @@ struct CountedMessages {
 }
 
 /// `events` are of one room, in order. `again_ms`: for how long a message that was posted and is unread holds later ones
-/// back; `None`: for ever. Errors: also if the shard of one of the people does not answer.
+/// back; `None`: for ever, and being added to a room does not count.
+/// Errors: also if the shard of one of the people does not answer.
 pub(crate) async fn find(
     cluster: &Cluster,
     reader: &ShardReader,
@@ -46,7 +47,13 @@ pub(crate) async fn find(
 ) -> Result<StillUnread, ClusterError> {
     let (mut found, mut choices) = (StillUnread::default(), BTreeMap::new());
     for event in events {
-        let Some((message, notices)) = notices_of(reader, event).await? else { continue };
+        let news = match &event.row.body {
+            EventBody::Invited { target } if again_ms.is_some() && event.row.user.is_server() => {
+                Box::pin(waiting_for(reader, event, target)).await?
+            }
+            _ => notices_of(reader, event).await?,
+        };
+        let Some((message, notices)) = news else { continue };
         for notice in notices {
             if found.users.contains_key(&notice.to) {
                 continue;
@@ -58,7 +65,7 @@ pub(crate) async fn find(
                 }
             };
             if let Some(CountedMessages { room, account, from_ms }) = choice
-                && event.row.at_ms >= from_ms
+                && message.row.at_ms >= from_ms
                 && is_wanted(notice.reason, room.in_force(account, notice.class))
                 && !is_blocked(cluster, &notice).await?
             {
@@ -92,6 +99,26 @@ async fn notices_of(
         found.notices.extend(everybody.pages(reader, None, usize::MAX).await?.0);
     }
     Ok(Some((message, found.notices)))
+}
+
+/// The message that a user who was added with `notify` has found unread. A later one counts by itself.
+async fn waiting_for(
+    reader: &ShardReader,
+    added: &Arc<RoomEvent>,
+    user: &UserId,
+) -> Result<Option<(Arc<RoomEvent>, Vec<UserNotice>)>, ClusterError> {
+    let seq = reader.room(&added.room).await?.map_or(0, |room| room.last_message_seq);
+    if seq > added.seq || reader.member(&added.room, user).await?.is_none_or(|member| member.read_seq >= seq)
+    {
+        return Ok(None);
+    }
+    let is_said = |message: &Arc<RoomEvent>| {
+        matches!(message.row.body, EventBody::Message { .. }) && !concerned::says_nothing_yet(message)
+    };
+    let Some(message) = reader.event(&added.room, seq).await?.filter(is_said) else { return Ok(None) };
+    let notices = concerned::find(reader, added).await?.notices.into_iter();
+    let notices = notices.map(|notice| UserNotice { by: message.row.user.clone(), ..notice }).collect();
+    Ok(Some((message, notices)))
 }
 
 /// Which messages a member has chosen, for the room and for the account. `None`: no message counts now.
