@@ -134,6 +134,8 @@ pub struct ServiceOptions {
     pub admins: Vec<UserId>,
     /// The issuer whose subjects an import names; empty without any.
     pub import_issuer: String,
+    /// The issuer of OpenID Connect; empty without any.
+    pub openid_issuer: String,
     /// How the last activity of devices is stored.
     pub seen: SeenOptions,
     /// How long the order of a room list is kept for its next page.

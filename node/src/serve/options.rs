@@ -349,6 +349,7 @@ pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
         } else {
             config.jwt.issuer.clone()
         },
+        openid_issuer: config.openid.issuer.clone(),
         room_places_max: limits.room_places_max,
         reported_files: Duration::from_millis(config.safety.reported_files_ms),
         seen: SeenOptions {
