@@ -160,6 +160,7 @@ kinds! {
     "revoke an invitation to sign up": Op::Staff { op: StaffOp::RevokeInvitation(_), .. },
     "use an invitation to sign up": Op::Staff { op: StaffOp::UseInvitation(_), .. },
     "return an invitation to sign up": Op::Staff { op: StaffOp::ReturnInvitation(_), .. },
+    "note settings": Op::Staff { op: StaffOp::NoteSettings { .. }, .. },
     "change the community": Op::Staff { op: StaffOp::ChangeCommunity { .. }, .. },
     "set a default room": Op::Staff { op: StaffOp::SetDefaultRoom(..), .. },
     "hear of a suspension": Op::Effect(Effect::Suspended { .. }),
