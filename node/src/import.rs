@@ -1,13 +1,14 @@
 //! Reads what other chat programs export: a Slack workspace, a bulk export of Mattermost, and chats of KakaoTalk.
 //!
 //! Pure except for files. `madang import` sends the result to a node. Reading order: `export` (what an
-//! export is made of), `remarks` (what is not imported), `files`, then `slack`, `mattermost` and `kakaotalk`.
+//! export is made of), `remarks` and `fields` (what is not imported), `files`, then `slack`, `mattermost` and `kakaotalk`.
 //!
 //! Everything that names something here follows from the export alone, so a second import finds what the first one
 //! made: rooms, accounts and messages.
 
 mod error;
 mod export;
+mod fields;
 mod files;
 #[doc(hidden)]
 pub mod fuzz;
@@ -20,8 +21,8 @@ mod slack;
 
 pub use error::ImportError;
 pub use export::{
-    ChatExport, ExportedFile, ExportedMessage, ExportedPerson, ExportedRoom, MemberList, PersonKind,
-    ReadOptions,
+    ChatExport, ExportedFile, ExportedLogin, ExportedMessage, ExportedPerson, ExportedRoom, MemberList,
+    PersonKind, ReadOptions,
 };
 pub use kakaotalk::EXPORTER_NAMES;
 pub use names::{one_line, other_room_id};

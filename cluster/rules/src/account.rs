@@ -61,7 +61,7 @@ use madang_model::row::{AccountState, SessionRow, Until, UserRow, table};
 
 use super::command_scope::{CommandScope, CommandStop, end as end_of};
 use crate::account::account_row::{end, mark_seen, save};
-use crate::command::{AccountOp, BotOp, NotificationOp, Refusal, Reply};
+use crate::command::{AccountLinkOp, AccountOp, BotOp, NotificationOp, Refusal, Reply};
 use crate::event::SessionEnd;
 
 pub use server::SERVER_KEYS_MAX;
@@ -197,8 +197,8 @@ fn close(
     Ok(())
 }
 
-/// What may still happen to a deleted account: the same deletion again, the end of what waited for its devices, and a
-/// readmission.
+/// What may still happen to a deleted account: the same deletion again, the end of what waited for its devices, a
+/// readmission, and the loss of its identity.
 fn after_deletion(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
@@ -207,6 +207,9 @@ fn after_deletion(
     match op {
         AccountOp::Delete { .. } => Ok(()),
         AccountOp::Readmit { by } => identity::readmit(scope, user, by),
+        AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject: None }) => {
+            Ok(identity::relink(scope, user, identity)?)
+        }
         AccountOp::Notification(NotificationOp::Tried { subject, .. }) => {
             Ok(notifications::forget(scope, user, subject)?)
         }

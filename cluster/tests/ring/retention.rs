@@ -30,6 +30,7 @@ async fn import(node: &TestNode) {
         root: None,
         stands_in: StandsIn::Room,
         reactions: Vec::new(),
+        is_pinned: false,
     };
     let (kind, life, sort_title) = (RoomKind::Group, RoomLife::Live, String::new());
     for step in [

@@ -1,6 +1,6 @@
 //! `madang import`: brings what people said in another program into a running cluster.
 //!
-//! The whole export is read first (`survey`) and compared with the cluster (`people`, `present`, `comparison`). That gives
+//! The whole export is read first (`survey`) and compared with the cluster (`people`, `logins`, `present`, `comparison`). That gives
 //! a `plan`, which `--check` only shows (`report`). If it has no open question, the rooms come one after the other
 //! (`dedup`, `send`). Everything is named after the export, so the same command goes on where an earlier one has stopped,
 //! and adds what a later export has more.
@@ -8,6 +8,7 @@
 mod args;
 mod comparison;
 mod dedup;
+mod logins;
 mod patience;
 mod people;
 mod plan;
@@ -31,7 +32,8 @@ use survey::ExportSurvey;
 
 /// Reads the export and sends it to a node.
 pub(super) fn run(args: ImportArgs) -> anyhow::Result<CommandEnd> {
-    let ImportArgs { files, check, yes, choices, contact } = args;
+    let ImportArgs { files, check, yes, mut choices, contact } = args;
+    choices.public_channels = choices.public_channels.or(yes.then_some(args::PublicChannelsChoice::Groups));
     let mut remarks = Remarks::default();
     let mut export = ChatExport::open(&files, &choices.reading(), &mut remarks)?;
     let survey = ExportSurvey::of(&mut export, remarks, &choices)?;

@@ -29,8 +29,10 @@ pub enum ImportError {
         /// What the library says.
         why: String,
     },
-    /// An export of Slack or Mattermost together with other files.
-    #[error("exports of Slack and Mattermost are imported one at a time, the oldest first")]
+    /// Files that are not the parts of one export.
+    #[error(
+        "these files are not read as one export: import each program's files by themselves, and unpack a ZIP file that has several JSONL files"
+    )]
     SeveralExports,
     /// A file of the export is not as Slack writes it.
     #[error("{file} in the export is not what Slack writes: {why}")]

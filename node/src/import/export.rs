@@ -2,6 +2,7 @@
 
 use std::io::{self, Read};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use madang_model::id::{Cid, Emoji, IdentityId, RoomId};
@@ -55,6 +56,19 @@ pub struct ExportedPerson {
     pub subject: Option<String>,
     /// The name of the other program.
     pub program: &'static str,
+    /// How the person logged in there.
+    pub login: ExportedLogin,
+}
+
+/// What an account gets only if the operator agrees.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ExportedLogin {
+    /// The mail address, as it is written.
+    pub mail: Option<String>,
+    /// The service of single sign-on, and what it calls the person.
+    pub sign_on: Option<(String, String)>,
+    /// Whether the person was an admin of the whole server or workspace.
+    pub is_admin: bool,
 }
 
 /// What somebody could do in the other program. The first ones are the first choice for an owner.
@@ -64,6 +78,8 @@ pub enum PersonKind {
     Ordinary,
     /// Read only the rooms to which they were added.
     Guest,
+    /// The export has only the name, perhaps because another part of it has the rest.
+    Undescribed,
     /// A bot, or a name under which a webhook has posted.
     Program,
     /// Nothing any more.
@@ -107,6 +123,10 @@ pub struct ExportedRoom {
     pub members: Vec<String>,
     /// Whether these are all.
     pub member_list: MemberList,
+    /// Those of them who were its admins.
+    pub admins: Vec<String>,
+    /// Who could not join it although it was public, since they were not in its team. With any, it is read as a group.
+    pub outsiders: Arc<[String]>,
     /// In how many parts its messages are read.
     pub parts: usize,
     /// Its key and its data, if it is a room of a product.
@@ -134,11 +154,15 @@ pub struct ExportedMessage {
     pub root_by: Option<String>,
     /// Its file. The text may then be empty.
     pub file: Option<ExportedFile>,
+    /// Whether it is pinned.
+    pub is_pinned: bool,
 }
 
 /// A file that the export contains.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportedFile {
+    /// The index of the part of the export that has it.
+    pub source: usize,
     /// Where its message says that it is.
     pub path: String,
     /// Its name for people.
@@ -158,19 +182,22 @@ impl ChatExport {
         remarks: &mut Remarks,
     ) -> Result<Self, ImportError> {
         let path = paths.first().cloned().unwrap_or_default();
-        for path in paths {
-            match BulkSource::find(path, options.unpacked_bytes_max)? {
-                Some(_) if paths.len() > 1 => return Err(ImportError::SeveralExports),
-                Some(source) => {
-                    return Ok(Self::Mattermost(Box::new(MattermostExport::read(source, remarks)?)));
-                }
-                None => {}
+        let found = paths.iter().map(|path| BulkSource::find(path, options.unpacked_bytes_max));
+        let found = found.collect::<Result<Vec<_>, _>>()?;
+        if found.iter().any(|sources| !sources.is_empty()) {
+            if found.iter().any(Vec::is_empty) {
+                return Err(ImportError::SeveralExports);
             }
+            let sources = found.into_iter().flatten().collect();
+            return Ok(Self::Mattermost(Box::new(MattermostExport::read(sources, remarks)?)));
         }
         let (mut files, mut chats) = (ExportFiles::new(options.unpacked_bytes_max), Vec::new());
         for path in paths {
             let first = files.names().len();
             let is_named = files.add(path)?;
+            if paths.len() > 1 {
+                SlackExport::align(files.names_from(first));
+            }
             let added = files.names().iter().enumerate().skip(first);
             // Beside the chat stand the files that were sent in it, texts among them.
             let texts = added.filter(|(_, name)| is_named || is_text(name));
@@ -179,9 +206,6 @@ impl ChatExport {
             chats.extend(found.into_iter().map(|(number, _)| number));
         }
         if SlackExport::is_among(files.names()) {
-            if paths.len() > 1 {
-                return Err(ImportError::SeveralExports);
-            }
             return Ok(Self::Slack(Box::new(SlackExport::open(files, &path, remarks)?)));
         }
         if chats.is_empty() {
@@ -224,7 +248,9 @@ impl ChatExport {
     /// It is not there any more.
     pub fn file(&mut self, file: &ExportedFile) -> io::Result<Box<dyn Read + '_>> {
         match self {
-            Self::Mattermost(export) => export.source.attachment(&file.path),
+            Self::Mattermost(export) => {
+                export.sources.get_mut(file.source).ok_or(io::ErrorKind::NotFound)?.attachment(&file.path)
+            }
             Self::Slack(_) | Self::KakaoTalk(_) => Err(io::ErrorKind::NotFound.into()),
         }
     }

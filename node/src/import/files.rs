@@ -114,6 +114,11 @@ impl ExportFiles {
         &self.names
     }
 
+    /// The same from a number on, to be changed.
+    pub(super) fn names_from(&mut self, first: usize) -> &mut [String] {
+        self.names.get_mut(first..).unwrap_or_default()
+    }
+
     /// The path of a file, fit to be shown.
     pub(super) fn shown(&self, number: usize) -> String {
         one_line(self.names.get(number).map_or("", String::as_str), 200)

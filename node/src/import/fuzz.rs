@@ -101,7 +101,7 @@ pub(super) fn read_bulk(text: &str, remarks: &mut Remarks) -> Result<Option<Matt
     files
         .add_zip(Box::new(pack(&[("import.jsonl", text), ("data/a.txt", "a")])?), Path::new("export.zip"))?;
     BulkSource::in_zip(files, UNPACKED_BYTES_MAX)?
-        .map(|source| MattermostExport::read(source, remarks))
+        .map(|source| MattermostExport::read(vec![source], remarks))
         .transpose()
 }
 

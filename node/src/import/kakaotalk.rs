@@ -111,6 +111,8 @@ impl KakaoTalkExport {
             member_list: MemberList::Partial { gone },
             parts: messages.len().div_ceil(PART),
             keyed: None,
+            admins: Vec::new(),
+            outsiders: Vec::new().into(),
         };
         Ok(Self { room: [room], messages, remarks, shifted_ids })
     }
@@ -143,6 +145,7 @@ impl KakaoTalkExport {
             kind: PersonKind::Ordinary,
             subject: None,
             program: "KakaoTalk",
+            login: super::ExportedLogin::default(),
         }
     }
 
@@ -184,6 +187,7 @@ fn messages(entries: Vec<ChatEntry<'_>>, zone: &TimeZone, remarks: &mut Remarks)
                 reactions,
                 root_by: None,
                 file: None,
+                is_pinned: false,
             });
         }
     }

@@ -24,7 +24,7 @@ use serde_json::Value;
 
 use super::names::{self, one_line};
 use super::slack::value::{number, string};
-use super::{ExportedFile, ExportedMessage, ImportError, LeftOut, Remarks};
+use super::{ExportedFile, ExportedMessage, ImportError, LeftOut, Remarks, fields};
 use crate::webhooks::payload::mended;
 use directory::BulkDirectory;
 use post::BulkPost;
@@ -32,6 +32,8 @@ use sorter::{LineSorter, read_range};
 pub(super) use source::BulkSource;
 
 const PROGRAM: &str = "mattermost";
+/// The longest name or path. Names are copied for each reply, file and membership.
+const NAME_BYTES_MAX: usize = 1_024;
 /// Bytes of messages that are sorted in memory at once …
 const RUN_BYTES: usize = 4 << 20;
 /// … and that are handed out at once.
@@ -39,7 +41,7 @@ const PART_BYTES: u64 = 1 << 20;
 
 /// An export that was checked and sorted.
 pub struct MattermostExport {
-    pub(super) source: BulkSource,
+    pub(super) sources: Vec<BulkSource>,
     pub(super) directory: BulkDirectory,
     /// The people whose messages and reactions are left out.
     pub(super) forgotten: HashSet<String>,
@@ -56,30 +58,32 @@ struct PostNumbers {
     instant: (usize, u64),
     /// The numbers of that instant's messages, by author and by the hash of their content.
     of_instant: HashMap<String, HashMap<[u8; 32], usize>>,
-    /// The numbers other than 0 of the room's roots, by line.
-    of_roots: HashMap<u64, usize>,
+    /// The numbers other than 0 of the room's roots, by file and line.
+    of_roots: HashMap<(usize, u64), usize>,
 }
 
 impl MattermostExport {
-    pub(super) fn read(mut source: BulkSource, remarks: &mut Remarks) -> Result<Self, ImportError> {
+    pub(super) fn read(mut sources: Vec<BulkSource>, remarks: &mut Remarks) -> Result<Self, ImportError> {
         let (mut directory, mut sorter) = (BulkDirectory::default(), LineSorter::new(RUN_BYTES)?);
-        let mut lines = source.lines()?;
-        while let Some(text) = lines.read()? {
-            directory.line = lines.number;
-            for post in read_line(madang_text::trim(&text), &mut directory, remarks)
-                .map_err(|why| lines.refusal(why))?
-            {
-                sorter.add(post.sortable()?)?;
+        let count = sources.len();
+        for (index, source) in sources.iter_mut().enumerate() {
+            let mut lines = source.lines()?;
+            directory.begin_file(index);
+            while let Some(text) = lines.read()? {
+                directory.line = lines.number;
+                let posts = read_line(madang_text::trim(&text), &mut directory, remarks);
+                for post in posts.map_err(|why| lines.refusal(why))? {
+                    sorter.add(post.sortable()?)?;
+                }
+            }
+            if directory.rooms.is_empty() && index + 1 == count {
+                return Err(lines.refusal("the file ends without any channel".to_owned()));
             }
         }
-        if directory.rooms.is_empty() {
-            return Err(lines.refusal("the file ends without any channel".to_owned()));
-        }
-        drop(lines);
         directory.finish(remarks);
         let parts = vec![Vec::new(); directory.rooms.len()];
         let mut export =
-            Self { source, directory, forgotten: HashSet::new(), sorted: tempfile::tempfile()?, parts };
+            Self { sources, directory, forgotten: HashSet::new(), sorted: tempfile::tempfile()?, parts };
         export.store(sorter, remarks)?;
         Ok(export)
     }
@@ -112,7 +116,8 @@ impl MattermostExport {
                 remarks.leave_out(LeftOut::Repeated);
                 return Ok(());
             };
-            for message in with_files(post, cids, &mut self.source, remarks)? {
+            let Some(source) = self.sources.get_mut(post.source) else { return Ok(()) };
+            for message in with_files(post, cids, source, remarks)? {
                 let (line, start) = (serde_json::to_string(&message).map_err(io::Error::from)?, end);
                 writeln!(writer, "{line}")?;
                 end += line.len() as u64 + 1;
@@ -144,9 +149,10 @@ impl PostNumbers {
         }
         let cid = |at_ms: u64, number: usize| names::cid(PROGRAM, &format!("{at_ms}-{number}"));
         let (root_by, root) = match &post.root {
-            Some((by, at_ms)) => {
-                (by.as_str(), cid(*at_ms, self.of_roots.get(&post.line).copied().unwrap_or_default()))
-            }
+            Some((by, at_ms)) => (
+                by.as_str(),
+                cid(*at_ms, self.of_roots.get(&(post.source, post.line)).copied().unwrap_or_default()),
+            ),
             None => ("", None),
         };
         let content =
@@ -155,7 +161,7 @@ impl PostNumbers {
         let next = known.len();
         let number = *known.entry(names::hash(b"", PROGRAM, &content)).or_insert(next);
         if post.has_replies && number > 0 {
-            self.of_roots.insert(post.line, number);
+            self.of_roots.insert((post.source, post.line), number);
         }
         (number == next).then_some((cid(post.sort_ms(), number)?, root))
     }
@@ -189,16 +195,17 @@ fn read_line(
             .filter(|body| body.is_object())
             .ok_or_else(|| format!("the object `{kind}` is missing"))
     };
+    remarks.count_unread(fields::MATTERMOST, kind, line.get(kind).unwrap_or(&Value::Null));
     match kind {
         "team" => directory.add_team(body()?)?,
-        "channel" => directory.add_channel(body()?, text)?,
-        "user" | "bot" => directory.add_user(body()?, kind)?,
-        "direct_channel" => directory.add_direct(body()?)?,
+        "channel" => directory.add_channel(body()?, text, remarks)?,
+        "user" | "bot" => directory.add_user(body()?, kind, remarks)?,
+        "direct_channel" => directory.add_direct(body()?, remarks)?,
         "post" | "direct_post" => {
             let room = directory.room_of_post(body()?, kind)?;
             return post::read_thread(body()?, room, directory, remarks);
         }
-        "role" | "scheme" | "emoji" => {}
+        "role" | "scheme" | "emoji" => remarks.drop_details(&format!("lines of the type `{kind}`"), 1),
         _ if line.get(kind).is_none() => {
             return Err(format!(
                 "the type {:?} is not known, and names no object of the line",
@@ -220,7 +227,8 @@ fn with_files(
     source: &mut BulkSource,
     remarks: &mut Remarks,
 ) -> Result<Vec<ExportedMessage>, ImportError> {
-    let BulkPost { by, at_ms, text, reactions, paths, line, root: root_by, .. } = post;
+    let BulkPost { by, at_ms, text, reactions, paths, line, root: root_by, is_pinned, source: index, .. } =
+        post;
     let root_by = root_by.map(|(by, _)| by);
     let bare = ExportedMessage {
         by,
@@ -232,14 +240,15 @@ fn with_files(
         reactions: Vec::new(),
         root_by,
         file: None,
+        is_pinned: false,
     };
-    let mut messages = vec![ExportedMessage { text, reactions, ..bare.clone() }];
+    let mut messages = vec![ExportedMessage { text, reactions, is_pinned, ..bare.clone() }];
     let further = (1..paths.len()).filter_map(|number| Cid::parse(&format!("{}-{number}", bare.cid)).ok());
     messages.extend(further.map(|cid| ExportedMessage { cid, ..bare.clone() }));
     for (message, path) in messages.iter_mut().zip(paths) {
         let name = one_line(path.rsplit('/').next().unwrap_or_default(), 255);
         if let Some(bytes) = source.size_of(&path)? {
-            message.file = Some(ExportedFile { path, name, bytes });
+            message.file = Some(ExportedFile { source: index, path, name, bytes });
             continue;
         }
         remarks.missing_files += 1;
@@ -251,7 +260,8 @@ fn with_files(
 }
 
 fn required<'a>(of: &'a Value, name: &str) -> Result<&'a str, String> {
-    string(of, name).ok_or_else(|| format!("`{name}` must be a string that is not empty"))
+    let text = string(of, name).filter(|text| text.len() <= NAME_BYTES_MAX);
+    text.ok_or_else(|| format!("`{name}` must be a string of 1 to {NAME_BYTES_MAX} bytes"))
 }
 
 /// A list, which may be absent or `null`.

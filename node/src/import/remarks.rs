@@ -63,6 +63,10 @@ pub struct UnreadFolder {
 pub struct Remarks {
     /// How many entries are left out, and why.
     pub left_out: BTreeMap<LeftOut, u64>,
+    /// How often something other than a message is dropped, by the words for it.
+    pub details: BTreeMap<String, u64>,
+    /// How often a field with a value is not read, by its record and name, such as `user.position`.
+    pub fields: BTreeMap<String, u64>,
     /// Reactions whose person the export does not name, or for which a message has no place.
     pub lost_reactions: u64,
     /// Files of messages that stay at Slack: the messages have their names and addresses.
@@ -87,6 +91,13 @@ impl Remarks {
     /// Counts one entry that is not imported.
     pub fn leave_out(&mut self, why: LeftOut) {
         *self.left_out.entry(why).or_default() += 1;
+    }
+
+    /// Counts what is dropped, other than messages.
+    pub fn drop_details(&mut self, what: &str, count: u64) {
+        if count > 0 {
+            *self.details.entry(what.to_owned()).or_default() += count;
+        }
     }
 
     /// Notes something that the operator should look at.

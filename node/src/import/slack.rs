@@ -12,6 +12,7 @@ pub(super) mod value;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
+use std::sync::Arc;
 
 use madang_model::id::Cid;
 use madang_model::row::RoomKind;
@@ -23,6 +24,7 @@ use super::files::ExportFiles;
 use super::names::one_line;
 use super::{
     ExportedMessage, ExportedPerson, ExportedRoom, ImportError, LeftOut, MemberList, Remarks, UnreadFolder,
+    fields,
 };
 use crate::webhooks::payload::mended;
 use layout::{ROOM_LISTS, SlackLayout, USER_LISTS, WorkspaceFiles, folder_key, is_of_canvas};
@@ -30,6 +32,7 @@ use people::{SlackNames, SlackTeams};
 use value::string;
 
 const PROGRAM: &str = "slack";
+const LOST_PINS: &str = "pins of what is no message of the export";
 
 /// An export of a workspace.
 pub struct SlackExport {
@@ -38,6 +41,8 @@ pub struct SlackExport {
     /// The files with the days of each room, oldest first: their names and numbers.
     days: Vec<Vec<(String, usize)>>,
     names: SlackNames,
+    /// The pinned messages of each room, as its entry lists them.
+    pins: Vec<HashSet<Cid>>,
     /// The messages so far of the room that is read …
     seen: HashSet<Cid>,
     /// … and of each person whether they were still in it at the end, for where no list says so.
@@ -49,6 +54,8 @@ struct ListedChannel {
     id: String,
     entry: Value,
     kind: RoomKind,
+    /// Who is not in its workspace, if it is public there.
+    outsiders: Arc<[String]>,
     /// The name of its workspace in a Grid.
     workspace: String,
 }
@@ -59,17 +66,36 @@ impl SlackExport {
         layout::around(paths).is_some()
     }
 
+    /// Takes the folder around its lists from the paths of one part of an export, so that all parts lie in one place.
+    pub(super) fn align(paths: &mut [String]) {
+        let around = layout::around(paths).unwrap_or_default().to_owned();
+        for path in paths.iter_mut().filter(|path| path.starts_with(&around)) {
+            path.replace_range(..around.len(), "");
+        }
+    }
+
     /// Reads the lists of people and rooms. `path` is named in errors.
     pub(super) fn open(files: ExportFiles, path: &Path, remarks: &mut Remarks) -> Result<Self, ImportError> {
         let SlackLayout { mut workspaces, strays, others } = SlackLayout::of(files.names());
         remarks.other_files.extend(others.into_iter().map(|number| files.shown(number)));
         let (rooms, days, names) = (Vec::new(), Vec::new(), SlackNames::default());
-        let mut export = Self { files, rooms, days, names, seen: HashSet::new(), inside: BTreeMap::new() };
+        let mut export = Self {
+            files,
+            rooms,
+            days,
+            names,
+            pins: Vec::new(),
+            seen: HashSet::new(),
+            inside: BTreeMap::new(),
+        };
         let channels = export.read_lists(&workspaces, remarks)?;
         if channels.is_empty() {
             return Err(ImportError::Unknown { file: path.to_owned(), why: "its lists name no channel" });
         }
         let contested = export.make_rooms(&channels, &mut workspaces);
+        for (pins, _) in export.pins.iter().zip(&export.days).filter(|(_, days)| days.is_empty()) {
+            remarks.drop_details(LOST_PINS, pins.len() as u64);
+        }
         for (workspace, files) in workspaces {
             for (folder, days) in files.folders {
                 let days: Vec<usize> = days.into_iter().map(|(_, number)| number).collect();
@@ -88,27 +114,38 @@ impl SlackExport {
         Ok(export)
     }
 
-    /// Takes the people in. Answers the workspaces of a Grid that not all of them belong to.
+    /// Takes the people in. Answers the workspaces of a Grid that not all of them belong to, with those who do not.
     fn read_people(
         &mut self,
         workspaces: &BTreeMap<String, WorkspaceFiles>,
-    ) -> Result<BTreeSet<String>, ImportError> {
-        let (mut sizes, mut teams) = (BTreeMap::<&String, usize>::new(), SlackTeams::default());
+        remarks: &mut Remarks,
+    ) -> Result<BTreeMap<String, Arc<[String]>>, ImportError> {
+        let (mut members, mut teams) =
+            (BTreeMap::<&String, HashMap<String, &str>>::new(), SlackTeams::default());
         for (workspace, files) in workspaces {
-            let size = sizes.entry(workspace).or_default();
-            for number in USER_LISTS.iter().filter_map(|list| files.lists.get(*list)) {
-                self.entries(*number, |export, user| {
-                    *size += 1;
-                    teams.add(&user);
-                    export.names.add_user(&user);
+            let members = members.entry(workspace).or_default();
+            for (list, number) in files.lists(&USER_LISTS) {
+                self.entries(number, |export, user| {
+                    // What a later part of the export says holds.
+                    if members.insert(string(&user, "id").unwrap_or_default().to_owned(), list) != Some(list)
+                    {
+                        remarks.count_unread(fields::SLACK, "user", &user);
+                        teams.add(&user);
+                        export.names.add_user(&user);
+                    }
                 })?;
             }
         }
         teams.strangers().for_each(|key| self.names.make_guest(key));
-        let everybody = self.names.keys().len().max(1);
-        let partial =
-            sizes.into_iter().filter(|(workspace, size)| !workspace.is_empty() && *size < everybody);
-        Ok(partial.map(|(workspace, _)| workspace.clone()).collect())
+        let (everybody, mut partial) = (BTreeSet::from_iter(self.names.keys()), BTreeMap::new());
+        for (workspace, members) in members.into_iter().filter(|(workspace, _)| !workspace.is_empty()) {
+            let outsiders: Arc<[String]> =
+                everybody.iter().filter(|key| !members.contains_key(*key)).cloned().collect();
+            if !outsiders.is_empty() || everybody.is_empty() {
+                partial.insert(workspace.clone(), outsiders);
+            }
+        }
+        Ok(partial)
     }
 
     /// Takes the people and the names of channels in. Answers the channels.
@@ -117,29 +154,37 @@ impl SlackExport {
         workspaces: &BTreeMap<String, WorkspaceFiles>,
         remarks: &mut Remarks,
     ) -> Result<Vec<ListedChannel>, ImportError> {
-        let partial = self.read_people(workspaces)?;
+        let partial = self.read_people(workspaces, remarks)?;
         remarks.lacks_user_list = self.names.keys().is_empty();
-        if !partial.is_empty() {
+        if remarks.lacks_user_list && !partial.is_empty() {
             let what = "channels that were public in only one of the workspaces become groups, which others cannot read";
             remarks.doubt(what.to_owned());
         }
         let mut channels = Vec::new();
         for (workspace, files) in workspaces {
-            for (list, number) in ROOM_LISTS.iter().filter_map(|list| Some((*list, *files.lists.get(*list)?)))
-            {
+            for (list, number) in files.lists(&ROOM_LISTS) {
                 self.entries(number, |export, entry| {
                     let Some(id) = string(&entry, "id").or_else(|| string(&entry, "name")).map(str::to_owned)
                     else {
                         return remarks.doubt(format!("an entry of {list} has neither id nor name"));
                     };
                     string(&entry, "name").into_iter().for_each(|name| export.names.add_channel(&id, name));
-                    let is_open = channel::is_public(&entry, list) && !partial.contains(workspace);
+                    remarks.count_unread(fields::SLACK, "channel", &entry);
+                    if ["topic", "purpose"]
+                        .iter()
+                        .all(|field| entry.get(field).and_then(|it| string(it, "value")).is_some())
+                    {
+                        remarks.drop_field("channel", "purpose");
+                    }
+                    let is_public = channel::is_public(&entry, list);
+                    let is_open = is_public && !partial.contains_key(workspace);
+                    let outsiders = partial.get(workspace).filter(|_| is_public).cloned().unwrap_or_default();
                     let kind = match channel::is_direct(&entry, list) {
                         true => RoomKind::Direct,
                         false if is_open => RoomKind::Open,
                         false => RoomKind::Group,
                     };
-                    channels.push(ListedChannel { id, entry, kind, workspace: workspace.clone() });
+                    channels.push(ListedChannel { id, entry, kind, outsiders, workspace: workspace.clone() });
                 })?;
             }
         }
@@ -170,14 +215,19 @@ impl SlackExport {
         for channel in channels {
             let index = *indexes.entry(&channel.id).or_insert(self.rooms.len());
             if index == self.rooms.len() {
-                self.rooms.push(channel::room(&channel.entry, &channel.id, channel.kind, &self.names));
+                let room = channel::room(&channel.entry, &channel.id, channel.kind, &self.names);
+                self.rooms.push(ExportedRoom { outsiders: Arc::clone(&channel.outsiders), ..room });
+                let pins = value::list(&channel.entry, "pins").iter();
+                self.pins.push(pins.filter_map(|pin| message::cid(&value::digits(pin, "id")?)).collect());
                 self.days.push(Vec::new());
             }
             let Some((room, days)) = self.rooms.get_mut(index).zip(self.days.get_mut(index)) else {
                 continue;
             };
             if room.kind == RoomKind::Open && channel.kind != RoomKind::Open {
-                room.kind = RoomKind::Group;
+                (room.kind, room.outsiders) = (RoomKind::Group, Arc::clone(&channel.outsiders));
+            } else if channel.kind != RoomKind::Open && channel.outsiders.is_empty() {
+                room.outsiders = Arc::default();
             }
             for (workspace, folder) in
                 folders(channel).into_iter().filter(|folder| !contested.contains(folder))
@@ -257,7 +307,10 @@ impl SlackExport {
             export.follow_members(&entry, kind);
             let mut of_message = Remarks::default();
             match message::read(&entry, &export.names, &mut of_message) {
-                Ok(message) if export.seen.insert(message.cid.clone()) => {
+                Ok(mut message) if export.seen.insert(message.cid.clone()) => {
+                    message.is_pinned |=
+                        export.pins.get(index).is_some_and(|pins| pins.contains(&message.cid));
+                    remarks.count_unread(fields::SLACK, "message", &entry);
                     remarks.lost_reactions = remarks.lost_reactions.saturating_add(of_message.lost_reactions);
                     remarks.linked_files += of_message.linked_files;
                     remarks.lost_files += of_message.lost_files;
@@ -269,6 +322,10 @@ impl SlackExport {
             }
         })?;
         messages.sort_by(|one, other| (one.at_ms, &one.cid).cmp(&(other.at_ms, &other.cid)));
+        if self.days.get(index).is_some_and(|days| part + 1 == days.len()) {
+            let lost = self.pins.get(index).map_or(0, |pins| pins.difference(&self.seen).count());
+            remarks.drop_details(LOST_PINS, lost as u64);
+        }
         if let Some(room) = self.rooms.get_mut(index)
             && room.member_list == MemberList::Missing
             && part + 1 == room.parts

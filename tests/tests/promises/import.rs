@@ -4,6 +4,7 @@
 mod kakaotalk_forms;
 mod mattermost;
 mod readers;
+mod team;
 
 use std::fs;
 use std::io::Write;
@@ -177,10 +178,15 @@ async fn a_workspace_of_slack_comes_with_threads_and_dates_and_only_once() {
 
 /// A token by which Slack vouches for one of its users.
 fn slack_token(user: &str) -> String {
+    token_of("https://slack.com", user, 0)
+}
+
+/// A token that is issued `ahead_s` from now.
+fn token_of(issuer: &str, user: &str, ahead_s: u64) -> String {
     let encoded = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
     let until = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs() + 3_600;
     let claims =
-        json!({ "iss": "https://slack.com", "aud": "chat", "sub": user, "iat": until - 3_600, "exp": until });
+        json!({ "iss": issuer, "aud": "chat", "sub": user, "iat": until - 3_600 + ahead_s, "exp": until });
     let signed = format!("{}.{}", encoded(json!({ "alg": "HS256", "typ": "JWT" })), encoded(claims));
     let signature = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &[7; 32]), signed.as_bytes());
     format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))

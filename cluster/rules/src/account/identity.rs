@@ -2,7 +2,7 @@
 //!
 //! Two shards take part: that of the identity knows its user name, that of the user knows to whom the account
 //! belongs. The name is written first. So two first logins at the same time agree on one account, and what a crash
-//! interrupts is completed by the next login. An account is only ever used by the identity for which it was created.
+//! interrupts is completed by the next login. An account has one identity, which only an operator can change.
 //!
 //! A token opens an ended session only if it was issued after the end. Some issuers date their tokens back, so a session
 //! measures by how much at most ([`LateTokens`]), and its end is moved back by that, but never before a token that it
@@ -45,7 +45,7 @@ pub(crate) fn name(
     scope.rows.save(table::IDENTITY, identity, &IdentityRow { user: user.clone(), former })
 }
 
-/// Whether the account was created for this identity. It may be deleted by now.
+/// Whether the account belongs to this identity. It may be deleted by now.
 pub(super) fn belongs(
     scope: &CommandScope<'_, '_>,
     user: &UserId,
@@ -69,6 +69,16 @@ pub(crate) fn link(
         permits: Vec::new(),
     };
     save(scope, user, &row)
+}
+
+/// Replaces the identity of an account that has one.
+pub(super) fn relink(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    identity: &IdentityId,
+) -> Result<(), StorageError> {
+    let Some(row) = load(scope, user)? else { return Ok(()) };
+    save(scope, user, &AccountIdentityRow { identity: *identity, ..row })
 }
 
 /// Refuses a login if the account is not that of the identity, or if the token was issued before its session ended. A

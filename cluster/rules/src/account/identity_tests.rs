@@ -5,7 +5,7 @@ use madang_model::row::{AccountIdentityRow, AuditAction, AuditRow, FormerAccount
 use proptest::prelude::*;
 
 use super::identity::ENDED_MAX;
-use crate::command::{AccountOp, Command, Op, Outcome, Refusal};
+use crate::command::{AccountLinkOp, AccountOp, Command, Op, Outcome, Refusal};
 use crate::command_scope::ShardCounters;
 use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
@@ -79,6 +79,20 @@ fn open_as(identity: IdentityId, session: SessionId, (issued_ms, keeps_time): (u
         issued_ms,
         keeps_time,
     }
+}
+
+#[test]
+fn a_new_identity_locks_the_old_one_out() {
+    let mut shard = Shard::default();
+    let give = || AccountOp::Link(AccountLinkOp::SetIdentity { identity: OTHER, subject: Some("s".into()) });
+    for op in [sign_up(MINJI), token(PHONE, 1), give()] {
+        shard.account(1, op).unwrap();
+    }
+    assert!(shard.sessions().is_empty());
+    assert_eq!(shard.account(2, token(PHONE, 2)), Err(Refusal::OtherIdentity));
+    shard.account(3, open(OTHER, PHONE, 3)).unwrap();
+    shard.account(4, give()).unwrap();
+    assert_eq!(shard.sessions(), [PHONE], "a repeat ends nothing");
 }
 
 #[test]

@@ -3,13 +3,13 @@
 //! Rows are removed only if they exist, so that commands from before format 12 write the same rows as ever.
 
 use madang_model::StorageError;
-use madang_model::id::UserId;
+use madang_model::id::{IdentityId, UserId};
 use madang_model::row::{
     AuditAction, MailRow, OneTimeLink, ResetLinkMaker, ResetLinkRow, SessionRow, UserRow, table,
 };
 
 use super::account_row::{end, save};
-use super::suspension;
+use super::{identity, suspension};
 use crate::command::{AccountLinkOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::SessionEnd;
@@ -76,6 +76,9 @@ pub(super) fn decide(
             let MailRow { address, .. } = mail.ok_or(Refusal::LinkExpired)?;
             confirm_mail(scope, user, address)?;
         }
+        AccountLinkOp::SetIdentity { identity, subject } => {
+            set_identity(scope, (user, row), identity, subject.as_deref())?
+        }
         AccountLinkOp::RemoveMail => remove_mail(scope, user)?,
         AccountLinkOp::ResetMailed { hash, for_ms } => {
             let reset = scope.rows.load(table::RESET_LINK, user)?;
@@ -88,6 +91,22 @@ pub(super) fn decide(
         }
     }
     Ok(())
+}
+
+fn set_identity(
+    scope: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    id: &IdentityId,
+    subject: Option<&str>,
+) -> Result<(), StorageError> {
+    if !scope.rows.has(table::ACCOUNT_IDENTITY, user)? {
+        identity::link(scope, user, id)?;
+    } else if !identity::belongs(scope, user, id)? {
+        end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
+        save(scope, user, &row)?;
+        identity::relink(scope, user, id)?;
+    }
+    identity::set_subject(scope, user, subject)
 }
 
 /// Stores a confirmed address for a user who has none.

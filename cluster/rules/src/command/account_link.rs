@@ -1,12 +1,12 @@
-//! Operations on reset links and mail addresses. From format 12 on.
+//! Operations on reset links, mail addresses and identities. From format 12 on.
 
-use madang_model::id::SessionId;
+use madang_model::id::{IdentityId, SessionId};
 use madang_model::row::ResetLinkMaker;
 use serde::{Deserialize, Serialize};
 
 use super::account::serde_hash;
 
-/// An operation on a user's reset link or mail address. `hash` is the SHA-256 of a link's secret.
+/// An operation on a user's reset link, mail address or identity. `hash` is the SHA-256 of a link's secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccountLinkOp {
     /// Replace the reset link. The node that accepts the command checks the right of an admin.
@@ -60,6 +60,13 @@ pub enum AccountLinkOp {
         /// For how long it is valid, counted from the command's time.
         for_ms: u64,
     },
+    /// Give the account to an identity. If another had it, all sessions end. From format 14 on.
+    #[serde(rename = "7")]
+    SetIdentity {
+        identity: IdentityId,
+        /// What its issuer calls it. Only without one may the account be a deleted one.
+        subject: Option<String>,
+    },
 }
 
 #[cfg(test)]
@@ -83,6 +90,8 @@ mod tests {
         run(AccountLinkOp::ConfirmMail { hash }, &format!("81a13491{nines}"));
         run(AccountLinkOp::RemoveMail, "a135");
         run(AccountLinkOp::ResetMailed { hash, for_ms: 2 }, &format!("81a13692{nines}02"));
+        let given = AccountLinkOp::SetIdentity { identity: IdentityId(hash), subject: Some("s".into()) };
+        run(given, &format!("81a13792{nines}a173"));
         let open = Box::new(AccountOp::CloseSession(session));
         check(AccountOp::LogIn { open, in_use: vec![session] }, &format!("81a33134309281a133{id}91{id}"));
     }

@@ -15,9 +15,21 @@ fn commands_of_imports_keep_their_bytes() {
     let cid = Cid::parse("c").unwrap();
     let root = Some((user(), cid.clone()));
     let (text, stands_in) = ("x".into(), StandsIn::Thread);
-    let message =
-        ImportedMessage { user: user(), cid, at_ms: 7, text, root, stands_in, reactions: Vec::new() };
+    let message = ImportedMessage {
+        user: user(),
+        cid,
+        at_ms: 7,
+        text,
+        root,
+        stands_in,
+        reactions: Vec::new(),
+        is_pinned: false,
+    };
     run(ImportOp::Add(vec![message.clone()]), "81a1329196a56d696e6a69a16307a17892a56d696e6a69a163a132");
+    run(
+        ImportOp::Add(vec![ImportedMessage { is_pinned: true, ..message.clone() }]),
+        "81a1329198a56d696e6a69a16307a17892a56d696e6a69a163a13290c3",
+    );
     let reactions = vec![(Emoji::parse("e").unwrap(), user())];
     run(
         ImportOp::Add(vec![ImportedMessage { reactions, ..message }]),
@@ -29,6 +41,10 @@ fn commands_of_imports_keep_their_bytes() {
     run(
         ImportOp::Admit { members: vec![user()], kind, life, sort_title: "s".into() },
         "81a1339491a56d696e6a69a133a131a173",
+    );
+    run(
+        ImportOp::AdmitTeam { members: vec![user()], admins: Vec::new(), kind, life, sort_title: "s".into() },
+        "81a1399591a56d696e6a6990a133a131a173",
     );
     let details = Box::new(FileDetails {
         name: "n".into(),

@@ -2,6 +2,7 @@
 
 use madang_model::id::{Cid, Emoji, FileId, UserId};
 use madang_model::row::{FileDetails, RoomKind, RoomLife, ServerRoomRow};
+use madang_model::serialize_row;
 use serde::{Deserialize, Serialize};
 
 use super::StandsIn;
@@ -77,10 +78,24 @@ pub enum ImportOp {
         /// Whether the room is archived, if these are its first members.
         life: RoomLife,
     },
+    /// Like [`ImportOp::Admit`], with admins. An open room can be read before joining. From format 14 on.
+    #[serde(rename = "9")]
+    AdmitTeam {
+        /// The members. The first one becomes the owner.
+        members: Vec<UserId>,
+        /// Those of them who become admins.
+        admins: Vec<UserId>,
+        /// Group or open.
+        kind: RoomKind,
+        /// Live or archived.
+        life: RoomLife,
+        /// The title as the directory sorts it, computed by the node that accepts the command.
+        sort_title: String,
+    },
 }
 
 /// A message as it was said elsewhere.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct ImportedMessage {
     /// Who said it. Need not be a member.
     pub user: UserId,
@@ -95,9 +110,18 @@ pub struct ImportedMessage {
     /// Whether a message of a thread stands in the room too.
     pub stands_in: StandsIn,
     /// Who reacted with what. From format 8 on.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub reactions: Vec<(Emoji, UserId)>,
+    /// Whether it is pinned, unless the room has all the pins that it may. From format 14 on.
+    #[serde(default)]
+    pub is_pinned: bool,
 }
+
+serialize_row! { ImportedMessage {
+    user, cid, at_ms, text, root, stands_in;
+    reactions if !reactions.is_empty(),
+    is_pinned if *is_pinned,
+} }
 
 impl ImportedMessage {
     /// Approximate size in bytes.
@@ -122,6 +146,7 @@ impl ImportOp {
             Self::Admit { members, .. } | Self::Enter(members) | Self::EnterKeyed { members, .. } => {
                 members.len() * 32
             }
+            Self::AdmitTeam { members, admins, .. } => (members.len() + admins.len()) * 32,
             Self::BeginDirect { .. } => 32,
         }
     }

@@ -90,6 +90,7 @@ kinds! {
     "add imported messages": Op::Room { op: RoomOp::Import(ImportOp::Add(_)), .. },
     "admit to an imported room": Op::Room { op: RoomOp::Import(ImportOp::Admit { .. }), .. },
     "begin the import of a direct room": Op::Room { op: RoomOp::Import(ImportOp::BeginDirect { .. }), .. },
+    "admit a team": Op::Room { op: RoomOp::Import(ImportOp::AdmitTeam { .. }), .. },
     "import a file": Op::Room { op: RoomOp::Import(ImportOp::AddWithFile { .. }), .. },
     "begin the import of a keyed room": Op::Room { op: RoomOp::Import(ImportOp::BeginKeyed { .. }), .. },
     "enter an imported keyed room": Op::Room { op: RoomOp::Import(ImportOp::EnterKeyed { .. }), .. },

@@ -242,6 +242,7 @@ fn imported_reactions_go_with_their_message_also_if_it_was_deleted() {
         root: None,
         stands_in: StandsIn::Room,
         reactions: ["👍", "🎉"].map(|emoji| (Emoji::parse(emoji).unwrap(), user("haru"))).into(),
+        is_pinned: false,
     };
     room.ok("operator", RoomOp::Import(ImportOp::Add(vec![said("a"), said("b")])));
     let target = room.room_row().last_seq;

@@ -4,12 +4,12 @@
 
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{
-    AutomaticAuthor, EventBody, Extra, FileDetails, MemberRow, MemberState, Right, Rights, Role, RoomKind,
-    RoomLife, RoomRow, SentRow, ServerRoomRow, table,
+    AutomaticAuthor, EventBody, Extra, Feature, FileDetails, MemberRow, MemberState, Pin, Right, Rights,
+    Role, RoomKind, RoomLife, RoomRow, SentRow, ServerRoomRow, Switch, table,
 };
 
 use super::member_rows::{notify_user_shard, save_member};
-use super::{MemberContext, archive, files, moderation, reactions, server, settings, threads};
+use super::{MemberContext, archive, files, moderation, pins, reactions, server, settings, threads};
 use crate::command::{ImportOp, ImportedMessage, Refusal, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
@@ -45,14 +45,22 @@ pub(super) fn decide(
             enter(scope, &mut context, members, Role::Member)?;
             save_with_places(scope, &mut context).map(|()| None)
         }
-        ImportOp::Admit { members, kind, life, sort_title } => {
+        ImportOp::Admit { members, kind, life, sort_title }
+        | ImportOp::AdmitTeam { members, kind, life, sort_title, .. } => {
             let mut context = MemberContext::load(scope, room, user)?;
             context.not_secret()?;
             if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
                 return Err(Refusal::DirectRoom.into());
             }
             if context.room_row.joined + context.room_row.invited == 0 {
+                let is_opened = *kind == RoomKind::Open && context.room_row.kind != RoomKind::Open;
+                if is_opened && matches!(op, ImportOp::AdmitTeam { .. }) {
+                    context.room_row.features.set(Feature::Preview, Switch::On);
+                }
                 admit(scope, &mut context, members, (*kind, *life, sort_title))?;
+                if let ImportOp::AdmitTeam { admins, .. } = op {
+                    appoint(scope, &context, admins)?;
+                }
             }
             Ok(None)
         }
@@ -178,6 +186,9 @@ fn add(
     // Without a hash every repeat counts as the same message, also if it was edited elsewhere since.
     scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: None })?;
     reactions::import(scope, context.room, (seq, at_ms), &message.reactions)?;
+    if message.is_pinned {
+        pins::import(scope, context.room, Pin { seq, user: user.clone(), at_ms })?;
+    }
     Ok(true)
 }
 
@@ -200,6 +211,20 @@ fn enter(
         save_member(scope, context.room, user, &row)?;
         notify_user_shard(scope, context.room, user, Some(MemberState::Joined), seq)?;
         context.room_row.joined += 1;
+    }
+    Ok(())
+}
+
+/// Makes admins of members who have entered by the same command, so it needs no event.
+fn appoint(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    admins: &[UserId],
+) -> Result<(), CommandStop> {
+    for user in admins {
+        if let Some(row) = context.other(scope, user)?.filter(|row| row.role == Role::Member) {
+            save_member(scope, context.room, user, &MemberRow { role: Role::Admin, ..row })?;
+        }
     }
     Ok(())
 }

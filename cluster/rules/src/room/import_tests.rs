@@ -20,6 +20,7 @@ fn said(who: &str, id: &str, at_ms: u64) -> ImportedMessage {
         root: None,
         stands_in: StandsIn::Room,
         reactions: Vec::new(),
+        is_pinned: false,
     }
 }
 
@@ -177,4 +178,21 @@ fn a_direct_room_is_as_old_as_it_was_and_takes_no_third() {
     assert_eq!(room.run("minji", begin("haru")), Err(Refusal::RoomExists));
     assert_eq!(room.run("minji", RoomOp::Invite(user("haru"))), Err(Refusal::DirectRoom));
     assert_eq!(room.import(ImportOp::Enter(vec![user("haru")])), Err(Refusal::DirectRoom));
+}
+
+#[test]
+fn pins_and_admins_come_once_and_without_events() {
+    let mut room = TestRoom::begun();
+    let pinned = |number: usize| ImportedMessage { is_pinned: true, ..said("jun", &format!("c{number}"), 9) };
+    let messages: Vec<_> = (0..=super::PINS_MAX).map(pinned).collect();
+    room.add(&messages);
+    assert_eq!([51, 52].map(|seq| room.overlay(seq).pinned_ms), [Some(9), None]);
+    for admins in [["minji", "jun", "sol"], ["haru"; 3]] {
+        let (members, admins) = (["minji", "jun", "haru"].map(user).into(), admins.map(user).into());
+        let (kind, life) = (RoomKind::Open, RoomLife::Live);
+        room.import(ImportOp::AdmitTeam { members, admins, kind, life, sort_title: "s".into() }).unwrap();
+        let roles = ["minji", "jun", "haru", "sol"].map(|who| room.role(who));
+        assert_eq!(roles, [Some(Role::Owner), Some(Role::Admin), Some(Role::Member), None]);
+    }
+    assert_eq!(room.room_row().last_seq, 52);
 }

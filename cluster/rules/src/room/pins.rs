@@ -40,6 +40,20 @@ pub(super) fn pin(
     Ok(message::logged(&context))
 }
 
+/// Pins the imported message that was logged last, without an event of its own.
+pub(super) fn import(scope: &mut CommandScope<'_, '_>, room: &RoomId, pin: Pin) -> Result<(), StorageError> {
+    let mut row = load(scope, room)?;
+    if row.pins.len() >= PINS_MAX {
+        return Ok(());
+    }
+    let mut overlay = message::annotations(scope, room, pin.seq)?;
+    overlay.pinned_ms = Some(pin.at_ms);
+    let saved = message::save_annotations(scope, room, pin.seq, overlay, None)?;
+    scope.annotate_last_event(saved.overlay);
+    row.pins.push(pin);
+    scope.rows.save(table::PINS, room, &row)
+}
+
 fn put_on(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,

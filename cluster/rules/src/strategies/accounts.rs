@@ -145,6 +145,8 @@ fn link() -> impl Strategy<Value = AccountLinkOp> {
         }),
         Just(AccountLinkOp::ConfirmMail { hash: secret }),
         Just(AccountLinkOp::RemoveMail),
+        (identity(), prop::option::of(Just("s".to_owned())))
+            .prop_map(|(identity, subject)| AccountLinkOp::SetIdentity { identity, subject }),
         Just(AccountLinkOp::ResetMailed { hash: secret, for_ms }),
     ]
 }

@@ -22,6 +22,7 @@ fn message() -> impl Strategy<Value = ImportedMessage> {
         root,
         stands_in,
         reactions,
+        is_pinned: at_ms.is_multiple_of(3),
     })
 }
 
@@ -41,11 +42,9 @@ pub(super) fn op() -> impl Strategy<Value = ImportOp> {
         1 => members().prop_map(ImportOp::Enter),
         1 => (prop::collection::vec(message(), 0..3), file(), details())
             .prop_map(|(messages, file, details)| ImportOp::AddWithFile { messages, file, details }),
-        2 => (members(), kind, life).prop_map(|(members, kind, life)| ImportOp::Admit {
-            members,
-            kind,
-            life,
-            sort_title: "i".into(),
+        2 => (members(), members(), kind, life).prop_map(|(members, admins, kind, life)| match admins.len() {
+            0 | 1 => ImportOp::Admit { members, kind, life, sort_title: "i".into() },
+            _ => ImportOp::AdmitTeam { members, admins, kind, life, sort_title: "i".into() },
         }),
     ]
 }

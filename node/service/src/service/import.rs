@@ -1,6 +1,6 @@
 //! What an operator imports from another program: its people, rooms and messages.
 //!
-//! Reading order: `wire` (requests and answers), `client` (asks a node), `handler` (answers them), `accounts`, `present`
+//! Reading order: `wire` (requests and answers), `client` (asks a node), `handler` (answers them), `accounts`, `logins`, `present`
 //! (what a room has already), `files`. The export itself is read by the command line. All requests may be repeated: an import
 //! that was cut short begins again.
 
@@ -8,6 +8,7 @@ mod accounts;
 pub mod client;
 mod files;
 mod handler;
+mod logins;
 mod present;
 mod wire;
 
@@ -25,8 +26,8 @@ pub use accounts::GUEST_SUSPENSION;
 pub(super) use handler::ImportRequests;
 pub use present::first_words;
 pub use wire::{
-    AccountForecast, ImportRequest, ImportedPerson, MESSAGES_AT_ONCE_MAX, PEOPLE_AT_ONCE_MAX, PresentHead,
-    PresentLog, PresentMessage, TakenNames,
+    AccountForecast, AccountGrant, ImportRequest, ImportedPerson, MESSAGES_AT_ONCE_MAX, PEOPLE_AT_ONCE_MAX,
+    PresentHead, PresentLog, PresentMessage, TakenNames,
 };
 
 impl Service {
@@ -45,6 +46,15 @@ impl Service {
             ImportOp::AddWithFile { .. } | ImportOp::BeginKeyed { .. } | ImportOp::EnterKeyed { .. }
         );
         self.check_import_format(if is_bulk { Since::BulkImports } else { Since::FullImports })?;
+        let is_of_team = match &op {
+            ImportOp::Add(messages) | ImportOp::AddWithFile { messages, .. } => {
+                messages.iter().any(|message| message.is_pinned)
+            }
+            op => matches!(op, ImportOp::AdmitTeam { .. }),
+        };
+        if is_of_team {
+            self.check_import_format(Since::TeamImports)?;
+        }
         let op = match op {
             ImportOp::Add(messages) => {
                 self.check_importable(room).await?;
@@ -58,9 +68,11 @@ impl Service {
                 ImportOp::BeginKeyed { title, topic, created_ms, row }
             }
             ImportOp::Admit { members, kind, life, .. } => {
-                let title = self.readers().of_room(&room).await?.room(&room).await?.map(|row| row.title);
-                let sort_title = self.folding().sort_title(&title.unwrap_or_default());
-                ImportOp::Admit { members, kind, life, sort_title }
+                ImportOp::Admit { members, kind, life, sort_title: self.imported_sort_title(room).await? }
+            }
+            ImportOp::AdmitTeam { members, admins, kind, life, .. } => {
+                let sort_title = self.imported_sort_title(room).await?;
+                ImportOp::AdmitTeam { members, admins, kind, life, sort_title }
             }
             ImportOp::Begin { .. }
             | ImportOp::BeginDirect { .. }
@@ -70,6 +82,7 @@ impl Service {
         let archives = matches!(
             op,
             ImportOp::Admit { life: RoomLife::Archived, .. }
+                | ImportOp::AdmitTeam { life: RoomLife::Archived, .. }
                 | ImportOp::EnterKeyed { life: RoomLife::Archived, .. }
         );
         let added = self.propose_import(room, by, RoomOp::Import(op)).await?;
@@ -77,6 +90,11 @@ impl Service {
             self.free_places_of(room).await;
         }
         Ok(added)
+    }
+
+    async fn imported_sort_title(&self, room: RoomId) -> Result<String, ServiceError> {
+        let title = self.readers().of_room(&room).await?.room(&room).await?.map(|row| row.title);
+        Ok(self.folding().sort_title(&title.unwrap_or_default()))
     }
 
     /// A secret room refuses messages itself, but only when their words are in the raft log.
@@ -131,7 +149,8 @@ impl Service {
                         .map_err(|error| ServiceError::BadRequest { what: error.to_string() })?,
                 };
                 let (text, reactions) = (text.to_owned(), std::mem::take(&mut reactions));
-                fitting.push(ImportedMessage { cid, text, reactions, ..message.clone() });
+                let is_pinned = message.is_pinned && number == 0;
+                fitting.push(ImportedMessage { cid, text, reactions, is_pinned, ..message.clone() });
             }
         }
         Ok(fitting)

@@ -12,7 +12,7 @@ use crate::import::ReadOptions;
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ImportArgs {
     /// The export: the ZIP file or folder of a Slack workspace; the ZIP file, folder or JSONL file of a Mattermost bulk
-    /// export; or the text, CSV or ZIP files of one KakaoTalk chat
+    /// export; or the text, CSV or ZIP files of one KakaoTalk chat. Several files are one export; name the oldest first
     #[arg(value_name = "FILE", required = true)]
     pub(super) files: Vec<PathBuf>,
 
@@ -44,10 +44,31 @@ pub(super) struct ImportChoices {
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(super) taken_names: Option<TakenNamesChoice>,
 
-    /// The person in the export who becomes the owner of the KakaoTalk chat, or of public channels that have no
-    /// members left
+    /// The person in the export who becomes the owner of the KakaoTalk chat, of public channels that have no
+    /// members left, or of channels whose members the export does not list
     #[arg(long, value_name = "NAME")]
     pub(super) owner: Option<String>,
+
+    /// What public channels become that some people could not join, since they were not in the team. A room's kind can
+    /// never be changed [default: stop and ask; `groups` with --yes]
+    #[arg(long, value_enum, value_name = "WHAT")]
+    pub(super) public_channels: Option<PublicChannelsChoice>,
+
+    /// What the cluster's issuer of single sign-on calls the people [default: stop and ask, if any used single sign-on]
+    #[arg(long, value_enum, value_name = "WHAT")]
+    pub(super) subjects: Option<SubjectsChoice>,
+
+    /// Apply --subjects only to users with this `auth_service`. Required if the export has several
+    #[arg(long, value_name = "NAME", requires = "subjects")]
+    pub(super) auth_service: Option<String>,
+
+    /// Take the export's mail addresses as confirmed, so that people can have a link mailed and choose a password
+    #[arg(long)]
+    pub(super) mail_addresses: bool,
+
+    /// Make the admins of the server or workspace admins of madang
+    #[arg(long)]
+    pub(super) admins: bool,
 
     /// Import the KakaoTalk chat into the existing room with this id. All members of that room can then read it
     #[arg(long, value_name = "ROOM", value_parser = RoomId::parse, conflicts_with = "new_room")]
@@ -89,6 +110,26 @@ pub(super) enum TakenNamesChoice {
     Use,
     /// They are different people: create new accounts with other names
     Avoid,
+}
+
+/// What becomes of channels that were public only within their team.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(super) enum PublicChannelsChoice {
+    /// Open rooms, which every account can read
+    Open,
+    /// Groups, which need an invitation
+    Groups,
+}
+
+/// Where an export has the subjects of single sign-on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(super) enum SubjectsChoice {
+    /// The subject is Mattermost's `auth_data`
+    AuthData,
+    /// The subject is the mail address
+    Mail,
+    /// The export does not have the subjects
+    None,
 }
 
 impl ImportChoices {

@@ -196,6 +196,7 @@ mod tests {
             reactions: Vec::new(),
             root_by: None,
             file: None,
+            is_pinned: false,
         });
         let account = |key: &str| UserId::parse(key.trim_end_matches('2')).ok();
         let comparison = ChatComparison::of(&chat.collect::<Vec<_>>(), &room, account);

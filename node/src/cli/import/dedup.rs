@@ -22,6 +22,8 @@ pub(super) struct NewCounts {
     pub(super) messages: u64,
     /// Their reactions.
     pub(super) reactions: u64,
+    /// Those of them that are pinned.
+    pub(super) pins: u64,
     /// Roots that were made.
     pub(super) made_roots: u64,
     /// The size of their files.
@@ -99,7 +101,8 @@ impl MessageDedup {
         message: ExportedMessage,
         account: impl Fn(&str) -> Option<UserId>,
     ) -> Vec<ImportedMessage> {
-        let ExportedMessage { by, cid, at_ms, text, root, is_in_room, reactions, root_by, file } = message;
+        let ExportedMessage { by, cid, at_ms, text, root, is_in_room, reactions, root_by, file, is_pinned } =
+            message;
         let mut sent = Vec::new();
         if self.has(&cid) {
             return sent;
@@ -118,8 +121,9 @@ impl MessageDedup {
         }
         self.counts.file_bytes += file.map_or(0, |file| file.bytes);
         self.counts.messages += 1;
+        self.counts.pins += u64::from(is_pinned);
         self.counts.reactions += reactions.len() as u64;
-        sent.push(ImportedMessage { user, cid, at_ms, text, root, stands_in, reactions });
+        sent.push(ImportedMessage { user, cid, at_ms, text, root, stands_in, reactions, is_pinned });
         sent
     }
 
@@ -144,6 +148,7 @@ impl MessageDedup {
                 root: None,
                 stands_in: StandsIn::Room,
                 reactions: Vec::new(),
+                is_pinned: false,
             });
         }
         Some((user, cid))

@@ -157,13 +157,13 @@ impl ImportedPeople {
 /// Why the new account of such a person is suspended: any account can join every open room.
 pub(super) fn suspended_for(person: &ExportedPerson) -> Option<String> {
     match person.kind {
-        PersonKind::Ordinary | PersonKind::Program => None,
+        PersonKind::Ordinary | PersonKind::Undescribed | PersonKind::Program => None,
         PersonKind::Guest => Some(GUEST_SUSPENSION.replace("Slack", person.program)),
         PersonKind::Deactivated => Some(format!("deactivated in {}", person.program)),
     }
 }
 
-fn request(person: &ExportedPerson, account: Option<UserId>) -> ImportedPerson {
+pub(super) fn request(person: &ExportedPerson, account: Option<UserId>) -> ImportedPerson {
     let ExportedPerson { identity, user_name, display_name, subject, .. } = person.clone();
     ImportedPerson {
         identity,
@@ -193,6 +193,7 @@ mod tests {
                 kind: *kind,
                 subject: None,
                 program: "Slack",
+                login: crate::import::ExportedLogin::default(),
             };
             let free = vec![user("jun-1"), user("jun-2")];
             (number.to_string(), person, AccountForecast::None { same_name: Some(user("jun")), free })

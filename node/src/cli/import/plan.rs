@@ -2,6 +2,7 @@
 //! could there.
 
 mod members;
+mod team;
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -17,6 +18,7 @@ use madang_service::service::import::{ImportRequest, client};
 use super::args::ImportChoices;
 use super::comparison::ChatComparison;
 use super::dedup::{MessageDedup, NewCounts};
+use super::logins::LoginPlan;
 use super::patience::patiently;
 use super::people::{AccountSource, ImportedPeople};
 use super::present::PresentRoom;
@@ -41,6 +43,7 @@ pub(super) struct ImportPlan {
     /// In the order of the export.
     pub(super) rooms: Vec<RoomPlan>,
     pub(super) people: ImportedPeople,
+    pub(super) logins: LoginPlan,
     pub(super) remarks: Remarks,
     /// What the operator must answer before anything is done.
     pub(super) questions: Vec<String>,
@@ -53,6 +56,8 @@ pub(super) struct RoomPlan {
     /// What the room here does not have yet.
     pub(super) new: NewCounts,
     pub(super) fate: RoomFate,
+    /// How many of the new pins are dropped, the oldest first, since the room cannot have more.
+    pub(super) surplus_pins: u64,
 }
 
 /// Where the messages of a room go.
@@ -86,9 +91,10 @@ impl ImportPlan {
         survey: ExportSurvey,
         choices: &ImportChoices,
     ) -> anyhow::Result<Self> {
-        let ExportSurvey { mut rooms, people, chosen, mut remarks } = survey;
+        let ExportSurvey { mut rooms, mut people, mut chosen, owner, mut remarks } = survey;
         let bulk_node = node.filter(|_| export.is_streamed());
         check_bulk(bulk_node, 0).await?;
+        let logins = LoginPlan::find(node, export, (&mut people, &mut chosen), choices).await?;
         let people = ImportedPeople::forecast(node, people, &chosen, choices.taken_names).await?;
         if !people.forgotten().is_empty() {
             export.forget(people.forgotten());
@@ -98,8 +104,8 @@ impl ImportPlan {
             }
         }
         let newest_ms = rooms.iter().filter_map(|room| Some(room.span_ms?.1)).max().unwrap_or_default();
-        let plan = Self { rooms: Vec::new(), people, remarks, questions: Vec::new() };
-        let mut planner = RoomPlanner { node, export, choices, newest_here_ms: 0, plan };
+        let plan = Self { rooms: Vec::new(), people, logins, remarks, questions: Vec::new() };
+        let mut planner = RoomPlanner { node, export, choices, owner, newest_here_ms: 0, plan };
         for (index, surveyed) in rooms.into_iter().enumerate() {
             let room = planner.room(index, surveyed).await?;
             planner.plan.rooms.push(room);
@@ -124,6 +130,8 @@ impl ImportPlan {
             );
         }
         plan.ask_for_taken_names();
+        plan.ask_for_outsiders(choices);
+        plan.decide_logins(choices);
         Ok(plan)
     }
 
@@ -202,6 +210,8 @@ struct RoomPlanner<'a> {
     node: Option<&'a Operator>,
     export: &'a mut ChatExport,
     choices: &'a ImportChoices,
+    /// The key of `--owner`.
+    owner: Option<String>,
     /// When the last imported message was said, of all rooms so far that are here.
     newest_here_ms: u64,
     plan: ImportPlan,
@@ -211,10 +221,12 @@ impl RoomPlanner<'_> {
     async fn room(&mut self, index: usize, mut surveyed: SurveyedRoom) -> anyhow::Result<RoomPlan> {
         let room = &mut surveyed.room;
         let found = if self.export.has_ids() {
+            self.keep_products_apart(room);
             self.find_by_id(room).await?
         } else {
             self.find_chat(index, room).await?
         };
+        self.complete(room, found.as_ref().map(|(present, _)| present));
         let (fate, new) = match found {
             Some((present, _)) if present.head.life == RoomLife::Deleted => {
                 (RoomFate::Deleted, NewCounts::default())
@@ -222,7 +234,9 @@ impl RoomPlanner<'_> {
             Some((present, reworded)) => self.present_room(index, room, &present, reworded).await?,
             None => (self.new_room(room), surveyed.whole),
         };
-        let plan = RoomPlan { surveyed, new, fate };
+        surveyed.people.extend(surveyed.room.members.iter().cloned());
+        let mut plan = RoomPlan { surveyed, new, fate, surplus_pins: 0 };
+        self.fit_pins_and_admins(&mut plan).await?;
         if plan.is_imported() && new.made_roots > 0 {
             let (title, roots) = (&plan.surveyed.room.title, counted(new.made_roots, "thread", "threads"));
             self.plan.remarks.doubt(format!(
@@ -233,6 +247,9 @@ impl RoomPlanner<'_> {
     }
 
     fn new_room(&mut self, room: &mut ExportedRoom) -> RoomFate {
+        if self.is_undescribed(room) && room.parts == 0 {
+            return RoomFate::LeftOut("the export has only its name".to_owned());
+        }
         let people = &self.plan.people;
         room.members.retain(|key| people.living_account(key).is_some());
         if room.kind == RoomKind::Direct && direct_id(room, people).is_none() {
@@ -245,6 +262,9 @@ impl RoomPlanner<'_> {
                     "is archived and has no member, so only the staff finds it; `--owner NAME` gives it one";
                 self.plan.remarks.doubt(format!("{} {what}", room.title));
                 RoomFate::New
+            }
+            _ if self.lacks_members(room) || !room.outsiders.is_empty() => {
+                RoomFate::LeftOut("it has no member; `--owner NAME` gives it one".to_owned())
             }
             _ => RoomFate::LeftOut("nobody is left in it who may read it".to_owned()),
         }
@@ -313,7 +333,10 @@ impl RoomPlanner<'_> {
         }
         let ImportPlan { people, remarks, .. } = &mut self.plan;
         let (mut changes, mut readers) = (MemberChanges::default(), None);
-        if is_wider && present.was_opened() {
+        if is_wider && present.was_opened() && !room.outsiders.is_empty() {
+            let what = "it is open to people outside its team; `--public-channels open` accepts that";
+            readers = Some(what.to_owned());
+        } else if is_wider && present.was_opened() {
             readers =
                 Some(format!("it is open to everybody in madang, but was private in the source. {ANEW}"));
         } else if has_third {

@@ -7,6 +7,7 @@ use madang_model::id::UserId;
 use madang_model::row::{RoomKind, RoomLife};
 
 use super::args::ImportChoices;
+use super::logins;
 use super::people::{AccountSource, PlannedPerson, suspended_for};
 use super::plan::{ImportPlan, RoomFate, RoomPlan, direct_id};
 use crate::import::{Remarks, some_of};
@@ -17,8 +18,10 @@ pub(super) fn whole(plan: &ImportPlan, choices: &ImportChoices) -> String {
     let zone = choices.time_zone.clone().unwrap_or(TimeZone::UTC);
     let imported = || plan.rooms.iter().filter(|room| room.is_imported());
     let needed = plan.needed();
-    let people =
-        plan.people.0.iter().filter(|(key, _)| needed.contains(key)).map(|(_, planned)| person_line(planned));
+    let people = plan.people.0.iter().filter(|(key, _)| needed.contains(key)).map(|(key, planned)| {
+        let grants = plan.logins.grants.get(key).into_iter().flatten().map(logins::words);
+        Vec::from_iter([person_line(planned)].into_iter().chain(grants)).join("; ")
+    });
     let came: u64 = imported().map(|room| room.surveyed.whole.messages).sum();
     let (new, reactions) =
         imported().fold((0, 0), |sum, room| (sum.0 + room.new.messages, sum.1 + room.new.reactions));
@@ -26,13 +29,17 @@ pub(super) fn whole(plan: &ImportPlan, choices: &ImportChoices) -> String {
         plan.rooms.iter().filter(|room| !room.is_imported()).map(|room| room.surveyed.whole.messages);
     let of_folders = plan.remarks.folders.iter().map(|folder| folder.entries);
     let left: u64 = of_rooms.chain(of_folders).chain(plan.remarks.left_out.values().copied()).sum();
+    let details = match plan.remarks.details.values().chain(plan.remarks.fields.values()).sum::<u64>() {
+        0 => String::new(),
+        count => format!("; {} also left out", counted(count, "detail is", "details are")),
+    };
     [
         imported().map(|room| room_line(room, plan, &zone) + "\n").collect(),
         section("People, and their accounts", people),
         section("Left out", left_out(plan)),
         doubts(&plan.remarks),
         format!(
-            "{}: {came} imported ({new} new, with {}), {left} left out\n",
+            "{}: {came} imported ({new} new, with {}), {left} left out{details}\n",
             counted(came + left, "entry", "entries"),
             counted(reactions, "reaction", "reactions")
         ),
@@ -121,6 +128,9 @@ fn room_line(planned: &RoomPlan, plan: &ImportPlan, zone: &TimeZone) -> String {
             }
         }
     }
+    parts.extend((!room.admins.is_empty()).then(|| format!("admins: {}", accounts(&room.admins))));
+    let pins = planned.new.pins.saturating_sub(planned.surplus_pins);
+    parts.extend((pins > 0).then(|| counted(pins, "pin", "pins")));
     parts.join("; ")
 }
 
@@ -179,6 +189,9 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
     ] {
         lines.extend((files > 0).then(|| format!("{what}: {files}")));
     }
+    lines.extend(remarks.details.iter().map(|(what, count)| format!("{what}: {count}")));
+    let fields = Vec::from_iter(remarks.fields.iter().map(|(name, count)| format!("{name} ({count})")));
+    lines.extend((!fields.is_empty()).then(|| format!("fields that are not read: {}", fields.join(", "))));
     let needed = plan.needed();
     let idle: Vec<_> = plan.people.0.iter().filter(|(key, _)| !needed.contains(key)).collect();
     if !idle.is_empty() {

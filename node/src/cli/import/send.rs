@@ -35,6 +35,7 @@ pub(super) async fn all(
 ) -> anyhow::Result<()> {
     let needed: Vec<String> = plan.needed().into_iter().cloned().collect();
     plan.people.create(node, &needed.iter().collect::<BTreeSet<_>>()).await?;
+    plan.grant_logins(node).await?;
     let total = plan.rooms.len();
     for (index, planned) in plan.rooms.iter_mut().enumerate().filter(|(_, room)| room.is_imported()) {
         let room = &mut planned.surveyed.room;
@@ -48,7 +49,8 @@ pub(super) async fn all(
         let by = by
             .and_then(|key| plan.people.account(key))
             .or_else(|| room.keyed.is_some().then(UserId::of_server));
-        let sender = RoomSender { node, people: &plan.people, id: room.id, by };
+        let sender =
+            RoomSender { node, people: &plan.people, id: room.id, by, has_admins: plan.logins.is_supported };
         match sender.send(export, index, planned).await? {
             Some(added) => planned.new.messages = added,
             None => planned.fate = RoomFate::Deleted,
@@ -67,6 +69,8 @@ struct RoomSender<'a> {
     id: RoomId,
     /// Who created the room.
     by: Option<UserId>,
+    /// Whether the cluster's format lets a room begin with admins.
+    has_admins: bool,
 }
 
 impl RoomSender<'_> {
@@ -98,12 +102,14 @@ impl RoomSender<'_> {
             None => drop(self.change(self.begin(plan)).await?),
         }
         let (mut batch, mut bytes, mut added) = (Vec::<ImportedMessage>::new(), 0, 0);
+        let mut surplus_pins = 0..plan.surplus_pins;
         for part in 0..room.parts {
             let mut messages = export.messages(index, part, &mut Remarks::default())?;
             if !matches!(plan.fate, RoomFate::New) {
                 messages = dedup.lacking((self.node, self.id), self.people, messages).await?;
             }
             for mut message in messages {
+                message.is_pinned = message.is_pinned && surplus_pins.next().is_none();
                 let file = message.file.take();
                 for message in dedup.new_messages(message, |key| self.people.account(key)) {
                     let is_full =
@@ -126,14 +132,19 @@ impl RoomSender<'_> {
         }
         let Some(new) = self.add(batch).await? else { return Ok(None) };
         if changes.is_none() && room.kind != RoomKind::Direct {
-            let (members, kind, life) = (self.accounts(&room.members), room.kind, room.life);
-            let admit = match room.keyed {
-                Some(_) => ImportOp::EnterKeyed { members, life },
-                None => ImportOp::Admit { members, kind, life, sort_title: String::new() },
-            };
-            self.change(admit).await?;
+            self.change(self.admit(room)).await?;
         }
         Ok(Some((added + new).saturating_sub(dedup.counts.made_roots)))
+    }
+
+    fn admit(&self, room: &ExportedRoom) -> ImportOp {
+        let (members, admins) = (self.accounts(&room.members), self.accounts(&room.admins));
+        let (kind, life, sort_title) = (room.kind, room.life, String::new());
+        match room.keyed {
+            Some(_) => ImportOp::EnterKeyed { members, life },
+            None if self.has_admins => ImportOp::AdmitTeam { members, admins, kind, life, sort_title },
+            None => ImportOp::Admit { members, kind, life, sort_title },
+        }
     }
 
     fn begin(&self, plan: &RoomPlan) -> ImportOp {

@@ -1,14 +1,15 @@
 //! Reads a whole export once, before anything is sent: what its rooms hold, and who is to be in them.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
 use anyhow::bail;
 use madang_model::id::UserId;
 use madang_model::row::RoomKind;
 
-use super::args::ImportChoices;
+use super::args::{ImportChoices, PublicChannelsChoice};
 use super::dedup::{MessageDedup, NewCounts};
-use crate::import::{ChatExport, ExportedPerson, ExportedRoom, PersonKind, Remarks};
+use crate::import::{ChatExport, ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks};
 use crate::plural::counted;
 
 /// Members whom a room gets at most. Others can join by themselves or be invited.
@@ -22,6 +23,8 @@ pub(super) struct ExportSurvey {
     pub(super) people: BTreeMap<String, ExportedPerson>,
     /// The accounts that the operator has named, by key.
     pub(super) chosen: HashMap<String, UserId>,
+    /// The key of `--owner`.
+    pub(super) owner: Option<String>,
     pub(super) remarks: Remarks,
 }
 
@@ -66,14 +69,20 @@ impl ExportSurvey {
         for surveyed in &mut rooms {
             let room = &mut surveyed.room;
             choose_members(room, &people, &mut remarks);
-            let is_free = !export.has_ids() || (room.kind == RoomKind::Open && room.members.is_empty());
+            let was_public = room.kind == RoomKind::Open || !room.outsiders.is_empty();
+            if !room.outsiders.is_empty() && room.members.is_empty() {
+                // The next run must not remove the owner that it gets.
+                room.member_list = MemberList::Partial { gone: Vec::new() };
+            }
+            let is_free = !export.has_ids() || (was_public && room.members.is_empty());
             if let Some(owner) = owner.as_ref().filter(|_| is_free) {
                 room.members.retain(|member| member != owner);
                 room.members.insert(0, owner.clone());
             }
             surveyed.people.extend(room.members.iter().chain(&room.creator).cloned());
         }
-        Ok(Self { rooms, people, chosen, remarks })
+        open_public_channels(&mut rooms, &people, choices);
+        Ok(Self { rooms, people, chosen, owner, remarks })
     }
 }
 
@@ -102,11 +111,36 @@ impl SurveyedRoom {
     }
 }
 
+/// Leaves only those outsiders who get an account with which they could join. Without any, the room is open.
+fn open_public_channels(
+    rooms: &mut [SurveyedRoom],
+    people: &BTreeMap<String, ExportedPerson>,
+    choices: &ImportChoices,
+) {
+    let in_rooms: BTreeSet<&String> = rooms.iter().flat_map(|surveyed| &surveyed.people).collect();
+    let is_ordinary =
+        |key: &&String| people.get(*key).is_some_and(|person| person.kind == PersonKind::Ordinary);
+    let joining: BTreeSet<String> = in_rooms.into_iter().filter(is_ordinary).cloned().collect();
+    // The rooms of a team share their list.
+    let mut lists = HashMap::<Arc<[String]>, Arc<[String]>>::new();
+    for room in rooms.iter_mut().map(|surveyed| &mut surveyed.room).filter(|room| !room.outsiders.is_empty())
+    {
+        let list = lists.entry(Arc::clone(&room.outsiders));
+        room.outsiders =
+            Arc::clone(list.or_insert_with_key(|all| {
+                all.iter().filter(|key| joining.contains(*key)).cloned().collect()
+            }));
+        if room.outsiders.is_empty() || choices.public_channels == Some(PublicChannelsChoice::Open) {
+            room.kind = RoomKind::Open;
+        }
+    }
+}
+
 /// Takes out who could read nothing there any more, and puts the best owner first.
 fn choose_members(room: &mut ExportedRoom, people: &BTreeMap<String, ExportedPerson>, remarks: &mut Remarks) {
     let kind = |key: &String| people.get(key).map_or(PersonKind::Ordinary, |person| person.kind);
     room.members.sort_by_key(kind);
-    if room.keyed.is_none() && room.members.first().is_some_and(|best| kind(best) > PersonKind::Guest) {
+    if room.keyed.is_none() && room.members.first().is_some_and(|best| kind(best) > PersonKind::Undescribed) {
         room.members.clear();
     }
     if room.kind != RoomKind::Direct {

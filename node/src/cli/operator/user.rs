@@ -13,6 +13,7 @@ use clap::{Subcommand, ValueEnum};
 use madang_model::id::{LinkId, UserId};
 use madang_model::row::StaffRole;
 use madang_protocol::fields::DisplayName;
+use madang_service::service::import::{self, AccountGrant, ImportRequest};
 use madang_service::service::operators::client;
 
 use super::contact::{ContactFlags, OperatorContact};
@@ -153,6 +154,21 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
+    /// Let a user of single sign-on log in to an existing account.
+    Subject {
+        #[command(flatten)]
+        user: UserName,
+
+        /// The `sub` that `openid.issuer`, or else `jwt.issuer`, gives the user
+        subject: String,
+
+        /// Also if the account has another subject, or the subject another account. Whoever loses one is logged out
+        #[arg(long)]
+        replace: bool,
+
+        #[command(flatten)]
+        contact: ContactFlags,
+    },
     /// Remove the second factor of a user who has lost the authenticator app and the recovery codes.
     RemoveSecondFactor {
         #[command(flatten)]
@@ -286,6 +302,9 @@ pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
         }
         UserAction::Delete { user: UserName { user }, yes, contact } => delete(&user, yes, contact.open()?),
         UserAction::Readmit { user: UserName { user }, contact } => readmit(&user, contact.open()?),
+        UserAction::Subject { user, subject, replace: replaces, contact } => {
+            give_subject(user.user, contact, |issuer| AccountGrant::Subject { issuer, subject, replaces })
+        }
         UserAction::RemoveSecondFactor { user, contact } => remove_second_factor(&user.user, contact.open()?),
         UserAction::Admin { user: UserName { user }, role, contact } => {
             let given = match role {
@@ -321,6 +340,25 @@ fn delete(user: &UserId, yes: bool, mut contact: OperatorContact) -> anyhow::Res
 fn readmit(user: &UserId, mut contact: OperatorContact) -> anyhow::Result<CommandEnd> {
     wait(async { Ok(contact.account(async |node| client::readmit(&node, user.clone()).await).await?) })?;
     said(&format!("the person who had {user} gets a new, empty account at the next login\n"))
+}
+
+fn give_subject(
+    user: UserId,
+    contact: ContactFlags,
+    grant: impl FnOnce(String) -> AccountGrant,
+) -> anyhow::Result<CommandEnd> {
+    let mut contact = contact.open()?;
+    wait(async {
+        let node = contact.node().await?;
+        let Some((issuer, _)) = import::client::issuers(&node).await? else {
+            bail!("this needs the upgrade of the cluster finished: `madang upgrade --finish`");
+        };
+        if issuer.is_empty() {
+            bail!("the cluster has no issuer: set `openid.issuer` or `jwt.issuer` first");
+        }
+        import::client::carry_out(&node, &ImportRequest::Grant(user.clone(), grant(issuer.clone()))).await?;
+        said(&format!("{user} logs in through {issuer}\n"))
+    })
 }
 
 fn remove_second_factor(user: &UserId, mut contact: OperatorContact) -> anyhow::Result<CommandEnd> {

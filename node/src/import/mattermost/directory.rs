@@ -1,9 +1,10 @@
 //! The teams, channels and people of a bulk export.
 //!
 //! A line that names what only a later line describes is out of order. What no line describes is no error, since
-//! Mattermost's own exports can lack bots and archived channels; but it gives nobody a right.
+//! the cluster may have it from another part, and Mattermost's own exports can lack bots and archived channels.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
 
 use madang_model::id::RoomId;
 use madang_model::row::{CustomData, RoomKind, RoomLife, ServerRoomRow};
@@ -17,14 +18,24 @@ use serde_json::value::RawValue;
 use super::{PROGRAM, items, required};
 use crate::import::names::{self, one_line};
 use crate::import::slack::value::{digits, is_true, number, string};
-use crate::import::{ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks, some_of};
-use crate::plural::counted;
+use crate::import::{ExportedLogin, ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks, some_of};
+
+/// The most people of a conversation. Mattermost allows 8.
+const PARTICIPANTS_MAX: usize = 20_000;
 
 #[derive(Default)]
 pub(in crate::import) struct BulkDirectory {
     pub(in crate::import) rooms: Vec<ExportedRoom>,
     /// The number of the line that is being read.
     pub(super) line: u64,
+    /// The index of its file.
+    pub(super) source: usize,
+    /// The rooms that this file describes, so that its list of their members replaces that of an earlier file.
+    relisted: HashSet<usize>,
+    /// The rooms of which this file has listed members.
+    listed: HashSet<usize>,
+    /// Whether any line describes a user. Without one, the export says nothing about members.
+    has_users: bool,
     pub(super) has_version: bool,
     people: BTreeMap<String, ExportedPerson>,
     teams: BTreeMap<String, BulkTeam>,
@@ -32,8 +43,8 @@ pub(in crate::import) struct BulkDirectory {
     indexes: HashMap<RoomId, usize>,
     /// Those of the rooms that are called after their members.
     conversations: Vec<usize>,
-    /// All that was named, such as "the user `jun`", with the first line that names it; `None` once it is described.
-    named: HashMap<String, Option<u64>>,
+    /// All that was named, such as "the user `jun`", with the first file and line that name it; `None` once it is described.
+    named: HashMap<String, Option<(usize, u64)>>,
     /// Who has each subject and each key.
     holders: HashMap<(&'static str, String), String>,
 }
@@ -49,6 +60,12 @@ struct BulkTeam {
 }
 
 impl BulkDirectory {
+    pub(super) fn begin_file(&mut self, index: usize) {
+        self.source = index;
+        self.relisted.clear();
+        self.listed.clear();
+    }
+
     pub(super) fn add_team(&mut self, entry: &Value) -> Result<(), String> {
         let name = required(entry, "name")?;
         self.describe(format!("the team `{name}`"))?;
@@ -59,7 +76,12 @@ impl BulkDirectory {
     }
 
     /// `line` has `custom` as it was written.
-    pub(super) fn add_channel(&mut self, entry: &Value, line: &str) -> Result<(), String> {
+    pub(super) fn add_channel(
+        &mut self,
+        entry: &Value,
+        line: &str,
+        remarks: &mut Remarks,
+    ) -> Result<(), String> {
         let (team, name) = (required(entry, "team")?, required(entry, "name")?);
         let what = format!("the channel `{team}/{name}`");
         let (key, custom) = (self.unique(entry, ("key", ROOM_KEY_BYTES_MAX), &what)?, custom_of(line)?);
@@ -68,6 +90,7 @@ impl BulkDirectory {
         }
         self.describe(what)?;
         let index = self.channel(team, name);
+        self.relisted.insert(index);
         let Some(room) = self.rooms.get_mut(index) else { return Ok(()) };
         let id = key.as_ref().map_or(room.id, |key| keyed_room(key, 0));
         let is_public = string(entry, "type") == Some("O") && key.is_none();
@@ -77,7 +100,8 @@ impl BulkDirectory {
                 "an earlier channel has the same `team` and `name`, but another `type` or `key`".to_owned()
             );
         }
-        (room.id, room.kind, room.member_list, room.topic) = (id, kind, MemberList::Whole, topic(entry));
+        (room.id, room.kind, room.member_list, room.topic) =
+            (id, kind, MemberList::Whole, topic(entry, remarks));
         room.title = one_line(string(entry, "display_name").unwrap_or(name), 128);
         room.life = if is_deleted(entry) { RoomLife::Archived } else { RoomLife::Live };
         if key.is_some() {
@@ -87,7 +111,12 @@ impl BulkDirectory {
     }
 
     /// `line_type` is `user` or `bot`.
-    pub(super) fn add_user(&mut self, entry: &Value, line_type: &str) -> Result<(), String> {
+    pub(super) fn add_user(
+        &mut self,
+        entry: &Value,
+        line_type: &str,
+        remarks: &mut Remarks,
+    ) -> Result<(), String> {
         let name = required(entry, "username")?;
         let what = format!("the user `{name}`");
         let subject = self.unique(entry, ("subject", SUBJECT_BYTES_MAX), &what)?;
@@ -101,18 +130,39 @@ impl BulkDirectory {
         let field = |name| string(entry, name).unwrap_or_default();
         let full = format!("{} {}", field("first_name"), field("last_name"));
         let person = person_called(name, &[field("display_name"), &full, field("nickname"), name]);
-        let earlier =
-            self.people.insert(name.to_owned(), ExportedPerson { kind, subject: subject.clone(), ..person });
+        if !field("nickname").is_empty() && one_line(field("nickname"), 64) != person.display_name {
+            remarks.drop_field(line_type, "nickname");
+        }
+        let service = string(entry, "auth_service").filter(|service| *service != "email");
+        let login = ExportedLogin {
+            mail: string(entry, "email").map(str::to_owned),
+            sign_on: service
+                .map(|service| (one_line(service, 64), digits(entry, "auth_data").unwrap_or_default())),
+            is_admin: has_role(entry, "system_admin"),
+        };
+        self.has_users = true;
+        count_other_roles(entry, remarks);
+        let earlier = self
+            .people
+            .insert(name.to_owned(), ExportedPerson { kind, subject: subject.clone(), login, ..person });
         if earlier.is_some_and(|earlier| earlier.subject != subject) {
             return Err("an earlier user has the same `username`, but another `subject`".to_owned());
         }
         for membership in items(entry, "teams")? {
             let team = required(membership, "name")?;
             self.team(team).members.insert(name.to_owned());
+            count_other_roles(membership, remarks);
             for channel in items(membership, "channels")? {
-                let index = self.described_channel(team, required(channel, "name")?);
-                let Some(room) = index.and_then(|index| self.rooms.get_mut(index)) else { continue };
-                let place = if has_role(channel, "channel_admin") { 0 } else { room.members.len() };
+                let index = self.channel(team, required(channel, "name")?);
+                let Some(room) = self.rooms.get_mut(index) else { continue };
+                if self.listed.insert(index) && self.relisted.contains(&index) {
+                    room.members.clear();
+                    room.admins.clear();
+                }
+                count_other_roles(channel, remarks);
+                let is_admin = has_role(channel, "channel_admin");
+                room.admins.extend(is_admin.then(|| name.to_owned()));
+                let place = if is_admin { 0 } else { room.members.len() };
                 room.members.insert(place, name.to_owned());
             }
         }
@@ -120,13 +170,16 @@ impl BulkDirectory {
     }
 
     /// Its posts name its members too, so they may stand before it.
-    pub(super) fn add_direct(&mut self, entry: &Value) -> Result<(), String> {
+    pub(super) fn add_direct(&mut self, entry: &Value, remarks: &mut Remarks) -> Result<(), String> {
         let index = self.direct(
             entry,
             if items(entry, "participants")?.is_empty() { "members" } else { "participants" },
         )?;
         if let Some(room) = self.rooms.get_mut(index) {
-            room.topic = topic(entry);
+            room.topic = topic(entry, remarks);
+            if room.kind == RoomKind::Direct && !room.topic.is_empty() {
+                remarks.drop_field("direct_channel", "header");
+            }
         }
         Ok(())
     }
@@ -137,7 +190,7 @@ impl BulkDirectory {
             return self.direct(entry, "channel_members");
         }
         let (team, name) = (required(entry, "team")?, required(entry, "channel")?);
-        Ok(self.described_channel(team, name).unwrap_or_else(|| self.channel(team, name)))
+        Ok(self.channel(team, name))
     }
 
     /// The key of somebody whom the line names.
@@ -156,15 +209,13 @@ impl BulkDirectory {
 
     /// Closes the public channels that not everybody could join, and names what no line describes.
     pub(super) fn finish(&mut self, remarks: &mut Remarks) {
+        let mut has_channels = false;
         for (name, team) in &self.teams {
             let ordinary =
                 self.people.iter().filter(|(_, person)| person.kind == PersonKind::Ordinary && !team.is_open);
-            let outside = some_of(
-                ordinary
-                    .filter(|(key, _)| !team.members.contains(*key))
-                    .map(|(_, person)| &person.display_name),
-            );
-            let (title, mut closed) = (one_line(team.title.as_ref().unwrap_or(name), 64), 0);
+            let outsiders: Arc<[String]> =
+                ordinary.map(|(key, _)| key).filter(|key| !team.members.contains(*key)).cloned().collect();
+            let title = one_line(team.title.as_ref().unwrap_or(name), 64);
             for index in &team.rooms {
                 let Some(room) = self.rooms.get_mut(*index) else { continue };
                 let mut known = HashSet::new();
@@ -172,30 +223,37 @@ impl BulkDirectory {
                 if self.teams.len() > 1 && room.keyed.is_none() {
                     room.title = one_line(&format!("{title} / {}", room.title), 128);
                 }
-                if room.kind == RoomKind::Open && !outside.is_empty() {
-                    (room.kind, closed) = (RoomKind::Group, closed + 1);
+                if room.kind == RoomKind::Open && !outsiders.is_empty() {
+                    (room.kind, room.outsiders) = (RoomKind::Group, Arc::clone(&outsiders));
+                }
+                if room.member_list == MemberList::Whole {
+                    has_channels |= room.keyed.is_none();
+                    if !self.has_users {
+                        room.member_list = MemberList::Partial { gone: Vec::new() };
+                    }
                 }
             }
-            if closed > 0 {
-                let fate = if closed == 1 { "becomes a group" } else { "become groups" };
-                let closed = counted(closed, "public channel", "public channels");
-                remarks.doubt(format!(
-                    "{closed} of {title} {fate}, since these people could not join that team: {outside}"
-                ));
-            }
+        }
+        if has_channels && self.rooms.iter().all(|room| room.life == RoomLife::Live) {
+            let command = "`mmctl export create --include-archived-channels`";
+            remarks.doubt(format!("the export has no archived channel; only {command} includes them"));
         }
         let missing: BTreeSet<_> = std::mem::take(&mut self.named)
             .into_iter()
             .filter_map(|(what, line)| Some((line?, what)))
             .collect();
         if !missing.is_empty() {
-            let names = missing.iter().map(|(line, what)| format!("{} (line {line})", one_line(what, 200)));
+            let names =
+                missing.iter().map(|((_, line), what)| format!("{} (line {line})", one_line(what, 200)));
             remarks.doubt(format!("the export names, but does not describe: {}", some_of(names)));
         }
     }
 
     pub(in crate::import) fn person(&self, key: &str) -> ExportedPerson {
-        self.people.get(key).cloned().unwrap_or_else(|| person_called(key, &[key]))
+        self.people
+            .get(key)
+            .cloned()
+            .unwrap_or_else(|| ExportedPerson { kind: PersonKind::Undescribed, ..person_called(key, &[key]) })
     }
 
     pub(in crate::import) fn people(&self) -> Vec<String> {
@@ -215,16 +273,18 @@ impl BulkDirectory {
     fn describe(&mut self, what: String) -> Result<(), String> {
         let shown = one_line(&what, 200);
         match self.named.insert(what, None).flatten() {
-            Some(line) => Err(format!(
+            Some((source, _)) if source != self.source => {
+                Err(format!("an earlier file already names {shown}; begin with the file that describes it"))
+            }
+            Some((_, line)) => Err(format!(
                 "it is out of order, since line {line} already names {shown}; the order is version, teams, channels, users, posts"
             )),
             None => Ok(()),
         }
     }
 
-    /// Answers whether it is described.
-    fn mention(&mut self, what: String) -> bool {
-        self.named.entry(what).or_insert(Some(self.line)).is_none()
+    fn mention(&mut self, what: String) {
+        self.named.entry(what).or_insert(Some((self.source, self.line)));
     }
 
     /// The subject of a user, or the key of a channel.
@@ -251,11 +311,8 @@ impl BulkDirectory {
         self.teams.entry(name.to_owned()).or_default()
     }
 
-    fn described_channel(&mut self, team: &str, name: &str) -> Option<usize> {
-        self.mention(format!("the channel `{team}/{name}`")).then(|| self.channel(team, name))
-    }
-
     fn channel(&mut self, team: &str, name: &str) -> usize {
+        self.mention(format!("the channel `{team}/{name}`"));
         let id = names::room_id(PROGRAM, &[team, name]);
         let index = *self.indexes.entry(id).or_insert(self.rooms.len());
         if index == self.rooms.len() {
@@ -267,6 +324,9 @@ impl BulkDirectory {
 
     /// The conversation of the people in this list. Notes to oneself name the same person twice.
     fn direct(&mut self, entry: &Value, list: &str) -> Result<usize, String> {
+        if items(entry, list)?.len() > PARTICIPANTS_MAX {
+            return Err(format!("`{list}` has more than {PARTICIPANTS_MAX} people"));
+        }
         let mut members = BTreeSet::new();
         for member in items(entry, list)? {
             members.insert(self.user(member.as_str().map_or_else(|| required(member, "username"), Ok)?));
@@ -281,7 +341,10 @@ impl BulkDirectory {
             let room = empty_group(id, &some_of(people.iter().map(|person| &person.display_name)));
             self.conversations.push(index);
             let kind = if members.len() == 2 { RoomKind::Direct } else { RoomKind::Group };
+            let by_names =
+                names::room_id("mattermost direct", &Vec::from_iter(members.iter().map(String::as_str)));
             self.rooms.push(ExportedRoom {
+                earlier_ids: vec![by_names],
                 kind,
                 members: members.into_iter().collect(),
                 member_list: MemberList::Whole,
@@ -306,6 +369,8 @@ fn empty_group(id: RoomId, title: &str) -> ExportedRoom {
         member_list: MemberList::Missing,
         parts: 0,
         keyed: None,
+        admins: Vec::new(),
+        outsiders: Vec::new().into(),
     }
 }
 
@@ -319,6 +384,7 @@ fn person_called(key: &str, shown: &[&str]) -> ExportedPerson {
         kind: PersonKind::Program,
         subject: None,
         program: "Mattermost",
+        login: ExportedLogin::default(),
     }
 }
 
@@ -331,7 +397,24 @@ fn custom_of(line: &str) -> Result<Option<CustomData>, String> {
     Ok(custom.map(CustomData::from))
 }
 
-fn topic(entry: &Value) -> String {
+fn count_other_roles(entry: &Value, remarks: &mut Remarks) {
+    let is_read = |role: &str| {
+        role.ends_with("_user")
+            || role.ends_with("_guest")
+            || ["system_admin", "channel_admin"].contains(&role)
+    };
+    for role in string(entry, "roles").unwrap_or_default().split_whitespace().filter(|role| !is_read(role)) {
+        remarks.drop_field("roles", role);
+    }
+}
+
+fn topic(entry: &Value, remarks: &mut Remarks) -> String {
+    if string(entry, "header")
+        .zip(string(entry, "purpose"))
+        .is_some_and(|(header, purpose)| header != purpose)
+    {
+        remarks.drop_field("channel", "purpose");
+    }
     one_line(string(entry, "header").or_else(|| string(entry, "purpose")).unwrap_or_default(), 512)
 }
 

@@ -26,6 +26,8 @@ const TONES: [(&str, u8); 5] =
 pub(super) struct BulkPost {
     /// The index of its room.
     pub(super) room: usize,
+    /// The index of its file.
+    pub(super) source: usize,
     pub(super) line: u64,
     /// Its place in that line.
     index: usize,
@@ -35,6 +37,7 @@ pub(super) struct BulkPost {
     /// The author and the time of its root.
     pub(super) root: Option<(String, u64)>,
     pub(super) has_replies: bool,
+    pub(super) is_pinned: bool,
     pub(super) reactions: Vec<(Emoji, Vec<String>)>,
     /// Its attachments.
     pub(super) paths: Vec<String>,
@@ -48,8 +51,11 @@ impl BulkPost {
 
     /// A line that sorts by room, time and place in the export.
     pub(super) fn sortable(&self) -> io::Result<String> {
-        let (Self { room, line, index, .. }, at_ms) = (self, self.sort_ms());
-        Ok(format!("{room:08x}{at_ms:011x}{line:010x}{index:08x} {}", serde_json::to_string(self)?))
+        let (Self { room, source, line, index, .. }, at_ms) = (self, self.sort_ms());
+        Ok(format!(
+            "{room:08x}{at_ms:011x}{source:05x}{line:010x}{index:08x} {}",
+            serde_json::to_string(self)?
+        ))
     }
 
     pub(super) fn of_sortable(line: &str) -> io::Result<Self> {
@@ -91,12 +97,26 @@ pub(super) fn read_thread(
         }
         // The `user` of a webhook's post has only created the webhook.
         let by = match entry.get("props").filter(|props| is_true(props, "from_webhook")) {
-            Some(props) => directory.webhook(string(props, "override_username").unwrap_or("webhook")),
+            Some(props) => directory.webhook(required(props, "override_username").unwrap_or("webhook")),
             None => directory.user(required(entry, "user")?),
         };
         let root = posts.first().map(|root| (root.by.clone(), root.at_ms));
         let reactions = reactions(items(entry, "reactions")?, directory, remarks);
-        posts.push(BulkPost { room, line, index, by, at_ms, text, root, has_replies, reactions, paths });
+        let (source, is_pinned) = (directory.source, is_true(entry, "is_pinned"));
+        posts.push(BulkPost {
+            room,
+            source,
+            is_pinned,
+            line,
+            index,
+            by,
+            at_ms,
+            text,
+            root,
+            has_replies,
+            reactions,
+            paths,
+        });
     }
     Ok(posts)
 }

@@ -12,6 +12,9 @@ use crate::import::files::{ExportFiles, is_of_the_system, unreadable};
 use crate::import::names::one_line;
 use crate::import::slack::SlackExport;
 
+/// The memory that one line may take, unless the limit of its length is raised.
+const MEMORY_MAX: u64 = 640 << 20;
+
 pub(in crate::import) struct BulkSource {
     files: ExportFiles,
     /// Which of them has the lines.
@@ -39,8 +42,8 @@ pub(super) struct BulkLines<'a> {
 }
 
 impl BulkSource {
-    /// `None`: this is no bulk export.
-    pub(in crate::import) fn find(path: &Path, bytes_max: u64) -> Result<Option<Self>, ImportError> {
+    /// None if this is no bulk export. The files of a folder are in the order of their names, the shorter first.
+    pub(in crate::import) fn find(path: &Path, bytes_max: u64) -> Result<Vec<Self>, ImportError> {
         if path.is_dir() {
             // The attachments are not listed: there may be millions, each in a folder of its own.
             let within = |name: String| {
@@ -49,22 +52,23 @@ impl BulkSource {
                 names.push(name);
                 names
             };
-            let names: Vec<String> = names_in(path).into_iter().flat_map(within).collect();
+            let mut names: Vec<String> = names_in(path).into_iter().flat_map(within).collect();
+            names.sort_by_cached_key(|name| (name.len(), name.clone()));
             let found =
-                file_of_lines(&names)?.and_then(|number| names.get(number)).map(|name| path.join(name));
+                files_of_lines(&names).into_iter().filter_map(|number| Some(path.join(names.get(number)?)));
             return found
                 .filter(|path| path.is_file())
                 .map(|path| Self::on_disk(&path, "", bytes_max))
-                .transpose();
+                .collect();
         }
         let mut files = ExportFiles::new(bytes_max);
         if !files.add(path)? {
-            return Self::in_zip(files, bytes_max);
+            return Self::in_zip(files, bytes_max).map(Vec::from_iter);
         }
         if !is_named_so(&files.shown(0)) && !begins_like_json(path) {
-            return Ok(None);
+            return Ok(Vec::new());
         }
-        Self::on_disk(path, "data", bytes_max).map(Some)
+        Ok(vec![Self::on_disk(path, "data", bytes_max)?])
     }
 
     fn on_disk(path: &Path, within: &'static str, bytes_max: u64) -> Result<Self, ImportError> {
@@ -75,7 +79,11 @@ impl BulkSource {
     }
 
     pub(in crate::import) fn in_zip(files: ExportFiles, bytes_max: u64) -> Result<Option<Self>, ImportError> {
-        let Some(number) = file_of_lines(files.names())? else { return Ok(None) };
+        let number = match *files_of_lines(files.names()) {
+            [] => return Ok(None),
+            [number] => number,
+            _ => return Err(ImportError::SeveralExports),
+        };
         let folder = files.names().get(number).map_or("", |name| name.trim_end_matches(|c| c != '/'));
         let others = files.names().iter().enumerate().filter(|(other, _)| *other != number);
         let paths = others.filter_map(|(other, name)| Some((name.strip_prefix(folder)?.to_owned(), other)));
@@ -142,6 +150,13 @@ impl BulkLines<'_> {
             }
             let why = "it is cut off within a character, or the file is not saved as UTF-8";
             let text = madang_text::decode(&bytes).map_err(|_| self.refusal(why.to_owned()))?;
+            if memory_of(&text) > MEMORY_MAX.max(self.bytes_max.saturating_mul(5) / 2) {
+                let needed_mib = (memory_of(&text) >> 20) + 1;
+                let (flag, why) = (needed_mib * 2 / 5 + 1, "it holds so much that reading it may take");
+                return Err(self.refusal(format!(
+                    "{why} {needed_mib} MiB of memory; `--unpacked-max {flag}` allows that"
+                )));
+            }
             if !madang_text::trim(&text).is_empty() {
                 return Ok(Some(text));
             }
@@ -166,8 +181,8 @@ impl BulkLines<'_> {
     }
 }
 
-/// Which file has the lines. In the exports of other programs such a file is one that somebody has sent.
-fn file_of_lines(names: &[String]) -> Result<Option<usize>, ImportError> {
+/// Which files have the lines. In the exports of other programs such a file is one that somebody has sent.
+fn files_of_lines(names: &[String]) -> Vec<usize> {
     let down_to =
         |depth: usize| names.iter().enumerate().filter(move |(_, name)| name.matches('/').count() <= depth);
     for depth in 0..2 {
@@ -175,12 +190,30 @@ fn file_of_lines(names: &[String]) -> Result<Option<usize>, ImportError> {
         if SlackExport::is_among(&near) || near.iter().any(|name| is_of_kakaotalk(name)) {
             break;
         }
-        let mut found = down_to(depth).filter(|(_, name)| is_named_so(name));
-        if let Some((number, _)) = found.next() {
-            return if found.next().is_some() { Err(ImportError::SeveralExports) } else { Ok(Some(number)) };
+        let found: Vec<_> =
+            down_to(depth).filter(|(_, name)| is_named_so(name)).map(|(number, _)| number).collect();
+        if !found.is_empty() {
+            return found;
         }
     }
-    Ok(None)
+    Vec::new()
+}
+
+/// A high estimate of the bytes that a line takes as a tree, with all that is made of it. A small object takes a hundred
+/// times its text.
+fn memory_of(line: &str) -> u64 {
+    let (mut bytes, mut is_in_string, mut sum) = (line.bytes(), false, 12 * line.len() as u64);
+    while let Some(byte) = bytes.next() {
+        match (byte, is_in_string) {
+            (b'\\', true) => _ = bytes.next(),
+            (b'"', _) => is_in_string = !is_in_string,
+            (b'{', false) => sum += 3_000,
+            (b'[', false) => sum += 400,
+            (b',', false) => sum += 200,
+            _ => {}
+        }
+    }
+    sum
 }
 
 fn is_named_so(path: &str) -> bool {

@@ -53,6 +53,8 @@ fn a_wrong_line_is_refused_with_its_number() {
         (post(json!({})).replace(":\"post", ":\"Post"), "line 6: the type \"Post\""),
         (user("b", "1"), "line 6: the user `a` has the same `subject`"),
         (user("a", "2"), "line 6: an earlier user"),
+        (post(json!({ "user": "a".repeat(1_025) })), "line 6: `user` must be a string of 1 to 1024 bytes"),
+        (format!("[{}0]", "{},".repeat(250_000)), "line 6: it holds so much"),
     ] {
         let error = read(&format!("{HEAD}{lines}")).err().unwrap();
         assert!(error.contains(said), "{said}: {error}");
@@ -89,6 +91,23 @@ fn webhooks_emojis_notices_and_repeats_are_told_apart() {
         export.messages(0, 0).unwrap().iter().map(|it| format!("{}: {}", it.by, it.text)).collect();
     assert_eq!(said, ["webhook/a: built", "a: 👍🏼! `a :tada: b` 1:100:2 :ours:"]);
     assert_eq!(Vec::from_iter(remarks.left_out), [(LeftOut::Notice, 1), (LeftOut::Repeated, 1)]);
+}
+
+#[test]
+fn what_is_not_read_is_counted_by_name() {
+    let teams = json!([{ "name": "t", "roles": "team_user team_admin", "channels": [{ "name": "c0", "favorite": true }] }]);
+    let reply = json!({ "user": "a", "create_at": BEGAN, "message": "\"{".repeat(250_000), "edit_at": 5 });
+    let lines = [
+        HEAD.to_owned(),
+        line("emoji", json!({ "name": "ours" })),
+        line("user", json!({ "username": "b", "position": "cook", "locale": "", "teams": teams })),
+        post(json!({ "edit_at": 0, "is_pinned": true, "novel": [1], "replies": [reply] })),
+    ];
+    let mut remarks = Remarks::default();
+    read_bulk(&lines.concat(), &mut remarks).unwrap();
+    let fields = ["channels.favorite", "post.novel", "replies.edit_at", "roles.team_admin", "user.position"];
+    assert_eq!(Vec::from_iter(remarks.fields), fields.map(|name| (name.to_owned(), 1)));
+    assert_eq!(Vec::from_iter(remarks.details), [("lines of the type `emoji`".to_owned(), 1)]);
 }
 
 #[test]

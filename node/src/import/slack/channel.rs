@@ -52,5 +52,7 @@ pub(super) fn room(channel: &Value, id: &str, kind: RoomKind, names: &SlackNames
         members,
         parts: 0,
         keyed: None,
+        admins: Vec::new(),
+        outsiders: Vec::new().into(),
     }
 }

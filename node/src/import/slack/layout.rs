@@ -15,8 +15,8 @@ const CANVAS: &str = "canvas_in_the_conversation.json";
 /// The export's own folder, or that of one workspace of an Enterprise Grid. Files are named by their numbers.
 #[derive(Debug, Default)]
 pub(super) struct WorkspaceFiles {
-    /// The lists, by name.
-    pub(super) lists: BTreeMap<String, usize>,
+    /// The lists, by name. Those of later parts of the export come first.
+    lists: BTreeMap<String, Vec<usize>>,
     /// The days of each folder, by [`folder_key`]: their names, and their numbers.
     pub(super) folders: BTreeMap<String, Vec<(String, usize)>>,
 }
@@ -57,6 +57,16 @@ pub(super) fn is_of_canvas(folder: &str) -> bool {
     folder.starts_with("fc:") || folder.starts_with("fc_f0")
 }
 
+impl WorkspaceFiles {
+    /// The lists with these names.
+    pub(super) fn lists(&self, names: &[&'static str]) -> Vec<(&'static str, usize)> {
+        let of = |name: &'static str| {
+            self.lists.get(name).into_iter().flatten().map(move |number| (name, *number))
+        };
+        names.iter().copied().flat_map(of).collect()
+    }
+}
+
 impl SlackLayout {
     pub(super) fn of(paths: &[String]) -> Self {
         let (mut layout, around) = (Self::default(), around(paths).unwrap_or_default());
@@ -69,7 +79,12 @@ impl SlackLayout {
             };
             match (within, path.rsplit_once('/')) {
                 ([list], _) if is_list(list) => {
-                    layout.workspace(workspace).lists.insert((*list).to_owned(), number);
+                    layout
+                        .workspace(workspace)
+                        .lists
+                        .entry((*list).to_owned())
+                        .or_default()
+                        .insert(0, number);
                 }
                 ([folder, day], _) if day.ends_with(".json") && *day != CANVAS => {
                     let days = layout.workspace(workspace).folders.entry(folder_key(folder)).or_default();

@@ -68,6 +68,7 @@ pub(super) fn read(
         reactions: reactions(entry, remarks),
         root_by: None,
         file: None,
+        is_pinned: !list(entry, "pinned_to").is_empty(),
     })
 }
 
@@ -121,7 +122,7 @@ fn at_ms(ts: &str) -> Option<u64> {
     seconds.parse::<u64>().ok()?.checked_mul(1_000)?.checked_add(fraction.parse().ok()?)
 }
 
-fn cid(ts: &str) -> Option<Cid> {
+pub(super) fn cid(ts: &str) -> Option<Cid> {
     names::cid(PROGRAM, ts)
 }
 

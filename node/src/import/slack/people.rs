@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::value::{is_true, string};
 use crate::import::names::one_line;
-use crate::import::{ExportedPerson, PersonKind};
+use crate::import::{ExportedLogin, ExportedPerson, PersonKind};
 
 /// Who vouches for people that log in with Slack. So they get the accounts that an import has made for them.
 const ISSUER: &str = "https://slack.com";
@@ -92,6 +92,8 @@ impl SlackNames {
         let known =
             self.users.entry(id.to_owned()).or_insert_with(|| person(id, name, shown.unwrap_or(name), kind));
         known.kind = known.kind.min(kind);
+        known.login.mail = known.login.mail.take().or_else(|| string(profile, "email").map(str::to_owned));
+        known.login.is_admin |= is_any(&["is_admin", "is_owner", "is_primary_owner"]);
     }
 
     pub(super) fn make_guest(&mut self, key: &str) {
@@ -170,5 +172,6 @@ fn person(key: &str, user_name: &str, shown: &str, kind: PersonKind) -> Exported
         kind,
         subject: None,
         program: "Slack",
+        login: ExportedLogin::default(),
     }
 }

@@ -344,6 +344,7 @@ impl Scene {
             root: None,
             stands_in: StandsIn::Room,
             reactions: Vec::new(),
+            is_pinned: false,
         };
         let (members, kind, life) = (vec![user.clone()], RoomKind::Group, RoomLife::Live);
         let mut outcomes = Vec::new();

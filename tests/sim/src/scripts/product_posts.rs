@@ -139,6 +139,7 @@ fn only_a_new_message_that_is_still_there_is_posted() -> Script {
             root: None,
             stands_in: StandsIn::Room,
             reactions: Vec::new(),
+            is_pinned: false,
         };
         let added = change_room(
             &cluster.operator(),

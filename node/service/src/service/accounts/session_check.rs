@@ -28,7 +28,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::EndSession { .. }
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }
-            | AccountOp::Link(AccountLinkOp::UseReset { .. })
+            | AccountOp::Link(AccountLinkOp::UseReset { .. } | AccountLinkOp::SetIdentity { .. })
             | AccountOp::Delete { .. }
             | AccountOp::SecondFactor(SecondFactorOp::Confirm { .. })
             | AccountOp::Server(

@@ -30,11 +30,11 @@ enum FoundAccount {
 
 /// Under which id an import remembers the account that was chosen for somebody. A login of the same person has another:
 /// it must not open that account, and the account that it makes must not get the messages of the next import.
-fn author_id(identity: &IdentityId) -> IdentityId {
+pub(super) fn author_id(identity: &IdentityId) -> IdentityId {
     derived("author of imported messages", identity)
 }
 
-fn derived(purpose: &str, identity: &IdentityId) -> IdentityId {
+pub(super) fn derived(purpose: &str, identity: &IdentityId) -> IdentityId {
     IdentityId(Sha256::new().chain_update(purpose).chain_update(identity.0).finalize().into())
 }
 

@@ -2,7 +2,8 @@
 
 use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_model::id::{Cid, FileId, RoomId, UserId};
+use madang_model::Since;
+use madang_model::id::{Cid, FileId, IdentityId, RoomId, UserId};
 use madang_rules::command::ImportOp;
 
 use super::wire::{AccountForecast, ImportAnswer, ImportRequest, ImportedPerson, PresentLog, TakenNames};
@@ -112,6 +113,34 @@ pub async fn begin_file(
 ) -> Result<FileId, ClusterError> {
     match ask(node, &ImportRequest::BeginFile { room, user, name, bytes }).await? {
         ImportAnswer::File(file) => Ok(file),
+        other => Err(odd(&other)),
+    }
+}
+
+/// The issuer of single sign-on and that of a product's subjects, each empty without any. `None`: the cluster's format is
+/// too old for logins, admins and pins.
+pub async fn issuers(node: &Operator) -> Result<Option<(String, String)>, ClusterError> {
+    if !Since::TeamImports.is_in(node.format().await?.version) {
+        return Ok(None);
+    }
+    match ask(node, &ImportRequest::Issuers).await? {
+        ImportAnswer::Issuers(sign_on, product) => Ok(Some((sign_on, product))),
+        other => Err(odd(&other)),
+    }
+}
+
+/// The account of an identity. It may be deleted.
+pub async fn holder(node: &Operator, identity: IdentityId) -> Result<Option<UserId>, ClusterError> {
+    match ask(node, &ImportRequest::Holder(identity)).await? {
+        ImportAnswer::People(mut users) => Ok(users.pop()),
+        other => Err(odd(&other)),
+    }
+}
+
+/// How many pins a room has.
+pub async fn pins(node: &Operator, room: RoomId) -> Result<u64, ClusterError> {
+    match ask(node, &ImportRequest::Pins(room)).await? {
+        ImportAnswer::Done(pins) => Ok(pins),
         other => Err(odd(&other)),
     }
 }

@@ -64,6 +64,17 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         ImportRequest::SendFile(room, file, message) => {
             service.send_imported_file(room, file, message).await.map(ImportAnswer::Done)
         }
+        ImportRequest::Issuers => Ok(service.import_issuers()),
+        ImportRequest::Holder(identity) => {
+            Ok(ImportAnswer::People(Vec::from_iter(service.identity_holder(&identity).await?)))
+        }
+        ImportRequest::Grant(user, grant) => {
+            service.grant_to_account(&user, grant).await.map(|()| ImportAnswer::Done(0))
+        }
+        ImportRequest::Pins(room) => {
+            let pins = service.readers().of_room(&room).await?.pins(&room).await?.pins;
+            Ok(ImportAnswer::Done(pins.len() as u64))
+        }
         ImportRequest::Leave { room, user, successor } => {
             Ok(ImportAnswer::Done(service.import_leaving(room, user, successor).await?))
         }

@@ -95,6 +95,39 @@ pub enum ImportRequest {
     /// Its message, once all bytes are there.
     #[serde(rename = "12")]
     SendFile(RoomId, FileId, ImportedMessage),
+    /// Who vouches for users. From format 14 on, like all that follow.
+    #[serde(rename = "13")]
+    Issuers,
+    /// The account that an identity logs in to, if any.
+    #[serde(rename = "14")]
+    Holder(IdentityId),
+    /// Gives an account something. A repeat changes nothing.
+    #[serde(rename = "15")]
+    Grant(UserId, AccountGrant),
+    /// How many pins a room has.
+    #[serde(rename = "16")]
+    Pins(RoomId),
+}
+
+/// What an operator gives an account.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AccountGrant {
+    /// A confirmed address, if the account was made for this identity and nobody has used it.
+    #[serde(rename = "1")]
+    Mail(IdentityId, String),
+    /// A login by single sign-on.
+    #[serde(rename = "2")]
+    Subject {
+        /// Who vouches for the user.
+        issuer: String,
+        /// What the issuer calls the user.
+        subject: String,
+        /// Whether the account may lose another subject for it, and another account this one.
+        replaces: bool,
+    },
+    /// The role of an admin, unless an import has given it to this identity before.
+    #[serde(rename = "3")]
+    Admin(IdentityId),
 }
 
 /// What an import does with people whose name is that of an account which no import has given them.
@@ -230,6 +263,9 @@ pub(super) enum ImportAnswer {
     /// The upload has begun.
     #[serde(rename = "10")]
     File(FileId),
+    /// The issuer of single sign-on, and that of a product's subjects. Empty without any.
+    #[serde(rename = "11")]
+    Issuers(String, String),
 }
 
 #[cfg(test)]
@@ -315,13 +351,28 @@ mod tests {
             &format!("81a2313194{id}{id}02c40178"),
         );
         let (text, stands_in, reactions) = (String::new(), StandsIn::Thread, Vec::new());
-        let message = ImportedMessage { user, cid, at_ms: 7, text, root: None, stands_in, reactions };
+        let message =
+            ImportedMessage { user, cid, at_ms: 7, text, root: None, stands_in, reactions, is_pinned: false };
         check(
             &ImportRequest::SendFile(room, file, message),
             &format!("81a2313293{id}{id}96a36a756ea16307a0c0a132"),
         );
         check(&ImportAnswer::Known(vec![true]), "81a13991c3");
         check(&ImportAnswer::File(file), &format!("81a23130{id}"));
+    }
+
+    #[test]
+    fn requests_about_logins_and_pins_never_change() {
+        let (identity, id) = (IdentityId([1; 32]), format!("c420{}", "01".repeat(32)));
+        check(&ImportRequest::Issuers, "a23133");
+        check(&ImportRequest::Holder(identity), &format!("81a23134{id}"));
+        let grant = ImportRequest::Grant(UserId::parse("jun").unwrap(), AccountGrant::Admin(identity));
+        check(&grant, &format!("81a2313592a36a756e81a133{id}"));
+        check(&AccountGrant::Mail(identity, "a".into()), &format!("81a13192{id}a161"));
+        let subject = AccountGrant::Subject { issuer: "a".into(), subject: "b".into(), replaces: true };
+        check(&subject, "81a13293a161a162c3");
+        check(&ImportRequest::Pins(RoomId([1; 16])), &format!("81a23136c410{}", "01".repeat(16)));
+        check(&ImportAnswer::Issuers("a".into(), "b".into()), "81a2313192a161a162");
     }
 
     proptest::proptest! {
