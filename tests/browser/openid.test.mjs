@@ -12,6 +12,7 @@ import { createClient, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
+import { startMailbox } from './mailbox.mjs';
 import { startNode } from './node.mjs';
 import { personAt, until } from './person.mjs';
 
@@ -251,4 +252,42 @@ test('an account without a password gives its fresh proof at the provider, in an
     (await admin.get('accounts')).accounts.filter(({ user }) => user === 'jun'),
     [],
   );
+});
+
+test('after one import, people log in at the provider or by a mailed link, and find their room and its pin', async (t) => {
+  const mailbox = await startMailbox();
+  t.after(() => mailbox.stop());
+  await (await node.kill({ settings: [...settings, ...mailbox.settings] }))();
+  const teams = [{ name: 'firm', channels: [{ name: 'ops' }] }];
+  const post = { team: 'firm', channel: 'ops', user: 'dami', create_at: 1_700_000_000_000 };
+  const lines = [
+    ['version', 1],
+    ['team', { name: 'firm' }],
+    ['channel', { team: 'firm', name: 'ops', type: 'P' }],
+    ['user', { username: 'dami', auth_service: 'openid', auth_data: '4711', teams }],
+    ['user', { username: 'yuna', email: 'yuna@example.org', teams }],
+    ['post', { ...post, message: 'Read this first.', is_pinned: true }],
+    ['post', { ...post, message: 'The plan for May.' }],
+  ];
+  const file = path.join(node.folder, '..', 'import.jsonl');
+  await writeFile(file, lines.map(([type, body]) => JSON.stringify({ type, [type]: body })).join('\n'));
+  await node.operate('import', file, '--subjects', 'auth-data', '--mail-addresses');
+
+  const dami = await openPage();
+  await logInAtProvider(dami, '4711');
+  const yuna = await openPage();
+  await yuna.page.locator('[data-do=forgot]').click();
+  await yuna.page.locator('dialog input[name=address]').fill('yuna@example.org');
+  await yuna.page.keyboard.press('Enter');
+  const [link] = /\/#reset\/\S+/.exec(await mailbox.next('yuna@example.org', /\/#reset\//));
+  await yuna.page.goto('about:blank');
+  await yuna.page.goto(node.url + link);
+  await yuna.page.locator('input[autocomplete=new-password]').fill('a garden behind the house');
+  await yuna.page.keyboard.press('Enter');
+  for (const person of [dami, yuna]) {
+    await person.openRoom('ops');
+    await person.hears('The plan for May.');
+    await person.page.locator('[data-do=pins]').click();
+    await person.page.locator('.panel').getByText('Read this first.').waitFor();
+  }
 });
