@@ -322,6 +322,7 @@ impl Op {
             Self::Notifications(page) => page.len() * 256,
             Self::Staff { op, .. } => op.approx_bytes(),
             Self::OwnWebhook { op, .. } => op.approx_bytes(),
+            Self::Meta(MetaOp::SetSettings(settings)) => usize::try_from(settings.bytes()).unwrap_or(0),
             _ => 0,
         }
     }

@@ -3,7 +3,7 @@
 //! `row.rs` holds the state and the queries on it; `cluster_key.rs` and `live_key.rs` are secrets for all nodes, and
 //! `shared_certificate.rs` their certificate for clients; `heat.rs`, `shed.rs` and `joins.rs` hold the limits for busy
 //! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
-//! who changed them, `first_tunables.rs` their values in a new cluster;
+//! who changed them, `first_tunables.rs` their values in a new cluster; `stored_settings.rs` has the settings that nodes name;
 //! `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups; `growth.rs` adds
 //! shards; `gateway_addresses.rs` remembers where gateways were. Like every state machine it is pure: the controller computes
 //! where a shard *should* be, META only accepts changes that still fit.
@@ -25,6 +25,7 @@ mod retention;
 mod row;
 mod shared_certificate;
 mod shed;
+mod stored_settings;
 #[cfg(test)]
 mod tests;
 mod tunable;
@@ -44,6 +45,7 @@ pub use retention::RetentionLimits;
 pub use row::{META_KEY, MetaRow, NodeRow, NodeState, Tunables};
 pub use shared_certificate::{CertificateOrder, SharedCertificate};
 pub use shed::ShedLimits;
+pub use stored_settings::StoredSettings;
 pub use tunable::{TUNABLES, Tunable, TuneError};
 pub use tuning::TuningChange;
 
@@ -115,6 +117,7 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::SetCommunity(change) => row.community = CommunityValues::clone(change).or(row.community),
         MetaOp::LeadIn { region } => lead_in(&mut row, region)?,
         MetaOp::NoteGateways { addresses } => gateway_addresses::note(&mut row, addresses, at_ms),
+        MetaOp::SetSettings(settings) => stored_settings::set(&mut row, settings)?,
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
@@ -158,6 +161,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         lead_region: String::new(),
         replaced: None,
         gateway_addresses: Default::default(),
+        settings: Default::default(),
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -191,6 +195,7 @@ pub fn restored(
         has_automatic_shards: before.has_automatic_shards,
         community: before.community.clone(),
         lead_region: before.lead_region.clone(),
+        settings: before.settings.clone(),
         ..row
     })
 }

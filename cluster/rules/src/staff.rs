@@ -63,6 +63,10 @@ pub(super) fn decide(
             admin(scope, by, authority)?;
             Ok(community::change(scope, by, *change, (values, logo.as_deref()))?)
         }
+        StaffOp::NoteSettings { change, values } => {
+            admin(scope, by, authority)?;
+            Ok(community::note_settings(scope, by, *change, values)?)
+        }
         StaffOp::ByKey { key, op } => {
             scope.key = Some(key.clone());
             decide(scope, by, authority, op)

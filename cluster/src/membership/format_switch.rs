@@ -87,6 +87,7 @@ mod tests {
             lead_region: String::new(),
             replaced: None,
             gateway_addresses: Default::default(),
+            settings: Default::default(),
         }
     }
 

@@ -28,7 +28,7 @@ use crate::router::ClusterRouter;
 pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
 
 /// The services above the cluster layer that operators may use.
-const FOR_OPERATORS: [ServiceId; 7] = [
+const FOR_OPERATORS: [ServiceId; 8] = [
     ServiceId::HEAT,
     ServiceId::ACCOUNTS,
     ServiceId::STORED_FILES,
@@ -36,6 +36,7 @@ const FOR_OPERATORS: [ServiceId; 7] = [
     ServiceId::BACKLOGS,
     ServiceId::JOBS,
     ServiceId::OVERLOAD,
+    ServiceId::SETTINGS_RECORD,
 ];
 
 /// How long a removal waits for the groups to have leaders again. Less than an operator's program waits for the answer.

@@ -57,6 +57,8 @@ impl ServiceId {
     pub const PROFILES: Self = Self(45);
     /// How busy a node's processors are, and whether it refuses requests.
     pub const OVERLOAD: Self = Self(171);
+    /// The record of the cluster's settings, for operators.
+    pub const SETTINGS_RECORD: Self = Self(184);
 }
 
 /// Handles other nodes' requests to a service.

@@ -284,6 +284,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         lead_region: String::new(),
         replaced: None,
         gateway_addresses: Default::default(),
+        settings: Default::default(),
     }
 }
 

@@ -5,7 +5,7 @@ use madang_model::id::UserId;
 use madang_model::row::CommunityValues;
 use serde::{Deserialize, Serialize};
 
-use crate::meta::{ClusterKey, NodeState, SharedCertificate, Tunables};
+use crate::meta::{ClusterKey, NodeState, SharedCertificate, StoredSettings, Tunables};
 
 /// An operation on META. All of them are idempotent: a repeat changes nothing and gets the same answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -172,6 +172,9 @@ pub enum MetaOp {
         /// As in `http.advertise`.
         addresses: Vec<String>,
     },
+    /// Replace the record of the cluster's settings, if this is its next version. From format 14 on.
+    #[serde(rename = "242")]
+    SetSettings(StoredSettings),
 }
 
 /// What a node reports about itself.

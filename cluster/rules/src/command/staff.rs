@@ -94,6 +94,14 @@ pub enum StaffOp {
         /// The logo from now on, if `values` has a `team_logo`.
         logo: Option<Box<TeamLogo>>,
     },
+    /// Audit changes of the cluster's settings, which META has stored. From format 14 on.
+    #[serde(rename = "242")]
+    NoteSettings {
+        /// An id: a repeat changes nothing.
+        change: u64,
+        /// Each setting, with its new value in words.
+        values: Vec<(String, String)>,
+    },
     /// An operation that a server key runs. The node that accepts it checks the key. From format 12 on.
     #[serde(rename = "160")]
     ByKey {
@@ -125,6 +133,9 @@ impl StaffOp {
             Self::Move { note, .. } => note.len(),
             Self::Suspend { reason, .. } => reason.len(),
             Self::ChangeCommunity { logo, .. } => 512 + logo.as_ref().map_or(0, |logo| logo.bytes.len()),
+            Self::NoteSettings { values, .. } => {
+                values.iter().map(|(key, value)| key.len() + value.len()).sum()
+            }
             Self::ByKey { key, op } => key.len() + op.approx_bytes(),
             Self::Appoint { .. }
             | Self::Restore(_)

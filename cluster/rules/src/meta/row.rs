@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, ShardGrowth,
-    SharedCertificate, ShedLimits, TuningChange,
+    SharedCertificate, ShedLimits, StoredSettings, TuningChange,
 };
 use crate::command::serde_id;
 use crate::replica_id::ReplicaId;
@@ -87,6 +87,9 @@ pub struct MetaRow {
     /// Address for clients → when a gateway was last noted there, milliseconds since the epoch. From format 13 on.
     #[serde(default)]
     pub gateway_addresses: BTreeMap<String, u64>,
+    /// The record of the cluster's settings. From format 14 on.
+    #[serde(default)]
+    pub settings: StoredSettings,
 }
 
 serialize_row! { MetaRow {
@@ -106,6 +109,7 @@ serialize_row! { MetaRow {
     lead_region if !lead_region.is_empty(),
     replaced if replaced.is_some(),
     gateway_addresses if !gateway_addresses.is_empty(),
+    settings if settings.version != 0,
 } }
 
 /// Writes the id of the cluster as one binary value.

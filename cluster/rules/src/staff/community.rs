@@ -27,6 +27,24 @@ pub(super) fn change(
     Ok(())
 }
 
+/// The same for settings that nodes name.
+pub(super) fn note_settings(
+    scope: &mut CommandScope<'_, '_>,
+    by: &UserId,
+    change: u64,
+    values: &[(String, String)],
+) -> Result<(), StorageError> {
+    let mut row = scope.rows.load(table::COMMUNITY, ())?.unwrap_or_default();
+    if row.last_change.replace(change) == Some(change) {
+        return Ok(());
+    }
+    scope.rows.save(table::COMMUNITY, (), &row)?;
+    for (field, value) in values {
+        scope.audit(by, AuditAction::CommunitySet { field: field.clone(), value: value.clone() })?;
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -42,6 +60,8 @@ mod tests {
         );
         let op = MetaOp::SetCommunity(Box::default());
         assert_eq!(rmp_serde::to_vec(&op).unwrap(), [b"\x81\xa3230".as_slice(), &none].concat());
+        let op = StaffOp::NoteSettings { change: 7, values: vec![("k".to_owned(), "v".to_owned())] };
+        assert_eq!(rmp_serde::to_vec(&op).unwrap(), b"\x81\xa3242\x92\x07\x91\x92\xa1k\xa1v");
         let act = AuditAction::CommunitySet { field: "k".to_owned(), value: "v".to_owned() };
         assert_eq!(rmp_serde::to_vec(&act).unwrap(), b"\x81\xa3230\x92\xa1k\xa1v");
     }

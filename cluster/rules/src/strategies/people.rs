@@ -108,6 +108,9 @@ fn safety() -> impl Strategy<Value = StaffOp> {
         1 => secret().prop_map(|secret| StaffOp::ReturnInvitation(link_id(&secret))),
         1 => (room(), switch()).prop_map(|(room, to)| StaffOp::SetDefaultRoom(room, to)),
         1 => (0..3_u64, any::<Option<bool>>()).prop_map(|(change, web_previews)| {
+            if web_previews.is_none() {
+                return StaffOp::NoteSettings { change, values: vec![("k".to_owned(), "v".to_owned())] };
+            }
             let values = Box::new(CommunityValues { web_previews, ..CommunityValues::default() });
             StaffOp::ChangeCommunity { change, values, logo: None }
         }).boxed(),

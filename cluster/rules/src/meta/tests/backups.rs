@@ -4,7 +4,7 @@ use madang_model::row::{CommunityValues, Row};
 
 use super::Meta;
 use crate::command::{MetaOp, NewNode};
-use crate::meta::{ClusterKey, MetaRow, restored};
+use crate::meta::{ClusterKey, MetaRow, StoredSettings, restored};
 
 fn restore(before: &MetaRow, id: u8) -> MetaRow {
     let (peer, http, zone) = (String::new(), String::new(), String::new());
@@ -96,4 +96,25 @@ fn the_region_of_the_leaders_is_the_last_field_and_is_restored() {
     assert!(matches!(too_long, crate::command::MetaRefusal::OutOfBounds { max: 255, .. }));
     meta.run(lead_in("")).unwrap();
     assert_eq!(MetaRow { version: plain.version, ..meta.row() }, plain);
+}
+
+#[test]
+fn only_the_next_version_of_the_settings_is_stored_and_it_is_restored() {
+    let set = |version, open: &str| {
+        MetaOp::SetSettings(StoredSettings {
+            version,
+            open: open.to_owned().into(),
+            sealed: vec!["s".into()],
+        })
+    };
+    let (mut meta, first) = (Meta::formed(), b"\x93\x01\xc4\x01a\x91\xc4\x01s".as_slice());
+    assert_eq!(rmp_serde::to_vec(&set(1, "a")).unwrap(), [b"\x81\xa3242".as_slice(), first].concat());
+    meta.run(set(1, "a")).unwrap();
+    meta.unchanged(set(1, "b"));
+    meta.unchanged(set(3, "b"));
+    let bytes = meta.row().encode().unwrap();
+    assert!(bytes.starts_with(&[0xdc, 0, 25]) && bytes.ends_with(first), "{bytes:x?}");
+    assert_eq!(restore(&meta.row(), 20).settings, meta.row().settings);
+    let too_long = meta.refused(set(2, &"a".repeat(1 << 20)));
+    assert!(matches!(too_long, crate::command::MetaRefusal::OutOfBounds { .. }));
 }
