@@ -88,6 +88,8 @@ enum CliCommand {
     Remove(operator::remove::RemoveArgs),
     /// Show or change the settings that need no restart: `madang tune shed.typing=500`.
     Tune(operator::tune::TuneArgs),
+    /// Show the cluster's settings and which node names each; `--remove` ends a value whose node is gone.
+    Settings(operator::settings::SettingsArgs),
     /// Show which clocks are wrong, and whether retention is paused; `--agree` resumes it after a clock jump.
     Clock(operator::clock::ClockArgs),
     /// Show which nodes still have to be upgraded; `--finish` completes the upgrade, after which no downgrade is
@@ -160,6 +162,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Leave(args) => operator::node_steps::leave(args),
         CliCommand::Remove(args) => operator::remove::run(args),
         CliCommand::Tune(args) => operator::tune::run(args),
+        CliCommand::Settings(args) => operator::settings::run(args),
         CliCommand::Clock(args) => operator::clock::run(args),
         CliCommand::Upgrade(args) => operator::upgrade::run(args),
         CliCommand::Certificates(args) => done(certificates::run(&args)),

@@ -1,23 +1,29 @@
 //! The settings that hold for the whole cluster: see [`SettingScope`](crate::config::SettingScope).
 //!
-//! Each machine tells the others which of them it names, nodes pass on what they have heard, and every machine computes the
-//! values in force from that. What a node names counts until it names something else, also while it is down. What a gateway
-//! names counts while it is linked, and can only make a rule stricter.
+//! One record in META says which values count. A node tells its peers what it names, and META's leader writes that into the
+//! record. Meanwhile each machine applies it to its own copy, so a start needs no majority. A gateway changes no record.
 //!
-//! Absent on purpose: META. So this needs neither a majority nor a new format, and no secret enters a raft log or a backup.
+//! Before format 14 there is no record: all that nodes have told counts, and `stored` keeps their rules in a file.
 //!
-//! Reading order: `values` (one machine's settings), `strictest`, `machine` (what is known, told and in force; pure),
-//! `disagreements`, `stored`, then `exchange`.
+//! Reading order: `values` (one machine's settings), `strictest`, `record` and `machine` (what is known, told and in force;
+//! both pure), `disagreements`, `sealing`, `stored`, then `exchange`, `keeper` and `listing`.
 
 mod disagreements;
 mod exchange;
+mod keeper;
+mod listing;
 mod machine;
 #[cfg(test)]
 mod machine_tests;
+mod record;
+mod sealing;
 mod stored;
 mod strictest;
 mod values;
 
 pub(crate) use disagreements::SECRET_CHANGE;
 pub(crate) use exchange::SettingsExchange;
+pub(crate) use listing::{ListedSetting, SettingsRequest};
+pub(crate) use sealing::{left_out_by_restore, recorded_store};
+pub(crate) use stored::copy_stored_rules;
 pub(crate) use values::{FollowedFiles, OwnSettings, SettingsInForce};

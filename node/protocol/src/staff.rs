@@ -370,11 +370,11 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
-    /// Changed a setting of the community.
+    /// Changed a setting of the community, or as `operator` one of the cluster.
     CommunitySet {
-        /// A field of `set_community`, or `team_logo`.
+        /// A field of `set_community`, `team_logo`, or a setting such as `safety.admins`.
         field: String,
-        /// The new value as text. Empty if the name, the contact or the logo was removed.
+        /// The new value as text. Empty if it was removed.
         value: String,
     },
     /// Created a server key.

@@ -2,7 +2,7 @@
 //! nodes.
 //!
 //! [`contact`] finds a node that answers. [`status`], [`ring`], [`shards`], [`lead_in`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
-//! [`clock`], [`upgrade`], [`certificate`], [`key`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
+//! [`settings`], [`clock`], [`upgrade`], [`certificate`], [`key`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
 //! output.
 
 mod backlogs;
@@ -20,6 +20,7 @@ mod releases;
 pub(super) mod remove;
 pub(super) mod ring;
 pub(super) mod rooms;
+pub(super) mod settings;
 pub(super) mod shards;
 #[cfg(test)]
 mod shown_tests;

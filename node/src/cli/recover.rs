@@ -15,9 +15,10 @@ use self::files::{OldStore, copy_files};
 use super::losses::{LockoutFlag, SavedWithLosses};
 use super::operator::wait;
 use super::output::{CommandEnd, note, print};
-use super::replaces::ReplacesFlag;
+use super::replaces::{ReplacesFlag, secret_of};
 use super::set_aside::SetAsideFlag;
 use super::settings::{SettingFlags, path};
+use crate::cluster_settings::{copy_stored_rules, recorded_store};
 use crate::config::{Config, UsedSettings, unused_shards};
 use crate::serve::{bucket_options, open_stopped_node, open_stores};
 
@@ -103,14 +104,13 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<CommandEnd> {
         let RecoveredRows { restore, files, repairs } = recovery.write(log, state).await?;
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let (old, new) = (recovery.cluster_id(), restore.cluster_id());
-        let store = match bucket_options(&config.files)? {
-            Some(options) => {
-                let bucket = Bucket::new(&BucketOptions { folder: old.clone(), ..options })?;
-                if args.leave_files_in_store { OldStore::Left(bucket) } else { OldStore::Copied(bucket) }
-            }
+        let store = match old_bucket(&config, &recovery)? {
+            Some(bucket) if args.leave_files_in_store => OldStore::Left(bucket),
+            Some(bucket) => OldStore::Copied(bucket),
             None => OldStore::Unknown,
         };
         let missing = copy_files(&config, &folders, &store, &files).await?;
+        copy_stored_rules(&folders, data_dir).context("cannot copy the cluster's rules")?;
         restore.replacing(args.old_cluster.replaces).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
@@ -122,6 +122,13 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<CommandEnd> {
         ensure!(is_whole && missing == 0, SavedWithLosses);
         Ok(CommandEnd::Done)
     })
+}
+
+/// The old cluster's folder in the store that the settings name, or else in the one that its data names.
+fn old_bucket(config: &Config, recovery: &Recovery) -> anyhow::Result<Option<Bucket>> {
+    let recorded = recorded_store(recovery.meta(), &secret_of(config)).filter(|_| !config.files.in_store());
+    let Some(options) = bucket_options(recorded.as_ref().unwrap_or(&config.files))? else { return Ok(None) };
+    Ok(Some(Bucket::new(&BucketOptions { folder: recovery.cluster_id(), ..options })?))
 }
 
 fn open_all(config: &Config, folders: &[PathBuf]) -> anyhow::Result<Vec<StoppedFolder>> {

@@ -1,10 +1,12 @@
 //! Keeps `madang restore` and `madang recover` from taking the place of a cluster that works, unless a flag names it.
 
 use madang_cluster::NewcomerPlace;
+use madang_link::ClusterSecret;
 use madang_rules::meta::MetaRow;
 
 use super::output::note;
-use crate::config::Config;
+use crate::cluster_settings::left_out_by_restore;
+use crate::config::{Config, SecretText};
 use crate::serve::{SecretForms, link_client};
 
 #[derive(Debug, clap::Args)]
@@ -32,8 +34,18 @@ impl ReplacesFlag {
                 u128::from_be_bytes(before.cluster_id)
             ));
         }
+        if let Some(what) = left_out_by_restore(before, &secret_of(config), self.replaces) {
+            note(&format!("{what}\n"));
+        }
         Ok(())
     }
+}
+
+/// The secret that opens the old cluster's settings; empty if it cannot be read.
+pub(super) fn secret_of(config: &Config) -> ClusterSecret {
+    let SecretForms { plain, older, accepted } = SecretForms::read(config).unwrap_or_default();
+    let text = |secret: Option<SecretText>| secret.map(|it| it.reveal().to_owned()).unwrap_or_default();
+    ClusterSecret::new(text(plain)).accepting(text(accepted.or(older)))
 }
 
 fn cluster_id(text: &str) -> Result<[u8; 16], &'static str> {

@@ -6,6 +6,7 @@ use madang_link::is_gateway;
 use serde_json::Value;
 
 use super::machine::{BEFORE_RESTORE, SettingsMachine};
+use super::record::ValueState;
 use super::values::shared;
 use crate::config::{SettingScope, Strictest, ValueShape};
 
@@ -13,6 +14,25 @@ use crate::config::{SettingScope, Strictest, ValueShape};
 const NAMED_MAX: usize = 8;
 /// How the concern of a machine with two secrets begins.
 pub(crate) const SECRET_CHANGE: &str = "the secret is being changed";
+
+/// What is said of the values in these states.
+const UNSETTLED: [(ValueState, &str, &str); 3] = [
+    (
+        ValueState::Withdrawn,
+        "was withdrawn by another node, but is still named by",
+        "restart there, with the value or without",
+    ),
+    (
+        ValueState::Ended,
+        "has ended, but is still named by",
+        "change it there, or run `madang settings --resume`",
+    ),
+    (
+        ValueState::Held,
+        "is off, and was named by",
+        "name it on a node, or run `madang settings --resume` or `--remove`",
+    ),
+];
 
 /// A setting that needs an operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,9 +64,9 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
         let advice = match setting.scope {
             // Each machine may have credentials of its own for a store or a mail server.
             SettingScope::With(_) if !setting.is_of_issuer() => None,
-            SettingScope::Rule(order) if order != Strictest::Given => {
-                Some("the strictest value holds on all; name one value, and only on nodes")
-            }
+            SettingScope::Rule(order) if order != Strictest::Given => Some(
+                "the strictest value of the nodes holds on all, and that of a gateway only there; name one value, and only on nodes",
+            ),
             _ => Some("each uses its own value; name one value, and only on nodes"),
         };
         if let Some(advice) = advice.filter(|_| sides.len() > 1) {
@@ -60,8 +80,15 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
             };
             note(sides.join(" and "), "differs between", &format!("{in_force}{advice}"));
         }
-        let removed = naming.keys().filter(|node| machine.facts.is_removed(**node));
-        note(names(removed), "is left over from", "it holds until a node of the cluster names a value");
+        if setting.main_key() == key {
+            let removed = naming.keys().filter(|node| machine.facts.is_removed(**node));
+            let advice =
+                "it holds until a node of the cluster names a value, or `madang settings --remove` ends it";
+            note(names(removed), "is left over from", advice);
+            for (state, what, advice) in UNSETTLED {
+                note(names(machine.nodes_with(setting, state).iter()), what, advice);
+            }
+        }
         let outdated = deviations.iter().filter(|(_, it)| it.outdated.contains(key)).map(|(id, _)| id);
         note(names(outdated), "has changed since the start of", "a restart takes the cluster's value");
     }
@@ -73,7 +100,11 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
 pub(super) fn concerns(machine: &SettingsMachine) -> Vec<String> {
     let mut said = BTreeMap::<&str, Vec<u64>>::new();
     for (id, deviation) in machine.deviations() {
-        deviation.concerns.iter().for_each(|concern| said.entry(concern).or_default().push(id));
+        deviation
+            .concerns
+            .iter()
+            .chain(&deviation.unrecorded)
+            .for_each(|concern| said.entry(concern).or_default().push(id));
     }
     let changing = said.iter().filter(|(concern, _)| concern.starts_with(SECRET_CHANGE));
     let changing: BTreeSet<u64> = changing.flat_map(|(_, machines)| machines.iter().copied()).collect();
@@ -113,7 +144,7 @@ fn sides(naming: &BTreeMap<u64, &Value>) -> Vec<String> {
     sides.iter().map(|(_, nodes)| names(nodes.iter())).collect()
 }
 
-fn names<'a>(mut machines: impl Iterator<Item = &'a u64>) -> String {
+pub(super) fn names<'a>(mut machines: impl Iterator<Item = &'a u64>) -> String {
     let name = |id: &u64| match *id {
         BEFORE_RESTORE => "the cluster before the restore".to_owned(),
         id if is_gateway(id) => format!("gateway {id}"),

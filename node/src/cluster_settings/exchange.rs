@@ -23,31 +23,37 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::disagreements::{Disagreement, concerns, disagreements, named_only_by};
+use super::listing::SettingsForOperators;
 use super::machine::{ClusterFacts, Declaration, SettingsMachine};
+use super::sealing::RecordKeys;
 use super::stored::StoredRules;
-use super::values::{OwnSettings, SettingValues, SettingsInForce, default_of, of_admins, shared};
+use super::values::{OF_NODES, OwnSettings, SettingValues, SettingsInForce, default_of, of_admins, shared};
 use crate::identity::Seal;
 
 /// How long a machine that has the rules waits at its start for nodes that may have newer ones.
 const NODES_WITHIN: Duration = Duration::from_secs(2);
 /// How long the first nodes of a new cluster wait for its other seeds, some of which may be second names.
 const SEEDS_WITHIN: Duration = Duration::from_secs(5);
+/// How long a machine waits at its start for a record of which a peer has told.
+const RECORD_WITHIN: Duration = Duration::from_secs(5);
 /// The pause after a message or a write has failed. A machine of an older release refuses all messages.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+pub(super) const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// This machine's part in the exchange. Clones share it.
 #[derive(Clone)]
 pub(crate) struct SettingsExchange(Arc<ExchangeShared>);
 
-struct ExchangeShared {
-    cluster: Cluster,
+pub(super) struct ExchangeShared {
+    pub(super) cluster: Cluster,
     own: OwnSettings,
-    trust: LinkTrust,
-    machine: Mutex<SettingsMachine>,
+    pub(super) trust: LinkTrust,
+    /// With which the record was last read.
+    pub(super) keys: Mutex<RecordKeys>,
+    pub(super) machine: Mutex<SettingsMachine>,
     /// Wakes [`SettingsExchange::run`].
-    changed: Notify,
+    pub(super) changed: Notify,
     /// The values that this machine should use. Receivers are notified of each review.
-    wanted: watch::Sender<SettingValues>,
+    pub(super) wanted: watch::Sender<SettingValues>,
     /// The values that it does use, and the server's address by them.
     used: Mutex<(SettingValues, String)>,
     to_store: watch::Sender<Option<StoredRules>>,
@@ -74,6 +80,7 @@ impl SettingsExchange {
             cluster,
             own,
             trust,
+            keys: Mutex::default(),
             machine: Mutex::new(machine),
             changed: Notify::new(),
             wanted: watch::Sender::default(),
@@ -82,6 +89,9 @@ impl SettingsExchange {
             disagreeing: Family::default(),
         });
         shared.cluster.serve(ServiceId::SETTINGS, Arc::new(SettingsRequests(Arc::downgrade(&shared))));
+        shared
+            .cluster
+            .serve(ServiceId::SETTINGS_RECORD, Arc::new(SettingsForOperators(Arc::downgrade(&shared))));
         Self(shared)
     }
 
@@ -99,8 +109,9 @@ impl SettingsExchange {
 
     /// Exchanges and stores until `stop`.
     pub(crate) async fn run(self, stop: CancellationToken) {
-        let _: Option<((), ())> =
-            stop.run_until_cancelled(async { tokio::join!(self.0.tell(), self.0.store()) }).await;
+        let _: Option<((), (), ())> = stop
+            .run_until_cancelled(async { tokio::join!(self.0.tell(), self.0.store(), self.0.keep_record()) })
+            .await;
     }
 
     /// Waits for the settings to start with. A machine that has never had the rules waits without a limit.
@@ -111,6 +122,7 @@ impl SettingsExchange {
             let _ = timeout(SEEDS_WITHIN, self.0.until(|machine| machine.facts.next_node > seeds)).await;
         }
         let _ = timeout(NODES_WITHIN, self.0.until(SettingsMachine::is_current)).await;
+        let _ = timeout(RECORD_WITHIN, self.0.until(SettingsMachine::has_newest_record)).await;
         while timeout(SEEDS_WITHIN, self.0.until(|machine| machine.is_informed)).await.is_err() {
             tracing::warn!(
                 "this machine serves no client until a node has told it the cluster's rules: start another node"
@@ -137,6 +149,7 @@ impl SettingsExchange {
             let next = shared().filter_map(|it| {
                 if it.is_followed_at_once() { &wanted } else { &used }.get_key_value(it.key)
             });
+            let next = next.chain(wanted.get_key_value(OF_NODES));
             let next: SettingValues = next.map(|(key, value)| (key.clone(), value.clone())).collect();
             if next != used {
                 let settings = differences(&next, &used);
@@ -178,7 +191,7 @@ impl ExchangeShared {
     }
 
     /// Waits for a review after which `holds`.
-    async fn until(&self, holds: impl Fn(&SettingsMachine) -> bool) {
+    pub(super) async fn until(&self, holds: impl Fn(&SettingsMachine) -> bool) {
         let mut reviews = self.wanted.subscribe();
         self.changed.notify_one();
         while reviews.changed().await.is_ok() && !holds(&self.machine.lock()) {}
@@ -238,6 +251,7 @@ impl ExchangeShared {
         let members = row.alive().map(|(node, _)| node).filter(|node| !older.contains(node)).collect();
         let public_url = self.used.lock().1.clone();
         let mut machine = self.machine.lock();
+        self.read_record(&row, &mut machine);
         machine.review(ClusterFacts {
             members,
             older,
@@ -247,7 +261,8 @@ impl ExchangeShared {
         });
         self.wanted.send_replace(machine.values());
         if machine.is_informed && !self.cluster.is_gateway() {
-            let rules = StoredRules::of(self.cluster.cluster_id(), me, &machine.nodes);
+            let rules = StoredRules::of(self.cluster.cluster_id(), me, &machine.nodes)
+                .filter(|_| row.settings.version == 0);
             self.to_store.send_if_modified(|stored| std::mem::replace(stored, rules) != *stored);
         }
         let found = disagreements(&machine);
@@ -278,8 +293,14 @@ impl ExchangeShared {
         let (mut changes, mut has_failed) = (self.to_store.subscribe(), false);
         changes.mark_changed();
         while changes.changed().await.is_ok() {
-            let Some(rules) = changes.borrow_and_update().clone() else { continue };
-            let folder = self.own.folder.clone();
+            let (rules, folder) = (changes.borrow_and_update().clone(), self.own.folder.clone());
+            let Some(rules) = rules else {
+                let has_record = self.cluster.meta().borrow().settings.version > 0;
+                if has_record {
+                    let _ = madang_system::blocking(move || StoredRules::remove(&folder)).await;
+                }
+                continue;
+            };
             let Ok(Err(error)) = madang_system::blocking(move || rules.save(&folder)).await else {
                 has_failed = false;
                 continue;

@@ -8,8 +8,9 @@ use madang_link::is_gateway;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::record::{SettingsRecord, ValueState};
 use super::strictest::strictest;
-use super::values::{SettingValues, default_of, shared};
+use super::values::{OF_NODES, SESSION_LIMITS, SettingValues, default_of, shared};
 use crate::config::{SettingInfo, SettingScope, Strictest};
 
 /// Stands for the nodes of the cluster that a restore has replaced. No node has this id.
@@ -23,7 +24,7 @@ pub(super) struct Declaration {
     /// Higher after each start.
     pub(super) version: u64,
     pub(super) rules: SettingValues,
-    /// The other settings, which may be secrets. `None`: unknown, because they are never stored.
+    /// The other settings, which may be secrets. `None`: unknown, because the file of rules lacks them.
     pub(super) others: Option<SettingValues>,
 }
 
@@ -55,6 +56,9 @@ pub(super) struct Deviation {
     /// What an operator should know of its certificates and its secret.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) concerns: Vec<String>,
+    /// Why it cannot write the record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) unrecorded: Option<String>,
 }
 
 /// What one machine tells another. It has no response, and a repeat changes nothing.
@@ -73,6 +77,9 @@ struct SenderSummary {
     is_informed: bool,
     /// Of the sender and of its gateways.
     deviations: BTreeMap<u64, Deviation>,
+    /// The version of the sender's record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    record: Option<u64>,
 }
 
 #[derive(Default)]
@@ -110,6 +117,12 @@ pub(super) struct SettingsMachine {
     /// The declarations of all nodes. That of a removed node ends up empty, and stays so that no old copy brings it back.
     pub(super) nodes: BTreeMap<u64, Declaration>,
     pub(super) facts: ClusterFacts,
+    /// META's record. `None`: the cluster's format has none.
+    pub(super) stored: Option<SettingsRecord>,
+    /// The same with the declarations that it lacks.
+    record: Option<SettingsRecord>,
+    /// The highest version of the record that a peer has.
+    newest_record: u64,
     /// Whether it has ever had the cluster's rules.
     pub(super) is_informed: bool,
     pub(super) deviation: Deviation,
@@ -146,6 +159,7 @@ impl SettingsMachine {
         }
         if let Some(summary) = message.summary {
             self.is_informed |= summary.is_informed;
+            self.newest_record = self.newest_record.max(summary.record.unwrap_or(0));
             self.heard.insert(from, summary.deviations);
         }
     }
@@ -162,16 +176,82 @@ impl SettingsMachine {
             removed.others = None;
         }
         self.is_informed |= facts.members.iter().all(|node| self.nodes.contains_key(node));
+        self.is_informed |= self.stored_version() > 0;
         self.facts = facts;
+        let recorded = self.stored.as_ref().and_then(|stored| stored.starts.get(&self.me));
+        if let Some((own, recorded)) = self.nodes.get_mut(&self.me).zip(recorded)
+            && *recorded > own.version
+        {
+            // An earlier start had a clock that was ahead.
+            own.version = recorded.saturating_add(1);
+        }
+        self.record = self.stored.is_some().then(|| self.expected_record());
+        if self.record == self.stored {
+            self.deviation.unrecorded = None;
+        }
         if is_gateway(self.me) && self.is_informed {
             let differing = shared().filter_map(|setting| {
-                let of_nodes = self.of_nodes(setting).unwrap_or_else(|| self.unnamed(setting).clone());
+                let of_nodes = self.of_cluster(setting);
                 let own = self.own.value(setting).filter(|own| **own != of_nodes)?;
                 let is_rule = matches!(setting.scope, SettingScope::Rule(_));
                 Some((setting.key.to_owned(), if is_rule { own.clone() } else { Value::Null }))
             });
             self.deviation.named = differing.collect();
         }
+    }
+
+    /// The version of META's record; 0: there is none.
+    pub(super) fn stored_version(&self) -> u64 {
+        self.stored.as_ref().map_or(0, |stored| stored.version)
+    }
+
+    /// Whether no peer has told of a newer record.
+    pub(super) fn has_newest_record(&self) -> bool {
+        self.stored_version() >= self.newest_record
+    }
+
+    /// The members to which it has no link.
+    pub(super) fn down(&self) -> BTreeSet<u64> {
+        self.facts.members.difference(&self.facts.linked).copied().filter(|node| *node != self.me).collect()
+    }
+
+    /// Whether META's leader has something to write, now or once a node counts as dead.
+    pub(super) fn awaits_write(&self) -> bool {
+        let (Some(stored), down) = (&self.stored, self.down()) else { return false };
+        let mut all = stored.named.values().flatten();
+        self.record != self.stored
+            || !stored.unaudited.is_empty()
+            || all.any(|(node, named)| named.state == ValueState::Withdrawn && down.contains(node))
+    }
+
+    /// What this node writes if it leads META. `dead`: the nodes that have been down for long.
+    pub(super) fn next_record(&self, dead: &BTreeSet<u64>) -> Option<SettingsRecord> {
+        let stored = self.stored.as_ref().filter(|_| self.is_informed)?;
+        let mut next = self.declared(&self.down(), dead);
+        next.note_changes(stored);
+        (next != *stored).then_some(next)
+    }
+
+    /// The next record if all nodes live. Only META's leader may judge otherwise, since it has a majority.
+    pub(super) fn expected_record(&self) -> SettingsRecord {
+        self.declared(&BTreeSet::new(), &BTreeSet::new())
+    }
+
+    /// The stored record with all newer declarations. The first record takes all that counted without one.
+    fn declared(&self, down: &BTreeSet<u64>, dead: &BTreeSet<u64>) -> SettingsRecord {
+        let mut record = SettingsRecord { has_old_seals: false, ..self.stored.clone().unwrap_or_default() };
+        let mut declarations = Vec::from_iter(&self.nodes);
+        declarations.sort_by_key(|(_, declaration)| declaration.version);
+        for (node, declaration) in declarations {
+            let (version, recorded) = (Some(&declaration.version), record.starts.get(node));
+            let is_running = *node == self.me || self.heard.contains_key(node);
+            let is_current = version > recorded || (version == recorded && is_running);
+            if record.version == 0 || (is_current && declaration.others.is_some()) {
+                record.declare(*node, declaration, down);
+            }
+        }
+        record.prune(&self.facts, dead);
+        record
     }
 
     /// Whether it has all members' settings, as a majority of them knows them now.
@@ -190,7 +270,8 @@ impl SettingsMachine {
             .extend((self.deviation != Deviation::default()).then(|| (self.me, self.deviation.clone())));
         // A gateway passes on no declarations, so it informs nobody.
         let is_node = !is_gateway(self.me);
-        let summary = Some(SenderSummary { is_informed: self.is_informed && is_node, deviations });
+        let record = self.stored.as_ref().filter(|_| is_node).map(|stored| stored.version);
+        let summary = Some(SenderSummary { is_informed: self.is_informed && is_node, deviations, record });
         let (is_first, told) = (!self.told.contains_key(&peer), self.told.entry(peer).or_default());
         if told.is_lost {
             return None;
@@ -237,37 +318,61 @@ impl SettingsMachine {
         all
     }
 
-    /// The values that this machine should use, of the settings that anybody names.
+    /// The values that this machine should use, of the settings that it or a node names.
     pub(super) fn values(&self) -> SettingValues {
-        let deviations = self.deviations();
-        let value = |setting: &SettingInfo| {
-            let (own, of_nodes) = (self.own.value(setting), self.of_nodes(setting));
-            match setting.scope {
-                SettingScope::Rule(Strictest::Given) if own.is_some_and(|own| *own != "") => own.cloned(),
-                SettingScope::Rule(_) => {
-                    let mut all = vec![of_nodes.as_ref().unwrap_or_else(|| self.unnamed(setting))];
-                    all.extend(deviations.values().filter_map(|it| it.named.get(setting.key)).chain(own));
-                    strictest(setting, &all).filter(|_| of_nodes.is_some() || all.len() > 1)
-                }
-                // An empty text that this machine names still overrides what admins have chosen.
-                _ => {
-                    own.cloned().or(of_nodes).or_else(|| self.own.others.as_ref()?.get(setting.key).cloned())
-                }
-            }
-        };
-        shared().filter_map(|setting| Some((setting.key.to_owned(), value(setting)?))).collect()
+        let mut values: SettingValues =
+            shared().filter_map(|setting| Some((setting.key.to_owned(), self.value(setting)?))).collect();
+        let mut rules =
+            shared().filter(|it| is_gateway(self.me) && matches!(it.scope, SettingScope::Rule(_)));
+        if rules.any(|rule| values.get(rule.key).is_some_and(|value| *value != self.of_cluster(rule))) {
+            let limits = SESSION_LIMITS.iter().filter_map(|key| shared().find(|it| it.key == *key));
+            values.insert(OF_NODES.to_owned(), limits.map(|limit| self.of_cluster(limit)).collect());
+        }
+        values
     }
 
-    /// The nodes that name a setting, with their values.
+    fn value(&self, setting: &SettingInfo) -> Option<Value> {
+        let (own, of_nodes) = (self.own.value(setting), self.of_nodes(setting));
+        match (setting.scope, own) {
+            _ if self.nodes_with(setting, ValueState::Ended).contains(&self.me) => of_nodes,
+            (SettingScope::Rule(Strictest::Given), Some(own)) if *own != "" => Some(own.clone()),
+            (SettingScope::Rule(_), Some(own)) => strictest(setting, &[&self.of_cluster(setting), own]),
+            // A lower limit would end sessions on other machines.
+            (_, Some(own)) if is_gateway(self.me) && setting.key == "limits.sessions_per_user_max" => {
+                [own.clone(), self.of_cluster(setting)].into_iter().max_by_key(Value::as_u64)
+            }
+            // An empty text that this machine names still overrides what admins have chosen.
+            _ => own.cloned().or(of_nodes).or_else(|| self.own.others.as_ref()?.get(setting.key).cloned()),
+        }
+    }
+
+    /// The nodes whose values of a setting count, with those.
     pub(super) fn naming(&self, setting: &SettingInfo) -> BTreeMap<u64, &Value> {
-        self.nodes.iter().filter_map(|(node, it)| Some((*node, it.value(setting)?))).collect()
+        match &self.record {
+            Some(record) => record.naming(setting),
+            None => self.nodes.iter().filter_map(|(node, it)| Some((*node, it.value(setting)?))).collect(),
+        }
+    }
+
+    /// The nodes whose value of a setting is in this state.
+    pub(super) fn nodes_with(&self, setting: &SettingInfo, state: ValueState) -> Vec<u64> {
+        let all = self.record.iter().flat_map(|record| record.all(setting));
+        all.filter(|(_, named)| named.state == state).map(|(node, _)| node).collect()
+    }
+
+    /// The value of a setting on a machine that names nothing.
+    pub(super) fn of_cluster(&self, setting: &SettingInfo) -> Value {
+        self.of_nodes(setting).unwrap_or_else(|| self.unnamed(setting).clone())
     }
 
     /// The value that the nodes give a setting. Only all of them together can loosen what admins have chosen.
     fn of_nodes(&self, setting: &SettingInfo) -> Option<Value> {
         let naming = self.naming(setting);
         let mut values: Vec<&Value> = naming.values().copied().collect();
-        let first = *values.first()?;
+        let first = match &self.record {
+            Some(record) => record.followed(setting)?.values.get(setting.key)?,
+            None => *values.first()?,
+        };
         if self.facts.members.iter().any(|node| !naming.contains_key(node)) {
             values.extend(self.facts.of_admins.get(setting.key));
         }

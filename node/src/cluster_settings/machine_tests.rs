@@ -1,12 +1,17 @@
 //! Machines that exchange their settings, by script.
 
+mod record_tests;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use madang_link::{GATEWAY_IDS, is_gateway};
+use madang_rules::meta::StoredSettings;
 use serde_json::{Value, json};
 
 use super::disagreements::{SECRET_CHANGE, concerns, disagreements};
 use super::machine::{ClusterFacts, Declaration, SettingsMachine};
+use super::record::ValueState;
+use super::sealing::RecordKeys;
 use super::stored::StoredRules;
 use super::values::{SettingValues, shared};
 use crate::config::{SettingScope, ValueShape};
@@ -22,6 +27,11 @@ struct World {
     of_admins: SettingValues,
     cluster: String,
     now: u64,
+    /// `None`: the upgrade is not finished.
+    meta: Option<StoredSettings>,
+    keys: RecordKeys,
+    /// The nodes that have been down for long.
+    dead: BTreeSet<u64>,
 }
 
 impl World {
@@ -48,6 +58,12 @@ impl World {
         self.settle();
     }
 
+    fn finish_upgrade(&mut self) {
+        self.keys.of_secrets = vec![[1; 32]];
+        self.meta.get_or_insert_default();
+        self.settle();
+    }
+
     fn stop(&mut self, id: u64) {
         self.running.remove(&id);
         self.settle();
@@ -61,10 +77,15 @@ impl World {
                 let linked: BTreeSet<u64> =
                     all.iter().copied().filter(|it| it != id && !is_gateway(*it.min(id))).collect();
                 let (members, of_admins) = (self.members.clone(), self.of_admins.clone());
+                let record = self.meta.as_ref().map(|stored| self.keys.open(stored).0);
+                machine.stored = record.map(|record| match record.cluster == self.cluster {
+                    true => record,
+                    false => record.restored(self.cluster.clone(), ValueState::Held),
+                });
                 machine.review(ClusterFacts {
                     members,
                     older: BTreeSet::new(),
-                    next_node: 9,
+                    next_node: 999,
                     linked: linked.clone(),
                     of_admins,
                 });
@@ -74,7 +95,12 @@ impl World {
                     .extend(stored.filter(|_| machine.is_informed && !is_gateway(*id)).map(|it| (*id, it)));
             }
             if sent.is_empty() {
-                return;
+                let nodes = Vec::from_iter(all.intersection(&self.members));
+                let has_majority = 2 * nodes.len() > self.members.len();
+                let leader = has_majority
+                    .then(|| &self.running[nodes[usize::try_from(self.now).unwrap() % nodes.len()]]);
+                let Some(next) = leader.and_then(|leader| leader.next_record(&self.dead)) else { return };
+                self.meta = Some(self.keys.seal(&next).unwrap());
             }
             sent.into_iter()
                 .for_each(|(from, to, message)| self.running.get_mut(&to).unwrap().hear(from, message));
@@ -94,7 +120,7 @@ impl World {
 }
 
 #[test]
-fn of_two_values_of_any_rule_the_stricter_holds_on_all_machines() {
+fn of_two_values_of_any_rule_the_stricter_holds_on_all_machines_unless_a_gateway_names_it() {
     let rows = json!({
         "auth.sign_up": ["invited", "closed"], "auth.second_factor": ["staff", "everybody"],
         "safety.links": ["listed", "refuse"], "safety.hook_down": ["open", "closed"], "safety.hook_url": ["", "h"],
@@ -118,7 +144,14 @@ fn of_two_values_of_any_rule_the_stricter_holds_on_all_machines() {
         for (first, other, id) in [(0, 1, 2), (1, 0, 2), (0, 1, GATEWAY + 1), (1, 0, GATEWAY + 1)] {
             let mut world = World::new(json!({ key: row[first] }));
             world.start(id, json!({ key: row[other] }));
-            world.check(key, row.last().cloned(), 1);
+            for _ in ["before the record", "with it"] {
+                for (at, machine) in &world.running {
+                    let expected = if is_gateway(id) && *at != id { row.get(first) } else { row.last() };
+                    assert_eq!(machine.values().get(key), expected, "{key} at {at}");
+                    assert_eq!(disagreements(machine).len(), 1, "{key} at {at}");
+                }
+                world.finish_upgrade();
+            }
         }
     }
 }
@@ -167,11 +200,18 @@ fn a_restore_in_the_folder_of_a_node_that_followed_keeps_the_rules_and_no_secret
 }
 
 #[test]
-fn a_gateway_only_tightens_and_only_while_it_is_there() {
+fn a_gateway_only_tightens_and_only_for_itself() {
     let mut world = World::new(json!({}));
-    world.start(GATEWAY + 1, json!({ SIGN_UP: "closed", "safety.admins": ["jun"] }));
-    world.check(SIGN_UP, "closed", 2);
-    world.check("safety.admins", json!([]), 2);
+    world.start(
+        GATEWAY + 1,
+        json!({ SIGN_UP: "closed", "safety.admins": ["jun"], "limits.sessions_per_user_max": 1 }),
+    );
+    let own = world.running[&(GATEWAY + 1)].values();
+    assert_eq!(
+        json!([own[SIGN_UP], own["safety.admins"], own["limits.sessions_per_user_max"]]),
+        json!(["closed", [], 16])
+    );
+    assert!([1, 2, 3, GATEWAY].iter().all(|id| world.running[id].values().is_empty()));
     world.stop(GATEWAY + 1);
     world.check(SIGN_UP, (), 0);
 }

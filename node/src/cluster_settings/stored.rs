@@ -1,9 +1,9 @@
-//! The rules of the other nodes, as a node keeps them in its data folder. It needs them if it starts while those are down.
+//! The rules of the other nodes, as a node keeps them in its data folder until META has the record.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
@@ -64,4 +64,14 @@ impl StoredRules {
         fs::rename(unfinished, folder.join(FILE))?;
         File::open(folder)?.sync_all()
     }
+}
+
+/// Gives a recovery the newest rules that any of the old folders has of each node.
+pub(crate) fn copy_stored_rules(folders: &[PathBuf], to: &Path) -> io::Result<()> {
+    let all = folders.iter().filter_map(|folder| StoredRules::load(folder)).reduce(|mut all, mut other| {
+        other.nodes.retain(|node, it| all.nodes.get(node).is_none_or(|known| known.version < it.version));
+        all.nodes.extend(other.nodes);
+        all
+    });
+    all.map_or(Ok(()), |all| all.save(to))
 }

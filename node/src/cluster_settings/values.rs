@@ -21,12 +21,26 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 /// A node sizes its links by this before it hears from others, so its default counts as named.
 const ALWAYS_NAMED: &str = "limits.text_bytes_max";
 
+/// A gateway whose rules differ from the nodes' has their [`SESSION_LIMITS`] among its values, under this key.
+pub(super) const OF_NODES: &str = "of_nodes";
+pub(super) const SESSION_LIMITS: [&str; 4] = [
+    "auth.session_idle_ms",
+    "auth.session_age_ms",
+    "auth.staff_session_idle_ms",
+    "auth.staff_session_age_ms",
+];
+
 /// Values by the keys of their settings. A setting that names a file has the file's text. Never log them.
 pub(crate) type SettingValues = BTreeMap<String, Value>;
 
 /// The settings of the cluster.
 pub(super) fn shared() -> impl Iterator<Item = &'static SettingInfo> {
     Config::settings().filter(|setting| setting.scope != SettingScope::Machine)
+}
+
+/// Those that go with no other.
+pub(super) fn main_settings() -> impl Iterator<Item = &'static SettingInfo> {
+    shared().filter(|setting| setting.main_key() == setting.key)
 }
 
 /// The value of a setting that nobody names.
@@ -111,7 +125,10 @@ impl OwnSettings {
         let (mut all, mut files) = (json!(self.config), Vec::new());
         for setting in shared() {
             let key = setting.key;
-            let (Some(value), Some(place)) = (values.get(key), all.pointer_mut(&setting.pointer())) else {
+            // What this machine names may have ended.
+            let is_own = self.rules.contains_key(key) || self.others.contains_key(key);
+            let value = values.get(key).or_else(|| is_own.then(|| default_of(key)));
+            let (Some(value), Some(place)) = (value, all.pointer_mut(&setting.pointer())) else {
                 continue;
             };
             if self.others.get(key) == Some(value) && !self.pipes.contains(key) {
@@ -150,7 +167,12 @@ impl SettingsInForce {
     /// Changes whenever one of the chosen settings does.
     pub(crate) fn digest(&self, is_chosen: fn(&SettingInfo) -> bool) -> SettingsDigest {
         let values: Vec<_> = shared().filter(|it| is_chosen(it)).map(|it| self.values.get(it.key)).collect();
-        Sha256::digest(json!(values).to_string()).into()
+        Sha256::digest(json!([values, self.values.get(OF_NODES)]).to_string()).into()
+    }
+
+    /// `None`: this machine has the same rules as the nodes.
+    pub(crate) fn session_limits_of_nodes(&self) -> Option<[u64; 4]> {
+        serde_json::from_value(self.values.get(OF_NODES)?.clone()).ok()
     }
 
     /// Writes the files, so that parts read them like the machine's own.

@@ -123,6 +123,11 @@ impl SettingInfo {
         self.key.split_once('.').map_or(self.key, |(_, name)| name)
     }
 
+    /// The key of the setting that it goes with, or else its own.
+    pub fn main_key(&self) -> &'static str {
+        if let SettingScope::With(key) = self.scope { key } else { self.key }
+    }
+
     /// Where it is in the settings as JSON.
     pub fn pointer(&self) -> String {
         format!("/{}", self.key.replace('.', "/"))

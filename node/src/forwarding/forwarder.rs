@@ -11,7 +11,7 @@ use madang_protocol::{ApiError, Operation, Request, Response};
 use madang_rules::slots::hash;
 use madang_service::auth::SessionToken;
 use madang_service::service::caller::Caller;
-use madang_service::service::{ListedRooms, ServiceError};
+use madang_service::service::{ListedRooms, Service, ServiceError};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use serde_json::value::RawValue;
@@ -25,6 +25,7 @@ use crate::operations::api_error;
 /// Has other nodes run operations.
 pub struct Forwarder {
     cluster: Cluster,
+    service: Service,
     is_on: bool,
     forwarded: Counter,
 }
@@ -42,8 +43,8 @@ impl Forwarder {
     pub(crate) const RESPONSE_WITHIN: Duration = Duration::from_secs(15);
 
     /// It forwards nothing without `peer.forward_operations`.
-    pub fn new(cluster: Cluster, settings: &Peer) -> Self {
-        Self { cluster, is_on: settings.forward_operations, forwarded: Counter::default() }
+    pub fn new(cluster: Cluster, service: Service, settings: &Peer) -> Self {
+        Self { cluster, service, is_on: settings.forward_operations, forwarded: Counter::default() }
     }
 
     /// Adds `madang_forwarded_operations_total` to the node's metrics.
@@ -78,9 +79,13 @@ impl Forwarder {
         }
     }
 
-    /// Whether the operations of a shard are forwarded, as long as it has a leader.
+    /// Whether the operations of a shard are forwarded, as long as it has a leader. The target would not apply a gateway's
+    /// own rules.
     pub(crate) fn forwards(&self, shard: ShardId) -> bool {
-        self.is_on && !self.cluster.votes(shard) && self.cluster.supports(Since::Gateways)
+        self.is_on
+            && !self.cluster.votes(shard)
+            && self.cluster.supports(Since::Gateways)
+            && !self.service.has_own_rules()
     }
 
     /// The same for the shard of a request. `user` is unknown until a session's token is checked.

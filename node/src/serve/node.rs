@@ -411,7 +411,7 @@ async fn operations(
     let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
     let readers = RuleReaders::new(settings, cluster, (&service, &filter, actors.presence()))?;
     let parts = OperationParts {
-        service,
+        service: service.clone(),
         directory,
         public_url: page_address(&config.push.page_url, &config.http),
         filter,
@@ -421,7 +421,7 @@ async fn operations(
         limits: options::client_limits(config),
         issuers: readers.issuers.clone(),
         mailer: below.mailer,
-        forwarder: Forwarder::new(cluster.clone(), &config.peer),
+        forwarder: Forwarder::new(cluster.clone(), service, &config.peer),
         admission: AdmissionControl::new(cluster.clone(), options::admission()),
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     };

@@ -307,8 +307,8 @@ pub(super) fn community(settings: &SettingsInForce) -> CommunityOptions {
     }
 }
 
-fn rules(config: &Config) -> ClusterRules {
-    let auth = &config.auth;
+fn rules(settings: &SettingsInForce) -> ClusterRules {
+    let (config, auth) = (&settings.config, &settings.config.auth);
     ClusterRules {
         accounts: AccountPolicy {
             strong_passwords: auth.strong_passwords,
@@ -322,6 +322,7 @@ fn rules(config: &Config) -> ClusterRules {
         quiet_default_rooms: auth.quiet_default_rooms,
         protect_sent: config.product.protect_sent,
         users_may_not: config.product.users_may_not.clone(),
+        of_nodes: settings.session_limits_of_nodes(),
     }
 }
 
@@ -337,7 +338,7 @@ pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
         closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),
         community: community(settings),
-        rules: rules(config),
+        rules: rules(settings),
         sessions_max: u16::try_from(limits.sessions_per_user_max).unwrap_or(u16::MAX),
         bots_per_user_max: limits.bots_per_user_max,
         tokens_per_bot_max: limits.tokens_per_bot_max,

@@ -5,6 +5,7 @@ mod fake_store;
 mod in_store;
 mod incremental;
 mod seeded_damage;
+mod settings;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
@@ -35,7 +36,7 @@ fn program(arguments: &[&str]) -> Command {
 }
 
 /// Runs the program with these variables. Answers what it said, as an error unless it was content.
-fn run_with(variables: &[(&str, &str)], arguments: &[&str]) -> Result<String, String> {
+pub(crate) fn run_with(variables: &[(&str, &str)], arguments: &[&str]) -> Result<String, String> {
     let ended =
         tokio::task::block_in_place(|| program(arguments).envs(variables.iter().copied()).output().unwrap());
     let said = String::from_utf8([ended.stdout, ended.stderr].concat()).unwrap();

@@ -1,5 +1,7 @@
 //! The settings of the cluster hold on every machine, also on one that does not name them.
 
+pub(crate) mod record;
+
 use std::fs;
 use std::path::Path;
 
@@ -177,8 +179,8 @@ async fn every_setting_of_the_cluster_holds_at_a_node_and_a_gateway_that_name_no
             .unwrap();
         assert!(page.headers().contains_key("access-control-allow-origin"));
         assert_eq!(report["settings"]["public_url"], systems.url(""));
-        let stored = fs::read_to_string(machine.folder().path().join("data/cluster-settings.json"))
-            .unwrap_or_default();
+        record::recorded(&named).await;
+        let stored = format!("{:?}", named.cluster().meta().borrow().settings);
         assert!(!format!("{report}{stored}").contains("5ecr"));
         effects.push(json!([
             format!("{:?}", machine.node.service().options()),
@@ -217,19 +219,20 @@ async fn running_machines_follow_every_rule_at_once_and_ask_for_a_restart_for_th
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stricter_gateway_binds_all_and_is_named_until_it_stops() {
+async fn a_stricter_gateway_binds_only_itself_and_is_named_until_it_stops() {
     let node = TestNode::start_with(|config| config.auth.sign_up = SignUpRule::Invited).await;
     let (other, strict) =
         tokio::join!(node.gateway(bare), node.gateway(|config| config.auth.sign_up = SignUpRule::Closed));
     let machines = format!("node 1 and gateway {}", strict.cluster().node_id());
     let series =
         format!("madang_setting_disagreements{{setting=\"auth.sign_up\",machines=\"{machines}\"}} 1");
+    assert_eq!(policy(&strict).await["sign_up"], "closed");
     let mut strict = Some(strict);
-    for (sign_up, is_named) in [("closed", true), ("invited", false)] {
+    for is_named in [true, false] {
         for machine in [&node, &other] {
-            ask_until(sign_up, LIMIT, async || {
+            ask_until("the report", LIMIT, async || {
                 let metrics = checked_http::get(machine.url("/metrics")).await.unwrap().text().await.unwrap();
-                policy(machine).await["sign_up"] == sign_up
+                policy(machine).await["sign_up"] == "invited"
                     && metrics.contains(&series) == is_named
                     && warns(machine, &format!("`auth.sign_up` differs between {machines}")).await == is_named
             })

@@ -60,8 +60,9 @@ async fn a_revoked_invitation_admits_nobody_and_both_acts_are_audited() {
     assert_eq!(client.refused("sign_up", sign_up("jun", &made["code"])).await, "link_expired");
     assert_eq!(client.refused("sign_up", sign_up("jun", &json!("half a link"))).await, "bad_request");
     let audit = admin.ask("audit", json!({})).await;
-    let acts: Vec<&str> =
-        audit["entries"].as_array().unwrap().iter().map(|entry| entry["act"].as_str().unwrap()).collect();
+    // The restart with other settings has entries too.
+    let entries = audit["entries"].as_array().unwrap().iter().filter(|entry| entry["by"] != "operator");
+    let acts: Vec<&str> = entries.map(|entry| entry["act"].as_str().unwrap()).collect();
     assert_eq!(acts, ["invitation_revoked", "invited"]);
 }
 

@@ -24,6 +24,8 @@ pub struct ClusterRules {
     pub quiet_default_rooms: bool,
     pub protect_sent: bool,
     pub users_may_not: Vec<Permission>,
+    /// Only on a gateway that has any rule of its own: the nodes' four limits of sessions, in the order of [`AccountPolicy`].
+    pub of_nodes: Option<[u64; 4]>,
 }
 
 impl Service {
@@ -39,6 +41,11 @@ impl Service {
     /// The rules for passwords and sessions, with what admins have chosen.
     pub fn account_policy(&self) -> AccountPolicy {
         AccountPolicy { strong_passwords: self.demands_strong_passwords(), ..self.0.options.rules.accounts }
+    }
+
+    /// Whether this is a gateway whose rules differ from those of the nodes.
+    pub fn has_own_rules(&self) -> bool {
+        self.0.options.rules.of_nodes.is_some()
     }
 
     /// Where people open the chat page, without a slash at the end; empty: unknown.

@@ -5,6 +5,7 @@ use madang_cluster::{GatewayInfo, GroupView, NodeView, Overview};
 use madang_protocol::staff::tunables::TunableReport;
 
 use super::status_text::{group_name, join_ids, room_kind, time};
+use crate::cluster_settings::ListedSetting;
 use crate::http::{RoomReport, RoomsReport};
 use crate::tunables::TunablesReport;
 
@@ -42,6 +43,15 @@ pub(super) fn gateways(overview: &Overview) -> String {
             clients_max.to_string(),
             release.clone(),
         ]);
+    }
+    plain(&table)
+}
+
+/// The table of the cluster's settings.
+pub(super) fn settings(lines: &[ListedSetting]) -> String {
+    let mut table = table(&["setting", "in force", "named", "by", "state"], &[]);
+    for ListedSetting { setting, in_force, named, by, state } in lines {
+        table.add_row([setting, in_force, named, by, state].map(|text| or_nothing(text)));
     }
     plain(&table)
 }

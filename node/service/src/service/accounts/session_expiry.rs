@@ -80,7 +80,11 @@ impl Service {
 
     /// Whether a session has expired. It changes nothing, and reads nothing for one that is within all limits.
     pub(super) async fn has_expired(&self, user: &UserId, session: SessionId, row: &SessionRow) -> bool {
-        let (policy, now_ms) = (self.0.options.rules.accounts, self.now_ms());
+        self.is_past(limits(&self.0.options.rules.accounts), user, session, row).await
+    }
+
+    async fn is_past(&self, limits: [u64; 4], user: &UserId, session: SessionId, row: &SessionRow) -> bool {
+        let ([idle_ms, age_ms, staff_idle_ms, staff_age_ms], now_ms) = (limits, self.now_ms());
         let is_over =
             |since_ms: u64, limit_ms: u64| limit_ms > 0 && now_ms.saturating_sub(since_ms) > limit_ms;
         let used_ms = row.seen_ms.max(row.created_ms).saturating_add(SEEN_EVERY_MS);
@@ -88,8 +92,8 @@ impl Service {
             idle: is_over(used_ms, idle_ms),
             age: is_over(row.created_ms, age_ms) || row.ends_ms.is_some_and(|ends_ms| now_ms > ends_ms),
         };
-        let of_all = judged(policy.session_idle_ms, policy.session_age_ms);
-        let of_staff = judged(policy.staff_session_idle_ms, policy.staff_session_age_ms);
+        let of_all = judged(idle_ms, age_ms);
+        let of_staff = judged(staff_idle_ms, staff_age_ms);
         // Boxed, so that this rare path does not enlarge the future of every request.
         (of_all.is_any() || of_staff.is_any())
             && is_of_login(session, row)
@@ -135,11 +139,17 @@ impl Service {
 
     /// Judges the current row first: one from a cache or a follower may lack a later use or a later end.
     async fn close_expired(&self, user: &UserId, session: SessionId) -> Result<(), ServiceError> {
-        if let Some(row) = self.current_session_row(user, &session).await?
-            && !self.has_expired(user, session, &row).await
-        {
-            self.0.ending.note(user, session, 0);
-            return Ok(());
+        if let Some(row) = self.current_session_row(user, &session).await? {
+            if !self.has_expired(user, session, &row).await {
+                self.0.ending.note(user, session, 0);
+                return Ok(());
+            }
+            // By its own limits a gateway only refuses a session.
+            if let Some(limits) = self.0.options.rules.of_nodes
+                && !self.is_past(limits, user, session, &row).await
+            {
+                return Err(ServiceError::Unauthenticated(EXPIRED));
+            }
         }
         self.change_user(user, AccountOp::CloseSession(session)).await?;
         Err(ServiceError::Unauthenticated(EXPIRED))
@@ -237,15 +247,13 @@ async fn close_ending(shared: &Weak<ServiceShared>) {
     }
 }
 
+fn limits(policy: &AccountPolicy) -> [u64; 4] {
+    [policy.session_idle_ms, policy.session_age_ms, policy.staff_session_idle_ms, policy.staff_session_age_ms]
+}
+
 /// The time between two rounds.
 fn round_ms(policy: &AccountPolicy) -> u64 {
-    let limits = [
-        policy.session_idle_ms,
-        policy.session_age_ms,
-        policy.staff_session_idle_ms,
-        policy.staff_session_age_ms,
-    ];
-    let shortest_ms = limits.into_iter().filter(|limit_ms| *limit_ms > 0).min().unwrap_or(u64::MAX);
+    let shortest_ms = limits(policy).into_iter().filter(|limit_ms| *limit_ms > 0).min().unwrap_or(u64::MAX);
     (shortest_ms / ROUNDS_PER_LIMIT).min(ROUND_MAX_MS)
 }
 
