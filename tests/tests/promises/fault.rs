@@ -108,6 +108,10 @@ fn ground(name: &str, schedule: &Schedule, variant: NodeVariant) -> Ground {
 /// Runs one schedule. Answers what was checked, and what went wrong.
 async fn judge(name: &str, schedule: &Schedule, variant: NodeVariant) -> (Verdict, Vec<String>) {
     let mut cluster = TestCluster::form(schedule.nodes, ground(name, schedule, variant)).await;
+    judge_on(&mut cluster, name, schedule).await
+}
+
+async fn judge_on(cluster: &mut TestCluster, name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
     (0..schedule.spares()).for_each(|_| cluster.add_node().put_outside());
     let moves = |kind: Kind| kind.changes_nodes() || kind == Kind::MoreShards;
     if schedule.episodes.iter().any(|episode| moves(episode.fault.kind())) {
@@ -122,7 +126,7 @@ async fn judge(name: &str, schedule: &Schedule, variant: NodeVariant) -> (Verdic
         cluster.urls().into_iter().chain(gateways.iter().map(|(_, url)| url.clone())).collect();
     let later = (schedule.spares(), schedule.gateways);
     let chat = Workload::begin_with_gateways(RecordClock::start(), &urls, later, name, chat).await;
-    let mut wrong = run_by(chat.clock(), schedule, &mut cluster).await;
+    let mut wrong = run_by(chat.clock(), schedule, cluster).await;
     let mut settled = chat.settle(SETTLED_WITHIN).await;
     wrong.extend(settled.unanswered.iter().map(|send| format!("without an answer: {send}")));
     wrong.extend(settled.complaints.iter().map(|odd| format!("an odd answer: {odd}")));
@@ -290,4 +294,46 @@ async fn gateways_that_are_frozen_killed_and_replaced_cost_nobody_a_message() {
     let (verdict, wrong) = judge("gateways", &schedule.parse().unwrap(), NodeVariant::of_environment()).await;
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(verdict.acked > 0, "not much of a test: {verdict}");
+}
+
+/// `make test-release` runs this, since it compiles that release.
+mod older_releases {
+    use madang_tests::cluster::WHOLE_WITHIN;
+    use madang_tests::release::{PREVIOUS, Release};
+
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn faults_during_an_unfinished_upgrade_with_a_gateway_cost_nobody_a_message() {
+        let Some(old) = Release::find(PREVIOUS) else { return };
+        let schedule = "3 nodes; 1 gateways; at 1000 for 1000 kill 1; at 3000 for 500 kill gateway 1; \
+            at 4500 for 1500 pause 2; at 7000 for 1000 kill 3";
+        let schedule: Schedule = schedule.parse().unwrap();
+        let variant = NodeVariant { shards: 4, single_thread: false };
+        let mut cluster = TestCluster::prepare(3, ground("upgrade", &schedule, variant));
+        (0..3).for_each(|node| cluster.node_mut(node).run_by(Some(&old.madang)));
+        cluster.node_mut(2).set("MADANG_LIMITS__BOTS_PER_USER_MAX", "7");
+        cluster.start_all();
+        cluster.wait_whole(WHOLE_WITHIN).await;
+        for node in 0..2 {
+            upgrade(&mut cluster, node).await;
+        }
+        let (verdict, wrong) = judge_on(&mut cluster, "upgrade", &schedule).await;
+        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+        assert!(verdict.acked > 0, "not much of a test: {verdict}");
+
+        let before = cluster.node(0).output(&["settings"]);
+        assert!(before.contains("limits.bots_per_user_max"), "{before}");
+        upgrade(&mut cluster, 2).await;
+        cluster.node(0).operate(&["upgrade", "--finish"]);
+        cluster.wait_whole(WHOLE_WITHIN).await;
+        assert_eq!(cluster.node(0).output(&["settings"]), before);
+    }
+
+    async fn upgrade(cluster: &mut TestCluster, node: usize) {
+        assert!(cluster.node_mut(node).stop().await.success());
+        cluster.node_mut(node).run_by(None);
+        cluster.node_mut(node).start();
+        cluster.wait_whole(WHOLE_WITHIN).await;
+    }
 }
