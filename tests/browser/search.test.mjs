@@ -153,6 +153,43 @@ test('somebody who is mentioned is found by the name that is shown, and the name
   await haru.closePanel();
 });
 
+test('the page shows how it has read a search, and offers the plain words', async () => {
+  const { rooms } = await host.get('rooms');
+  const { room } = rooms.find(({ title }) => title === GARDEN);
+  await host.post(`rooms/${room}/messages`, { cid: 'e', text: 'never run rm -rf there' });
+  await until('the index has it', async () => (await host.get('search?text=rf')).found.length > 0);
+  await haru.page.locator('[data-do=search]').click();
+  const meaning = () => haru.page.locator('.search-meaning li').allTextContents();
+  await field(haru).fill('rm -rf in:garden');
+  await haru.page.getByText('No messages found.').waitFor();
+  assert.deepEqual(await meaning(), ['Words: rm', 'Excluded: “rf”', `In ${GARDEN}`]);
+  await haru.page.getByRole('button', { name: 'Search as plain words' }).click();
+  await results(haru).getByText('never run').waitFor();
+  assert.deepEqual(await meaning(), ['Words: rm rf', `In ${GARDEN}`]);
+  await field(haru).fill('recipe is:at');
+  await haru.page.getByText('There is no filter is:').waitFor();
+  await haru.page.getByRole('button', { name: 'Search as plain words' }).click();
+  await results(haru).getByText('persimmon').waitFor();
+  await field(haru).fill('감나무 -in: garden');
+  await results(haru).getByText('끓였어요').waitFor();
+  assert.deepEqual([await meaning(), await results(haru).count()], [['Words: 감나무', `Excluded: In ${GARDEN}`], 1]);
+  await haru.closePanel();
+});
+
+test('a room, a day or an exclusion alone is a question', async () => {
+  await haru.page.locator('[data-do=search]').click();
+  for (const [words, wanted] of [
+    ['in:kitchen after:2020-01-01', 3],
+    ['in:kitchen -has:link', 2],
+    ['-from:me', 4],
+    ['after: 2020-01-01', 20],
+  ]) {
+    await field(haru).fill(words);
+    await count(haru, wanted);
+  }
+  await haru.closePanel();
+});
+
 test('the search fits a phone and a desktop', async () => {
   for (const [name, phone, locale] of [
     ['desktop-en', false, 'en-US'],
@@ -165,6 +202,9 @@ test('the search fits a phone and a desktop', async () => {
     await field(person).fill('leaf');
     await count(person, 20);
     await checkView(person, `search-${name}`, { phone });
+    await field(person).fill('leaf 90 -rf in:garden -from:me after:2020-01-01');
+    await count(person, 1);
+    await checkView(person, `search-meaning-${name}`, { phone });
     await person.page.locator('.panel summary').click();
     await checkView(person, `search-filters-${name}`, { phone });
     await person.context.close();

@@ -6,6 +6,10 @@ export const NO_FILTERS = { room: '', from: '', has: '', since: '', until: '' };
 const START = {
   text: '',
   ...NO_FILTERS,
+  /** What the user wants searched as words, until the text changes: each `minus` word, or `all` operators. */
+  plain: null,
+  /** How the text was understood (sync/search-words.js). The next pages must ask the same. */
+  meant: null,
   found: [],
   next: null,
   partial: false,
@@ -35,7 +39,7 @@ export function searchFields({ text, room, from, has, since, until }) {
 }
 
 /** The start of a day such as `2026-12-22`, where the user is. */
-function dayStart(day, later = 0) {
+export function dayStart(day, later = 0) {
   const [year, month, date] = day.split('-').map(Number);
   return new Date(year, month - 1, date + later).getTime();
 }
@@ -43,11 +47,13 @@ function dayStart(day, later = 0) {
 export const search = {
   /** Nothing that was found before fits the new question, but it stays until the answer comes. */
   search_changed(state, { fields }) {
-    const next = changed(state, fields);
+    const isOtherText = 'text' in fields && fields.text !== state.search?.text;
+    const next = changed(state, { ...(isOtherText && { plain: null }), ...fields });
     const asks = searchFields(next.search) !== null;
-    const reset = asks ? { status: 'waiting' } : { status: null, found: [], next: null };
-    return changed(next, { ...reset, error: null, problem: null, asked: next.search.asked + 1 });
+    const reset = asks ? { status: 'waiting' } : { status: null, found: [], meant: null };
+    return changed(next, { ...reset, next: null, error: null, problem: null, asked: next.search.asked + 1 });
   },
+  search_understood: (state, { meant }) => changed(state, { meant }),
   search_requested: (state) => changed(state, { status: 'loading', error: null }),
 
   search_loaded(

@@ -53,7 +53,8 @@ export function searchFilters(app) {
     for (const [name, field] of Object.entries({ ...fields, since: since.input, until: until.input }))
       if (field.value !== search[name]) field.value = search[name];
     chosen.textContent = [...Object.values(fields), since.input, until.input]
-      .filter(({ value }) => value !== '')
+      // A typed filter replaces the chosen one.
+      .filter(({ name, value }) => value !== '' && !search.meant?.[name])
       .map((field) => field.selectedOptions?.[0].text ?? `${t(`search.${field.name}`)} ${field.value}`)
       .join(' · ');
     reset.hidden = Object.keys(NO_FILTERS).every((name) => search[name] === '');

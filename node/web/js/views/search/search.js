@@ -2,6 +2,7 @@
 
 import { h, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { render, v } from '../../vdom.js';
 import { actionButton } from '../shared/form.js';
 import { pressInView } from '../shared/in-view.js';
 import { drawList, onChange, whileShown } from '../shared/live-list.js';
@@ -32,6 +33,8 @@ function searchView(app, leave) {
   // Typing replaces the words of the last search.
   input.addEventListener('focus', () => input.select(), { once: true });
   const filters = searchFilters(app);
+  const meaning = h('ul', { class: 'search-meaning', 'aria-label': t('search.meaning') });
+  const plain = h('button', { type: 'button', hidden: true, onclick: searchPlain }, t('search.plain'));
   const count = h('p', { class: 'hint', role: 'status' });
   const list = h('ol', { class: 'paged messages-found', id: 'search-results', 'aria-label': t('search.results') });
   const more = actionButton(t('rooms.more'), () => app.searcher.more(), { class: 'quiet', hidden: true });
@@ -53,6 +56,11 @@ function searchView(app, leave) {
   function typed({ isComposing }) {
     const text = isComposing ? input.value.replace(/[\u3131-\u318E]$/u, '') : input.value;
     if (text !== app.store.state.search.text) app.searcher.change({ text });
+  }
+
+  function searchPlain() {
+    app.searcher.change({ plain: excludesWords(app.store.state.search.meant) ? 'minus' : 'all' }, { now: true });
+    input.focus();
   }
 
   function pressed(key) {
@@ -78,7 +86,15 @@ function searchView(app, leave) {
     if (search === null) return;
     filters.update(state);
     drawResults(state);
-    more.hidden = search.next === null || search.status !== 'done';
+    const { text, labels = [] } = search.meant ?? {};
+    const parts = text ? [t('search.withWords', { text }), ...labels] : labels;
+    render(
+      parts.map((label) => v('li', { dir: 'auto' }, label)),
+      meaning,
+    );
+    meaning.hidden = labels.length === 0;
+    plain.hidden = !offersPlain(search);
+    more.hidden = search.next === null || search.status !== 'done' || search.error !== null;
     again.hidden = search.error === null;
     list.setAttribute('aria-busy', String(search.status === 'waiting' || search.status === 'loading'));
     const words = describe(search);
@@ -87,7 +103,22 @@ function searchView(app, leave) {
   }
 
   whileShown(app, list, ({ search, rooms, names, members }) => [search, rooms, names, members], draw);
-  return [h('div', { class: 'search-form', role: 'search' }, input, filters.el), count, list, more, again];
+  return [
+    h('div', { class: 'search-form', role: 'search' }, input, meaning, filters.el),
+    count,
+    plain,
+    list,
+    more,
+    again,
+  ];
+}
+
+const excludesWords = (meant) => meant?.without?.some(({ word }) => word);
+
+/** `rm -rf` may find other messages, and still exclude the one that is meant. */
+function offersPlain({ status, found, next, meant, problem }) {
+  const isEmpty = status === 'done' && found.length === 0 && next === null;
+  return problem !== null || (isEmpty && meant?.labels?.length > 0) || excludesWords(meant);
 }
 
 /** What a screen reader says about the results. */
