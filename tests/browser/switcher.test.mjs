@@ -81,7 +81,7 @@ test('an open room is found by Ctrl+K and by #room, and read before joining if i
   await page.keyboard.type('att');
   await page.getByRole('option').filter({ hasText: 'Not joined' }).getByText('Attic').click();
   await page.locator('.join-view h2').getByText('Attic').waitFor();
-  assert.equal(await page.locator('.room-preview').count(), 0);
+  assert.equal(await page.locator('.timeline').count(), 0);
 
   await haru.openRoom('Design');
   await page.locator('.composer-input').pressSequentially('see #clu');
@@ -89,20 +89,25 @@ test('an open room is found by Ctrl+K and by #room, and read before joining if i
   await page.keyboard.press('Enter');
   await page.keyboard.press('Enter');
   await haru.rowOf('see').getByRole('link', { name: '#Book-club' }).click();
-  await page.locator('.room-preview li', { hasText: '민지' }).locator('.bubble strong').getByText('Pachinko').waitFor();
+  await page
+    .locator('.timeline .message', { hasText: '민지' })
+    .locator('.bubble strong')
+    .getByText('Pachinko')
+    .waitFor();
   assert.ok(!(await listed(haru)).includes('Book club'));
   await checkView(haru, 'room-preview-desktop');
   await haru.openAccount('settings');
   await page.locator('.layout-switch button').last().click();
   assert.equal(
     await page
-      .locator('.room-preview .bubble')
+      .locator('.timeline .bubble')
       .first()
       .evaluate((el) => getComputedStyle(el).padding),
     '0px',
   );
   await haru.closeDialogs();
   await page.locator('[data-do=accept]').click();
+  await page.locator('.composer-input').waitFor();
   await haru.rowOf('Pachinko').getByRole('link', { name: '#novel' }).click();
   assert.equal(await page.locator('.search-form input[type=search]').inputValue(), '#novel');
   assert.deepEqual(haru.problems, []);

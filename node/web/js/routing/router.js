@@ -7,6 +7,7 @@
 import { fragmentOf, LIST, parseAddress } from '../address.js';
 import { peopleShown } from '../browser-storage.js';
 import { host } from '../host.js';
+import { mayRead } from '../state/permissions.js';
 import { isOfRoom } from '../state/place.js';
 import { lacksFirstPage } from '../state/timeline.js';
 import { PHONE, THREE_COLUMNS } from '../views/shared/screen.js';
@@ -69,7 +70,7 @@ export function createRouter(store, { loadRoom, loadThread, showMessage, onAddre
   function showWhatWaited() {
     const { room, thread } = place;
     const { state } = store;
-    if (room === null || state.rooms.get(room)?.my?.state !== 'joined') return;
+    if (room === null || !mayRead(state, room)) return;
     if (thread !== null && state.thread === null && state.connection.state !== 'connecting')
       loadThread(room, thread, null, { unasked: true });
     if (sought === null || !hasFirstPage(state, room)) return;

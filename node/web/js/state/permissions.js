@@ -45,6 +45,14 @@ export function may(room, what, now_ms = Date.now()) {
   return rankOf(my.role) >= rankOf(FIXED[what] ?? rights?.[what] ?? SETTABLE[what]);
 }
 
+/** Whether the user reads this room without having joined it. They change nothing there, and get no files or pushes. */
+export function isPreviewed(state, id) {
+  const { my, features, archived } = state.rooms.get(id) ?? {};
+  return my?.state !== 'joined' && features?.preview === true && !archived && allows(state, 'find_people');
+}
+
+export const mayRead = (state, id) => state.rooms.get(id)?.my?.state === 'joined' || isPreviewed(state, id);
+
 /** Why this member cannot write, and until when if that ends by itself. Null if they can write. */
 export function readOnlyReason(room, now_ms) {
   if (room.my?.state !== 'joined') return null;
@@ -74,7 +82,8 @@ export function mayStop(room, message, me, answered) {
 /** What the user `me` may do with a message. `may_not` is that of their profile. */
 export function messageRights(room, message, me, may_not) {
   const own = message.user === me;
-  const mayChange = (what) => own && !message.server && !may_not?.includes(what);
+  const mayChange = (what) => isMember && own && !message.server && !may_not?.includes(what);
+  const isMember = room.my?.state === 'joined';
   const talk = may(room, 'send') && !message.deleted;
   const kind = message.content?.type ?? 'text';
   return {
@@ -84,11 +93,16 @@ export function messageRights(room, message, me, may_not) {
       !room.secret &&
       (message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false)),
     edit: talk && mayChange('edit_messages') && kind === 'text' && !message.forward && !isWriting(message),
-    forward: !room.secret && !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
+    forward:
+      isMember &&
+      !room.secret &&
+      !message.deleted &&
+      !isWriting(message) &&
+      !['opaque', 'system', 'poll'].includes(kind),
     edits: !room.secret && message.edited !== undefined && !message.deleted && may(room, 'moderate'),
     pin: !message.deleted && may(room, 'pin'),
     delete: !message.deleted && ((mayChange('delete_messages') && !room.archived) || may(room, 'delete_others')),
-    report: !message.deleted && !own,
+    report: isMember && !message.deleted && !own,
   };
 }
 

@@ -39,9 +39,13 @@ export const removed = {
   rooms_loaded: (state, { rooms }) => withoutRemovalOf(state, rooms),
 };
 
-/** The user may have come back into a room. */
+/** The user may have come back into a room, or to its preview. */
 function withoutRemovalOf(state, rooms) {
-  const joined = new Set(rooms.filter(({ my }) => my?.state === 'joined').map(({ room }) => room));
-  const removals = state.removals.filter(({ room, through }) => through !== Infinity || !joined.has(room));
+  const readable = new Set(
+    rooms
+      .filter(({ room, my, features }) => my?.state === 'joined' || (features?.preview && room === state.open))
+      .map(({ room }) => room),
+  );
+  const removals = state.removals.filter(({ room, through }) => through !== Infinity || !readable.has(room));
   return removals.length === state.removals.length ? state : { ...state, removals };
 }

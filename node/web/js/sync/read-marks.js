@@ -8,6 +8,7 @@
 import { unreadMarks } from '../browser-storage.js';
 import { host } from '../host.js';
 import { UnreadCounter } from '../sdk.js';
+import { isPreviewed } from '../state/permissions.js';
 import { markerOf, openPlaces, placeKey, unreadAt, windowOf } from '../state/reading.js';
 import { isOnlyInThread } from '../state/thread.js';
 import { isBehind, PAGE } from '../state/timeline.js';
@@ -112,7 +113,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     if (!known?.through || !log?.following || log.through <= known.through || input.where === 'first') return;
     const isNews = (/** @type {Event} */ event) => event.seq > known.through && isOfOthers(event);
     const isOffScreen = host?.band ? !(host.isInSight && progressOf(place).sight?.isEnd) : false;
-    if (!log.events.some(isNews) || (isSeen(place) && !isOffScreen)) return;
+    if (!log.events.some(isNews) || (isSeen(place) && !isOffScreen) || isPreviewed(store.state, place.room)) return;
     // A page in sight follows the end, as on a second screen. A hidden one waits at the first new message.
     const divider = log.unseen ? log.divider : readSeq(place);
     store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden || isOffScreen });

@@ -1,6 +1,7 @@
 // Keeps the state in step with the server: loads rooms, history, members and names, and handles what the server pushes.
 
 import { fetchPage, lastInRoom, Reread, reconnectDelayMs } from '../sdk.js';
+import { isPreviewed, mayRead } from '../state/permissions.js';
 import { isBehind } from '../state/timeline.js';
 import { createNameLoader } from './name-loader.js';
 import { createOvertaking } from './overtaking.js';
@@ -16,6 +17,8 @@ const MEMBERS_PAGE = 200;
 /** The page asks for the presence of the peer in this many direct rooms at the top of the list. */
 const PEERS_LOADED = 20;
 const RETRY_MS = 1_500;
+/** Nothing is pushed to a preview, so it asks this often. */
+const PREVIEW_EVERY_MS = 5_000;
 const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'banned', 'muted', 'unmuted']);
 
 /**
@@ -38,6 +41,7 @@ export function createSync(
   const scheduled = new Set();
   /** Rooms outside the loaded list in which something happened before the page could ask for them. */
   const missedRooms = new Set();
+  let previewTimer = 0;
 
   /** What was stale or partial is read again until it is current. */
   const rereads = {
@@ -196,11 +200,14 @@ export function createSync(
     if (store.state.savedAt_ms !== null) void windows.restore({ room });
     try {
       if (reload || !store.state.rooms.has(room)) await loadRoom(room);
-      if (store.state.rooms.get(room)?.my?.state !== 'joined') return;
+      else if (isPreviewed(store.state, room)) await reloadPreview(room);
+      if (!mayRead(store.state, room)) return;
+      followPreview(room);
       if (store.state.thread?.room === room) void windows.openThread(room, store.state.thread.seq);
       await windows.open({ room });
       if (document.hidden) store.dispatch({ type: 'page_hidden' });
       void fillGap(room);
+      if (isPreviewed(store.state, room)) return;
       await loadMembers(room);
       void receipts.load(room);
     } catch (error) {
@@ -209,6 +216,19 @@ export function createSync(
       else if (error.name === 'not_found' || !store.state.rooms.has(room))
         store.dispatch({ type: 'room_removed', room, isRefused: true });
     }
+  }
+
+  async function reloadPreview(room) {
+    const answer = await call('room', { room });
+    // A join may have overtaken the response.
+    if (isPreviewed(store.state, room)) store.dispatch({ type: 'room_loaded', room: answer });
+  }
+
+  function followPreview(room) {
+    const isShown = () => store.state.open === room && isPreviewed(store.state, room);
+    if (!isShown()) return;
+    clearTimeout(previewTimer);
+    previewTimer = setTimeout(() => isShown() && (document.hidden ? followPreview : openRoom)(room), PREVIEW_EVERY_MS);
   }
 
   /** Loads a page at one end of a window, the `newest`, the `first` with an unread message, or what has failed `again`. */

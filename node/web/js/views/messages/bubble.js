@@ -4,6 +4,7 @@
 import { t } from '../../i18n/index.js';
 import { isStoredHere } from '../../state/files.js';
 import { isWriting } from '../../state/messages.js';
+import { isPreviewed } from '../../state/permissions.js';
 import { authorName } from '../../state/profiles.js';
 import { v } from '../../vdom.js';
 import { messageFile } from '../files/message-file.js';
@@ -58,7 +59,7 @@ export function blockedBubble(app, room, { seq }) {
 function mediaBubble(app, message, state, forwarded) {
   const { text } = message;
   const content = /** @type {Media} */ (message.content);
-  const here = isStoredHere(content);
+  const here = isStoredHere(content) && !isPreviewed(state, message.room);
   return v(
     'div',
     { class: `bubble${here ? ` with-${content.type}` : ''}`, dir: 'auto' },
@@ -68,7 +69,7 @@ function mediaBubble(app, message, state, forwarded) {
   );
 }
 
-/** Media that are kept elsewhere are not loaded. There is a link, or else the name. @param {Media} content */
+/** Media that are kept elsewhere, or only for members, are not loaded. There is a link, or else the name. @param {Media} content */
 function mediaLink(content) {
   const label = `${t(`content.${content.type}`)}${content.name ? ` · ${content.name}` : ''}`;
   if (!/^https?:\/\//.test(content.url ?? '')) return v('span', { class: 'media' }, label);

@@ -6,7 +6,7 @@ import { t } from '../../i18n/index.js';
 import { draftKey } from '../../state/drafts.js';
 import { isPicture } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
-import { messageRights } from '../../state/permissions.js';
+import { isPreviewed, messageRights } from '../../state/permissions.js';
 import { isSaved, offersSaved } from '../../state/saved.js';
 import { messageAt } from '../../state/thread.js';
 import { withWaitingChanges } from '../../state/waiting.js';
@@ -55,6 +55,7 @@ export function messageMenu(app, { room, thread = null }, seq, anchor = null) {
 function items(app, { room, thread }, message, rights) {
   const key = draftKey(room, thread);
   const { seq } = message;
+  const isMember = !isPreviewed(app.store.state, room);
   const pinned = message.pinned_ms !== undefined;
   const saved = isSaved(app.store.state, message);
   const one = (name, icon, run) => ({ name, icon, run, label: t(`message.${name}`) });
@@ -65,7 +66,7 @@ function items(app, { room, thread }, message, rights) {
       app.call('delete', { room, seq }),
     );
   return [
-    isPicture(message) && one('view', 'picture', opener(app, message)),
+    isMember && isPicture(message) && one('view', 'picture', opener(app, message)),
     rights.reply && one('reply', 'reply', () => app.actions.reply(room, seq, key)),
     rights.thread && thread === null && one('thread', 'thread', () => app.threads.open(room, message.thread ?? seq)),
     rights.edit && one('edit', 'pen', () => app.actions.edit(room, seq, key)),
@@ -73,12 +74,16 @@ function items(app, { room, thread }, message, rights) {
     SEPARATOR,
     text && one('copyText', 'copy', copy(text)),
     one('copyLink', 'link', copy(linkTo(room, seq))),
-    mayBeUnread(app.store.state, message) && one('markUnread', 'unread', () => app.sync.readMarks.markUnread(message)),
-    offersSaved(app.store.state) && one(saved ? 'unsave' : 'save', 'bookmark', () => setSaved(app, message, !saved)),
+    isMember &&
+      mayBeUnread(app.store.state, message) &&
+      one('markUnread', 'unread', () => app.sync.readMarks.markUnread(message)),
+    isMember &&
+      offersSaved(app.store.state) &&
+      one(saved ? 'unsave' : 'save', 'bookmark', () => setSaved(app, message, !saved)),
     rights.pin && one(pinned ? 'unpin' : 'pin', 'pin', () => app.actions.pin(room, seq, !pinned)),
     SEPARATOR,
     rights.edits && one('edits', 'clock', () => editsDialog(app, message)),
-    message.reactions?.length > 0 && one('whoReacted', 'smile', () => reactionsDialog(app, room, seq)),
+    isMember && message.reactions?.length > 0 && one('whoReacted', 'smile', () => reactionsDialog(app, room, seq)),
     message.user !== app.store.state.me?.user && one('sender', 'person', () => personDialog(app, message.user)),
     rights.report && one('report', 'alert', () => reportDialog(app, { room, seq })),
     rights.delete && { ...one('delete', 'bin', remove), danger: true },

@@ -5,6 +5,7 @@ import { isFolded } from '../../state/blocked.js';
 import { isStoredHere, isVideo } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
+import { isPreviewed } from '../../state/permissions.js';
 import { authorName } from '../../state/profiles.js';
 import { quotedAt } from '../../state/quotes.js';
 import { unreadInThread } from '../../state/rooms.js';
@@ -86,6 +87,7 @@ export function reactions(app, room, message) {
             tabindex: -1,
             class: `reaction${mine ? ' mine' : ''}`,
             'aria-pressed': String(mine),
+            disabled: isPreviewed(app.store.state, room),
             'data-emoji': emoji,
             onclick: () => app.actions.react(room, message.seq, emoji, !mine),
           },

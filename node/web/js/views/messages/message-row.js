@@ -3,6 +3,7 @@
 import { errorText, fullTime, t, time } from '../../i18n/index.js';
 import { isWriting } from '../../state/messages.js';
 import { HAS_LOCATION } from '../../state/outbox.js';
+import { isPreviewed } from '../../state/permissions.js';
 import { v, vAvatar, vIcon } from '../../vdom.js';
 import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
@@ -38,7 +39,7 @@ export function messageRow(app, place, row, state) {
       endNote(message, state),
       !row.folded && row.mayPress && messageButtons(app, message),
       !row.folded && pressedNote(message),
-      !row.folded && webCard(app, room, message, state),
+      !row.folded && !isPreviewed(state, room) && webCard(app, room, message, state),
       drawnUpload(app, room, row),
       reactions(app, room, message),
       place.thread === undefined && threadLink(app, room, message),

@@ -5,7 +5,7 @@ import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
 import { isWriting, newsAt, wasSentBy } from '../../state/messages.js';
-import { isMuted, mayStop } from '../../state/permissions.js';
+import { isMuted, isPreviewed, mayStop } from '../../state/permissions.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread, messageAt } from '../../state/thread.js';
@@ -111,7 +111,7 @@ export function rowsOf(state, content) {
   const own = rows.slice(start, end);
   // Without a bubble the number would read as a part of the text.
   if (root === null) addReceipts(own, state, room, events.slice(from), withCounts && !content.isFlat);
-  return withAlbums(withAbsentFolded(own));
+  return isPreviewed(state, room) ? own : withAlbums(withAbsentFolded(own));
 }
 
 /** @type {(rows: Row[], event: Event, me: string) => void} */
@@ -206,7 +206,7 @@ function addLooks(rows, state, { room: id, isFlat = false }) {
     row.picture = row.first && !row.own && state.pictures.get(row.user);
     row.named = row.first && !row.own && (isFlat || !direct || row.user === SYSTEM);
     row.namesake = row.named && members.filter(({ user }) => state.names.get(user) === row.name).length > 1;
-    if (event.buttons) row.mayPress = !isMuted(room);
+    if (event.buttons) row.mayPress = !isMuted(room) && !isPreviewed(state, id);
     if (isWriting(event))
       row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
   });

@@ -4,7 +4,7 @@
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
-import { may } from '../../state/permissions.js';
+import { isPreviewed, may } from '../../state/permissions.js';
 import { composerView } from './composer.js';
 import { timelineView } from './timeline.js';
 
@@ -17,6 +17,7 @@ import { timelineView } from './timeline.js';
  */
 export function threadView(app, id, seq) {
   const timeline = timelineView(app, id, seq);
+  const isWritable = !isPreviewed(app.store.state, id);
   const alsoInRoom = h('input', { type: 'checkbox', name: 'also-in-room' });
   const alsoLine = h('label', { class: 'also-in-room' }, alsoInRoom, t('thread.alsoInRoom'));
   const composer = composerView(app, id, seq, placeOf);
@@ -32,7 +33,7 @@ export function threadView(app, id, seq) {
     },
     h('header', { class: 'panel-head' }, h('h2', {}, t('thread.title')), closeButton),
     timeline.el,
-    composer.el,
+    isWritable && composer.el,
     alsoLine,
   );
   composer.setName(t('thread.title'), t('thread.placeholder'));
@@ -67,7 +68,7 @@ export function threadView(app, id, seq) {
   /** On touch screens the keyboard would cover half of the page, so the composer gets no focus. */
   function focus() {
     if (shown !== null) return;
-    if (!matchMedia('(hover: hover)').matches || !composer.focus()) closeButton.focus();
+    if (!isWritable || !matchMedia('(hover: hover)').matches || !composer.focus()) closeButton.focus();
   }
 
   function destroy() {

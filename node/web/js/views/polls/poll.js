@@ -1,7 +1,7 @@
 // A poll in its message: the answers as buttons with their votes.
 
 import { errorText, fullTime, t } from '../../i18n/index.js';
-import { isMuted, may } from '../../state/permissions.js';
+import { isMuted, isPreviewed, may } from '../../state/permissions.js';
 import { choiceAfter, hasEnded } from '../../state/polls.js';
 import { messageAt } from '../../state/thread.js';
 import { withWaitingChanges } from '../../state/waiting.js';
@@ -20,7 +20,8 @@ export function Poll({ app, message, children = null }) {
   const [, redraw] = useState({});
   const place = rooms.get(room);
   const isOver = hasEnded(poll, Date.now());
-  const isClosed = isOver || place === undefined || Boolean(place.archived);
+  const isOutside = isPreviewed(app.store.state, room);
+  const isClosed = isOver || isOutside || place === undefined || Boolean(place.archived);
   useLayoutEffect(() => {
     const left_ms = poll.ends_ms - Date.now();
     const timer = !isOver && left_ms < TIMER_MAX_MS && setTimeout(redraw, left_ms + 1, {});
@@ -74,7 +75,9 @@ export function Poll({ app, message, children = null }) {
     v(
       'div',
       { class: 'poll-actions' },
-      action('poll-voters', t('poll.whoVoted'), content.secret || poll.voters === 0, () => votersDialog(app, message)),
+      action('poll-voters', t('poll.whoVoted'), isOutside || content.secret || poll.voters === 0, () =>
+        votersDialog(app, message),
+      ),
       action('end-poll', t('poll.end'), !mayEnd, end),
     ),
   );

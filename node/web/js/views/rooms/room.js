@@ -4,6 +4,7 @@ import { h, icon, iconButton, plainButton } from '../../dom.js';
 import { host } from '../../host.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
+import { isPreviewed } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { isRoomStale, isSelfChat, roomName } from '../../state/rooms.js';
 import { render } from '../../vdom.js';
@@ -28,7 +29,6 @@ import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
 import { titleMenu } from './room-menu.js';
 import { roomBell } from './room-preferences.js';
-import { roomPreview } from './room-preview.js';
 import { secretView } from './secret-room.js';
 import { backButton } from './unread-rooms.js';
 import { whyEmptyView } from './why-empty.js';
@@ -70,7 +70,7 @@ export function roomView(app, id) {
     peopleButton,
   );
   const notice = noticeView(app, id);
-  const timeline = timelineView(app, id);
+  let timeline = timelineView(app, id);
   const composer = composerView(app, id);
   const typing = typingView(app, id);
   const alone = aloneView(app, id);
@@ -93,7 +93,7 @@ export function roomView(app, id) {
   /** The seq of the message to scroll to after the next update. */
   let pendingSeq = null;
   let drawn = {};
-  let preview = null;
+  let isPreview = false;
 
   el.addEventListener('keydown', (key) => {
     // On narrow screens the member panel covers the room, and Escape closes it.
@@ -179,18 +179,20 @@ export function roomView(app, id) {
     drawn = { room, names: state.names, presence: state.presence };
     const next = room === undefined ? 'loading' : (room.my?.state ?? 'outside');
     const by = inviterOf(state, id);
-    if (next !== mode) show(next);
+    if (next !== mode || isPreview !== isPreviewed(state, id)) show(next);
     if (mode === 'invited') render(by ? t('invitation.by', { name: by }) : '\u00a0', body.querySelector('.inviter'));
     whyEmpty.update(state);
     secret.update(state);
     kept.update(state);
     const isSearchable = mode === 'joined' && !room.secret;
     if (searchButton.hidden === isSearchable) searchButton.hidden = !isSearchable;
-    if (mode !== 'joined') return updatePreview(state, room);
-    notice.update(state);
-    timeline.update(state);
+    if (mode === 'joined') notice.update(state);
+    else if (!isPreview) return;
+    // A timeline that `show` has replaced has left its place in the store.
+    timeline.update(app.store.state);
     if (pendingSeq !== null) timeline.show(pendingSeq);
     pendingSeq = null;
+    if (isPreview) return updateThread(state);
     typing.update(state);
     alone.update(state);
     composer.update(state);
@@ -198,14 +200,6 @@ export function roomView(app, id) {
     updateThread(state);
     updatePeople(state);
     peopleButton.setAttribute('aria-expanded', String(showsPeople()));
-  }
-
-  function updatePreview(state, room) {
-    if (preview === null && room?.features?.preview && !room.archived && state.connection.state === 'online') {
-      preview = roomPreview(app, id);
-      body.prepend(preview.el);
-    }
-    preview?.update(state);
   }
 
   function drawHead(state, room) {
@@ -228,19 +222,24 @@ export function roomView(app, id) {
     });
 
   function show(next) {
-    preview?.destroy();
-    [mode, preview] = [next, null];
+    // Rows differ between members and others. The new timeline opens at the same place.
+    if (timeline.el.isConnected) {
+      swapThread(null);
+      timeline.destroy();
+      timeline = timelineView(app, id);
+    }
+    [mode, isPreview] = [next, isPreviewed(app.store.state, id)];
     pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
     if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
+    if (isPreview) body.prepend(timeline.el);
     // A frame does not take the focus from the product's page.
     if (host && !document.hasFocus()) return;
     if (mode === 'joined' && matchMedia('(hover: hover)').matches) composer.focus();
   }
 
   function destroy() {
-    preview?.destroy();
     document.removeEventListener('paste', pasted);
     app.player.stop();
     timeline.destroy();
