@@ -80,6 +80,8 @@ impl LogStore {
     pub(crate) fn open_before_damage(path: &Path, options: &LogOptions) -> Result<Self, StorageError> {
         let mut rocks = rocks::base_options(&options.memory, options.memtable_bytes);
         rocks.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+        // Otherwise RocksDB tries to remove the tracked files from the manifest, which crashes a read-only instance.
+        rocks.set_track_and_verify_wals_in_manifest(true);
         let db = rocks::open_read_only(path, &rocks)?;
         Self::of_db(db, options, |db| Box::new(RocksJournal::new(db, options.sync)))
     }

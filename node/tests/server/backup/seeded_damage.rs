@@ -310,3 +310,19 @@ async fn a_restore_has_at_least_what_the_best_backup_gives_and_only_a_complete_o
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recovery_has_the_rows_wherever_the_manifest_of_the_log_is_cut() {
+    let node = TestNode::start_with(one_shard).await;
+    let sent = talk(&node, 2).await;
+    let sound = FolderImage::of_node(&*node.stop_and_close().await);
+    let path = sound.named("log/MANIFEST").pop().unwrap();
+    let mut cuts = Vec::from_iter((0..sound.0[&path].len()).map(|at| within_record(&sound.0[&path], at)));
+    cuts.dedup();
+    for cut in cuts {
+        let mut image = sound.clone();
+        image.0.get_mut(&path).unwrap().truncate(cut);
+        let found = recover(&[&image], sent);
+        assert_eq!(found.messages, sent, "cut at {cut}: {found:?}");
+    }
+}
