@@ -68,6 +68,24 @@ const SERVICE_MODULES: &str = "
     replaceable shares destination auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
     live notifications webhooks service lib";
 
+/// The same for the node.
+const NODE_MODULES: &str = "
+    admission answer_body client derived_key error_cause outgoing_http plural tunables config dispatch edge acme command_line
+    content_filter forwarding identity login_rate nodes public_http rate_limit cluster_settings push_services telemetry
+    web_previews mail webhooks import operations session stomp http web serve cli lib main";
+
+/// A module of the node, and one above it that it uses. Add none.
+const NODE_LOOPS: [(&str, &str); 8] = [
+    ("config", "content_filter"),
+    ("config", "public_http"),
+    ("config", "telemetry"),
+    ("forwarding", "operations"),
+    ("forwarding", "session"),
+    ("http", "web"),
+    ("push_services", "webhooks"),
+    ("webhooks", "operations"),
+];
+
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.
 const SAME_IN_TWO_LAYERS: [&str; 21] = [
     "Button",
@@ -206,12 +224,13 @@ fn in_the_node_only_the_page_the_start_and_the_commands_name_http() {
 
 #[test]
 fn modules_use_only_those_below_them() {
-    check_order("cluster/src/", CLUSTER_MODULES);
-    check_order("actors/src/", ACTOR_MODULES);
-    check_order("node/service/src/", SERVICE_MODULES);
+    check_order("cluster/src/", CLUSTER_MODULES, &[]);
+    check_order("actors/src/", ACTOR_MODULES, &[]);
+    check_order("node/service/src/", SERVICE_MODULES, &[]);
+    check_order("node/src/", NODE_MODULES, &NODE_LOOPS);
 }
 
-fn check_order(dir: &str, order: &str) {
+fn check_order(dir: &str, order: &str, loops: &[(&str, &str)]) {
     let mut broken = Vec::new();
     let height = |module: &str| order.split_whitespace().position(|known| known == module);
     for (path, text) in files(dir, ".rs") {
@@ -223,7 +242,7 @@ fn check_order(dir: &str, order: &str) {
             let code = line.split("//").next().unwrap_or_default();
             for used in code.split("crate::").skip(1) {
                 let used = used.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap();
-                if used != module && height(used) >= height(module) {
+                if used != module && height(used) >= height(module) && !loops.contains(&(module, used)) {
                     broken.push(format!("{path} uses {used}, which stands above {module}"));
                 }
             }
