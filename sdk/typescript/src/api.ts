@@ -142,18 +142,18 @@ export interface AuditEntryAppointed {
   user: string;
 }
 
-/** Changed a setting of the community. */
+/** Changed a setting of the community, or as `operator` one of the cluster. */
 export interface AuditEntryCommunitySet {
   act: 'community_set';
   /** When it was taken. */
   at_ms: number;
   /** The user who took it. */
   by: string;
-  /** A field of `set_community`, or `team_logo`. */
+  /** A field of `set_community`, `team_logo`, or a setting such as `safety.admins`. */
   field: string;
   /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
   room_title?: string;
-  /** The new value as text. Empty if the name, the contact or the logo was removed. */
+  /** The new value as text. Empty if it was removed. */
   value: string;
 }
 
@@ -2040,6 +2040,8 @@ export interface OwnSecretDevice {
   key?: string;
   /** How many of its key packages are left, without the last resort. */
   packages: number;
+  /** When the account's person key was last reset; 0: never. Absent if the account has had no device, or until the upgrade to 0.5.0 is finished. */
+  person_since_ms?: number;
 }
 
 /** A page of a room's log, oldest first. */
@@ -3086,6 +3088,8 @@ export interface SessionInfo {
   current: boolean;
   /** The device's name; empty if none was given. */
   device: string;
+  /** Present and true if it has expired. It is listed until its device comes back, so that it can still be wiped. */
+  expired?: boolean;
   /** Whether it is connected now, to any node. */
   online: boolean;
   /** Only in the user's own list: the key of its device in secret rooms, if it is one. */
@@ -4147,6 +4151,14 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Lets the caller's session expire after a time, as on a shared computer. */
+  limit_session: {
+    request: {
+      /** How long the session lasts from now on. */
+      for_ms: number;
+    };
+    answer: Empty;
+  };
   /** Returns what an invitation link shows to somebody without an account. */
   link_card: {
     request: {
@@ -4428,6 +4440,8 @@ export interface Operations {
       last_resort?: string;
       /** Key packages that are handed out once each, of up to 1,024 bytes, in base64. */
       packages: Array<string>;
+      /** Whether the device lacks the account's person key. Then only the room of a link lists it. It is the same in all requests with one key. */
+      unlinked?: boolean;
     };
     answer: OwnSecretDevice;
   };
@@ -4604,6 +4618,11 @@ export interface Operations {
     };
     answer: LoggedIn;
   };
+  /** Gives up the account's person key, so that the caller can start over with a new one. */
+  reset_person_key: {
+    request: Record<string, never>;
+    answer: Empty;
+  };
   /** Lifts a user's suspension; a server key only one by a key. */
   restore: {
     request: {
@@ -4727,7 +4746,7 @@ export interface Operations {
       other_forms?: boolean;
       /** Only this room. */
       room?: string;
-      /** Words in any order, or their beginnings; in scripts without spaces, any part of a word. `"Quoted words"` are a phrase. */
+      /** Words in any order, or their beginnings; in scripts without spaces, any part of a word. `"Quoted words"` are a phrase. May be absent if a filter is given. */
       text?: string;
     };
     answer: FoundMessages;

@@ -128,7 +128,7 @@ NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired[
 OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "name": str, "usage": NotRequired[str]})
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
-OwnSecretDevice = TypedDict("OwnSecretDevice", {"batch": int, "key": NotRequired[str], "packages": int})
+OwnSecretDevice = TypedDict("OwnSecretDevice", {"batch": int, "key": NotRequired[str], "packages": int, "person_since_ms": NotRequired[int]})
 Page = TypedDict("Page", {"cached": NotRequired[bool], "events": "list[Event]", "more": bool, "stale": NotRequired[bool]})
 People = TypedDict("People", {"next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Person]"})
 Person = TypedDict("Person", {"bot": NotRequired[bool], "display_name": str, "picture": NotRequired[str], "user": str})
@@ -181,7 +181,7 @@ Sections = TypedDict("Sections", {"sections": "list[RoomSection]", "version": in
 Sent = TypedDict("Sent", {"at_ms": int, "dup": bool, "seq": int})
 ServerKeyInfo = TypedDict("ServerKeyInfo", {"created_ms": int, "id": str, "name": str, "scopes": "list[KeyScope]", "seen_ms": int})
 ServerKeys = TypedDict("ServerKeys", {"keys": "list[ServerKeyInfo]"})
-SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "online": bool, "secret_key": NotRequired[str], "seen_ms": int, "session": str, "used_ms": int})
+SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "expired": NotRequired[bool], "online": bool, "secret_key": NotRequired[str], "seen_ms": int, "session": str, "used_ms": int})
 Sessions = TypedDict("Sessions", {"sessions": "list[SessionInfo]"})
 SettingChange = TypedDict("SettingChange", {"at_ms": int, "by": str, "from": int, "name": str, "to": int})
 SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms": int, "invited": int, "kind": "RoomKind", "last_event_ms": int, "members": int, "owner": NotRequired[str], "room": str, "secret": NotRequired[bool], "seq": int, "title": str})
@@ -519,6 +519,10 @@ class Calls(ABC):
         """Leaves a room, or declines an invitation."""
         return await self._call("leave", "POST", "/v1/rooms/{room}/leave", locals())
 
+    async def limit_session(self, *, for_ms: int) -> Empty:
+        """Lets the caller's session expire after a time, as on a shared computer."""
+        return await self._call("limit_session", "POST", "/v1/me/session-limit", locals())
+
     async def link_card(self, code: str) -> LinkCard:
         """Returns what an invitation link shows to somebody without an account."""
         return await self._call("link_card", "GET", "/v1/links/{code}/card", locals())
@@ -635,7 +639,7 @@ class Calls(ABC):
         """Returns a user's profile. That of `_server` has the name of the system user, `product.name`."""
         return await self._call("profile", "GET", "/v1/users/{user}", locals())
 
-    async def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None) -> OwnSecretDevice:
+    async def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None, unlinked: bool | None = None) -> OwnSecretDevice:
         """Publishes key packages, with which others add the caller's device to secret rooms."""
         return await self._call("publish_key_packages", "POST", "/v1/me/key-packages", locals())
 
@@ -710,6 +714,10 @@ class Calls(ABC):
     async def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
         """Sets a new password with a reset link, ends all sessions, and logs in."""
         return await self._call("reset_password", "POST", "/v1/reset-links/use", locals())
+
+    async def reset_person_key(self) -> Empty:
+        """Gives up the account's person key, so that the caller can start over with a new one."""
+        return await self._call("reset_person_key", "DELETE", "/v1/me/person-key", locals())
 
     async def restore(self, user: str) -> Empty:
         """Lifts a user's suspension; a server key only one by a key."""
@@ -1242,6 +1250,10 @@ class SyncCalls(ABC):
         """Leaves a room, or declines an invitation."""
         return self._call("leave", "POST", "/v1/rooms/{room}/leave", locals())
 
+    def limit_session(self, *, for_ms: int) -> Empty:
+        """Lets the caller's session expire after a time, as on a shared computer."""
+        return self._call("limit_session", "POST", "/v1/me/session-limit", locals())
+
     def link_card(self, code: str) -> LinkCard:
         """Returns what an invitation link shows to somebody without an account."""
         return self._call("link_card", "GET", "/v1/links/{code}/card", locals())
@@ -1358,7 +1370,7 @@ class SyncCalls(ABC):
         """Returns a user's profile. That of `_server` has the name of the system user, `product.name`."""
         return self._call("profile", "GET", "/v1/users/{user}", locals())
 
-    def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None) -> OwnSecretDevice:
+    def publish_key_packages(self, *, batch: int, packages: list[str], last_resort: str | None = None, unlinked: bool | None = None) -> OwnSecretDevice:
         """Publishes key packages, with which others add the caller's device to secret rooms."""
         return self._call("publish_key_packages", "POST", "/v1/me/key-packages", locals())
 
@@ -1433,6 +1445,10 @@ class SyncCalls(ABC):
     def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
         """Sets a new password with a reset link, ends all sessions, and logs in."""
         return self._call("reset_password", "POST", "/v1/reset-links/use", locals())
+
+    def reset_person_key(self) -> Empty:
+        """Gives up the account's person key, so that the caller can start over with a new one."""
+        return self._call("reset_person_key", "DELETE", "/v1/me/person-key", locals())
 
     def restore(self, user: str) -> Empty:
         """Lifts a user's suspension; a server key only one by a key."""
