@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 use madang_loadtest::local::SECRET;
 use madang_test_support::push_service::PushService;
 use madang_tests::command::run;
-use madang_tests::frozen::{Exchange, FrozenHost, KILLED, STOPPED, TESTIMONY, Testimony, archive};
+use madang_tests::frozen::{Exchange, FrozenHost, KILLED, STOPPED, TESTIMONY, Testimony, archive, compare};
 use madang_tests::release::Release;
 use serde_json::{Value, json};
 
@@ -120,6 +120,11 @@ async fn settled(visit: &Visit) -> Vec<Exchange> {
         if json!(now) == json!(before) {
             return now;
         }
+        let mut changed = Vec::new();
+        for (old, new) in before.iter().zip(&now) {
+            compare(&old.question.path, &json!(old.answer), &json!(new.answer), &mut changed);
+        }
+        eprintln!("still changing: {changed:#?}");
         before = now;
     }
     panic!("the answers keep changing");

@@ -29,7 +29,7 @@ const READS: [(u64, &str, &str); 26] = [
     (3, "sol", "/v1/rooms/{yard}/files/{note}"),
     (4, PEOPLE, "/v1/me/inbox /v1/me/notifications"),
     (4, "minji", "/v1/me/bots /v1/me/bots/ci/tokens /v1/rooms/{yard}/webhooks /v1/rooms/{group}/webhooks
-                  /v1/sign-up/invitations /v1/accounts /v1/accounts/jun /v1/all-rooms /v1/tunables /v1/users/nari
+                  /v1/sign-up/invitations /v1/accounts /v1/accounts/jun /v1/all-rooms?limit=100 /v1/tunables /v1/users/nari
                   /v1/rooms/{imported}/messages /v1/rooms/{imported}/members"),
     (4, "ci yuna nari", "/v1/me /v1/rooms"),
     (4, "anybody", "{portrait} /v1/sign-up?invitation={invitation}"),
@@ -51,7 +51,7 @@ const READS: [(u64, &str, &str); 26] = [
     (12, "agency", "/v1/server/rooms /v1/server/rooms?field=queue&value=ticket /v1/me/bots"),
     (12, "minji", "/v1/audit?by=staff /v1/audit?by=keys&limit=200 /v1/audit?user=eun /v1/accounts/ara"),
     (12, "anybody", "{logo}"),
-    (13, "dal", "/v1/me/sessions /v1/me/notifications /v1/me/inbox?account=true&logins=true /v1/rooms?archived=false
+    (13, "dal", "/v1/me/sessions /v1/me/notifications /v1/me/inbox?account=true&logins=true /v1/rooms?archived=false&limit=100
                  /v1/rooms/{case-0} /v1/rooms/{case-1} /v1/rooms/{case-pm} /v1/rooms/{keyed}/messages
                  /v1/rooms/{keyed}/files/{receipt}"),
     (13, "dal bom", "/v1/rooms/{lobby}/messages"),
