@@ -16,7 +16,7 @@ export function linkReaches(secrets, id, state) {
   });
 }
 
-/** Resolves with the id of a new link once both devices show its code. */
+/** `added` asks. Resolves with the id of the link once both devices show its code. */
 export async function showCodes(known, added) {
   const { id } = await added.requestLink();
   await linkReaches(known, id, 'requested');

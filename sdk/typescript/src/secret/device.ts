@@ -6,7 +6,7 @@ import type { BaseClient } from '../base-client.js';
 import { outlivesKeys, outlivesWipe } from './lifetime.js';
 import { type Identity, newPackage, type OwnPackage } from './mls.js';
 import type { Unsent } from './outbox.js';
-import { isOfPerson, keepPersonKey, newDevice, personKey } from './person-key.js';
+import { isUnlinked, keepPersonKey, newDevice, personKey, personOf, SINCE } from './person-key.js';
 import type { Changes, DeviceContext, Records } from './records.js';
 import { current } from './requests.js';
 
@@ -33,18 +33,20 @@ export function openDevice(
   client: BaseClient,
   records: Records,
   user: string,
-  { onLost = () => {}, beforeEnd = async (_former: Identity) => {} } = {},
+  { onePersonKey = false, onLost = () => {}, beforeEnd = async (_former: Identity) => {} } = {},
 ): Promise<Identity> {
   return records.lock('device', async () => {
     const stock = await stockOf(client);
     const stored = await known(records, stock);
     if (stored !== undefined) return stored;
-    const isLost = stock.key !== undefined && (await personKey(records)) === undefined;
+    const isNew = (await personKey(records)) === undefined;
+    if (isNew) await records.write([[SINCE, await firstSince(client, stock, onePersonKey)]]);
     // The page may send one of these again, which only the outbox tells from a new message.
     const outbox = await records.list<Unsent>('outbox/');
     const former = await records.get<Identity>('identity');
     if (former && former.key !== stock.key && former.key === (await records.get('device'))) await beforeEnd(former);
     const me = await newDevice(records, user);
+    if (await isUnlinked(records, stock.person_since_ms)) me.isUnlinked = true;
     const { changes, publication } = await newBatch(me, stock.batch + 1, STOCK, true);
     // From here on the old device writes nothing.
     await records.write([['device', 'replaced']]);
@@ -52,7 +54,7 @@ export function openDevice(
     for (const [key, { sealed, ...unsent }] of outbox)
       if (!unsent.isDiscarded) changes.push([key, { ...unsent, ...(sealed && { former: sealed }) }]);
     await records.write([...new Map([...old, ...changes, ['identity', me], ['device', me.key]])]);
-    if (isLost) onLost();
+    if (isNew && stock.key !== undefined) onLost();
     await publish(client, records, publication);
     return me;
   });
@@ -96,13 +98,36 @@ async function eraseBut(records: Records, stays: (key: string) => boolean): Prom
   await records.write((await records.deletions('')).filter(([key]) => !stays(key)));
 }
 
-const stockOf = async (client: BaseClient) => current(await client.call('secret_device', {}, ONCE));
+export const stockOf = async (client: BaseClient) => current(await client.call('secret_device', {}, ONCE));
 
-async function known(records: Records, { key }: OwnSecretDevice): Promise<Identity | undefined> {
+/** Resolves with the time of the account's next person key. If the proof is `optional`, a second key may result. */
+export async function resetPersonKey(client: BaseClient, proof: 'needed' | 'optional'): Promise<number> {
+  if ((await stockOf(client)).person_since_ms === undefined) return 0;
+  await client.call('reset_person_key', {}, ONCE).catch((error: Error) => {
+    if (proof === 'needed' || error.name !== 'reauthentication_required') throw error;
+  });
+  return (await stockOf(client)).person_since_ms ?? 0;
+}
+
+/** `SINCE` of an empty storage. Without another device and without a secret room, there is nothing to ask the user. */
+async function firstSince(client: BaseClient, stock: OwnSecretDevice, onePersonKey: boolean): Promise<number> {
+  if (stock.person_since_ms === undefined) return 0;
+  const { sessions } = current(await client.call('sessions', {}, ONCE));
+  if (sessions.some((each) => each.secret_key && !each.current)) return -1;
+  if (!onePersonKey) return stock.person_since_ms;
+  for await (const page of client.pages('rooms', {})) if (current(page).rooms.some(({ secret }) => secret)) return -1;
+  return resetPersonKey(client, 'optional');
+}
+
+/** A device whose packages name another person key has to be replaced, and so has one that no longer is unlinked. */
+async function known(records: Records, { key, person_since_ms }: OwnSecretDevice): Promise<Identity | undefined> {
   if (key === undefined || key !== (await records.get('device'))) return undefined;
   const me = await records.get<Identity>('identity');
-  if (me === undefined || !(await isOfPerson(records, me))) return undefined;
+  if (me === undefined || (await personKey(records))?.key !== personOf(me)) return undefined;
   await keepPersonKey(records);
+  if (!(await isUnlinked(records, person_since_ms))) return me.isUnlinked ? undefined : me;
+  // A reset would have ended it, so 0.4.0 has linked it since.
+  if (!me.isUnlinked) await records.write([[SINCE, person_since_ms]]);
   return me;
 }
 
@@ -114,7 +139,8 @@ async function newBatch(me: Identity, batch: number, count: number, withLastReso
     return made.package;
   };
   const packages = await Promise.all(Array.from({ length: count }, () => make('once')));
-  const publication = { batch, packages, ...(withLastResort && { last_resort: await make('last_resort') }) };
+  const publication: Publication = { batch, packages, ...(me.isUnlinked && { unlinked: true }) };
+  if (withLastResort) publication.last_resort = await make('last_resort');
   changes.push(['publication', publication]);
   return { changes, publication };
 }

@@ -23,8 +23,8 @@ import { getCommit, postCommit } from './requests.js';
 import type { OfKind, SecretFile } from './types.js';
 
 export type LinkMessage =
-  | { type: 'link_commit'; hash: string }
-  | { type: 'link_nonce' | 'link_reveal'; nonce: string }
+  | { type: 'link_commit'; hash: string; rank?: number }
+  | { type: 'link_nonce' | 'link_reveal'; nonce: string; rank?: number }
   | { type: 'link_grant'; data: string; more: boolean }
   | { type: 'link_ask'; ticket: string }
   | { type: 'link_part'; file?: SecretFile; more: boolean }
@@ -91,7 +91,7 @@ export async function say(link: Link, message: LinkMessage): Promise<void> {
   );
   const file = 'file' in message ? message.file?.file : undefined;
   channel.group = saveGroup(group);
-  channel.unsent.push({ cid: `${link.shown.role}-${newId()}`, data, ...(file && { file }) });
+  channel.unsent.push({ cid: `${link.side ?? link.shown.role}-${newId()}`, data, ...(file && { file }) });
 }
 
 /** Sends the oldest of what waits. False if nothing does. */
@@ -107,7 +107,7 @@ export async function flush({ client }: DeviceContext, link: Link): Promise<bool
   return first !== undefined;
 }
 
-export const isOwn = ({ shown }: Link, { cid }: OfKind<'message'>) => cid.startsWith(`${shown.role}-`);
+export const isOwn = ({ side, shown }: Link, { cid }: OfKind<'message'>) => cid.startsWith(`${side ?? shown.role}-`);
 
 /** The other device's next message, which is the one that the link waits for. The caller checks its other fields. */
 export async function receive(link: Link, { content }: OfKind<'message'>): Promise<LinkMessage> {

@@ -15,6 +15,8 @@ export type Turn =
 export interface Progress {
   shown: SecretLink;
   turn: Turn;
+  /** The role with which this device began. Absent if the other has named no rank, as 0.4.0, which takes no history. */
+  side?: SecretLink['role'];
   /** Changes with each write. Absent before the first. */
   revision?: string;
   /** The key of this device. */
@@ -39,6 +41,7 @@ export interface Channel {
   sent: number;
   received: number;
   nonce: string;
+  rank?: number;
   /** Of the known device's nonce. */
   commitment?: string;
   /** The pieces of the grant so far. */

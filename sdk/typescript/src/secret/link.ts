@@ -1,21 +1,10 @@
-// The steps of one link, in a secret room that the new device has made for it.
-//
-//   known device                                new device
-//   start: link_commit                     →    welcome
-//                                          ←    link_nonce
-//   link_reveal                            →
-//              both show the code, and the user confirms it on both
-//                                          ←    user: link_confirm
-//   user: link_grant …                     →    adopt: it gets a new key, signed with the person key
-//   welcome                                ←    start: link_ask
-//   rooms, export: link_part …             →
-//   close                                  ←    link_done
-//
+// The steps of one link, in a secret room that the asking device has made for it. docs/secret-protocol.md has their order.
 // Anything out of turn ends the link. Only the user begins another, since each is a guess at the code.
 
 import type { Event } from '../api.js';
 import { exportPart, importPart, parsePart } from './archive.js';
 import { fromBase64, toBase64 } from './base64.js';
+import { stockOf } from './device.js';
 import { has } from './devices.js';
 import { MLS_BYTES } from './fields.js';
 import {
@@ -40,7 +29,7 @@ import type { DeviceContext } from './records.js';
 import { current } from './requests.js';
 import type { RoomState } from './room-store.js';
 import { download, upload } from './transfer.js';
-import { exportTrust, importTrust } from './trust.js';
+import { exportTrust, forgetOwnKey, importTrust } from './trust.js';
 
 export interface LinkHost {
   /** The storage has another person key, so the session needs a new device. */
@@ -122,9 +111,18 @@ export class LinkSteps {
 
   async #start(link: Link): Promise<void> {
     await startChannel(this.#device, link);
+    const channel = channelOf(link);
+    channel.rank = await this.#rank();
     if (link.granted) await say(link, { type: 'link_ask', ticket: link.granted.ticket });
-    else await say(link, { type: 'link_commit', hash: await commitmentOf(channelOf(link).nonce) });
-    link.turn = link.granted ? 'link_part' : 'link_nonce';
+    else await say(link, { type: 'link_commit', hash: await commitmentOf(channel.nonce), rank: channel.rank });
+    link.turn = !link.granted ? 'link_nonce' : link.side ? 'export' : 'link_part';
+  }
+
+  /** How established this device's person key is. An account of 0.4.0 may have two that are in rooms. */
+  async #rank(): Promise<number> {
+    const { me, records } = this.#device;
+    const hasCompared = (await exportTrust(records)).people.some(([, { isCompared }]) => isCompared);
+    return me.isUnlinked ? 0 : ((await personKey(records))?.renewed_ms ?? (hasCompared ? 2 : 1));
   }
 
   /** True if the event was the other device's. */
@@ -153,15 +151,16 @@ export class LinkSteps {
       case 'link_commit':
         channel.commitment = message.hash;
         link.turn = 'link_reveal';
-        return say(link, { type: 'link_nonce', nonce: channel.nonce });
+        channel.rank = await this.#rank();
+        chooseRole(link, message.rank);
+        return say(link, { type: 'link_nonce', nonce: channel.nonce, rank: channel.rank });
       case 'link_nonce':
+        chooseRole(link, message.rank);
         await this.#showCode(link, message.nonce);
-        link.turn = 'link_confirm';
         return say(link, { type: 'link_reveal', nonce: channel.nonce });
       case 'link_reveal':
         await this.#showCode(link, message.nonce);
         if ((await commitmentOf(message.nonce)) !== channel.commitment) throw linkBroken('the nonce was changed');
-        link.turn = 'user';
         return;
       case 'link_confirm':
         link.turn = 'user';
@@ -170,7 +169,7 @@ export class LinkSteps {
         return takeGrant(link, message);
       case 'link_ask':
         if (message.ticket !== link.granted?.ticket) throw linkBroken('a third device has asked for the history');
-        link.turn = 'rooms';
+        link.turn = link.side ? 'link_part' : 'rooms';
         return;
       case 'link_part':
         return this.#import(link, message);
@@ -187,11 +186,13 @@ export class LinkSteps {
     if (!isNonce(nonce)) throw linkBroken('the nonce is malformed');
     const { me } = this.#device;
     const { shown } = link;
+    if (me.isUnlinked && shown.role === 'known') throw linkCancelled('this device has no person key to give');
     const own = { key: me.key, nonce: channelOf(link).nonce };
     const other = { key: shown.key ?? '', nonce };
-    const [known, added] = shown.role === 'known' ? [own, other] : [other, own];
+    const [known, added] = (link.side ?? shown.role) === 'known' ? [own, other] : [other, own];
     shown.code = await linkCode(me.user, shown.id, known, added);
     shown.state = 'compare';
+    link.turn = shown.role === 'known' ? 'link_confirm' : 'user';
   }
 
   /** In messages rather than a file, so that devices can link on a server without files. */
@@ -210,13 +211,14 @@ export class LinkSteps {
 
   /** Unless the device is signed already, this runs under its old key, and then without a channel under its new one. */
   async #adopt(link: Link): Promise<number> {
-    const { me, records } = this.#device;
+    const { client, me, records } = this.#device;
     if (link.channel) {
       const { person, trust } = grantOf(link);
+      if (person?.key !== personOf(me)) await forgetOwnKey(records, me.user);
       await importTrust(records, trust);
-      await adoptPersonKey(records, person);
+      await adoptPersonKey(records, person, (await stockOf(client)).person_since_ms);
     }
-    if (personOf(me) !== link.granted?.person) {
+    if (me.isUnlinked || personOf(me) !== link.granted?.person) {
       if (link.channel === null) throw keysReplaced();
       this.#host.onPersonKey();
       return CODE_MS;
@@ -244,28 +246,38 @@ export class LinkSteps {
     // A part ends only behind the message that fills it.
     const bytes = Math.min(PART_BYTES, (client.limits?.file_bytes_max ?? Infinity) / 2);
     const { data, count, next } = await exportPart(records, link.cursor, bytes);
-    const isEmpty = count === 0 && parsePart(data).length === 0;
+    const isKnown = link.shown.role === 'known';
+    const isEmpty = count === 0 && (!isKnown || parsePart(data).length === 0);
     const file = isEmpty ? undefined : await upload(client, link.shown.id, new Blob([data]), { signal });
     await say(link, { type: 'link_part', ...(file && { file }), more: next !== null });
-    link.shown.messages += count;
+    if (isKnown) link.shown.messages += count;
     link.cursor = next;
-    if (next === null) link.turn = 'link_done';
+    if (next === null) link.turn = isKnown ? 'link_done' : 'link_part';
   }
 
   async #import(link: Link, { file, more }: Extract<LinkMessage, { type: 'link_part' }>): Promise<void> {
     const { client, records } = this.#device;
     if (file) {
       const { rooms, messages } = await importPart(records, await (await download(client, link.shown.id, file)).text());
-      link.shown.messages += messages;
+      if (link.shown.role === 'new') link.shown.messages += messages;
       this.#host.onHistory(rooms);
     }
-    if (more) return;
+    if (!more && link.shown.role === 'known') link.turn = 'rooms';
+    if (more || link.turn === 'rooms') return;
     link.shown.state = 'done';
     await say(link, { type: 'link_done' });
   }
 }
 
 const keysReplaced = () => linkCancelled('this device has got other keys meanwhile');
+
+/** The key of the higher rank stays, and with equal ranks that of the device which has answered. */
+function chooseRole(link: Link, other: unknown): void {
+  const { rank } = channelOf(link);
+  if (typeof other !== 'number' || rank === undefined) return;
+  link.side = link.shown.role;
+  if (rank !== other) link.shown.role = rank > other ? 'known' : 'new';
+}
 
 function confirm(link: Link): Promise<void> {
   link.turn = 'link_grant';

@@ -65,6 +65,7 @@ export class Mender {
 
   /** Stores a pending commit if one is due. `sendMs` is how long a send has waited, or null without one. */
   async mend(view: SecretRoomState, sendMs: number | null): Promise<Mended> {
+    if (this.#device.me.isUnlinked) return { is: 'open', waitMs: null };
     await this.#leaveWrongEpoch(view);
     const state = await this.#store.state();
     if (state.pending !== null) return wait(0);

@@ -24,8 +24,8 @@ import type { Device, Devices } from './devices.js';
 export type KeyPair = { key: string; privateKey: string };
 /** A person key's signature of a device. */
 export type Certificate = { person: string; signature: string };
-/** A device. Without a certificate, its own key is its person key. */
-export type Identity = KeyPair & { user: string; certificate?: Certificate };
+/** A device. Without a certificate, its own key is its person key. An unlinked one is in no room. */
+export type Identity = KeyPair & { user: string; certificate?: Certificate; isUnlinked?: true };
 /** A key package of this device. `secret` has its private keys. */
 export type OwnPackage = { ref: string; package: string; secret: string };
 /** A key package, and whose the server says it is. */

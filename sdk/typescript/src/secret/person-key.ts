@@ -6,13 +6,24 @@ import { certify, type Identity, isCertified, type KeyPair, newIdentity } from '
 import type { Records } from './records.js';
 
 const PERSON_KEY = 'trust/key';
+/** The account's `person_since_ms` while this was its key. -1: it never was. Absent: 0. */
+export const SINCE = 'trust/since';
 
 export const personOf = ({ key, certificate }: Identity): string => certificate?.person ?? key;
 
+/** `renewed_ms`: when it has replaced another, which no link may bring back. */
+type PersonKey = KeyPair & { renewed_ms?: number };
+
+const pairOf = ({ key, privateKey, renewed_ms }: PersonKey): PersonKey => ({
+  key,
+  privateKey,
+  ...(renewed_ms && { renewed_ms }),
+});
+
 /** Undefined in a storage that has never had a device. */
-export async function personKey(records: Records): Promise<KeyPair | undefined> {
-  const found = (await records.get<KeyPair>(PERSON_KEY)) ?? (await records.get<Identity>('identity'));
-  return found && { key: found.key, privateKey: found.privateKey };
+export async function personKey(records: Records): Promise<PersonKey | undefined> {
+  const found = (await records.get<PersonKey>(PERSON_KEY)) ?? (await records.get<Identity>('identity'));
+  return found && pairOf(found);
 }
 
 /** A device of 0.3.0 has its person key only as its identity, which may be deleted. */
@@ -25,22 +36,20 @@ export async function keepPersonKey(records: Records): Promise<void> {
 export async function newDevice(records: Records, user: string): Promise<Identity> {
   const device = await newIdentity(user);
   const person = await personKey(records);
-  await records.write([[PERSON_KEY, person ?? { key: device.key, privateKey: device.privateKey }]]);
+  await records.write([[PERSON_KEY, person ?? pairOf(device)]]);
   return person ? { ...device, certificate: await certify(person, device) } : device;
 }
 
-/** If not, the device has to be replaced: its leaves and published packages name another person key. */
-export async function isOfPerson(records: Records, me: Identity): Promise<boolean> {
-  return (await personKey(records))?.key === personOf(me);
-}
+/** The server's word only keeps a device out. It deletes no key, and makes nobody accept one. */
+export const isUnlinked = async (records: Records, sinceMs = -1) => sinceMs > ((await records.get<number>(SINCE)) ?? 0);
 
 /** Takes the result of `personKey` on another device, or a new pair. */
-export async function adoptPersonKey(records: Records, pair: unknown): Promise<void> {
-  const { key, privateKey } = (pair ?? {}) as KeyPair;
-  const probe = { user: '', key };
-  const isPair = await certify({ key, privateKey }, probe)
+export async function adoptPersonKey(records: Records, pair: unknown, sinceMs = 0): Promise<void> {
+  const person = pairOf((pair ?? {}) as PersonKey);
+  const probe = { user: '', key: person.key };
+  const isPair = await certify(person, probe)
     .then((certificate) => isCertified(probe, certificate))
     .catch(() => false);
   if (!isPair) throw new MadangError({ name: 'bad_request', message: 'the person key is no Ed25519 key pair' });
-  await records.lock('device', () => records.write([[PERSON_KEY, { key, privateKey }]]));
+  await records.lock('device', () => records.write(Object.entries({ [PERSON_KEY]: person, [SINCE]: sinceMs })));
 }

@@ -357,6 +357,7 @@ export class SecretRoom {
 
   async #send(payload: Payload): Promise<number> {
     const { cid } = payload;
+    if (this.#device.me.isUnlinked) return this.#hold(cid);
     await settleFormerSend(this.#device, this.#store, cid);
     const sealed = await this.#outbox.seal(cid, this.#device.me, this.#device.client.limits?.text_bytes_max);
     if (sealed === null) return 0;

@@ -7,7 +7,7 @@ import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
 import { closed, MadangError } from '../errors.js';
-import { erase, eraseKeys, knownDevice, openDevice, wipe } from './device.js';
+import { erase, eraseKeys, knownDevice, openDevice, resetPersonKey, stockOf, wipe } from './device.js';
 import { erased, errorOf } from './errors.js';
 import { badField, checkSeq, editOf, messageOf, reactionOf } from './fields.js';
 import { readToEnd } from './former-device.js';
@@ -16,7 +16,7 @@ import { type Identity, newIdentity } from './mls.js';
 import { discard } from './outbox.js';
 import { pause } from './pause.js';
 import { isUser, type Payload, parsePayload } from './payload.js';
-import { adoptPersonKey, personOf } from './person-key.js';
+import { adoptPersonKey, personOf, SINCE } from './person-key.js';
 import { Records } from './records.js';
 import { reveal } from './reveal.js';
 import { checkWarnings } from './review.js';
@@ -25,7 +25,7 @@ import { RoomStore } from './room-store.js';
 import { RunningDevice } from './running-device.js';
 import type { SecretStorage } from './storage.js';
 import { download, upload } from './transfer.js';
-import { changeTrust, pinPeer } from './trust.js';
+import { forgetOwnKey, pinPeer } from './trust.js';
 import type {
   SecretEvent,
   SecretFile,
@@ -49,6 +49,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   readonly #client: BaseClient;
   readonly #storage: SecretStorage;
   readonly #whenHeld: 'reject' | 'wait';
+  readonly #onePersonKey: boolean;
   readonly #unsubscribe: (() => void)[];
   readonly #release: (() => Promise<void>) | undefined;
   #device: RunningDevice | undefined;
@@ -60,10 +61,11 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   #server: Connected | undefined;
 
   /** It follows the client's connection and pushes, also if the client is connected already. */
-  constructor(client: BaseClient, { storage, whenHeld = 'reject' }: SecretRoomsOptions) {
+  constructor(client: BaseClient, { storage, whenHeld = 'reject', onePersonKey = false }: SecretRoomsOptions) {
     super();
     if (whenHeld !== 'reject' && whenHeld !== 'wait') throw badField('whenHeld', 'expected `reject` or `wait`');
     this.#whenHeld = whenHeld;
+    this.#onePersonKey = onePersonKey;
     this.#client = client;
     this.#storage = storage;
     this.kept = new KeptHistory(client, storage, async (rooms) => {
@@ -179,7 +181,11 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   /** Accepts the keys of the warnings that the user was shown, for all rooms. What has changed since stays a warning. */
   async accept(room: string, warnings: SecretWarning[]): Promise<void> {
     checkWarnings(warnings);
-    await this.#decide(room, (each) => each.accept(warnings));
+    const { me } = await (this.#device ?? this.#opened.promise);
+    if (!me.isUnlinked) return this.#decide(room, (each) => each.accept(warnings));
+    if (this.#onePersonKey || !warnings.some(({ user }) => user === me.user)) return;
+    await this.#records().write([[SINCE, (await stockOf(this.#client)).person_since_ms ?? 0]]);
+    await this.#rekey();
   }
 
   /** Accepts all warnings that the room has now. */
@@ -211,17 +217,17 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return { device: me.key, person: personOf(me) };
   }
 
-  /** Replaces a person key that a thief may have. End the other sessions first. All contacts get a warning. */
+  /** Starts over with a new person key. All contacts get a warning, and the other devices have to be linked again. */
   async renewIdentity(): Promise<void> {
-    await this.ready();
-    const user = this.#client.lastUser;
-    await changeTrust(this.#records(), ({ people }) => people.delete(user));
-    await adoptPersonKey(this.#records(), await newIdentity(user));
+    const { user, isUnlinked } = (await this.#opened.promise).me;
+    const sinceMs = await resetPersonKey(this.#client, isUnlinked || this.#onePersonKey ? 'needed' : 'optional');
+    await forgetOwnKey(this.#records(), user);
+    await adoptPersonKey(this.#records(), { ...(await newIdentity(user)), renewed_ms: Date.now() }, sinceMs);
     await this.#rekey();
   }
 
   /**
-   * Asks the user's other devices to sign this one, and to give it the history. The event `link` tells how it goes on.
+   * Asks the user's other devices to link with this one, whichever of them is new. The event `link` tells how it goes on.
    * Call this and `acceptLink` only at the user's wish: each try is a guess at the code for a hostile server.
    */
   requestLink(): Promise<SecretLink> {
@@ -332,7 +338,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     const onLost = () => this.emit('keys_lost', { user: client.lastUser });
     void this.#open((signal) => {
       const beforeEnd = (me: Identity) => readToEnd({ client, records, me, signal }, (one) => this.emit('event', one));
-      return openDevice(client, records, client.lastUser, { onLost, beforeEnd });
+      return openDevice(client, records, client.lastUser, { onLost, beforeEnd, onePersonKey: this.#onePersonKey });
     });
   }
 

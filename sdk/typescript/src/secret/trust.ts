@@ -52,6 +52,13 @@ export function changeTrust<Result>(records: Records, work: (trust: Trust) => Re
 export const pinPeer = (records: Records, room: string, named: string): Promise<string> =>
   changeTrust(records, ({ peers }) => peers.get(room) ?? (peers.set(room, named) && named));
 
+/** Before the own person key changes, and with it every safety number. */
+export const forgetOwnKey = (records: Records, me: string): Promise<void> =>
+  changeTrust(records, ({ people }) => {
+    people.delete(me);
+    for (const person of people.values()) person.isCompared = false;
+  });
+
 export const exportTrust = async (records: Records): Promise<StoredTrust> => storedOf(await readTrust(records));
 
 /** Takes the result of `exportTrust` on a linked device. Its entries win, unless only this device has compared a person. */

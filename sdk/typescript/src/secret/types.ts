@@ -100,6 +100,8 @@ export interface SecretTrust {
   changed: string[];
   /** Whether a warning holds sends back. */
   isHeld: boolean;
+  /** This device is in no room until it is linked or starts over. That is an own warning, of the kind `added`. */
+  isUnlinked: boolean;
   /** Of all people in the room, as clients of 0.4.0 show it. With two, it is that in `people`. Null while `waiting`. */
   safetyNumber: string | null;
   /** Of all devices, as clients of 0.3.0 show it. It is equal on both sides even if a stranger's device is among them. */
@@ -117,6 +119,8 @@ export interface SecretRoomsOptions {
   storage: SecretStorage;
   /** Whether the `send` of a message that is held back rejects (the default) or waits. The message is kept either way. */
   whenHeld?: 'reject' | 'wait';
+  /** An unlinked device enters the rooms only by a link or by `renewIdentity`: not by `accept`, nor as the only device. */
+  onePersonKey?: boolean;
 }
 
 /** An own message that somebody lacks. */
@@ -168,7 +172,7 @@ export interface LoadedHistory {
 /** The linking of a new device with a known one of the same user, as one of the two sees it. */
 export interface SecretLink {
   id: string;
-  /** Of this device. */
+  /** Of this device. Until `compare`, the one that has asked is `new`; then the one that gets the other's person key. */
   role: 'new' | 'known';
   /**
    * - `requested`: it waits for `acceptLink` on a known device

@@ -47,7 +47,7 @@ export class RoomTrust {
   }
 
   isAccepted(leaf: Leaf): boolean {
-    return !this.isOutsider(leaf.user) && this.#isKnown(leaf);
+    return !this.#me.isUnlinked && !this.isOutsider(leaf.user) && this.#isKnown(leaf);
   }
 
   /** Whether the user is a third one in a direct room, whatever their keys. */
@@ -58,7 +58,7 @@ export class RoomTrust {
   /** `writers` have left something that is withheld. */
   async status(state: RoomState, writers: Leaf[]): Promise<SecretTrust> {
     const me = this.#me;
-    const leaves = stayingLeaves(state);
+    const leaves = me.isUnlinked ? [{ user: me.user, key: me.key, person: personOf(me) }] : stayingLeaves(state);
     const users = byUser(leaves);
     const holding = users.flatMap(([user, own]) => this.#warningOf(user, own) ?? []);
     const gone = writers.filter(
@@ -79,6 +79,7 @@ export class RoomTrust {
       warnings,
       changed: distinct(warnings.map(({ user }) => user)),
       isHeld: holding.length > 0,
+      isUnlinked: me.isUnlinked === true,
       safetyNumber: isIn ? await numberOf(leaves, me) : null,
       deviceNumber: isIn ? await safetyNumber(state.roster) : null,
       isCompared: others.length > 0 && unlinked.length === 0 && others.every(([, { isCompared }]) => isCompared),
@@ -100,7 +101,7 @@ export class RoomTrust {
   #warningOf(user: string, leaves: Leaf[], given?: 'wrote'): SecretWarning | undefined {
     const devices = distinct(leaves.filter((leaf) => !this.isAccepted(leaf)).map(({ key }) => key));
     if (devices.length === 0) return undefined;
-    const isAdded = user === this.#me.user || leaves.some((leaf) => this.#isKnown(leaf));
+    const isAdded = user === this.#me.user || keysOf(leaves).length > 1 || leaves.some((leaf) => this.#isKnown(leaf));
     const kind = given ?? (this.isOutsider(user) ? 'outsider' : isAdded ? 'added' : 'replaced');
     return { user, kind, keys: keysOf(leaves), devices, wasCompared: this.#wasCompared(user) };
   }
@@ -125,7 +126,7 @@ export async function trustIn(change: RoomChange, me: Identity): Promise<RoomTru
   return new RoomTrust(trust, change.room, me);
 }
 
-/** Reads whose the leaves of `state.roster` are. Another user is accepted as first seen, in whichever room that is. */
+/** Reads whose the leaves of `state.roster` are. The first sight of a user, in any room, accepts one key, or none of two. */
 export async function meet(change: RoomChange, group: Group, me: Identity): Promise<void> {
   const { state, records } = change;
   read.delete(change);
@@ -135,13 +136,14 @@ export async function meet(change: RoomChange, group: Group, me: Identity): Prom
   if (state.outdated.includes(me.key)) state.pathMs = 0;
   await changeTrust(records, ({ people }) => {
     for (const [user, own] of byUser(leavesOf(state)))
-      if (user !== me.user && !people.has(user)) people.set(user, { keys: keysOf(own), isCompared: false });
+      if (user !== me.user && !people.has(user))
+        people.set(user, { keys: keysOf(own).length > 1 ? [] : keysOf(own), isCompared: false });
   });
 }
 
 export async function maySeal(change: RoomChange, me: Identity): Promise<boolean> {
   const trust = await trustIn(change, me);
-  return leavesOf(change.state).every((leaf) => trust.isAccepted(leaf));
+  return !me.isUnlinked && leavesOf(change.state).every((leaf) => trust.isAccepted(leaf));
 }
 
 /** From now on exactly the keys of this number are accepted for its person: the server may have hidden others meanwhile. */

@@ -1,4 +1,4 @@
-// The SDK of 0.3.0, built from git, shares secret rooms with today's, and today's opens the folders that it has left.
+// The SDKs of 0.3.0 and 0.4.0, built from git, share secret rooms with today's, which opens the folders that they have left.
 
 import assert from 'node:assert/strict';
 import { mkdtemp } from 'node:fs/promises';
@@ -12,6 +12,7 @@ import { importFrom } from './releases.mjs';
 
 const ENTRIES = ['index.js', 'secret.js', 'node.js'];
 const OLD = (file) => importFrom('5860d34d', `sdk/typescript/dist/esm/${file}`);
+const LINKING = (file) => importFrom('8dde897d', `sdk/typescript/dist/esm/${file}`);
 const NEW = (file) => import(`../../dist/esm/${file}`);
 
 /** Resolves with `start(sdk, { user, enter?, folder?, session? })`, which runs a program on a new node. */
@@ -107,7 +108,7 @@ test('a folder of 0.3.0 keeps its device, its history and the devices that it kn
   const before = await old.messages(room);
   await old.stop();
   await jun.secrets.send(room, 'during the upgrade');
-  const login = await start(NEW, { user: 'jun', enter: 'logIn' });
+  const login = await start(OLD, { user: 'jun', enter: 'logIn' });
   await rosterIs([jun, old, laptop, login], room);
 
   const minji = await start(NEW, old);
@@ -130,4 +131,35 @@ test('a folder of 0.3.0 keeps its device, its history and the devices that it kn
   assert.deepEqual(await again.texts(room), texts);
   await assertUnderstood(again, jun, room);
   assert.deepEqual((await jun.secrets.status(room)).warnings, []);
+});
+
+test('a client of 0.4.0 is not held by an unlinked login, and links in both directions', async (t) => {
+  const start = await sceneFor(t);
+  const [jun, minji] = [await start(LINKING, { user: 'jun' }), await start(LINKING, { user: 'minji' })];
+  const room = await secretGroup([jun, minji]);
+  await assertUnderstood(jun, minji, room);
+  const phone = await start(NEW, { user: 'minji', enter: 'logIn' });
+  await assertUnderstood(jun, minji, room);
+  assert.deepEqual(await phone.texts(room), Array(4).fill('(earlier)'));
+  await link(minji.secrets, phone.secrets);
+  const tablet = await start(LINKING, { user: 'minji', enter: 'logIn' });
+  await link(phone.secrets, tablet.secrets);
+  await assertUnderstood(phone, jun, room);
+  assert.deepEqual(await tablet.texts(room), await jun.texts(room));
+});
+
+test('an account with two accepted person keys of 0.4.0 goes on, also after new logins', async (t) => {
+  const start = await sceneFor(t);
+  const old = [];
+  for (const [user, enter] of [['jun'], ['minji'], ['minji', 'logIn']]) old.push(await start(LINKING, { user, enter }));
+  const room = await secretGroup(old);
+  await old[0].secrets.send(room, 'hello');
+  for (const each of old) {
+    await each.texts(room);
+    await each.secrets.acknowledge(room);
+    await each.stop();
+  }
+  const now = await Promise.all(old.map(({ user, folder }) => start(NEW, { user, folder, enter: 'logIn' })));
+  for (const { secrets } of now) await secrets.send(room, 'again');
+  for (const { texts } of now) assert.deepEqual(await texts(room), ['hello', 'again', 'again', 'again']);
 });

@@ -20,7 +20,18 @@ const DAYS = 7;
 const NIGHT_S = 25 * 3_600;
 const KEPT_DAYS = 2;
 /** The week has so many of each step, in an order of the seed's. Somebody writes before each. */
-const STEPS = { logIn: 5, logOut: 4, reset: 2, evict: 2, suspend: 1, travel: 4, join: 1, read: 9 };
+const STEPS = {
+  logIn: 5,
+  logOut: 4,
+  expire: 3,
+  forget: 4,
+  reset: 2,
+  evict: 2,
+  suspend: 1,
+  travel: 4,
+  join: 1,
+  read: 9,
+};
 const SETTINGS = [...MANY_LOGINS, MANY_COMMITS, 'raft.shards=2', 'limits.requests_per_minute=0'];
 
 export async function runWeek(t, seed) {
@@ -41,6 +52,8 @@ class Machine {
   storage = memorySecrets();
   /** The texts that it has shown since its storage was last empty. */
   shown = new Set();
+  /** The users of whom it has warned. */
+  warnedOf = new Set();
   session = null;
   isOn = false;
   backOnDay = 0;
@@ -53,9 +66,12 @@ class Machine {
   /** Resolves with whether it has said that its keys were lost. It stays off if its session has ended. */
   async switchOn() {
     const client = clientFor(this.t, this.url);
-    const secrets = new SecretRooms(client, { storage: this.storage, whenHeld: 'wait' });
+    const secrets = new SecretRooms(client, { storage: this.storage, whenHeld: 'wait', onePersonKey: true });
     let isLost = false;
     secrets.on('keys_lost', () => (isLost = true));
+    secrets.on('status', ({ status }) => {
+      for (const user of status.isUnlinked ? [] : status.changed) this.warnedOf.add(user);
+    });
     // It fails if the machine is switched off meanwhile, and the warning then comes again.
     secrets.on('status', ({ room, status }) => status.changed.length > 0 && secrets.acknowledge(room).catch(() => {}));
     Object.assign(this, { client, secrets, isOn: true });
@@ -67,6 +83,10 @@ class Machine {
       await this.loggedOut();
     }
     return isLost;
+  }
+
+  identity() {
+    return this.storage.get(`${this.user}/identity`);
   }
 
   async switchOff() {
@@ -104,10 +124,13 @@ class Week {
   day = 0;
   /** `{ id, name, members, invited, days?, isLost? }` */
   rooms = [];
-  /** `{ text, room, seq, day, from, storage, to, readBy, isLost? }` */
+  /** `{ text, room, seq, day, from, storage, to, devices, readBy, isLost? }` */
   messages = [];
   /** `text user` for each time that a sender was told. */
   told = new Set();
+  startedOver = new Set();
+  /** Logins that nobody links. */
+  forgotten = [];
 
   constructor(t, node, random) {
     Object.assign(this, { t, node, random, backups: `${node.folder}-backups` });
@@ -141,19 +164,52 @@ class Week {
     await this.#end();
   }
 
-  /** Half of the new storages are linked, if the user has another machine at hand. */
   async logIn(
     machine = this.#pick(this.machines.filter(({ session, backOnDay }) => !session && backOnDay <= this.day)),
   ) {
     if (machine === undefined) return;
-    const [known] = this.#on(machine.user);
     this.#note(`${machine.name} logs in`);
-    const isNew = machine.client === undefined;
     await machine.logIn();
-    if (!known || !isNew || this.random(2) === 0) return;
-    this.#note(`${machine.name} is linked`);
-    await link(known.secrets, machine.secrets);
-    for (const text of known.shown) machine.shown.add(text);
+    await this.#letIn(machine);
+  }
+
+  /** An unlinked machine is linked, from either side, if its user has a signed one at hand. Otherwise it starts over. */
+  async #letIn(machine) {
+    if (!(await machine.identity()).isUnlinked) return;
+    const other = this.#on(machine.user).find((each) => each !== machine);
+    if (other && !(await other.identity()).isUnlinked) {
+      this.#note(`${machine.name} is linked`);
+      const both = [other.secrets, machine.secrets];
+      await link(...(this.random(2) === 0 ? both : both.reverse()));
+      for (const text of [...other.shown, ...machine.shown]) for (const { shown } of [other, machine]) shown.add(text);
+      return;
+    }
+    this.#note(`${machine.name} starts over`);
+    this.#checkWarnings();
+    this.startedOver.add(machine.user);
+    await other?.switchOff();
+    await machine.client.call('reauthenticate', { password: newUser(machine.user).password });
+    await machine.secrets.renewIdentity();
+    await other?.switchOn();
+  }
+
+  /** For a client, an expiry is a session that has ended while it was away. */
+  async expire() {
+    const machine = this.#one('is off while its session ends');
+    await machine.switchOff();
+    await this.#write();
+    await createClient(this.node.url, machine.session.token).post('logout');
+    await this.#write();
+    await this.logIn(machine);
+  }
+
+  /** Its tab is closed at once, or at night. */
+  async forget() {
+    const machine = new Machine(this.t, this.node.url, this.#pick(USERS), 'forgotten login');
+    this.#note(`${machine.name} begins`);
+    this.forgotten.push(machine);
+    await machine.logIn();
+    if (this.random(2) === 0) await machine.switchOff();
   }
 
   async logOut() {
@@ -177,6 +233,7 @@ class Week {
     await machine.switchOff();
     Object.assign(machine, { storage: memorySecrets(), shown: new Set() });
     assert.ok(await machine.switchOn(), 'it does not say that its keys are lost');
+    await this.#letIn(machine);
   }
 
   async suspend() {
@@ -239,9 +296,11 @@ class Week {
     if (from === undefined) return;
     const text = `m${this.messages.length}`;
     this.#note(`${from.name} writes ${text} in ${room.name}`);
+    const signed = this.machines.filter(({ user, session }) => session && room.members.includes(user));
+    const devices = await Promise.all(signed.map(async (each) => (await each.identity()).key));
     const { seq } = await inTime(from.secrets.send(room.id, text), `the send of ${text}`);
     const to = [...room.members, ...room.invited].filter((user) => user !== from.user);
-    this.messages.push({ text, room, seq, day: this.day, from, storage: from.storage, to, readBy: new Set() });
+    this.messages.push({ text, room, seq, day: this.day, from, storage: from.storage, to, devices, readBy: new Set() });
     from.shown.add(text);
     await this.#read(from, [room]);
   }
@@ -283,6 +342,7 @@ class Week {
   }
 
   async #night(restore) {
+    for (const machine of this.forgotten) await this.#checkForgotten(machine);
     for (const machine of this.#on()) await machine.switchOff();
     this.day += 1;
     const env = {
@@ -298,8 +358,22 @@ class Week {
     await this.#retention();
     for (const machine of this.machines.filter(({ session, backOnDay }) => session && backOnDay <= this.day)) {
       assert.ok(!(await machine.switchOn()), `${machine.name} says that its keys are lost`);
-      if (!machine.isOn) await this.logIn(machine);
+      if (!machine.isOn) await machine.logIn();
     }
+    for (const machine of this.#on()) await this.#letIn(machine);
+  }
+
+  /** Somebody finds it, and opens all rooms. */
+  async #checkForgotten(machine) {
+    await machine.switchOff();
+    if (machine.session) await machine.switchOn();
+    if (machine.isOn) assert.deepEqual([...(await this.#read(machine))], [], `${machine.name} reads`);
+    await machine.switchOff();
+  }
+
+  #checkWarnings() {
+    for (const { name, warnedOf } of this.machines)
+      for (const user of warnedOf) assert.ok(this.startedOver.has(user), `${name} was warned of ${user}`);
   }
 
   /** Resolves once the node has removed what is too old. */
@@ -325,7 +399,8 @@ class Week {
     await until(
       async () => {
         broken = [];
-        for (const machine of this.#on()) broken.push(...this.#wrongHistory(machine, await this.#read(machine)));
+        for (const machine of this.#on())
+          broken.push(...this.#wrongHistory(machine, await this.#read(machine), await machine.identity()));
         for (const [message, user] of this.#unread()) {
           const isTold = !(areAllRead && !message.isLost) && (await this.#isTold(message, user));
           if (isTold) this.told.add(`${message.text} ${user}`);
@@ -340,10 +415,12 @@ class Week {
     );
   }
 
-  #wrongHistory({ name, shown }, texts) {
+  #wrongHistory({ name, shown }, texts, { key }) {
     return this.messages.flatMap((message) => {
       const { text } = message;
       if (this.#isExpired(message)) return texts.has(text) ? `${name} has kept ${text} too long` : [];
+      // Retention may remove commits that a machine has not seen.
+      if (message.devices.includes(key) && !message.room.days && !texts.has(text)) return `${name} has missed ${text}`;
       return shown.has(text) && !texts.has(text) ? `${name} has lost ${text}` : [];
     });
   }
@@ -377,10 +454,11 @@ class Week {
     for (const { from, room, seq, text } of unread)
       await inTime(from.secrets.resend(room.id, seq), `the copy of ${text}`);
     await this.#check({ areAllRead: true });
+    this.#checkWarnings();
     const due = this.messages.flatMap(({ to, readBy }) => to.map((user) => readBy.has(user)));
     const read = due.filter(Boolean).length;
     this.t.diagnostic(
-      `${this.messages.length} messages for ${due.length} recipients: ${read} read, ${this.told.size} told, ${unread.size} sent again`,
+      `${this.messages.length} messages for ${due.length} recipients: ${read} read, ${this.told.size} told, ${unread.size} sent again, ${this.startedOver.size} started over`,
     );
     assert.ok(this.told.size > 0 && read > due.length / 2);
   }

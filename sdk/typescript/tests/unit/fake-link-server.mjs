@@ -4,6 +4,7 @@ import { FakeClient, FakeSecretServer, ROOM, refusal } from './fake-secret-serve
 
 class OwnRoom extends FakeSecretServer {
   files = new Map();
+  isLink = true;
 
   constructor(server, room, user, { title, topic }) {
     super();

@@ -32,6 +32,8 @@ export class FakeSecretServer {
   markers = new Map();
   /** Session → its device. */
   devices = new Map();
+  /** User → `person_since_ms`. */
+  since = new Map();
   clients = new Set();
   commits = new Map();
   commitSeq = 0;
@@ -111,14 +113,27 @@ export class FakeSecretServer {
     );
   }
 
-  secret_device(_, { session }) {
+  secret_device(_, { session, user }) {
     const { key, packages = [], batch = 0 } = this.devices.get(session) ?? {};
-    return { ...(key && { key }), packages: packages.length, batch };
+    return { ...(key && { key }), packages: packages.length, batch, person_since_ms: this.since.get(user) };
   }
 
-  publish_key_packages({ batch, packages, last_resort }, caller) {
+  sessions(_, { session, user }) {
+    const own = [...this.devices].filter(([, device]) => device.user === user);
+    return { sessions: own.map(([id, { key }]) => ({ session: id, secret_key: key, current: id === session })) };
+  }
+
+  reset_person_key(_, caller) {
+    this.since.set(caller.user, this.since.get(caller.user) + 1);
+    for (const { session } of this.sessions({}, caller).sessions) this.endDevice(session);
+    return {};
+  }
+
+  publish_key_packages({ batch, packages, last_resort, unlinked }, caller) {
+    if (!this.since.has(caller.user)) this.since.set(caller.user, 0);
     const key = keyOf(packages[0]);
-    if (key !== caller.key) this.devices.set(caller.session, { user: caller.user, key, packages: [], batch: 0 });
+    if (key !== caller.key)
+      this.devices.set(caller.session, { user: caller.user, key, unlinked, packages: [], batch: 0 });
     const device = this.devices.get(caller.session);
     if (batch > device.batch) {
       device.packages.push(...packages);
@@ -239,7 +254,9 @@ export class FakeSecretServer {
   #devicesChanged(user) {
     const before = this.members.get(user);
     if (before === undefined) return;
-    const keys = [...this.devices.values()].filter((device) => device.user === user).map(({ key }) => key);
+    const keys = [...this.devices.values()]
+      .filter((device) => device.user === user && (this.isLink || !device.unlinked))
+      .map(({ key }) => key);
     this.members.set(user, new Map(keys.map((key) => [key, before.get(key) ?? 0])));
     this.isCommitNeeded ||= beyond(this.roster, this.#allowed).length > 0;
     this.append(user, { kind: 'devices' });

@@ -177,6 +177,7 @@ test('who plays the new device gets only a hash before its nonce, and no group b
   assert.deepEqual(first, {
     type: 'link_commit',
     index: 0,
+    rank: 1,
     hash: createHash('sha256').update(nonce, 'base64').digest('base64'),
   });
   await send({ type: 'link_nonce', nonce: newNonce() });

@@ -1,6 +1,7 @@
 // Devices with real MLS on a fake server.
 
 import assert from 'node:assert/strict';
+import { newIdentity } from '../../dist/esm/secret/mls.js';
 import { memorySecrets, SecretRooms } from '../../dist/esm/secret.js';
 import { FakeClient, FakeSecretServer, ROOM } from './fake-secret-server.mjs';
 
@@ -43,9 +44,11 @@ export async function device(t, server, name, storage = memorySecrets(), { linke
   };
 }
 
-/** A login that no device of its user has signed. It accepts everybody. */
+/** A login that enters with a person key of its own, as one of 0.4.0 does. It accepts everybody. */
 export async function unlinked(t, server, name) {
-  const made = await device(t, server, name, undefined, { linked: false, whenHeld: 'wait' });
+  const [user, storage] = [name.replace(/\d$/, ''), memorySecrets()];
+  await storage.write([[`${user}/trust/key`, await newIdentity(user)]]);
+  const made = await device(t, server, name, storage, { whenHeld: 'wait' });
   made.secrets.on('status', ({ room, status }) => made.secrets.accept(room, status.warnings).catch(() => {}));
   return made;
 }

@@ -153,6 +153,8 @@ test('once a renewed identity is accepted, the former key signs for nobody', asy
   await minji.secrets.acknowledge(ROOM);
   await minji.send('renewed');
   assert.deepEqual([await jun.texts(), await numberOf(jun)], [['hello', 'renewed'], await numberOf(minji)]);
+  // The server does not tell the former key of the reset.
+  server.since.set('jun', 0);
   await device(t, server, 'jun2');
   for (const each of [minji, jun]) await warns(each, 'jun added');
 });
