@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createClient, PASSWORD } from './api.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until, untilDevice } from './person.mjs';
-import { stored } from './secret-history.mjs';
+import { startOver, stored } from './secret-history.mjs';
 
 const TITLE = 'Picnic';
 const PLACE = '37.57N 126.97E';
@@ -114,6 +114,7 @@ export async function deliveryStory(t, { browser, url, id }) {
     await bob.openRoom(TITLE);
     await until('Bob has looked', () => marks.length > 0);
     assert.ok(Math.max(...marks) < last.seq);
+    await startOver(bob);
     await ann.page.locator('[data-do=review]').click();
     await ann.page.locator('[data-do=accept-change]').click();
     await ann.page.locator('dialog').waitFor({ state: 'detached' });

@@ -20,6 +20,14 @@ export async function chooseHistory(person, choice) {
   await submit(person);
 }
 
+/** On an unlinked device. */
+export async function startOver(person) {
+  await person.page.locator('[data-note=new] [data-do=own-devices]').click();
+  await press(person, 'lost');
+  await chooseHistory(person, 'keep');
+  await until('it has started over', async () => (await person.page.locator('dialog').count()) === 0);
+}
+
 /** All records of a database of the browser, as one text. Null if there is no such database. */
 export const stored = ({ page }, wanted) =>
   page.evaluate(async (name) => {
@@ -128,6 +136,7 @@ export async function historyStory(t, { browser, url, id }) {
     await submit(yuna, { passphrase: PASSPHRASE });
     await yuna.hears('first quince');
     await yuna.closeDialogs();
+    await startOver(yuna);
   });
 
   await t.test('a full disk is said at once', async () => {

@@ -225,7 +225,7 @@ test('a deleted message leaves the device, and the stored page never has one', a
 let phone;
 let compared;
 
-test('friends compare their number, and a new login reads nothing', async () => {
+test('friends compare their number, and a new login reads nothing and holds only its own messages', async () => {
   assert.equal(await minji.page.locator('.secret-note.changed').count(), 0, 'a first join is no warning');
   compared = await safetyNumber(minji);
   for (const { page } of [minji, haru]) await page.locator('[data-do=safety]').click();
@@ -233,20 +233,11 @@ test('friends compare their number, and a new login reads nothing', async () => 
   await compare(minji, haru);
 
   phone = await logInOn('haru', 'Pixel 9', { phone: true, locale: 'ko-KR' });
-  await note(minji, 'warning').getByText('Haru has a new device that isn’t linked.').waitFor();
   await minji.say(`${WORD} for the phone`);
-  await minji.say(`${WORD} taken back`);
-  const isStored = async () => (await stored(minji, 'madang.secret')).includes('taken back');
-  await until('it waits on the device', isStored);
-  await held(minji, 'taken back').locator('[data-do=discard]').click();
-  await until('it has left the device', async () => !(await isStored()));
-  await minji.page.reload();
-  await held(minji, 'for the phone').waitFor();
-  await look(minji, 'held');
-
-  await note(haru, 'own').getByText('Pixel 9').waitFor();
-  assert.notEqual(await safetyNumber(minji), await safetyNumber(haru));
-  await note(haru, 'own').getByRole('button').click();
+  await haru.hears(`${WORD} for the phone`);
+  for (const { page } of [minji, haru]) assert.equal(await page.locator('.secret-note.changed').count(), 0);
+  await haru.page.locator('[data-do=safety]').click();
+  await press(haru, 'own-devices');
   await haru.page.locator('.own-devices li', { hasText: 'Pixel 9' }).getByText('Not linked').waitFor();
   await haru.page.locator('.own-devices').getByText('This device').waitFor();
   await haru.shot('secret-devices');
@@ -258,19 +249,29 @@ test('friends compare their number, and a new login reads nothing', async () => 
   await phone.page.locator('.absent').first().waitFor();
   await phone.shot('secret-unlinked-phone');
   assert.ok(!(await stored(phone, 'madang.secret')).includes(WORD));
+
+  await phone.say('once linked');
+  await phone.say(`${WORD} taken back`);
+  const isStored = async () => (await stored(phone, 'madang.secret')).includes('taken back');
+  await until('it waits on the device', isStored);
+  await held(phone, 'taken back').locator('[data-do=discard]').click();
+  await until('it has left the device', async () => !(await isStored()));
+  await phone.page.reload();
+  await held(phone, 'once linked').waitFor();
+  await look(phone, 'held');
 });
 
 test('a device is linked by a code and gets the history, and the friend has nothing to accept', async () => {
-  async function showCodes() {
-    await note(phone, 'new').locator('[data-do=link]').click();
-    await note(haru, 'request').getByText('Pixel 9').waitFor();
-    await Promise.all([phone.shot('secret-link-asked-phone'), haru.shot('secret-link-request')]);
-    await note(haru, 'request').locator('[data-do=answer-link]').click();
+  async function showCodes(answering) {
+    await note(answering, 'request').locator('[data-do=answer-link]').click();
     const [one, other] = await Promise.all([haru, phone].map(({ page }) => page.locator('.link-code').textContent()));
     assert.match(one, /^\d{3} \d{3}$/);
     assert.equal(other, one);
   }
-  await showCodes();
+  await note(phone, 'new').locator('[data-do=link]').click();
+  await note(haru, 'request').getByText('Pixel 9').waitFor();
+  await Promise.all([phone.shot('secret-link-asked-phone'), haru.shot('secret-link-request')]);
+  await showCodes(haru);
   await press(phone, 'matches');
   await press(haru, 'differs');
   await step(haru, 'failed').getByText('Nothing was linked.').waitFor();
@@ -278,7 +279,11 @@ test('a device is linked by a code and gets the history, and the friend has noth
   assert.ok(!(await stored(phone, 'madang.secret')).includes(WORD));
   for (const person of [haru, phone]) await press(person, 'done');
 
-  await showCodes();
+  // Either device may begin.
+  await haru.page.locator('[data-do=safety]').click();
+  await press(haru, 'own-devices');
+  await press(haru, 'link');
+  await showCodes(phone);
   assert.equal(await haru.page.locator('.room-item').count(), 2, 'the room of the link is not listed');
   await Promise.all([haru.shot('secret-link-code'), look(phone, 'link-code-phone')]);
   for (const person of [haru, phone]) await press(person, 'matches');
@@ -287,11 +292,13 @@ test('a device is linked by a code and gets the history, and the friend has noth
     .waitFor();
   await phone.shot('secret-link-done-phone');
   for (const person of [haru, phone]) await press(person, 'done');
+  await haru.closeDialogs();
 
   await phone.hears(`${WORD} jam`);
   await phone.rowOf('jam').locator('.reaction').waitFor();
   for (const person of [minji, haru, phone]) {
     await person.hears(`${WORD} for the phone`);
+    await person.hears('once linked');
     await person.page.locator('[data-do=safety].is-compared').waitFor();
     assert.equal(await safetyNumber(person), compared);
     assert.equal(await person.page.locator('.secret-note.changed').count(), 0);
@@ -360,12 +367,7 @@ test('a new login loads the code for secret rooms with its first one, and reads 
   await minji.say(`${WORD} to begin with`);
   await sora.page.locator(`.room-item[data-room="${direct}"]`).click();
   await sora.hears(`${WORD} to begin with`);
-  // Only now is she asked about her other login.
   await sora.say(`${WORD} in return`);
-  await held(sora, 'in return').waitFor();
-  await note(sora, 'own').getByRole('button').click();
-  await press(sora, 'accept-own');
-  await sora.page.getByRole('button', { name: 'Accept' }).click();
   await minji.hears(`${WORD} in return`);
   await minji.page.goto(before);
 });
@@ -410,8 +412,8 @@ test('somebody loses all devices and comes back, and nothing passes until the fr
   await note(found, 'new').locator('[data-do=own-devices]').click();
   await found.page.locator('.own-devices').getByText('Not linked').first().waitFor();
   await look(found, 'devices-phone');
-  await note(minji, 'warning').waitFor();
-  await minji.page.locator('[data-do=safety]').click();
+  await minji.page.locator('[data-do=safety].is-compared').click();
+  await minji.page.locator('.compared').waitFor();
   await press(found, 'lost');
   await found.shot('secret-lost-phone');
   await chooseHistory(found, 'erase');

@@ -7,7 +7,7 @@ import { MadangError } from '../../../node/web/js/sdk.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { toSave } from '../../../node/web/js/state/restored.js';
 import { mentionedInPlain, shownAs } from '../../../node/web/js/state/secret.js';
-import { isNewDevice, ownDevices } from '../../../node/web/js/state/secret-trust.js';
+import { ownDevices } from '../../../node/web/js/state/secret-trust.js';
 import { makesRow } from '../../../node/web/js/state/timeline.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { createSecret } from '../../../node/web/js/sync/secret.js';
@@ -233,7 +233,7 @@ test('the room of a link is in no response and no push', async () => {
   assert.deepEqual(heard, ['n']);
 });
 
-test('an own device that the server does not name is listed, and only the later login is led to link', () => {
+test('an own device that the server does not name is listed', () => {
   const devices = ['hidden', 'old', 'new'].map((key) => ({ key }));
   const stateOn = (own, unlinked) => ({
     me: { user: 'minji' },
@@ -246,9 +246,6 @@ test('an own device that the server does not name is listed, and only the later 
   });
   const listed = ownDevices(stateOn('new', ['hidden'])).map(({ key, isLinked }) => `${key} ${isLinked}`);
   assert.deepEqual(listed, ['new true', 'old true', 'hidden false']);
-  assert.equal(isNewDevice(stateOn('new', ['hidden', 'old'])), true);
-  assert.equal(isNewDevice(stateOn('old', ['hidden', 'new'])), false);
-  assert.equal(isNewDevice(stateOn('new', ['hidden'])), false);
 });
 
 test('a key that takes the place of another reads as one change', () => {

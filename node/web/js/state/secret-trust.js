@@ -35,33 +35,28 @@ export function ownWarning(state) {
 export function ownKeys({ secrets, me }) {
   /** @type {Map<string, boolean>} */
   const keys = new Map();
-  for (const { people, unlinked } of secrets.values())
+  for (const { people, unlinked, isUnlinked } of secrets.values())
     for (const { key } of people[me?.user ?? '']?.devices ?? [])
-      keys.set(key, keys.get(key) !== false && !unlinked.includes(key));
+      keys.set(key, keys.get(key) !== false && !isUnlinked && !unlinked.includes(key));
   return keys;
 }
 
 /** @type {(state: State) => OwnDevice[]} This one comes first. A key in a tree is listed even if no session has it. */
 export function ownDevices(state) {
   const keys = ownKeys(state);
+  const isIn = [...state.secrets.values()].some((status) => status.state === 'in');
   const named = state.ownSessions
     .toSorted((a, b) => Number(b.current) - Number(a.current) || a.created_ms - b.created_ms)
     .flatMap(({ secret_key }) => secret_key ?? []);
   return [...new Set([...named, ...keys.keys()])].map((key) => ({
     key,
     session: state.ownSessions.find(({ secret_key }) => secret_key === key),
-    isLinked: keys.get(key),
+    isLinked: keys.get(key) ?? (isIn ? false : undefined),
   }));
 }
 
-/** @param {State} state Two unlinked devices warn of each other. The later login is the one that should ask for the link. */
-export function isNewDevice(state) {
-  const [own, ...others] = ownDevices(state);
-  const since_ms = own?.session?.current ? own.session.created_ms : 0;
-  return (
-    !others.some(({ isLinked }) => isLinked) && others.some(({ session }) => session && session.created_ms < since_ms)
-  );
-}
+/** @param {State} state Whether this device is in no room until it is linked or starts over. */
+export const isUnlinked = ({ secrets }) => [...secrets.values()].some((status) => status.isUnlinked);
 
 /** @param {State} state A room out of sight in which a message waits for the user. */
 export const roomWithHeld = ({ outbox, secrets, open }) =>

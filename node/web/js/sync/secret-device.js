@@ -20,7 +20,7 @@ const loadKeys = /* @__PURE__ */ onDemand(() => import('../sdk-keys.js'));
 export const supportsSecretRooms = () =>
   Boolean(globalThis.crypto?.subtle && globalThis.navigator?.locks && globalThis.indexedDB);
 
-/** @param {State} state A shared computer would hold up all chats of its user as an unknown device, also after its tab. */
+/** @param {State} state A shared computer could become the first device, and would lose the person key with its tab. */
 export const waitsToBeAsked = ({ wantsSecrets }) => isSharedComputer() && !wantsSecrets;
 
 /** @type {(name: string, message: string) => MadangError} */
@@ -50,6 +50,7 @@ export function createSecretDevice(store, client) {
     const rooms = new sdk.SecretRooms(client, {
       storage: isSharedComputer() ? sdk.memorySecrets() : sdk.indexedDbSecrets(SECRET_DATABASE),
       whenHeld: 'wait',
+      onePersonKey: true,
     });
     rooms.on('link', (link) => ended.aborted || store.dispatch({ type: 'secret_link_heard', link }));
     rooms.on('revealed', ({ room }) => ended.aborted || store.dispatch({ type: 'secret_history_changed', room }));
@@ -96,7 +97,9 @@ export function createSecretDevice(store, client) {
     // The keys may be written after a logout has erased them.
     const erase = () => sdk.eraseKeys(records).catch(() => {});
     ended.addEventListener('abort', erase);
-    await sdk.openDevice(client, records, client.lastUser).finally(() => ended.removeEventListener('abort', erase));
+    await sdk
+      .openDevice(client, records, client.lastUser, { onePersonKey: true })
+      .finally(() => ended.removeEventListener('abort', erase));
   }
 
   function needsOnlyKeys() {

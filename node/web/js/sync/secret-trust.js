@@ -71,13 +71,18 @@ export function watchTrust(app) {
 }
 
 /**
- * Ends all other sessions, and then replaces the person key, which their devices have too.
+ * Replaces the person key, and ends all other sessions. Without a fresh proof it does neither.
  * @param {App} app
  * @param {{ wipe: boolean }} how
  */
 export async function startOver(app, { wipe }) {
   const rooms = await app.secret.open();
+  await rooms.renewIdentity().catch(async (error) => {
+    if (error.name !== 'reauthentication_required') throw error;
+    // This call asks for the proof.
+    await app.call('reset_person_key');
+    await rooms.renewIdentity();
+  });
   for (const { session, current } of await loadSessions(app))
     if (!current) await app.call('revoke', { session, ...(wipe && { wipe }) });
-  await rooms.renewIdentity();
 }

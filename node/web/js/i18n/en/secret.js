@@ -31,8 +31,7 @@ export default {
   'secret.resent': '{name} has sent an earlier message again. Show it',
   'secret.waiting':
     'This device is joining the chat. If that takes long, open this page on your other device, or write a message.',
-  'secret.notHere':
-    'Secret chats are off on this shared computer. If you use them here, messages in all of them wait until you link it or log out.',
+  'secret.notHere': 'Secret chats are off on this shared computer.',
   'secret.useHere': 'Use them here',
   'secret.off': 'Secret chats are turned off on this server. You can’t send messages here.',
   'secret.added': 'New device: {names}',

@@ -4,20 +4,18 @@
 export default {
   'trust.devices': 'Your devices for secret chats',
   'trust.yours': 'Are these all yours? If you don’t know one, log it out and change your password.',
-  'trust.linkedText': 'A linked device gets your history, and others aren’t warned about it.',
-  'trust.howToLink': 'To link a new device, open this page there and choose “Link this device”.',
-  'trust.linkAgain': 'Get the history from another device',
+  'trust.linkedText': 'Only linked devices can read your secret chats. Linking copies the history both ways.',
   'trust.linked': 'Linked',
   'trust.unlinked': 'Not linked',
   'trust.unknownDevice': 'Unknown device',
-  'trust.newHere':
-    'Link this device to use your secret chats here. Until then, messages to and from you may be on hold.',
+  'trust.newHere': 'Link this device to read and write in your secret chats here.',
   'trust.newThere': 'A login to your account isn’t linked: {names}. Is it yours? Your secret messages are on hold.',
   'trust.options': 'Other options',
   'trust.review': 'Review',
   'trust.unlinkedUse': 'Continue without linking',
   'trust.unlinkedText':
     'These devices will read what you send: {names}. Accept only if they are yours. They get no history, and safety numbers won’t match.',
+  'trust.noOther': 'Start over without linking',
   'trust.lost': 'I’ve lost a device',
   'trust.startOver': 'Log out all other devices',
   'trust.lostText':
@@ -27,10 +25,10 @@ export default {
   'trust.ifLost':
     'If it was stolen, also choose “I’ve lost a device” in your devices for secret chats, to get new keys.',
   'trust.link': 'Link this device',
-  'trust.linkOther': 'Link a new device',
+  'trust.linkOther': 'Link with another device',
   'trust.linking': 'A device is being linked.',
-  'trust.request': '{name} asks to be linked to your secret chats.',
-  'trust.step.requested': 'Open this page on a device that already has your secret chats, and choose “Continue” there.',
+  'trust.request': '{name} asks to link with this device for secret chats.',
+  'trust.step.requested': 'Open this page on your other device, and choose “Continue” there.',
   'trust.step.connecting': 'Waiting for the other device…',
   'trust.step.compare': 'Does your other device ({name}) show the same code?',
   'trust.step.confirmed': 'Now confirm the code on the other device.',
@@ -43,7 +41,7 @@ export default {
   'trust.differed':
     'Nothing was linked. Someone else may be logged in as you: check your devices before you try again.',
   'trust.copied': { one: '1 message copied', other: '{n} messages copied' },
-  'trust.notLinked': 'You can start again on the new device.',
+  'trust.notLinked': 'You can try again. One of the two devices must already be in your secret chats.',
   'trust.noHistory': 'The device is linked, but may lack messages. Link it again to get them.',
   'trust.changes': 'Who can read this chat',
   'trust.is.added': '{name} has a new device that isn’t linked.',

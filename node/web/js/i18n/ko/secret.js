@@ -31,8 +31,7 @@ export default {
   'secret.resent': '{name}님이 다시 보낸 이전 메시지 보기',
   'secret.waiting':
     '이 기기가 대화에 들어가는 중이에요. 오래 걸리면 쓰던 기기에서 이 페이지를 열거나 메시지를 보내 보세요.',
-  'secret.notHere':
-    '공용 컴퓨터에서는 비밀 대화가 꺼져 있어요. 여기서 쓰면 이 기기를 연결하거나 로그아웃할 때까지 모든 비밀 대화의 메시지가 보류돼요.',
+  'secret.notHere': '공용 컴퓨터에서는 비밀 대화가 꺼져 있어요.',
   'secret.useHere': '여기서 쓰기',
   'secret.off': '이 서버에서는 비밀 대화가 꺼져 있어 메시지를 보낼 수 없어요.',
   'secret.added': '새 기기: {names}',

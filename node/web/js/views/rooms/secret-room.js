@@ -79,5 +79,5 @@ function noteOf(state, room, status) {
   ].filter(Boolean);
   if (absent.length > 0) return absent.join(' ');
   // Nobody has keys before the first message.
-  return status?.state === 'waiting' && state.rooms.get(room)?.last ? t('secret.waiting') : '';
+  return status?.state === 'waiting' && !status.isUnlinked && state.rooms.get(room)?.last ? t('secret.waiting') : '';
 }

@@ -48,7 +48,7 @@ function linkDialog(app, first) {
     differs = true;
     return cancel();
   };
-  const dialog = liveDialog(app, t(first.role === 'new' ? 'trust.link' : 'trust.linkOther'), (state, close) => {
+  const dialog = liveDialog(app, t('trust.linkOther'), (state, close) => {
     link = state.secretLinks.get(id) ?? link;
     const isOpen = isRunning(link);
     const buttons =
@@ -65,7 +65,7 @@ function linkDialog(app, first) {
           ? v('p', { class: 'link-code' }, link.code)
           : vIcon(isOpen ? 'screen' : link.state === 'done' ? 'check' : 'alert'),
         v('p', {}, differs && !isOpen ? t('trust.differed') : stepText(state, link)),
-        link.state === 'compare' && link.role === 'known' && v('p', { class: 'hint' }, t('trust.onlyYours')),
+        link.state === 'compare' && v('p', { class: 'hint' }, t('trust.onlyYours')),
         link.signed && link.messages > 0 && v('p', { class: 'hint' }, t('trust.copied', { n: link.messages })),
       ),
       actions(...buttons),

@@ -3,7 +3,7 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
-import { dueLink, isNewDevice, ownDevices, ownWarning } from '../../state/secret-trust.js';
+import { dueLink, isUnlinked, ownDevices, ownWarning } from '../../state/secret-trust.js';
 import { supportsSecretRooms, waitsToBeAsked } from '../../sync/secret-device.js';
 import { loadSessions, startOver } from '../../sync/secret-trust.js';
 import { Hosted, v } from '../../vdom.js';
@@ -54,7 +54,7 @@ export function ownNote(app, state) {
   // The history may take days, and must not hide a further login meanwhile.
   if (link && !(link.signed && warning)) return linkNote(app, state, link);
   if (!warning) return null;
-  return isNewDevice(state)
+  return isUnlinked(state)
     ? trustNote(
         'new',
         t('trust.newHere'),
@@ -69,7 +69,7 @@ async function devicesDialog(app) {
   await loadSessions(app);
   liveDialog(app, t('trust.devices'), (state, close) => {
     const devices = ownDevices(state);
-    const [link, open, isNew] = [dueLink(state), ownWarning(state), isNewDevice(state)];
+    const [link, open, isNew] = [dueLink(state), ownWarning(state), isUnlinked(state)];
     return [
       v('p', {}, t('trust.yours')),
       v(
@@ -77,14 +77,14 @@ async function devicesDialog(app) {
         { class: 'sessions own-devices' },
         devices.map((device) => deviceRow(app, state, device)),
       ),
-      link ? linkNote(app, state, link) : v('p', {}, t(isNew ? 'trust.linkedText' : 'trust.howToLink')),
+      link ? linkNote(app, state, link) : v('p', {}, t('trust.linkedText')),
       v(
         'div',
         { key: 'options', class: 'trust-options' },
-        !link && isNew && linkButton(app, t('trust.link'), 'primary'),
-        open && vButton('accept-own', t('trust.unlinkedUse'), () => acceptOwn(app, state, open, close)),
-        !link && !isNew && devices.length > 1 && linkButton(app, t('trust.linkAgain')),
-        vButton('lost', t('trust.lost'), () => lostDialog(app, close), 'danger'),
+        !link && devices.length > 1 && linkButton(app, t(isNew ? 'trust.link' : 'trust.linkOther'), 'primary'),
+        // Only an older app, which may be unable to link, enters the rooms with a second key.
+        open && !isNew && vButton('accept-own', t('trust.unlinkedUse'), () => acceptOwn(app, state, open, close)),
+        vButton('lost', t(isNew ? 'trust.noOther' : 'trust.lost'), () => lostDialog(app, close), 'danger'),
       ),
     ];
   });
