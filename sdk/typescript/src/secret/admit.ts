@@ -1,8 +1,7 @@
 // The rules of a room that the server cannot apply to ciphertext. The sender applies them before it stores a message.
 
 import type { Role } from '../api.js';
-import { MadangError } from '../errors.js';
-import { errorOf } from './errors.js';
+import { errorOf, refusal } from './errors.js';
 import { badField, checkSize } from './fields.js';
 import { EMOJIS_MAX, hasPlaceFor, type MessageRecord } from './messages.js';
 import type { Payload, Words } from './payload.js';
@@ -13,8 +12,6 @@ import { fitted, stamped } from './stamp.js';
 import type { Walk } from './walk.js';
 
 const ROLES: Role[] = ['member', 'moderator', 'admin', 'owner'];
-
-const refusal = (name: string, message: string) => new MadangError({ name, message });
 
 export async function admit(device: DeviceContext, store: RoomStore, walk: Walk, payload: Payload): Promise<void> {
   const { client, me, records } = device;

@@ -1,8 +1,8 @@
 // An archive under a passphrase: a header, a salt, and chunks as in the files of secret rooms (files.ts). The key is from
 // PBKDF2, the one hash for passwords that WebCrypto has. The plaintext is a line with the user id, and a line for each part.
 
-import { MadangError } from '../errors.js';
 import { badArchive } from './archive.js';
+import { refusal } from './errors.js';
 import { badField } from './fields.js';
 import { CHUNK_BYTES, eachChunk, TAG_BYTES } from './files.js';
 
@@ -35,11 +35,10 @@ export async function decryptArchive(user: string, file: Blob, passphrase: strin
   const key = await keyOf(passphrase, head.slice(-SALT_BYTES));
   const chunks = await eachChunk('decrypt', key, body, CHUNK_BYTES + TAG_BYTES).catch((error: Error) => {
     if (error.name !== 'OperationError') throw error;
-    throw new MadangError({ name: 'wrong_passphrase', message: 'the passphrase is wrong, or the file is damaged' });
+    throw refusal('wrong_passphrase', 'the passphrase is wrong, or the file is damaged');
   });
   const [owner, ...parts] = (await new Blob(chunks).text()).split('\n');
-  if (owner !== user)
-    throw new MadangError({ name: 'wrong_user', message: 'another user has saved this history: log in as that user' });
+  if (owner !== user) throw refusal('wrong_user', 'another user has saved this history: log in as that user');
   return parts;
 }
 
@@ -52,5 +51,5 @@ async function keyOf(passphrase: string, salt: BufferSource): Promise<ArrayBuffe
 
 function withinLimit(file: Blob): Blob {
   if (file.size <= FILE_BYTES_MAX) return file;
-  throw new MadangError({ name: 'too_large', message: `a saved history has at most ${FILE_BYTES_MAX} bytes` });
+  throw refusal('too_large', `a saved history has at most ${FILE_BYTES_MAX} bytes`);
 }

@@ -1,7 +1,7 @@
 // The history as text, for a file or for another device of the user. An archive is a list of parts. Each is one line of
 // JSON, and stands alone: {"v":1,"rooms":[{"room","title","peer"?,"days"?,"messages":[…]}]}. It has no key of a device.
 
-import { MadangError } from '../errors.js';
+import { refusal } from './errors.js';
 import {
   asideKey,
   checkedKey,
@@ -29,8 +29,7 @@ const MESSAGES_AT_ONCE = 200;
 /** The last time that a `Date` can have. */
 const TIME_MAX_MS = 8.64e15;
 
-export const badArchive = (why: string) =>
-  new MadangError({ name: 'bad_archive', message: `no history was read: ${why}` });
+export const badArchive = (why: string) => refusal('bad_archive', `no history was read: ${why}`);
 
 /** The part that follows `cursor`. It ends with the message that reaches `bytesMax`. `count` omits deleted messages. */
 export async function exportPart(records: Records, cursor: string | null, bytesMax: number) {

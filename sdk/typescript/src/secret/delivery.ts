@@ -4,12 +4,11 @@
 // An errand never waits in the outbox. It follows from the records, and is decided for the tree that it is encrypted to.
 
 import type { Member, SecretRoomState } from '../api.js';
-import { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
 import { absentOf, audienceOf } from './audience.js';
 import { copyOf } from './copies.js';
 import { beyond } from './devices.js';
-import { errorOf } from './errors.js';
+import { errorOf, temporaryError } from './errors.js';
 import { HISTORY_PAGE } from './kept-check.js';
 import { makeWay } from './kept-room.js';
 import type { MessageRecord, Opened } from './messages.js';
@@ -20,6 +19,7 @@ import { type Payload, REPORTED_MAX } from './payload.js';
 import { personOf } from './person-key.js';
 import { copySent, judge, mayCopyUnasked, missedHeard, revise, undeliveredOf } from './recipients.js';
 import type { DeviceContext } from './records.js';
+import { ONCE } from './requests.js';
 import { eventKey, outboxKey, type RoomChange, type RoomStore } from './room-store.js';
 import { stamped } from './stamp.js';
 import type { OfKind, SecretDelivery } from './types.js';
@@ -35,7 +35,6 @@ const SEARCHED_EVENTS_MAX = 5_000;
 const MEMBERS_PAGE = 100;
 /** The errand is made anew after a mend. */
 const RACES = new Set(['stale_epoch', 'commit_needed', 'no_device']);
-const ONCE = { once: true };
 
 export class Delivery {
   readonly #device: DeviceContext;
@@ -103,7 +102,7 @@ export class Delivery {
         });
       if (sent) await this.#walk.to(sent.seq);
       if (!(await records.get(outboxKey(room, cid)))) return payload.type === 'copy' || !this.#isRefused;
-      throw new MadangError({ name: 'unavailable', message: 'the log lacks what was sent', temporary: true });
+      throw temporaryError('unavailable', 'the log lacks what was sent');
     });
   }
 

@@ -8,7 +8,7 @@ import { type Identity, newPackage, type OwnPackage } from './mls.js';
 import type { Unsent } from './outbox.js';
 import { isUnlinked, keepPersonKey, newDevice, personKey, personOf, SINCE } from './person-key.js';
 import type { Changes, DeviceContext, Records } from './records.js';
-import { current } from './requests.js';
+import { current, ONCE } from './requests.js';
 
 type Publication = Operations['publish_key_packages']['request'];
 
@@ -19,7 +19,6 @@ const STOCK_MIN = 16;
 const LAST_RESORT_MS = 7 * 24 * 3_600_000;
 /** Private keys that wait for a welcome. */
 const KEPT = { once: 256, last_resort: 2 };
-const ONCE = { once: true };
 
 /** The stored device, if it is the one of this session. */
 export const knownDevice = (client: BaseClient, records: Records) =>

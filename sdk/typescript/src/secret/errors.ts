@@ -6,18 +6,14 @@ import { asMadangError, MadangError } from '../errors.js';
 export const errorOf = (thrown: unknown): MadangError =>
   typeof (thrown as MadangError | undefined)?.temporary === 'boolean' ? (thrown as MadangError) : asMadangError(thrown);
 
+export const refusal = (name: string, message: string) => new MadangError({ name, message });
+export const temporaryError = (name: string, message: string) => new MadangError({ name, message, temporary: true });
+
 export const storageFailed = (thrown: unknown) =>
-  new MadangError({
-    name: 'storage_failed',
-    message: `the storage of secret rooms has failed: ${errorOf(thrown).message}`,
-    temporary: true,
-  });
+  temporaryError('storage_failed', `the storage of secret rooms has failed: ${errorOf(thrown).message}`);
 
 export const erased = () =>
-  new MadangError({
-    name: 'erased',
-    message: 'the keys of this device were erased or replaced: connect again to make new ones',
-  });
+  refusal('erased', 'the keys of this device were erased or replaced: connect again to make new ones');
 
 /** What the server says to those who are not in the room. */
 export const isNoMember = ({ name }: MadangError) => name === 'forbidden' || name === 'not_found';

@@ -1,7 +1,7 @@
 // Checks what an application gives to `SecretRooms`. The server cannot, since it sees none of it.
 
-import { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
+import { refusal } from './errors.js';
 import { isCount, isEmoji, isText, isUser, MENTIONS_MAX, type Payload, WAVEFORM_MAX } from './payload.js';
 import type { SecretFile, SecretSendable } from './types.js';
 
@@ -43,8 +43,7 @@ const REQUIRED = new Set(['file.file', 'file.key']);
 /** The most that MLS adds to a plaintext: its header, signature and tags. */
 export const MLS_BYTES = 176;
 
-export const badField = (field: string, why: string) =>
-  new MadangError({ name: 'bad_request', message: `field \`${field}\`: ${why}` });
+export const badField = (field: string, why: string) => refusal('bad_request', `field \`${field}\`: ${why}`);
 
 function check(field: string, value: unknown, rule: Rule, prefix = `${field}.`): void {
   if (Array.isArray(rule)) {
@@ -92,5 +91,5 @@ export function checkSize(payload: Payload, dataBytesMax: number): void {
   if (freeBytes(payload, dataBytesMax) >= 0) return;
   const limit = Math.max(0, freeBytes({ ...payload, text: '' }, dataBytesMax));
   const message = `field \`text\` is over the limit of ${limit} bytes, as JSON, that this secret message has room for`;
-  throw new MadangError({ name: 'too_large', message });
+  throw refusal('too_large', message);
 }

@@ -1,7 +1,7 @@
 // Files of secret rooms: a header, then chunks of AES-256-GCM under a key of the file's own (docs/secret-protocol.md).
 
-import { MadangError } from '../errors.js';
 import { fromBase64, toBase64 } from './base64.js';
+import { refusal } from './errors.js';
 
 /** A file is encrypted and decrypted in memory. */
 export const FILE_BYTES_MAX = 100 * 2 ** 20;
@@ -54,8 +54,6 @@ export async function eachChunk(
   return chunks;
 }
 
-const tooLarge = () =>
-  new MadangError({ name: 'too_large', message: `a file in a secret room has at most ${FILE_BYTES_MAX} bytes` });
+const tooLarge = () => refusal('too_large', `a file in a secret room has at most ${FILE_BYTES_MAX} bytes`);
 
-const badFile = () =>
-  new MadangError({ name: 'bad_file', message: 'the file is damaged or has another key: ask for it to be sent again' });
+const badFile = () => refusal('bad_file', 'the file is damaged or has another key: ask for it to be sent again');

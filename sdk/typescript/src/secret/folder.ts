@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { chmod, mkdir, open, readdir, readFile, realpath, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { MadangError } from '../errors.js';
+import { refusal } from './errors.js';
 import { asJson, fromJson, guardFailed, keysUnder, localLocks, type SecretStorage } from './storage.js';
 
 const RECORD = /^[0-9a-f]{64}$/;
@@ -152,7 +152,7 @@ async function own(folder: string): Promise<void> {
     await rm(isAlive ? mark : join(folder, name), { force: true });
     if (!isAlive) continue;
     const message = `process ${pid} uses ${folder}: end it, or delete ${name} there if that is another program`;
-    throw new MadangError({ name: 'storage_in_use', message });
+    throw refusal('storage_in_use', message);
   }
 }
 

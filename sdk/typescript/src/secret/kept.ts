@@ -1,10 +1,10 @@
 // `SecretRooms.kept`: the history on this device. It needs neither a connection nor keys, but a client that has a user.
 
 import type { BaseClient } from '../base-client.js';
-import { MadangError } from '../errors.js';
 import type { PageQuery } from '../rooms/log-window.js';
 import { exportPart, importPart, parsePart } from './archive.js';
 import { decryptArchive, encryptArchive } from './archive-file.js';
+import { refusal } from './errors.js';
 import { type Description, descriptionKey, forgetHistory, historyOf, isExpired, keptRooms } from './kept-room.js';
 import type { MessageRecord } from './messages.js';
 import { Records } from './records.js';
@@ -115,5 +115,4 @@ async function unexpired(records: Records, room: string, place?: 'event' | 'asid
   return found.map(([, record]) => record).filter((record) => !isExpired(record, days, Date.now()));
 }
 
-const noUser = () =>
-  new MadangError({ name: 'closed', message: 'the client has no user: log in, or call `connect` with `user`' });
+const noUser = () => refusal('closed', 'the client has no user: log in, or call `connect` with `user`');

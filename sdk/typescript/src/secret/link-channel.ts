@@ -19,7 +19,7 @@ import {
   usable,
 } from './mls.js';
 import type { DeviceContext } from './records.js';
-import { getCommit, postCommit } from './requests.js';
+import { getCommit, ONCE, postCommit } from './requests.js';
 import type { OfKind, SecretFile } from './types.js';
 
 export type LinkMessage =
@@ -29,9 +29,6 @@ export type LinkMessage =
   | { type: 'link_ask'; ticket: string }
   | { type: 'link_part'; file?: SecretFile; more: boolean }
   | { type: 'link_confirm' | 'link_done' };
-
-/** A link holds a lock while it calls the server, so it does not wait for a connection. */
-export const ONCE = { once: true };
 
 export const otherIsGone = () => linkCancelled('the other device has logged out, or has lost its keys');
 

@@ -1,8 +1,9 @@
 // What a device keeps of a link. Its progress outlives the device's keys, which the new device replaces halfway. Its
 // channel has the secrets, and ends with those keys.
 
-import { MadangError } from '../errors.js';
+import type { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
+import { refusal } from './errors.js';
 import type { Changes, Records } from './records.js';
 import type { CommitRequest } from './requests.js';
 import type { SecretLink } from './types.js';
@@ -53,19 +54,14 @@ export type Link = Progress & { channel: Channel | null; changes: Changes };
 
 const PROGRESS = 'trust/link/';
 
-export const linkCancelled = (why: string) => new MadangError({ name: 'link_cancelled', message: why });
+export const linkCancelled = (why: string) => refusal('link_cancelled', why);
 
 export const linkExpired = () =>
-  new MadangError({
-    name: 'link_expired',
-    message: 'the link has taken too long: start again with both devices online',
-  });
+  refusal('link_expired', 'the link has taken too long: start again with both devices online');
 
-export const linkBroken = (why: string) =>
-  new MadangError({ name: 'link_broken', message: `somebody may have interfered with the link: ${why}` });
+export const linkBroken = (why: string) => refusal('link_broken', `somebody may have interfered with the link: ${why}`);
 
-export const notAChat = () =>
-  new MadangError({ name: 'conflict', message: 'this room only serves to link two devices' });
+export const notAChat = () => refusal('conflict', 'this room only serves to link two devices');
 
 export const requestOf = (id: string, role: SecretLink['role'], key: string | null): SecretLink => ({
   id,

@@ -13,7 +13,6 @@ import {
   isOwn,
   joinChannel,
   type LinkMessage,
-  ONCE,
   objectOf,
   otherIsGone,
   receive,
@@ -26,12 +25,13 @@ import type { KeyPair } from './mls.js';
 import { isText } from './payload.js';
 import { adoptPersonKey, personKey, personOf } from './person-key.js';
 import type { DeviceContext } from './records.js';
-import { current } from './requests.js';
+import { current, ONCE } from './requests.js';
 import type { RoomState } from './room-store.js';
 import { download, upload } from './transfer.js';
 import { exportTrust, forgetOwnKey, importTrust } from './trust.js';
 
 export interface LinkHost {
+  onChange(link: Link['shown']): void;
   /** The storage has another person key, so the session needs a new device. */
   onPersonKey(): void;
   /** What is known of people has changed. */

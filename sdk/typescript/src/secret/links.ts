@@ -8,9 +8,9 @@ import { unlessAborted } from '../deferred.js';
 import { MadangError } from '../errors.js';
 import { isLinkRoom, LINK_TITLE } from '../rooms/link-room.js';
 import { has, listOf } from './devices.js';
-import { errorOf, isNoMember } from './errors.js';
+import { errorOf, isNoMember, refusal } from './errors.js';
 import { type LinkHost, LinkSteps, timeLeftMs } from './link.js';
-import { ONCE, otherIsGone } from './link-channel.js';
+import { otherIsGone } from './link-channel.js';
 import {
   endLink,
   failedBy,
@@ -25,12 +25,8 @@ import {
 import { InvalidMls } from './mls.js';
 import { pause } from './pause.js';
 import type { DeviceContext } from './records.js';
-import { current } from './requests.js';
+import { current, ONCE } from './requests.js';
 import type { SecretLink } from './types.js';
-
-export interface LinksHost extends LinkHost {
-  onChange(link: SecretLink): void;
-}
 
 interface Run {
   woken: AbortController;
@@ -46,7 +42,7 @@ const ROOMS_MAX = 16;
 /** Between two looks at a room in which this device has no part, unless a push comes. */
 const LOOK_MS = 3_600_000;
 
-const conflict = (message: string) => new MadangError({ name: 'conflict', message });
+const conflict = (message: string) => refusal('conflict', message);
 const answered = () => linkCancelled('the request was withdrawn, or another device has answered it');
 /** Without a code it is a proxy that says so. */
 const isGone = (error: MadangError) => isNoMember(error) && error.code !== 0;
@@ -55,12 +51,12 @@ const mayPass = ({ name, temporary }: MadangError) => name === 'no_device' || (t
 
 export class Links {
   readonly #device: DeviceContext;
-  readonly #host: LinksHost;
+  readonly #host: LinkHost;
   readonly #store: LinkStore;
   readonly #runs = new Map<string, Run>();
   #hasResumed = false;
 
-  constructor(device: DeviceContext, host: LinksHost) {
+  constructor(device: DeviceContext, host: LinkHost) {
     this.#device = device;
     this.#host = host;
     this.#store = new LinkStore(device.records);

@@ -1,12 +1,11 @@
 // Brings a room's MLS group in line with its members' devices, by a commit or a restart.
 
 import type { SecretRoomState } from '../api.js';
-import { MadangError } from '../errors.js';
 import { newId } from '../new-id.js';
 import { isRestartDue } from './audience.js';
 import { leave } from './commits.js';
 import { beyond, type Device, devicesOf, has, listOf, nameOf } from './devices.js';
-import { errorOf } from './errors.js';
+import { errorOf, refusal } from './errors.js';
 import { type Claimed, InvalidMls, makeCommit, newGroup, rosterOf, usable } from './mls.js';
 import type { DeviceContext } from './records.js';
 import type { RoomState, RoomStore } from './room-store.js';
@@ -72,7 +71,7 @@ export class Mender {
     if (state.commitSeq !== view.commit_seq) return wait(SPREAD_MS_MIN);
     if (!has(view.devices, this.#device.me)) {
       if (sendMs === null) return { is: 'open', waitMs: null };
-      throw new MadangError({ name: 'no_device', message: 'the room does not know this device: connect again' });
+      throw refusal('no_device', 'the room does not know this device: connect again');
     }
     this.#pendingSinceMs = view.pending.length === 0 ? null : (this.#pendingSinceMs ?? Date.now());
     const pendingMs = (this.#pendingSinceMs ?? -Infinity) + PATIENCE_MS - Date.now();

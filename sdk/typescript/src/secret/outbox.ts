@@ -5,7 +5,7 @@ import type { Sent } from '../api.js';
 import { Deferred } from '../deferred.js';
 import { MadangError } from '../errors.js';
 import { withAbsent } from './audience.js';
-import { erased } from './errors.js';
+import { erased, refusal, temporaryError } from './errors.js';
 import type { MessageRecord } from './messages.js';
 import { encrypt, type Identity } from './mls.js';
 import type { Payload } from './payload.js';
@@ -169,7 +169,7 @@ function takeOut(store: RoomStore, cid: string, error: MadangError): Promise<boo
 }
 
 export const discard = (store: RoomStore, cid: string): Promise<boolean> =>
-  takeOut(store, cid, new MadangError({ name: 'discarded', message: 'the message was discarded' }));
+  takeOut(store, cid, refusal('discarded', 'the message was discarded'));
 
 /** At a commit: no ciphertext from before it can enter the log any more. */
 export async function dropDiscarded(change: RoomChange): Promise<void> {
@@ -184,12 +184,6 @@ async function sentAs(change: RoomChange, { seq }: Sent, again: Payload): Promis
   return { type: 'message', cid: record.cid, ...record.words, ...(record.edited && { text: again.text }) };
 }
 
-const conflict = () =>
-  new MadangError({ name: 'cid_conflict', message: 'field `cid`: this cid was used for another message' });
+const conflict = () => refusal('cid_conflict', 'field `cid`: this cid was used for another message');
 
-const full = () =>
-  new MadangError({
-    name: 'outbox_full',
-    message: `${UNSENT_MAX} messages wait to be sent to this secret room already`,
-    temporary: true,
-  });
+const full = () => temporaryError('outbox_full', `${UNSENT_MAX} messages wait to be sent to this secret room already`);

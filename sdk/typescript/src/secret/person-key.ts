@@ -1,7 +1,7 @@
 // The key by which others know a person. It is the key pair of their first device, and signs the key of each later one.
 // It outlives sessions, and linking hands it to another storage.
 
-import { MadangError } from '../errors.js';
+import { refusal } from './errors.js';
 import { certify, type Identity, isCertified, type KeyPair, newIdentity } from './mls.js';
 import type { Records } from './records.js';
 
@@ -14,11 +14,7 @@ export const personOf = ({ key, certificate }: Identity): string => certificate?
 /** `renewed_ms`: when it has replaced another, which no link may bring back. */
 type PersonKey = KeyPair & { renewed_ms?: number };
 
-const pairOf = ({ key, privateKey, renewed_ms }: PersonKey): PersonKey => ({
-  key,
-  privateKey,
-  ...(renewed_ms && { renewed_ms }),
-});
+const pairOf = ({ key, privateKey, renewed_ms }: PersonKey) => ({ key, privateKey, ...(renewed_ms && { renewed_ms }) });
 
 /** Undefined in a storage that has never had a device. */
 export async function personKey(records: Records): Promise<PersonKey | undefined> {
@@ -50,6 +46,6 @@ export async function adoptPersonKey(records: Records, pair: unknown, sinceMs = 
   const isPair = await certify(person, probe)
     .then((certificate) => isCertified(probe, certificate))
     .catch(() => false);
-  if (!isPair) throw new MadangError({ name: 'bad_request', message: 'the person key is no Ed25519 key pair' });
+  if (!isPair) throw refusal('bad_request', 'the person key is no Ed25519 key pair');
   await records.lock('device', () => records.write(Object.entries({ [PERSON_KEY]: person, [SINCE]: sinceMs })));
 }

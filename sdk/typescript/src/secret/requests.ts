@@ -2,14 +2,17 @@
 
 import type { LoggedCommit, Operations, Sent } from '../api.js';
 import type { BaseClient } from '../base-client.js';
-import { MadangError, offline } from '../errors.js';
+import { type MadangError, offline } from '../errors.js';
+import { temporaryError } from './errors.js';
 
 export type CommitRequest = Omit<Operations['commit']['request'], 'room'>;
 
+/** For a call under a lock, which must not wait for a connection. */
+export const ONCE = { once: true };
+
 /** Keys are deleted by what the server says, so an outdated response counts as none. */
 export function current<Response extends object>(response: Response): Response {
-  if ((response as { stale?: boolean }).stale)
-    throw new MadangError({ name: 'unavailable', message: 'the node has no current data', temporary: true });
+  if ((response as { stale?: boolean }).stale) throw temporaryError('unavailable', 'the node has no current data');
   return response;
 }
 

@@ -1,9 +1,8 @@
 // Sends an own message again because its sender says so.
 
 import type { Sent } from '../api.js';
-import { MadangError } from '../errors.js';
 import { copyOf } from './copies.js';
-import { errorOf } from './errors.js';
+import { errorOf, refusal } from './errors.js';
 import { messageOf } from './fields.js';
 import type { MessageRecord } from './messages.js';
 import type { Payload } from './payload.js';
@@ -21,10 +20,8 @@ export async function resend(
 ): Promise<Sent> {
   const { room, records } = store;
   const record = await records.get<MessageRecord>(eventKey(room, seq));
-  if (!record?.words)
-    throw new MadangError({ name: 'not_found', message: 'field `seq`: this device has no such message' });
-  if (record.user !== me.user)
-    throw new MadangError({ name: 'forbidden', message: 'only its sender can send a message again' });
+  if (!record?.words) throw refusal('not_found', 'field `seq`: this device has no such message');
+  if (record.user !== me.user) throw refusal('forbidden', 'only its sender can send a message again');
   const { roster, outdated = [] } = await store.state();
   const hasMissed = ({ is }: Recipient) => is === 'missed' || is === 'unsure';
   const readsNoCopy = ({ user }: Recipient) =>

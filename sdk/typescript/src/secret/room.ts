@@ -20,16 +20,9 @@ import { postCommit } from './requests.js';
 import { resend } from './resend.js';
 import { reveal } from './reveal.js';
 import { dismiss, review } from './review.js';
-import { eventKey, type PendingCommit, type RoomState, RoomStore } from './room-store.js';
+import { eventKey, type PendingCommit, RoomStore } from './room-store.js';
 import { localLocks } from './storage.js';
-import type {
-  SecretDelivery,
-  SecretEvent,
-  SecretRoomsEvents,
-  SecretStatus,
-  SecretTrust,
-  SecretWarning,
-} from './types.js';
+import type { SecretEvent, SecretRoomsEvents, SecretStatus, SecretWarning } from './types.js';
 import { leaverOf, Walk } from './walk.js';
 import { markCompared, maySeal, notAccepted } from './warnings.js';
 
@@ -445,7 +438,8 @@ export class SecretRoom {
       }));
       const revealed = await Promise.all(events.map((event) => reveal(records, room, event, me.user)));
       if (revealed.length > 0) this.#observer.emit('revealed', { room, events: revealed });
-      const status = statusOf(state, { ...trust, ...delivery });
+      const { revision, roster, withoutDevice } = state;
+      const status: SecretStatus = { state: revision ? 'in' : 'waiting', roster, withoutDevice, ...trust, ...delivery };
       if (state.start === null || JSON.stringify(status) === this.#status) return status;
       if (this.#attempt?.heldMs !== undefined && !status.isHeld) this.#wake();
       this.#status = JSON.stringify(status);
@@ -455,8 +449,4 @@ export class SecretRoom {
       return status;
     });
   }
-}
-
-function statusOf({ revision, roster, withoutDevice }: RoomState, more: SecretTrust & SecretDelivery): SecretStatus {
-  return { state: revision === null ? 'waiting' : 'in', roster, withoutDevice, ...more };
 }

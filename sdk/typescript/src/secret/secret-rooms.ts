@@ -6,9 +6,9 @@ import type { ConnectionState } from '../connection/connection.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred, unlessAborted } from '../deferred.js';
 import { Emitter } from '../emitter.js';
-import { closed, MadangError } from '../errors.js';
+import { closed, type MadangError } from '../errors.js';
 import { erase, eraseKeys, knownDevice, openDevice, resetPersonKey, stockOf, wipe } from './device.js';
-import { erased, errorOf } from './errors.js';
+import { erased, errorOf, refusal } from './errors.js';
 import { badField, checkSeq, editOf, messageOf, reactionOf } from './fields.js';
 import { readToEnd } from './former-device.js';
 import { KeptHistory } from './kept.js';
@@ -94,7 +94,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   async create(fields: Omit<Operations['create_room']['request'], 'secret'>): Promise<Room> {
     await this.ready();
     const room = await this.#client.call('create_room', { ...fields, secret: true });
-    if (!room.secret) throw new MadangError({ name: 'conflict', message: 'the server has made a plain room' });
+    if (!room.secret) throw refusal('conflict', 'the server has made a plain room');
     if (fields.kind === 'direct' && fields.with) await this.expectDirect(room.room, fields.with);
     // The room exists, whatever happens to the connection now.
     await this.#in(room.room, (each) => each.resume()).catch(() => {});
@@ -148,9 +148,9 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     if (typeof file?.arrayBuffer !== 'function') throw badField('file', 'expected a Blob');
     await unlessAborted(options.signal ?? new AbortController().signal, () => this.ready());
     if (this.#server && !this.#server.secret_rooms)
-      throw new MadangError({ name: 'switched_off', message: 'secret rooms are switched off on this server' });
+      throw refusal('switched_off', 'secret rooms are switched off on this server');
     if (!(await this.isSecret(room)) && !(await this.#client.call('room', { room })).secret)
-      throw new MadangError({ name: 'conflict', message: 'this room is not secret: use `client.upload`' });
+      throw refusal('conflict', 'this room is not secret: use `client.upload`');
     return upload(this.#client, room, file, options);
   }
 
@@ -207,8 +207,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
   async expectDirect(room: string, peer: string): Promise<void> {
     if (!isUser(peer)) throw badField('peer', 'expected a user id');
     const pinned = await pinPeer(this.#records(), room, peer);
-    if (pinned !== peer)
-      throw new MadangError({ name: 'conflict', message: `this is the direct room with ${pinned}, not with ${peer}` });
+    if (pinned !== peer) throw refusal('conflict', `this is the direct room with ${pinned}, not with ${peer}`);
   }
 
   /** The public keys of this device and of its person. */

@@ -1,6 +1,6 @@
 // Where a device keeps its keys and what it has decrypted.
 
-import { MadangError } from '../errors.js';
+import { refusal } from './errors.js';
 
 /** Records by key. Values are JSON, and bytes in them are base64. One storage is one device: never copy it. */
 export interface SecretStorage {
@@ -17,8 +17,7 @@ export interface SecretStorage {
 }
 
 /** What a write rejects with if its guard does not hold. */
-export const guardFailed = () =>
-  new MadangError({ name: 'no_device', message: "this device's keys were erased or replaced meanwhile" });
+export const guardFailed = () => refusal('no_device', "this device's keys were erased or replaced meanwhile");
 
 /** Locks within one process, given in the order of the requests. */
 export function localLocks(): SecretStorage['lock'] {

@@ -3,7 +3,7 @@
 import type { BaseClient } from '../base-client.js';
 import { request } from '../connection/http.js';
 import { MadangError, offline } from '../errors.js';
-import { errorOf } from './errors.js';
+import { errorOf, refusal } from './errors.js';
 import { checkFile } from './fields.js';
 import { decryptFile, encryptFile, FILE_BYTES_MAX, hashOfFile } from './files.js';
 import { withoutLocation } from './location.js';
@@ -51,7 +51,7 @@ export async function download(client: BaseClient, room: string, secret: SecretF
   // The connection may break in the middle of the body.
   const plain = await decryptFile(await response.blob().catch(() => Promise.reject(offline())), key);
   if (typeof sha256 === 'string' && sha256 !== (await hashOfFile(plain)))
-    throw new MadangError({ name: 'bad_file', message: 'this is not the file that was sent: ask for it again' });
+    throw refusal('bad_file', 'this is not the file that was sent: ask for it again');
   return new Blob([plain], { type: PICTURE.test(mime) || SOUND.test(mime) ? mime : BYTES });
 }
 

@@ -1,7 +1,7 @@
 // What a device remembers of people, across all rooms: their accepted person keys, and whose each direct room is.
 // The server's word adds to it only at first sight. Its lock may be taken under a room's, never the other way round.
 
-import { MadangError } from '../errors.js';
+import { refusal } from './errors.js';
 import { isText } from './payload.js';
 import type { Records } from './records.js';
 import type { Seen } from './room-store.js';
@@ -69,7 +69,7 @@ export async function importTrust(records: Records, data: unknown): Promise<void
       people,
       (one) => Array.isArray(one.keys) && one.keys.every(isText) && typeof one.isCompared === 'boolean',
     ) && areEntries(circles, ({ peer = '' }) => isText(peer));
-  if (!isValid) throw new MadangError({ name: 'bad_request', message: 'the list of known people is malformed' });
+  if (!isValid) throw refusal('bad_request', 'the list of known people is malformed');
   await changeTrust(records, (trust) => {
     for (const [user, person] of people)
       if (person.isCompared || !trust.people.get(user)?.isCompared) trust.people.set(user, person);

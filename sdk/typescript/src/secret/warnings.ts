@@ -1,8 +1,8 @@
 // Judges the leaves of a room's tree by what the device remembers of people. Any member can put a leaf into the tree, also
 // by a restart, so adding one grants nothing: what counts is that nothing is encrypted while a leaf is not accepted.
 
-import { MadangError } from '../errors.js';
 import { type Device, listOf } from './devices.js';
+import { refusal, temporaryError } from './errors.js';
 import { type Group, type Identity, outdatedOf, signersOf } from './mls.js';
 import { personOf } from './person-key.js';
 import type { RoomChange, RoomState } from './room-store.js';
@@ -153,7 +153,7 @@ export async function markCompared({ state, records }: RoomChange, me: Identity,
   const choices = [all, ...byUser(all.filter(({ user }) => user !== me.user)).map(([, own]) => own)];
   const compared = choices[(await Promise.all(choices.map((leaves) => numberOf(leaves, me)))).indexOf(number)];
   if (state.revision === null || !compared)
-    throw new MadangError({ name: 'conflict', message: 'no member has this safety number now: compare again' });
+    throw refusal('conflict', 'no member has this safety number now: compare again');
   await changeTrust(records, ({ people }) => {
     for (const [user, own] of byUser(compared)) people.set(user, { keys: keysOf(own), isCompared: true });
     people.delete(me.user);
@@ -161,8 +161,7 @@ export async function markCompared({ state, records }: RoomChange, me: Identity,
 }
 
 export const notAccepted = (users: string[]) =>
-  new MadangError({
-    name: 'not_accepted',
-    message: `the message waits, because devices of ${users.join(', ')} are not accepted: see \`warnings\` in \`status\`, and call \`accept\` or \`discard\``,
-    temporary: true,
-  });
+  temporaryError(
+    'not_accepted',
+    `the message waits, because devices of ${users.join(', ')} are not accepted: see \`warnings\` in \`status\`, and call \`accept\` or \`discard\``,
+  );
