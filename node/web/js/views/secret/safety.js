@@ -29,10 +29,12 @@ export const secretDifferences = () =>
 
 /** @type {(app: App, room: string) => void} With one other person it has their number at once. */
 export function safetyDialog(app, room) {
+  /** @type {string | undefined} It stays while that person has no device, as in the middle of starting over. */
+  let peer;
   liveDialog(app, t('secret.safety'), (state) => {
     const status = state.secrets.get(room);
     const [user, ...more] = Object.keys(status?.people ?? {}).filter((each) => each !== state.me?.user);
-    const peer = more.length === 0 ? user : undefined;
+    peer = more.length === 0 ? (user ?? peer) : undefined;
     const isIn = status?.safetyNumber;
     return [
       isIn && peer ? comparison(app, state, room, peer) : hint(t(isIn ? 'secret.chooseMember' : 'secret.noNumber')),
@@ -54,13 +56,13 @@ const hint = (text) => v('p', { class: 'hint' }, text);
 /** @type {(app: App, state: State, room: string, user: string) => ComponentChildren} */
 function comparison(app, state, room, user) {
   const status = state.secrets.get(room);
-  const number = status?.people[user]?.safetyNumber;
-  if (!number) return hint(t('secret.noNumber'));
+  const number = status?.people[user]?.safetyNumber ?? '';
+  if (!status) return hint(t('secret.noNumber'));
   const name = state.names.get(user) ?? user;
   return [
     v('p', { key: 'with' }, v('strong', { dir: 'auto' }, t('secret.with', { name })), ' ', v('small', {}, `@${user}`)),
     v(Comparison, { key: user, app, room, status, user, number }),
-    olderNumber(status, user, name),
+    number && olderNumber(status, user, name),
   ];
 }
 
@@ -82,6 +84,7 @@ function Comparison({ app, room, status, user, number }) {
   const [differing, setDiffering] = useState('');
   /** @param {string} text */
   const problem = (text) => v('p', { class: 'problem', role: 'alert' }, text);
+  if (!number) return hint(t('secret.noNumber'));
   if (shown !== number)
     return [problem(t('trust.numberChanged')), actions(vButton('new-number', t('history.show'), () => show(number)))];
   const { keys = [], isCompared = false } = status.people[user] ?? {};
