@@ -130,6 +130,13 @@ impl SlackExport {
                     if members.insert(string(&user, "id").unwrap_or_default().to_owned(), list) != Some(list)
                     {
                         remarks.count_unread(fields::SLACK, "user", &user);
+                        let name = |field: &str| string(user.get("profile")?, field);
+                        if name("display_name")
+                            .zip(name("real_name"))
+                            .is_some_and(|(shown, real)| shown != real)
+                        {
+                            remarks.drop_field("profile", "real_name");
+                        }
                         teams.add(&user);
                         export.names.add_user(&user);
                     }

@@ -145,6 +145,8 @@ impl BulkLines<'_> {
             if bytes.len() as u64 > self.bytes_max {
                 return Err(ImportError::TooLarge { file: self.place(), limit_mib: self.bytes_max >> 20 });
             }
+            // The buffer may have grown to twice the line, which is copied next.
+            bytes.shrink_to_fit();
             if let Some((mark, _)) = self.utf16 {
                 bytes = [mark.as_slice(), &bytes].concat();
             }

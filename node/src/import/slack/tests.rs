@@ -344,6 +344,7 @@ fn comments_on_canvases_files_and_a_missing_list_of_people_are_remarked() {
     ];
     open_with(&packed, &mut remarks).unwrap().messages(0, 0, &mut remarks).unwrap();
     assert_eq!(remarks.left_out, [(LeftOut::Repeated, 1), (LeftOut::CanvasComment, 1)].into());
+    assert_eq!(remarks.fields.get("profile.real_name"), Some(&1));
     assert_eq!((remarks.linked_files, remarks.lost_files), (1, 1));
     assert!(remarks.folders.is_empty() && !remarks.lacks_user_list, "{remarks:?}");
     open_with(&[channels()], &mut remarks).unwrap();
