@@ -148,12 +148,21 @@ function linked(main, chat) {
   ];
 }
 
-/** A dictionary without the subjects that `code` never names, which are those of the other pages. */
+/**
+ * A dictionary without the texts of the other pages. A text stays if a string in `code` begins its key, at least up to the
+ * first dot. Each subject is written once, which compresses better.
+ */
 async function dictionaryFor(code, dictionary) {
   const { default: texts } = await import(`data:text/javascript,${encodeURIComponent(dictionary)}`);
-  const subjects = new Set(code.match(/(?<=["'`])\w+(?=\.)/g));
-  const used = Object.entries(texts).filter(([key]) => subjects.has(key.split('.')[0]));
-  return `export default ${JSON.stringify(Object.fromEntries(used))}`;
+  const named = [...new Set(code.match(/(?<=["'`])\w+\.\w*/g))];
+  const subjects = {};
+  for (const [key, text] of Object.entries(texts)) {
+    if (!named.some((start) => key.startsWith(start))) continue;
+    const [subject, ...rest] = key.split('.');
+    subjects[subject] = { ...subjects[subject], [rest.join('.')]: text };
+  }
+  const flatten = 'flatMap(([s,t])=>Object.entries(t).map(([k,v])=>[s+"."+k,v]))';
+  return `export default Object.fromEntries(Object.entries(${JSON.stringify(subjects)}).${flatten})`;
 }
 
 /** The scripts of the chat page by name, each as `{ file, text }`: `main`, and what that loads on demand. */
