@@ -267,7 +267,7 @@ pub struct SessionInfo {
     pub online: bool,
     /// Whether it is the session of this request.
     pub current: bool,
-    /// Present and true if it has expired. It is listed until its device comes back, so that it can still be wiped.
+    /// Present and true if it has expired. It can be wiped for as long as it is listed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub expired: bool,

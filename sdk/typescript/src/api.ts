@@ -3088,7 +3088,7 @@ export interface SessionInfo {
   current: boolean;
   /** The device's name; empty if none was given. */
   device: string;
-  /** Present and true if it has expired. It is listed until its device comes back, so that it can still be wiped. */
+  /** Present and true if it has expired. It can be wiped for as long as it is listed. */
   expired?: boolean;
   /** Whether it is connected now, to any node. */
   online: boolean;
