@@ -88,7 +88,10 @@ fn room_line(planned: &RoomPlan, plan: &ImportPlan, zone: &TimeZone) -> String {
         .surveyed
         .span_ms
         .map(|(first, last)| format!(", {} to {}", date(first, zone), date(last, zone)));
-    let members = counted(room.members.len(), "member", "members");
+    let members = match planned.fate {
+        RoomFate::Present { .. } if room.members.is_empty() => "no members in the export".to_owned(),
+        _ => counted(room.members.len(), "member", "members"),
+    };
     let messages = counted(planned.surveyed.whole.messages, "message", "messages");
     let mut parts = vec![format!("{}: {members}, {messages}{}", room.title, span.unwrap_or_default())];
     let kind = match room.kind {

@@ -163,7 +163,7 @@ async fn parts_of_an_export_come_together_in_turn_or_alone() {
         let (cluster, [minji, jun]) = with_people(["minji", "jun"]).await;
         for run in runs {
             let report = cluster.node(0).ask(&[vec!["import"], run].concat()).unwrap();
-            assert!(!report.contains("delete it"), "{report}");
+            assert!(!report.contains("delete it") && !report.contains("0 members"), "{report}");
         }
         assert_eq!(room(&minji, "general").await.unwrap()["kind"], kind);
         assert_eq!(room(&jun, "general").await.is_some(), kind == "open");
