@@ -37,6 +37,7 @@ pub(super) struct BulkLines<'a> {
     /// The byte order mark and the line feed, if the file is in UTF-16.
     utf16: Option<([u8; 2], [u8; 2])>,
     bytes_max: u64,
+    memory_max: u64,
     /// Of the last line that was read, from 1.
     pub(super) number: u64,
 }
@@ -100,7 +101,10 @@ impl BulkSource {
             [0xfe, 0xff, ..] => Some(([0xfe, 0xff], *b"\0\n")),
             _ => None,
         };
-        Ok(BulkLines { reader, file, utf16, bytes_max: self.bytes_max, number: 0 })
+        let memory_max = MEMORY_MAX.max(self.bytes_max.saturating_mul(5) / 2);
+        // `memory_of` would refuse a longer line, also in UTF-16, so it is not read to its end.
+        let bytes_max = self.bytes_max.min(memory_max / 6);
+        Ok(BulkLines { reader, file, utf16, bytes_max, memory_max, number: 0 })
     }
 
     /// Mattermost's paths begin below `data`. Other programs write that folder too.
@@ -145,14 +149,12 @@ impl BulkLines<'_> {
             if bytes.len() as u64 > self.bytes_max {
                 return Err(ImportError::TooLarge { file: self.place(), limit_mib: self.bytes_max >> 20 });
             }
-            // The buffer may have grown to twice the line, which is copied next.
-            bytes.shrink_to_fit();
             if let Some((mark, _)) = self.utf16 {
                 bytes = [mark.as_slice(), &bytes].concat();
             }
             let why = "it is cut off within a character, or the file is not saved as UTF-8";
             let text = madang_text::decode(&bytes).map_err(|_| self.refusal(why.to_owned()))?;
-            if memory_of(&text) > MEMORY_MAX.max(self.bytes_max.saturating_mul(5) / 2) {
+            if memory_of(&text) > self.memory_max {
                 let needed_mib = (memory_of(&text) >> 20) + 1;
                 let (flag, why) = (needed_mib * 2 / 5 + 1, "it holds so much that reading it may take");
                 return Err(self.refusal(format!(
