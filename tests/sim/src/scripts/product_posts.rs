@@ -94,7 +94,9 @@ fn a_later_message_is_posted_without_a_read_if_the_settings_ask_for_that() -> Sc
             let path = format!("server/rooms/{room}/members/{user}");
             shop.call(&shop.key, Method::POST, &path, json!({ "notify": notify })).await;
         }
-        let seq = shop.call(&reader, Method::POST, &format!("rooms/{room}/join"), json!({})).await["last_seq"].take();
+        let seq =
+            shop.call(&reader, Method::POST, &format!("rooms/{room}/join"), json!({})).await["last_seq"]
+                .take();
         shop.call(&reader, Method::POST, &format!("rooms/{room}/read"), json!({ "seq": seq })).await;
         shop.gets_within(SURELY_AFTER, &["order: agent more"]).await;
     })
