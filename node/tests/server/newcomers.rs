@@ -76,7 +76,9 @@ async fn a_link_of_an_admin_makes_as_many_accounts_as_it_has_uses_left_and_they_
     first.ask("join_link", json!({ "code": code })).await;
     admin.ask("kick", json!({ "room": room, "user": came[0].0 })).await;
     assert_eq!(first.refused("join_link", json!({ "code": code })).await, "link_expired");
-    let audit = admin.ask("audit", json!({})).await;
+    let mut audit = admin.ask("audit", json!({})).await;
+    // The restart with other settings has entries too.
+    audit["entries"].as_array_mut().unwrap().retain(|entry| entry["by"] != "operator");
     assert_eq!(column(&audit, "entries", "deed"), ["kicked", "sign_up_link_made"]);
 }
 
