@@ -34,4 +34,4 @@ spec:
             pathType: Prefix
             backend:
               service: { name: madang, port: { name: http } }
-# Generated from deploy/chart by `make docs` (f033a66860c7e2bd). Edit a copy.
+# Generated from deploy/chart by `make docs` (2cff3c842232714c). Edit a copy.
