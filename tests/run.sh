@@ -173,7 +173,9 @@ for part; do
       ;;
     rest)
       mapfile -t programs < <(other_programs)
-      step "Rust" cargo_tests "${programs[@]}" -- "${skip_release[@]}" "${first_promises[@]/#/--skip=}"
+      skip_first=()
+      for promise in "${first_promises[@]}"; do skip_first+=(--skip "$promise"); done
+      step "Rust" cargo_tests "${programs[@]}" -- "${skip_release[@]}" "${skip_first[@]}"
       step "browser" node_tests tests/browser test:browser
       ;;
     rust) step "Rust" cargo_tests -- "${skip_release[@]}" ;;
