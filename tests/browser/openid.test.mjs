@@ -265,7 +265,7 @@ test('after one import, people log in at the provider or by a mailed link, and f
     ['team', { name: 'firm' }],
     ['channel', { team: 'firm', name: 'ops', type: 'P' }],
     ['user', { username: 'dami', auth_service: 'openid', auth_data: '4711', teams }],
-    ['user', { username: 'yuna', email: 'yuna@example.org', teams }],
+    ['user', { username: 'byul', email: 'byul@example.org', teams }],
     ['post', { ...post, message: 'Read this first.', is_pinned: true }],
     ['post', { ...post, message: 'The plan for May.' }],
   ];
@@ -275,16 +275,16 @@ test('after one import, people log in at the provider or by a mailed link, and f
 
   const dami = await openPage();
   await logInAtProvider(dami, '4711');
-  const yuna = await openPage();
-  await yuna.page.locator('[data-do=forgot]').click();
-  await yuna.page.locator('dialog input[name=address]').fill('yuna@example.org');
-  await yuna.page.keyboard.press('Enter');
-  const [link] = /\/#reset\/\S+/.exec(await mailbox.next('yuna@example.org', /\/#reset\//));
-  await yuna.page.goto('about:blank');
-  await yuna.page.goto(node.url + link);
-  await yuna.page.locator('input[autocomplete=new-password]').fill('a garden behind the house');
-  await yuna.page.keyboard.press('Enter');
-  for (const person of [dami, yuna]) {
+  const byul = await openPage();
+  await byul.page.locator('[data-do=forgot]').click();
+  await byul.page.locator('dialog input[name=address]').fill('byul@example.org');
+  await byul.page.keyboard.press('Enter');
+  const [link] = /\/#reset\/\S+/.exec(await mailbox.next('byul@example.org', /\/#reset\//));
+  await byul.page.goto('about:blank');
+  await byul.page.goto(node.url + link);
+  await byul.page.locator('input[autocomplete=new-password]').fill('a garden behind the house');
+  await byul.page.keyboard.press('Enter');
+  for (const person of [dami, byul]) {
     await person.openRoom('ops');
     await person.hears('The plan for May.');
     await person.page.locator('[data-do=pins]').click();
