@@ -47,10 +47,14 @@ pub fn flip_bit(data_dir: &Path) -> Option<String> {
     Some(format!("bit 4 of byte {middle} of {}", path.display()))
 }
 
-/// Changes more in the middle of the newest log file than can be corrected.
-pub fn garble_log(data_dir: &Path) {
-    let path = newest_log(data_dir).expect("a log file");
-    garble(&path, path.metadata().expect("the log file has a size").len() / 2);
+/// The size of the newest log file.
+pub fn log_bytes(data_dir: &Path) -> u64 {
+    newest_log(data_dir).expect("a log file").metadata().expect("the log file has a size").len()
+}
+
+/// Changes more at this byte of the newest log file than can be corrected.
+pub fn garble_log(data_dir: &Path, at: u64) {
+    garble(&newest_log(data_dir).expect("a log file"), at);
 }
 
 /// Changes four bytes in a row, so at least two under one checksum.

@@ -194,12 +194,14 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
         assert!(cluster.node_mut(0).stop().await.success());
         cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
     }
-    say(&minji.http(&url), &room, 80..120).await;
+    say(&minji.http(&url), &room, 80..100).await;
+    let among_messages = damage::log_bytes(&data_dir);
+    say(&minji.http(&url), &room, 100..120).await;
     let all = messages(&read_forwards(&minji.http(&url), &room).await);
     cluster.kill_all();
     let [sound, flipped, no_log, no_table, rotten] =
         ["sound", "flipped", "no-log", "no-table", "rotten"].map(|name| copy(&data_dir, name));
-    damage::garble_log(&flipped);
+    damage::garble_log(&flipped, among_messages);
     tables(&no_log.join("log")).iter().for_each(|table| fs::remove_file(table).unwrap());
     fs::remove_file(tables(&no_table.join("state")).last().unwrap()).unwrap();
     damage::rot_rows(&rotten).unwrap();
@@ -207,7 +209,7 @@ async fn a_damaged_folder_is_named_and_used_up_to_the_damage() {
     let damaged: [&Path; 4] = [&flipped, &no_log, &no_table, &rotten];
     let cases: [(&[&Path], _, _); 4] = [
         (&[&damaged[..], &[&sound]].concat(), "all shards: nothing is missing", 120..=120),
-        (&[&flipped], "The log is used up to the damage", 81..=119),
+        (&[&flipped], "The log is used up to the damage", 100..=100),
         (&[&no_log], "Only the rows of the last checkpoint are used", 80..=80),
         (&[&no_table], "Only older rows are used", 40..=120),
     ];
