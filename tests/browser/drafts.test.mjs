@@ -98,6 +98,43 @@ test('a draft of a closed tab waits until the open tab has sent its own for the 
   await input(haru).fill('');
 });
 
+test('a draft that was sent does not come back after reloads that left no time to delete its copy', async () => {
+  await input(haru).fill('sent between two reloads');
+  await until('it is stored', async () => (await copies(haru)).includes('sent between two reloads'));
+  // No page looks at the copies while this lock is held.
+  const holder = await haru.context.newPage();
+  await holder.goto(`${node.url}/cluster`);
+  await holder.evaluate(() => new Promise((held) => navigator.locks.request('madang.unsent', () => new Promise(held))));
+  await haru.page.reload();
+  await reads(haru, 'sent between two reloads');
+  await input(haru).press('Enter');
+  await minji.hears('sent between two reloads');
+  await haru.page.reload();
+  await haru.hears('sent between two reloads');
+  await holder.close();
+  await until('no copy has it', async () => !(await copies(haru)).includes('sent between two reloads'));
+  assert.equal(await input(haru).inputValue(), '');
+});
+
+test('what a tab writes after it was duplicated outlives it', async () => {
+  const duplicate = async (page) =>
+    (await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]))[0];
+  const first = await duplicate(haru.page);
+  await first.locator('.message').getByText('Behind the shed').waitFor();
+  const second = await duplicate(first);
+  await second.locator('.message').getByText('Behind the shed').waitFor();
+  await input({ page: first }).fill('only in the first');
+  await until('it is stored', async () => (await copies(haru)).includes('only in the first'));
+  const lock = await first.evaluate(() => `madang.tab.${sessionStorage.getItem('madang.tab')}`);
+  await first.close();
+  await second.evaluate((name) => navigator.locks.request(name, () => {}), lock);
+  await second.reload();
+  await reads({ page: second }, 'only in the first');
+  await input({ page: second }).fill('');
+  await until('no copy has it', async () => !(await copies(haru)).includes('only in the first'));
+  await second.close();
+});
+
 test('the next user of the browser finds no drafts', async () => {
   await haru.page.locator('[data-do=account]').click();
   await haru.page.locator('[data-do=log-out]').click();

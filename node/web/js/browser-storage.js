@@ -18,6 +18,7 @@ const THEME = 'madang.theme';
 const LAYOUT = 'madang.layout';
 const NOTIFIES = 'madang.notifies.';
 const TAB = 'madang.tab';
+const PAGES = 'madang.pages';
 const SENDING = 'madang.sending.';
 const EMOJI = 'madang.emoji';
 const FOLDED_NOTICES = 'madang.foldedNotices';
@@ -306,8 +307,20 @@ export const sendingTabs = {
   write: (id, isSending) => (isSending ? browser.write(SENDING + id, 'true') : browser.forget(SENDING + id)),
 };
 
-/** The id of the page that was last in this tab, if the tab has all that it left unsent (unsent-backup.js). */
-export const tabId = { read: () => tab.read(TAB), write: (id) => (id ? tab.write(TAB, id) : tab.forget(TAB)) };
+/** A tab remembers so many of its pages. The copy of an older one counts as that of a closed tab. */
+const PAGES_MAX = 16;
+
+/** The pages that were in this tab, each with the last version of its copy that the tab has seen (unsent-backup.js). */
+export const tabPages = {
+  /** Pages of release 0.4.0 store only this id. */
+  last: () => tab.read(TAB),
+  read: () => new Map(listIn(tab.read(PAGES))),
+  write(id, version) {
+    tab.write(TAB, id);
+    tab.write(PAGES, JSON.stringify([...tabPages.read().set(id, version)].slice(-PAGES_MAX)));
+  },
+  forget: () => [TAB, PAGES].forEach(tab.forget),
+};
 
 /** A mark that this tab finds again when it is back from the provider. */
 const markInTab = (key) => ({

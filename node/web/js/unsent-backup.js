@@ -1,7 +1,7 @@
 // A copy of what this tab has not sent, where other tabs and the worker find it. A phone may end a page at any time, and
 // then an open tab, or the next one that opens, takes over what is left.
 
-import { sendingTabs, tabId } from './browser-storage.js';
+import { sendingTabs, tabPages } from './browser-storage.js';
 import { holdTab, untilClosed, withOpenTabs } from './open-tabs.js';
 import { newId } from './sdk.js';
 import { forget, read, readAll, UNSENT, write } from './shared-storage.js';
@@ -31,11 +31,12 @@ export function createUnsentBackup(store, onLost) {
   const id = newId();
   /** Whether this browser can tell which tabs are open. */
   const shares = holdTab(id);
-  /** After a reload the tab itself knows better than the copy of this page. */
-  const before = tabId.read();
+  /** After a reload the tab itself knows better than the copies of its earlier pages. */
+  const [before, earlier] = [tabPages.last(), tabPages.read()];
   const watched = new Set([id]);
   let timer = 0;
   let latest = null;
+  let version = 0;
 
   /** Resolves with whether the copy is stored. */
   async function save() {
@@ -68,7 +69,8 @@ export function createUnsentBackup(store, onLost) {
   async function takeFrom(tab, copy, opens) {
     const user = latest?.user;
     if (user === undefined || (copy && copy.user !== user)) return;
-    const isKnown = opens && tab === before;
+    // The tab that this one is a duplicate of may have written more since.
+    const isKnown = copy?.version ? copy.version <= earlier.get(tab) : opens && tab === before;
     let drafts = [];
     if (!isKnown && copy === null && sendingTabs.read().includes(tab)) onLost();
     if (!isKnown && copy?.user === user) {
@@ -79,7 +81,9 @@ export function createUnsentBackup(store, onLost) {
       if (!(await save()) || latest?.user !== user) return;
     }
     sendingTabs.write(tab, false);
-    await (drafts.length > 0 ? write(UNSENT + tab, { user, outbox: [], drafts }) : forget(UNSENT + tab));
+    await (drafts.length > 0
+      ? write(UNSENT + tab, { user, outbox: [], drafts, version: copy.version })
+      : forget(UNSENT + tab));
   }
 
   if (shares) addEventListener('storage', () => sendingTabs.read().forEach(watch));
@@ -90,8 +94,9 @@ export function createUnsentBackup(store, onLost) {
     /** Typing changes the copy soon. A draft that has gone does so at once: nothing may come back that was sent. */
     change(unsent, { isInTab }) {
       const isTyped = latest === null || latest.drafts.length <= unsent.drafts.length;
-      latest = unsent;
-      tabId.write(isInTab ? id : '');
+      latest = { ...unsent, version: ++version };
+      if (isInTab) tabPages.write(id, version);
+      else tabPages.forget();
       clearTimeout(timer);
       if (isTyped) timer = setTimeout(save, SAVE_AFTER_MS);
       else void save();

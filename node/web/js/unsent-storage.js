@@ -1,7 +1,7 @@
 // Stores the outbox and the drafts in the browser's tab, and their files (unsent-files.js). They outlive a reload, and any
 // end of the session but a logout (session-end.js).
 
-import { sendingTabs, tabId, unsentStore } from './browser-storage.js';
+import { sendingTabs, tabPages, unsentStore } from './browser-storage.js';
 import { claims, eraseUnclaimed } from './session-end.js';
 
 /** Messages with status `sent` are in the log already. */
@@ -84,7 +84,7 @@ export function createUnsentStorage(store, files, backup, onRisk) {
       user = null;
       if (isLogout) {
         files.open(null);
-        tabId.write('');
+        tabPages.forget();
       }
       const isStored = await backup.end(waits ? left : null);
       if (!waits || !isStored || !keepsFiles || user !== null) return;
