@@ -6,7 +6,7 @@
 //! Before format 14 there is no record: all that nodes have told counts, and `stored` keeps their rules in a file.
 //!
 //! Reading order: `values` (one machine's settings), `strictest`, `record` and `machine` (what is known, told and in force;
-//! both pure), `disagreements`, `sealing`, `stored`, then `exchange`, `keeper` and `listing`.
+//! both pure), `disagreements`, `sealing`, `stored`, `trial`, then `exchange`, `keeper` and `listing`.
 
 mod disagreements;
 mod exchange;
@@ -19,6 +19,7 @@ mod record;
 mod sealing;
 mod stored;
 mod strictest;
+mod trial;
 mod values;
 
 pub(crate) use disagreements::SECRET_CHANGE;
@@ -26,4 +27,5 @@ pub(crate) use exchange::SettingsExchange;
 pub(crate) use listing::{ListedSetting, SettingsRequest};
 pub(crate) use sealing::{left_out_by_restore, recorded_store};
 pub(crate) use stored::copy_stored_rules;
+pub(crate) use trial::{REPLACED_BY_TRIAL, TRIAL_NOTICE, is_trial};
 pub(crate) use values::{FollowedFiles, OwnSettings, SettingsInForce};

@@ -34,7 +34,7 @@ pub(super) struct RecoverArgs {
 
     /// Do not download uploaded files from the S3-compatible store. You must then copy them within the store, to the
     /// folder of the new cluster
-    #[arg(long)]
+    #[arg(long, conflicts_with = "trial")]
     leave_files_in_store: bool,
 
     #[command(flatten)]
@@ -111,7 +111,7 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<CommandEnd> {
         };
         let missing = copy_files(&config, &folders, &store, &files).await?;
         copy_stored_rules(&folders, data_dir).context("cannot copy the cluster's rules")?;
-        restore.replacing(args.old_cluster.replaces).finish().await?;
+        restore.replacing(args.old_cluster.replaced()).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
                 "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"

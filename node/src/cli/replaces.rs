@@ -5,7 +5,7 @@ use madang_link::ClusterSecret;
 use madang_rules::meta::MetaRow;
 
 use super::output::note;
-use crate::cluster_settings::left_out_by_restore;
+use crate::cluster_settings::{REPLACED_BY_TRIAL, TRIAL_NOTICE, left_out_by_restore};
 use crate::config::{Config, SecretText};
 use crate::serve::{SecretForms, link_client};
 
@@ -14,10 +14,20 @@ pub(super) struct ReplacesFlag {
     /// End the cluster with this id for good, even if it works: its nodes exit when they meet the new cluster, and never
     /// start again with their data. `madang status --json` shows the id
     #[arg(long, value_name = "CLUSTER", value_parser = cluster_id)]
-    pub(super) replaces: Option<[u8; 16]>,
+    replaces: Option<[u8; 16]>,
+
+    /// Make a copy for a test. It never uses a webhook, the moderation hook, mail, push services or the store of files,
+    /// even if its nodes name them
+    #[arg(long, conflicts_with = "replaces")]
+    trial: bool,
 }
 
 impl ReplacesFlag {
+    /// What the new cluster stores as the one that it replaces.
+    pub(super) fn replaced(&self) -> Option<[u8; 16]> {
+        if self.trial { Some(REPLACED_BY_TRIAL) } else { self.replaces }
+    }
+
     /// Refuses if another cluster works where the node of these settings would run. `before`: whose data it gets.
     pub(super) async fn check(&self, config: &Config, before: &MetaRow) -> anyhow::Result<()> {
         let peer = &config.peer;
@@ -28,13 +38,20 @@ impl ReplacesFlag {
             Ok(secret) => place.check_is_free(before, &link_client(config, secret.plain.as_ref())).await?,
             Err(error) => note(&format!("the old cluster is not asked until this node starts: {error}\n")),
         }
+        if self.trial {
+            note(&format!("{TRIAL_NOTICE}\n"));
+        } else if self.replaces.is_none() {
+            note(
+                "the new cluster will call the old one's webhooks and moderation hook: for a test, use `--trial`\n",
+            );
+        }
         if self.replaces != Some(before.cluster_id) && before.alive().count() > 1 {
             note(&format!(
                 "the data is of cluster {:032x}. Its other nodes can still start, since `--replaces` does not name it\n",
                 u128::from_be_bytes(before.cluster_id)
             ));
         }
-        if let Some(what) = left_out_by_restore(before, &secret_of(config), self.replaces) {
+        if let Some(what) = left_out_by_restore(before, &secret_of(config), self.replaced()) {
             note(&format!("{what}\n"));
         }
         Ok(())

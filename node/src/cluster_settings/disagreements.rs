@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::machine::{BEFORE_RESTORE, SettingsMachine};
 use super::record::ValueState;
+use super::trial::TRIAL_NOTICE;
 use super::values::shared;
 use crate::config::{SettingScope, Strictest, ValueShape};
 
@@ -44,7 +45,7 @@ pub(super) struct Disagreement {
 
 pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
     let (deviations, values, mut found) = (machine.deviations(), machine.values(), Vec::new());
-    for setting in shared() {
+    for setting in shared().filter(|it| !machine.is_off(it)) {
         let (key, naming) = (setting.key, machine.naming(setting));
         let mut note = |machines: String, what: &str, advice: &str| {
             if !machines.is_empty() {
@@ -96,7 +97,7 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
 }
 
 /// What machines say of their certificates and secrets: each sentence once, with all that say it. During a change of
-/// the secret, also the running machines that take no part in it.
+/// the secret, also the running machines that take no part in it. Last, that the cluster is a trial.
 pub(super) fn concerns(machine: &SettingsMachine) -> Vec<String> {
     let mut said = BTreeMap::<&str, Vec<u64>>::new();
     for (id, deviation) in machine.deviations() {
@@ -115,7 +116,9 @@ pub(super) fn concerns(machine: &SettingsMachine) -> Vec<String> {
             "there is only one secret: unless it is the new one, add the `accept` line before you go on";
         said.insert(concern, running.difference(&changing).copied().collect());
     }
-    said.iter().map(|(concern, machines)| format!("on {}, {concern}", names(machines.iter()))).collect()
+    let sentences =
+        said.iter().map(|(concern, machines)| format!("on {}, {concern}", names(machines.iter())));
+    sentences.chain(machine.is_trial.then(|| TRIAL_NOTICE.to_owned())).collect()
 }
 
 /// The settings that some members name and others do not, with the former.

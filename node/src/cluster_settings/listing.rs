@@ -119,6 +119,7 @@ fn list(machine: &SettingsMachine) -> Vec<ListedSetting> {
         let mut sides = BTreeMap::<(String, &str), Vec<u64>>::new();
         for (node, named) in record.all(setting) {
             let state = match named.state {
+                _ if machine.is_off(setting) => "off in a trial",
                 ValueState::Set if machine.facts.is_removed(node) => "left over",
                 ValueState::Set if down.contains(&node) => "down",
                 ValueState::Set => "set",

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::record::{SettingsRecord, ValueState};
 use super::strictest::strictest;
+use super::trial::is_off_in_trial;
 use super::values::{OF_NODES, SESSION_LIMITS, SettingValues, default_of, shared};
 use crate::config::{SettingInfo, SettingScope, Strictest};
 
@@ -125,6 +126,7 @@ pub(super) struct SettingsMachine {
     newest_record: u64,
     /// Whether it has ever had the cluster's rules.
     pub(super) is_informed: bool,
+    pub(super) is_trial: bool,
     pub(super) deviation: Deviation,
     heard: BTreeMap<u64, BTreeMap<u64, Deviation>>,
     told: BTreeMap<u64, ToldToPeer>,
@@ -331,9 +333,15 @@ impl SettingsMachine {
         values
     }
 
+    /// Whether a setting has no value, whoever names it.
+    pub(super) fn is_off(&self, setting: &SettingInfo) -> bool {
+        self.is_trial && is_off_in_trial(setting)
+    }
+
     fn value(&self, setting: &SettingInfo) -> Option<Value> {
         let (own, of_nodes) = (self.own.value(setting), self.of_nodes(setting));
         match (setting.scope, own) {
+            _ if self.is_off(setting) => None,
             _ if self.nodes_with(setting, ValueState::Ended).contains(&self.me) => of_nodes,
             (SettingScope::Rule(Strictest::Given), Some(own)) if *own != "" => Some(own.clone()),
             (SettingScope::Rule(_), Some(own)) => strictest(setting, &[&self.of_cluster(setting), own]),
@@ -362,7 +370,9 @@ impl SettingsMachine {
 
     /// The value of a setting on a machine that names nothing.
     pub(super) fn of_cluster(&self, setting: &SettingInfo) -> Value {
-        self.of_nodes(setting).unwrap_or_else(|| self.unnamed(setting).clone())
+        self.of_nodes(setting)
+            .filter(|_| !self.is_off(setting))
+            .unwrap_or_else(|| self.unnamed(setting).clone())
     }
 
     /// The value that the nodes give a setting. Only all of them together can loosen what admins have chosen.

@@ -15,8 +15,8 @@ use crate::config::{SettingInfo, SettingScope, Strictest, ValueShape};
 
 /// The store of uploaded files. A machine cannot serve them without it.
 pub(super) const STORE: &str = "files.s3_endpoint";
-/// What a restore for a trial must not write to.
-const OUTSIDE: [&str; 6] =
+/// The services that wait for an operator after a restore that may be a trial.
+pub(super) const OUTSIDE: [&str; 6] =
     ["mail.host", "push.apns_key_file", "push.contact", "push.fcm_account_file", "push.webhook_url", STORE];
 /// How many changes wait for the audit log. Beyond that the oldest are lost.
 const UNAUDITED_MAX: usize = 256;

@@ -53,7 +53,8 @@ impl BackgroundTasks {
         self.start("community", watched, |(cluster, service), stop| {
             warn_of_overrides(cluster, service, stop)
         });
-        self.start("own webhooks", OwnWebhookSender::new(config, operations.clone())?, OwnWebhookSender::run);
+        let sender = OwnWebhookSender::new(config, cluster.clone(), operations.clone())?;
+        self.start("own webhooks", sender, OwnWebhookSender::run);
         if operations.mailer().is_on() {
             let parts = (operations.mailer().clone(), operations.service().clone());
             self.start("mail", parts, |(mailer, service), stop| mailer.run(service, stop));

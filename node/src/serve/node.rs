@@ -387,7 +387,7 @@ async fn operations(
         gateway: push,
     };
     let notifications = Notifications::start(parts, options::notifications(config));
-    let sender = Arc::new(WebhookSender::new(&config.safety, &config.webhooks)?);
+    let sender = Arc::new(WebhookSender::new(config, cluster.clone())?);
     let webhooks = WebhookDelivery::start(cluster.clone(), sender, options::webhooks(config));
     let filter = ContentFilter::new(&config.safety)?;
     let relay = actors.live_parts().clone();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_cluster::Cluster;
 use madang_model::id::RoomId;
 use madang_protocol::request::IncomingObject;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request};
@@ -35,8 +36,12 @@ pub(crate) struct OwnWebhookSender {
 
 impl OwnWebhookSender {
     /// Errors: TLS cannot be set up.
-    pub(crate) fn new(config: &Config, operations: Operations) -> Result<Self, reqwest::Error> {
-        Ok(Self { sender: WebhookSender::new(&config.safety, &config.webhooks)?, operations })
+    pub(crate) fn new(
+        config: &Config,
+        cluster: Cluster,
+        operations: Operations,
+    ) -> Result<Self, reqwest::Error> {
+        Ok(Self { sender: WebhookSender::new(config, cluster)?, operations })
     }
 
     /// Posts events until the node stops. The nodes that lead next go on.

@@ -1,4 +1,4 @@
-//! Posts to one receiver, if it is at a public address.
+//! Posts to one receiver, if it is at a public address and the cluster is no trial.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,6 +6,7 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_cluster::Cluster;
 use madang_model::id::{RoomId, UserId};
 use madang_protocol::custom::Custom;
 use madang_protocol::messages::Event;
@@ -17,7 +18,8 @@ use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 
 use super::signing::signed;
-use crate::config::{Safety, Webhooks};
+use crate::cluster_settings::{TRIAL_NOTICE, is_trial};
+use crate::config::Config;
 use crate::public_http::PublicHttp;
 use crate::push_services::{answer, now_seconds};
 
@@ -61,22 +63,27 @@ struct UnreadUser {
 #[derive(Clone)]
 pub struct WebhookSender {
     http: PublicHttp,
+    cluster: Cluster,
 }
 
 impl WebhookSender {
     /// Errors: TLS cannot be set up.
-    pub fn new(safety: &Safety, webhooks: &Webhooks) -> Result<Self, reqwest::Error> {
+    pub fn new(config: &Config, cluster: Cluster) -> Result<Self, reqwest::Error> {
+        let Config { safety, webhooks, .. } = config;
         // A receiver that has moved says so to people, not to us: a redirect counts as a failure.
         let http = PublicHttp::new(&safety.private_hosts, Duration::from_millis(webhooks.timeout_ms), 0)?;
-        Ok(Self { http })
+        Ok(Self { http, cluster })
     }
 
     async fn send(&self, request: WebhookRequest) -> Result<PushOutcome, PushOutcome> {
         Ok(answer::ask_for_user(self.call(request)?).await?.standard_outcome())
     }
 
-    /// The signed request. Errors: its address is not allowed.
+    /// The signed request. Errors: its address is not allowed, or this is a trial.
     pub(super) fn call(&self, request: WebhookRequest) -> Result<RequestBuilder, PushOutcome> {
+        if is_trial(&self.cluster.meta().borrow()) {
+            return Err(answer::refused(TRIAL_NOTICE));
+        }
         let WebhookRequest { address, secret, id, webhook, post, product } = request;
         let with_subject =
             |event: Event| Event { subject: product.subjects.get(&event.user).cloned(), ..event };

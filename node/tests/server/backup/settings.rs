@@ -1,12 +1,14 @@
 //! The cluster's settings after a restore and a recovery.
 
 use madang_node::config::SignUpRule;
+use madang_test_support::push_service::PushService;
 
 use super::fake_store::FakeStore;
 use super::*;
 use crate::cluster_settings::record::recorded;
 use crate::community::policy;
 use crate::files::{json_of, send, upload};
+use crate::own_webhooks::new_bot;
 
 const KEY: &str = "the-key-of-the-store";
 const UPLOAD: &[u8] = b"an uploaded file";
@@ -68,4 +70,52 @@ async fn a_restore_keeps_the_rules_and_uses_a_service_outside_only_when_asked() 
     let node = TestNode::start_in(node.stop().await, with_secret).await;
     assert_eq!(policy(&node).await["sign_up"], "open");
     assert_eq!(node.node.config().files.s3_endpoint, store.endpoint);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_trial_posts_to_nobody_even_with_the_old_settings_but_a_real_restore_of_it_does() {
+    let mut hook = PushService::start(|_| (200, Vec::new(), r#"{"allow":true}"#.to_owned())).await;
+    let (mut receiver, hook_url) = (PushService::that_says(200).await, hook.url("/"));
+    let old_file = |config: &mut Config| {
+        with_secret(config);
+        config.safety.private_hosts = vec!["127.0.0.1".to_owned()];
+        config.safety.hook_url.clone_from(&hook_url);
+        config.safety.hook_timeout_ms = 10_000;
+        config.push.contact = "mailto:staff@example.org".to_owned();
+    };
+    let (old, folder) = (TestNode::start_with(old_file).await, TempDir::new().unwrap());
+    let mut minji = old.newcomer("minji").await;
+    let (room, url) = (minji.create_room("group", &[]).await, receiver.url("/"));
+    minji.ask("create_webhook", json!({ "room": room, "name": "CI", "address": url })).await;
+    ask_until("the record", LIMIT, async || !old.cluster().meta().borrow().settings.sealed.is_empty()).await;
+    back_up(&old, &folder, 1).unwrap();
+    drop(minji);
+    old.stop().await;
+    while !(hook.is_quiet() && receiver.is_quiet()) {}
+
+    let home = Arc::new(TempDir::new().unwrap());
+    run(&["restore", text(&folder), "--trial", "--data-dir", &format!("{}/data", text(&home))]).unwrap();
+    let trial = TestNode::start_in(home, old_file).await;
+    assert_eq!(trial.node.config().push.contact, "");
+    let mut minji = trial.again("minji").await;
+    let mut bot = new_bot(&trial, &mut minji, "ci").await;
+    bot.ask("set_my_webhook", json!({ "url": url })).await;
+    let direct = minji.ask("create_room", json!({ "kind": "direct", "with": "ci" })).await;
+    minji.send(direct["room"].as_str().unwrap(), "1", "a test").await;
+    minji.send(&room, "2", "a test").await;
+    ask_until("both webhooks to say why they fail", LIMIT, async || {
+        let both =
+            [minji.ask("webhooks", json!({ "room": room })).await, bot.ask("my_webhook", json!({})).await];
+        both.iter().all(|state| state.to_string().contains("is a trial"))
+    })
+    .await;
+    assert!(hook.is_quiet() && receiver.is_quiet());
+
+    let folder = TempDir::new().unwrap();
+    back_up(&trial, &folder, 1).unwrap();
+    let real = restored(&folder).await;
+    real.again("minji").await.send(&room, "3", "for real").await;
+    for service in [&mut hook, &mut receiver] {
+        while !service.next().await.json().to_string().contains("for real") {}
+    }
 }
