@@ -32,8 +32,7 @@ use survey::ExportSurvey;
 
 /// Reads the export and sends it to a node.
 pub(super) fn run(args: ImportArgs) -> anyhow::Result<CommandEnd> {
-    let ImportArgs { files, check, yes, mut choices, contact } = args;
-    choices.public_channels = choices.public_channels.or(yes.then_some(args::PublicChannelsChoice::Groups));
+    let ImportArgs { files, check, yes, choices, contact } = args;
     let mut remarks = Remarks::default();
     let mut export = ChatExport::open(&files, &choices.reading(), &mut remarks)?;
     let survey = ExportSurvey::of(&mut export, remarks, &choices)?;

@@ -100,6 +100,11 @@ impl Remarks {
         }
     }
 
+    /// Notes a choice that is made for the whole import. It is shown first, however many doubts there are.
+    pub fn warn(&mut self, what: String) {
+        self.doubts.insert(0, what);
+    }
+
     /// Notes something that the operator should look at.
     pub fn doubt(&mut self, what: String) {
         if self.doubts.len() < DOUBTS_MAX {

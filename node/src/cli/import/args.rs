@@ -50,11 +50,11 @@ pub(super) struct ImportChoices {
     pub(super) owner: Option<String>,
 
     /// What public channels become that some people could not join, since they were not in the team. A room's kind can
-    /// never be changed [default: stop and ask; `groups` with --yes]
+    /// never be changed [default: groups, after a warning]
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(super) public_channels: Option<PublicChannelsChoice>,
 
-    /// What the cluster's issuer of single sign-on calls the people [default: stop and ask, if any used single sign-on]
+    /// What the cluster's issuer of single sign-on calls the people [default: none, after a warning]
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(super) subjects: Option<SubjectsChoice>,
 

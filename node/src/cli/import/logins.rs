@@ -164,10 +164,10 @@ impl ImportPlan {
             );
             let others = "`--subjects mail` if it is the mail address, or else `--subjects none`, and use `madang user subject` later";
             match unlinked.iter().find_map(|person| Some((&person.user_name, person.login.sign_on.as_ref()?))) {
-                Some((name, (service, data))) => self.questions.push(format!(
-                    "{what}.\nAdd `--subjects auth-data` if that is `auth_data` ({data:?} for {name:?}, at {service}), {others}"
+                Some((name, (service, data))) => self.remarks.warn(format!(
+                    "{what}. Add `--subjects auth-data` if that is `auth_data` ({data:?} for {name:?}, at {service}), {others}"
                 )),
-                None => self.remarks.doubt(format!("{what}: see `--subjects` and `madang user subject`")),
+                None => self.remarks.warn(format!("{what}: see `--subjects` and `madang user subject`")),
             }
         }
         self.ask_for_logins();
@@ -182,9 +182,7 @@ impl ImportPlan {
             ));
         }
         let mut rooms = self.rooms.iter().filter(|room| room.is_imported());
-        let mut people = self.people.0.values().filter(|planned| planned.source == AccountSource::New);
         let has_team = !self.logins.grants.is_empty()
-            || people.any(|planned| planned.person.login.sign_on.is_some())
             || rooms.any(|room| room.new.pins > 0 || !room.surveyed.room.admins.is_empty());
         if has_team && !self.logins.is_supported {
             let what = "logins, admins and pins need the upgrade of this cluster finished: `madang upgrade --finish`";

@@ -76,8 +76,11 @@ impl ImportedPeople {
                 AccountForecast::Has(user) | AccountForecast::Deleted(user) => {
                     held.insert(user.clone());
                 }
-                // Anybody who has the address of a webhook can post under any name.
-                AccountForecast::None { same_name, .. } if person.kind == PersonKind::Program => {
+                // Anybody who has the address of a webhook can post under any name, and whom no line describes may be a bot.
+                AccountForecast::None { same_name, .. }
+                    if person.kind == PersonKind::Program
+                        || (person.kind == PersonKind::Undescribed && taken.is_none()) =>
+                {
                     *same_name = None
                 }
                 AccountForecast::None { same_name: Some(user), .. } => {

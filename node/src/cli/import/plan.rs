@@ -130,7 +130,8 @@ impl ImportPlan {
             );
         }
         plan.ask_for_taken_names();
-        plan.ask_for_outsiders(choices);
+        plan.warn_of_namesakes(choices);
+        plan.warn_of_outsiders();
         plan.decide_logins(choices);
         Ok(plan)
     }

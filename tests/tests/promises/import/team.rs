@@ -1,4 +1,4 @@
-//! An import brings logins, admins and pins, asks before it closes a room for good, and reads an export in parts.
+//! An import brings logins, admins and pins, warns before it closes a room for good, and reads an export in parts.
 
 use std::process::Command;
 
@@ -90,10 +90,6 @@ async fn logins_admins_and_pins_come_or_are_counted() {
     let cluster = TestCluster::form(1, with_issuer(&folder)).await;
     let text = first_part() + &String::from_iter((1..52).map(|number| pinned("jun", number)));
     let (node, file) = (cluster.node(0), write(folder.path(), "1.jsonl", &text));
-    says(
-        &node.ask(&["import", &file, "--yes"]).unwrap_err(),
-        &["--subjects auth-data", "Nothing was imported"],
-    );
     let other = line("user", json!({ "username": "sol", "auth_service": "gitlab", "auth_data": "7" }));
     let other = write(folder.path(), "2.jsonl", &other);
     says(&node.ask(&["import", &file, &other, "--subjects", "auth-data"]).unwrap_err(), &["--auth-service"]);
@@ -130,7 +126,7 @@ async fn logins_admins_and_pins_come_or_are_counted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_outsider_with_an_account_is_asked_about() {
+async fn an_outsider_with_an_account_is_warned_of() {
     let (cluster, [jun]) = with_people(["jun"]).await;
     let folder = TempDir::new().unwrap();
     for (title, flag, kind) in [("one", "--public-channels=open", "open"), ("two", "--yes", "group")] {
@@ -138,13 +134,35 @@ async fn an_outsider_with_an_account_is_asked_about() {
         let file = write(folder.path(), "1.jsonl", &text);
         let import = ["import", &file, "--taken-names=use", flag];
         says(
-            &cluster.node(0).ask(&import[..3]).unwrap_err(),
+            &cluster.node(0).ask(&["import", &file, "--taken-names=use", "--check"]).unwrap(),
             &["1 public channel: root", "--public-channels open"],
         );
         cluster.node(0).operate(&import);
         says(&cluster.node(0).ask(&import[..3]).unwrap(), &["2 imported (0 new"]);
         assert_eq!(room(&jun, title).await.unwrap()["kind"], kind);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_script_without_flags_is_warned_and_not_stopped() {
+    let folder = TempDir::new().unwrap();
+    let cluster = TestCluster::form(1, with_issuer(&folder)).await;
+    let node = cluster.node(0);
+    node.operate(&["user", "add", "sol"]);
+    // More doubts than are shown.
+    let files = vec![json!({ "path": "missing" }); 220];
+    let post = json!({ "team": "firm", "channel": "general", "user": "sol", "create_at": 1_700_000_000_001_u64, "attachments": files });
+    let text = first_part() + &direct(&["root", "jun"]) + &line("post", post);
+    let file = write(folder.path(), "1.jsonl", &text);
+    let ended = node.operator(&["import", &file]).output().unwrap();
+    assert!(ended.status.success(), "{ended:?}");
+    says(
+        &String::from_utf8_lossy(&ended.stderr),
+        &["--subjects auth-data", "--public-channels open", "their names are taken: sol."],
+    );
+    says(&String::from_utf8_lossy(&ended.stdout), &["222 imported (222 new", "sol-"]);
+    node.operate(&["import", &file, "--subjects=auth-data"]);
+    assert_eq!(room(&signed_on(&cluster, "4711", 0), "general").await.unwrap()["kind"], "group");
 }
 
 #[tokio::test(flavor = "multi_thread")]

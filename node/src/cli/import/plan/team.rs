@@ -9,8 +9,9 @@ use madang_service::service::import::client;
 use super::{ANEW, ImportPlan, RoomFate, RoomPlan, RoomPlanner};
 use crate::cli::import::args::ImportChoices;
 use crate::cli::import::patience::patiently;
+use crate::cli::import::people::{AccountSource, request};
 use crate::cli::import::present::PresentRoom;
-use crate::import::{ExportedRoom, MemberList, some_of};
+use crate::import::{ExportedRoom, MemberList, PersonKind, some_of};
 use crate::plural::counted;
 
 impl RoomPlan {
@@ -21,7 +22,23 @@ impl RoomPlan {
 }
 
 impl ImportPlan {
-    pub(super) fn ask_for_outsiders(&mut self, choices: &ImportChoices) {
+    /// Names those whom no line describes, and who get a new account beside the one with their name.
+    pub(super) fn warn_of_namesakes(&mut self, choices: &ImportChoices) {
+        let people = self.needed().into_iter().filter_map(|key| self.people.0.get(key));
+        let renamed = people.filter(|planned| {
+            (planned.person.kind, planned.source) == (PersonKind::Undescribed, AccountSource::New)
+                && request(&planned.person, None).possible_names().first() != Some(&planned.account)
+        });
+        let names = some_of(renamed.map(|planned| &planned.person.display_name));
+        if choices.taken_names.is_none() && !names.is_empty() {
+            self.remarks.warn(format!(
+                "users whom no line describes get new accounts, since their names are taken: {names}. If they are the \
+                 same people, add `--taken-names use`"
+            ));
+        }
+    }
+
+    pub(super) fn warn_of_outsiders(&mut self) {
         let rooms =
             self.rooms.iter().filter(|planned| planned.is_opened_now()).map(|planned| &planned.surveyed.room);
         let closed: Vec<_> =
@@ -37,10 +54,7 @@ impl ImportPlan {
             "people outside the team could not join {channels}: {names}. A room's kind can never be changed"
         );
         let open = "`--public-channels open` makes open rooms, which these people can read too";
-        match choices.public_channels {
-            Some(_) => self.remarks.doubt(format!("{what}. This import makes groups; {open}")),
-            None => self.questions.push(format!("{what}.\n`--public-channels groups` makes groups; {open}")),
-        }
+        self.remarks.warn(format!("{what}. This import makes groups; {open}"));
     }
 }
 
