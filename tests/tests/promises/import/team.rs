@@ -259,7 +259,8 @@ async fn accounts_that_the_previous_release_imported_get_their_subjects_and_no_m
     says(&node.ask(&["import", &with_subject]).unwrap_err(), &["without their `subject`: minji"]);
     says(&node.ask(&["import", &with_subject, "--taken-names=use"]).unwrap(), &["2 imported (0 new"]);
     node.operate(&["user", "subject", "minji", "4711", "--replace"]);
-    assert_eq!(user_of(&early).await, None, "it was for the other account");
+    let refused = early.request::<Value>(Method::GET, "/v1/me", &json!({}), None::<&Value>).await;
+    says(&format!("{:?}", refused.unwrap_err()), &["leads to another account now"]);
     says(&node.ask(&import).unwrap(), &["2 imported (0 new"]);
     assert_eq!(texts(&signed_on(&cluster, "4711", 2), "general").await.unwrap(), ["0"]);
 }

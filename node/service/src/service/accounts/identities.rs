@@ -195,7 +195,7 @@ impl Service {
                 continue;
             };
             if is_for_former(&name, wanted.issued_ms) {
-                return Err(TOKEN_OF_DELETED);
+                return Err(self.refusal_for_former(&name).await);
             }
             let user = name.user.clone();
             let account = self.readers().of_user(&user).await?.user(&user).await?;

@@ -8,7 +8,7 @@
 use madang_cluster::ShardReader;
 use madang_model::Since;
 use madang_model::id::{IdentityId, UserId};
-use madang_model::row::{AccountIdentityRow, AccountState, AuditAction, UserRow};
+use madang_model::row::{AccountIdentityRow, AccountState, AuditAction, IdentityRow, UserRow};
 use madang_rules::command::{AccountOp, Refusal};
 
 use crate::service::{Service, ServiceError};
@@ -26,8 +26,21 @@ const BY_OPERATOR: ServiceError =
 /// The refusal of a token that is older than a deletion.
 pub(super) const TOKEN_OF_DELETED: ServiceError =
     ServiceError::Unauthenticated("this account was deleted: only a newer token makes a new one");
+const TOKEN_OF_FORMER: ServiceError =
+    ServiceError::Unauthenticated("this login leads to another account now: only a newer token opens it");
 
 impl Service {
+    /// The refusal of a token for an identity's earlier account, which was deleted or has lost its subject.
+    pub(super) async fn refusal_for_former(&self, name: &IdentityRow) -> ServiceError {
+        let Some(former) = &name.former else { return TOKEN_OF_FORMER };
+        let readers = self.readers();
+        let Ok(reader) = readers.of_user(&former.first).await else { return TOKEN_OF_FORMER };
+        match reader.user(&former.first).await {
+            Ok(Some(row)) if deleted_ms(&row).is_some() => TOKEN_OF_DELETED,
+            _ => TOKEN_OF_FORMER,
+        }
+    }
+
     /// The name of an identity is that of an account that was deleted at `deleted_ms`. Answers up to when tokens were for
     /// that account; `None`: it was somebody else's. Errors: the identity gets no new account.
     pub(in crate::service) async fn end_of_tokens(
