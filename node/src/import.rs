@@ -1,7 +1,7 @@
 //! Reads what other chat programs export: a Slack workspace, a bulk export of Mattermost, and chats of KakaoTalk.
 //!
 //! Pure except for files. `madang import` sends the result to a node. Reading order: `export` (what an
-//! export is made of), `remarks` and `fields` (what is not imported), `files`, then `slack`, `mattermost` and `kakaotalk`.
+//! export is made of), `remarks` and `fields` (what is not imported), `files`, `memory`, then `slack`, `mattermost` and `kakaotalk`.
 //!
 //! Everything that names something here follows from the export alone, so a second import finds what the first one
 //! made: rooms, accounts and messages.
@@ -14,6 +14,7 @@ mod files;
 pub mod fuzz;
 mod kakaotalk;
 mod mattermost;
+mod memory;
 mod names;
 mod remarks;
 mod shifted;

@@ -22,6 +22,7 @@ use madang_model::id::Cid;
 use madang_service::service::import::MESSAGES_AT_ONCE_MAX;
 use serde_json::Value;
 
+use super::memory::{check_memory, memory_of};
 use super::names::{self, one_line};
 use super::slack::value::{number, string};
 use super::{ExportedFile, ExportedMessage, ImportError, LeftOut, Remarks, fields};
@@ -32,8 +33,10 @@ use sorter::{LineSorter, read_range};
 pub(super) use source::BulkSource;
 
 const PROGRAM: &str = "mattermost";
-/// The longest name or path. Names are copied for each reply, file and membership.
-const NAME_BYTES_MAX: usize = 1_024;
+/// The fields with names and paths. Names are copied for each reply, file and membership.
+const NAME_FIELDS: [&str; 7] = ["name", "username", "user", "team", "channel", "override_username", "path"];
+/// Up to this length, `memory_of` covers those copies.
+const USUAL_NAME_BYTES: u64 = 1_024;
 /// Bytes of messages that are sorted in memory at once …
 const RUN_BYTES: usize = 4 << 20;
 /// … and that are handed out at once.
@@ -71,7 +74,7 @@ impl MattermostExport {
             directory.begin_file(index);
             while let Some(text) = lines.read()? {
                 directory.line = lines.number;
-                let posts = read_line(madang_text::trim(&text), &mut directory, remarks);
+                let posts = read_line(madang_text::trim(&text), lines.memory_max, &mut directory, remarks);
                 for post in posts.map_err(|why| lines.refusal(why))? {
                     sorter.add(post.sortable()?)?;
                 }
@@ -170,6 +173,7 @@ impl PostNumbers {
 /// Answers the messages of a line, or what is wrong with it.
 fn read_line(
     text: &str,
+    memory_max: u64,
     directory: &mut BulkDirectory,
     remarks: &mut Remarks,
 ) -> Result<Vec<BulkPost>, String> {
@@ -182,6 +186,12 @@ fn read_line(
             error.column()
         ),
     })?;
+    let (objects, longest) = objects_and_longest_name(&line);
+    if longest > USUAL_NAME_BYTES {
+        // Three for each object, and those in the plan of the import.
+        let copies = 3 * objects + 30;
+        check_memory(longest.saturating_mul(copies).saturating_add(memory_of(text)), memory_max)?;
+    }
     let kind = required(&line, "type")?;
     if kind == "version" || !directory.has_version {
         directory.has_version = true;
@@ -260,8 +270,20 @@ fn with_files(
 }
 
 fn required<'a>(of: &'a Value, name: &str) -> Result<&'a str, String> {
-    let text = string(of, name).filter(|text| text.len() <= NAME_BYTES_MAX);
-    text.ok_or_else(|| format!("`{name}` must be a string of 1 to {NAME_BYTES_MAX} bytes"))
+    string(of, name).ok_or_else(|| format!("`{name}` must be a string that is not empty"))
+}
+
+/// The parser has limited how deep a value is.
+fn objects_and_longest_name(value: &Value) -> (u64, u64) {
+    let both = |one: (u64, u64), other: (u64, u64)| (one.0 + other.0, one.1.max(other.1));
+    match value {
+        Value::Array(all) => all.iter().map(objects_and_longest_name).fold((0, 0), both),
+        Value::Object(all) => {
+            let longest = NAME_FIELDS.iter().filter_map(|name| string(value, name)).map(str::len).max();
+            all.values().map(objects_and_longest_name).fold((1, longest.unwrap_or_default() as u64), both)
+        }
+        _ => (0, 0),
+    }
 }
 
 /// A list, which may be absent or `null`.

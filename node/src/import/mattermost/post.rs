@@ -97,7 +97,7 @@ pub(super) fn read_thread(
         }
         // The `user` of a webhook's post has only created the webhook.
         let by = match entry.get("props").filter(|props| is_true(props, "from_webhook")) {
-            Some(props) => directory.webhook(required(props, "override_username").unwrap_or("webhook")),
+            Some(props) => directory.webhook(string(props, "override_username").unwrap_or("webhook")),
             None => directory.user(required(entry, "user")?),
         };
         let root = posts.first().map(|root| (root.by.clone(), root.at_ms));

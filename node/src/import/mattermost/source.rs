@@ -9,11 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::import::ImportError;
 use crate::import::export::is_of_kakaotalk;
 use crate::import::files::{ExportFiles, is_of_the_system, unreadable};
+use crate::import::memory::{check_memory, memory_max, memory_of};
 use crate::import::names::one_line;
 use crate::import::slack::SlackExport;
-
-/// The memory that one line may take, unless the limit of its length is raised.
-const MEMORY_MAX: u64 = 640 << 20;
 
 pub(in crate::import) struct BulkSource {
     files: ExportFiles,
@@ -37,7 +35,7 @@ pub(super) struct BulkLines<'a> {
     /// The byte order mark and the line feed, if the file is in UTF-16.
     utf16: Option<([u8; 2], [u8; 2])>,
     bytes_max: u64,
-    memory_max: u64,
+    pub(super) memory_max: u64,
     /// Of the last line that was read, from 1.
     pub(super) number: u64,
 }
@@ -101,7 +99,7 @@ impl BulkSource {
             [0xfe, 0xff, ..] => Some(([0xfe, 0xff], *b"\0\n")),
             _ => None,
         };
-        let memory_max = MEMORY_MAX.max(self.bytes_max.saturating_mul(5) / 2);
+        let memory_max = memory_max(self.bytes_max);
         // `memory_of` would refuse a longer line, also in UTF-16, so it is not read to its end.
         let bytes_max = self.bytes_max.min(memory_max / 6);
         Ok(BulkLines { reader, file, utf16, bytes_max, memory_max, number: 0 })
@@ -154,13 +152,7 @@ impl BulkLines<'_> {
             }
             let why = "it is cut off within a character, or the file is not saved as UTF-8";
             let text = madang_text::decode(&bytes).map_err(|_| self.refusal(why.to_owned()))?;
-            if memory_of(&text) > self.memory_max {
-                let needed_mib = (memory_of(&text) >> 20) + 1;
-                let (flag, why) = (needed_mib * 2 / 5 + 1, "it holds so much that reading it may take");
-                return Err(self.refusal(format!(
-                    "{why} {needed_mib} MiB of memory; `--unpacked-max {flag}` allows that"
-                )));
-            }
+            check_memory(memory_of(&text), self.memory_max).map_err(|why| self.refusal(why))?;
             if !madang_text::trim(&text).is_empty() {
                 return Ok(Some(text));
             }
@@ -201,23 +193,6 @@ fn files_of_lines(names: &[String]) -> Vec<usize> {
         }
     }
     Vec::new()
-}
-
-/// A high estimate of the bytes that a line takes as a tree, with all that is made of it. A small object takes a hundred
-/// times its text.
-fn memory_of(line: &str) -> u64 {
-    let (mut bytes, mut is_in_string, mut sum) = (line.bytes(), false, 12 * line.len() as u64);
-    while let Some(byte) = bytes.next() {
-        match (byte, is_in_string) {
-            (b'\\', true) => _ = bytes.next(),
-            (b'"', _) => is_in_string = !is_in_string,
-            (b'{', false) => sum += 3_000,
-            (b'[', false) => sum += 400,
-            (b',', false) => sum += 200,
-            _ => {}
-        }
-    }
-    sum
 }
 
 fn is_named_so(path: &str) -> bool {

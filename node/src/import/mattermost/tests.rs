@@ -53,7 +53,10 @@ fn a_wrong_line_is_refused_with_its_number() {
         (post(json!({})).replace(":\"post", ":\"Post"), "line 6: the type \"Post\""),
         (user("b", "1"), "line 6: the user `a` has the same `subject`"),
         (user("a", "2"), "line 6: an earlier user"),
-        (post(json!({ "user": "a".repeat(1_025) })), "line 6: `user` must be a string of 1 to 1024 bytes"),
+        (
+            post(json!({ "user": "a".repeat(100_000), "replies": vec![json!({}); 3_000] })),
+            "line 6: it holds so much",
+        ),
         (format!("[{}0]", "{},".repeat(250_000)), "line 6: it holds so much"),
     ] {
         let error = read(&format!("{HEAD}{lines}")).err().unwrap();
@@ -91,6 +94,18 @@ fn webhooks_emojis_notices_and_repeats_are_told_apart() {
         export.messages(0, 0).unwrap().iter().map(|it| format!("{}: {}", it.by, it.text)).collect();
     assert_eq!(said, ["webhook/a: built", "a: 👍🏼! `a :tada: b` 1:100:2 :ours:"]);
     assert_eq!(Vec::from_iter(remarks.left_out), [(LeftOut::Notice, 1), (LeftOut::Repeated, 1)]);
+}
+
+#[test]
+fn long_names_and_paths_are_read() {
+    let name = "a".repeat(2_000);
+    let posts = [
+        json!({ "user": name, "attachments": [{ "path": name }] }),
+        json!({ "props": { "from_webhook": true, "override_username": name } }),
+    ];
+    let export = read(&(HEAD.to_owned() + &posts.map(post).concat())).unwrap();
+    let authors = Vec::from_iter(export.messages(0, 0).unwrap().into_iter().map(|message| message.by));
+    assert_eq!(authors, [name.clone(), format!("webhook/{name}")]);
 }
 
 #[test]
