@@ -42,7 +42,7 @@ pub enum ImportError {
         /// What is wrong, and where.
         why: String,
     },
-    /// A line that is damaged, or in the wrong place.
+    /// A line or an entry that is damaged, in the wrong place, or too much for the memory.
     #[error("{place}: {why}. Nothing was imported")]
     BadLine {
         /// The file and the line.

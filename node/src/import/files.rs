@@ -42,7 +42,7 @@ pub(super) struct ExportFiles {
     names: Vec<String>,
     places: Vec<FilePlace>,
     zips: Vec<ZipArchive<Box<dyn ZipSource>>>,
-    bytes_max: u64,
+    pub(super) bytes_max: u64,
 }
 
 impl ExportFiles {

@@ -17,10 +17,12 @@ use std::sync::Arc;
 use madang_model::id::Cid;
 use madang_model::row::RoomKind;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
 use super::files::ExportFiles;
+use super::memory::{check_memory, memory_max, memory_of};
 use super::names::one_line;
 use super::{
     ExportedMessage, ExportedPerson, ExportedRoom, ImportError, LeftOut, MemberList, Remarks, UnreadFolder,
@@ -33,6 +35,9 @@ use value::string;
 
 const PROGRAM: &str = "slack";
 const LOST_PINS: &str = "pins of what is no message of the export";
+/// About what is kept of an entry beside its text, and of one person's reaction.
+const ENTRY_BYTES: u64 = 700;
+const REACTION_BYTES: usize = 64;
 
 /// An export of a workspace.
 pub struct SlackExport {
@@ -47,6 +52,8 @@ pub struct SlackExport {
     seen: HashSet<Cid>,
     /// … and of each person whether they were still in it at the end, for where no list says so.
     inside: BTreeMap<String, bool>,
+    /// The memory that the file which is read takes so far, with its messages.
+    held_bytes: u64,
 }
 
 /// A channel in a list.
@@ -87,6 +94,7 @@ impl SlackExport {
             pins: Vec::new(),
             seen: HashSet::new(),
             inside: BTreeMap::new(),
+            held_bytes: 0,
         };
         let channels = export.read_lists(&workspaces, remarks)?;
         if channels.is_empty() {
@@ -269,9 +277,10 @@ impl SlackExport {
     fn count_entries(&mut self, days: Vec<usize>) -> Result<u64, ImportError> {
         let mut entries = 0;
         for number in days {
-            match self.entries(number, |_, _| entries += 1) {
+            match self.files.text(number).and_then(|text| length("", &text)) {
+                Ok(count) => entries += count,
                 // It may be any file that somebody has uploaded.
-                Ok(()) | Err(ImportError::Malformed { .. } | ImportError::Text(_)) => {}
+                Err(ImportError::Malformed { .. } | ImportError::Text(_)) => {}
                 Err(error) => return Err(error),
             }
         }
@@ -322,6 +331,8 @@ impl SlackExport {
                     remarks.linked_files += of_message.linked_files;
                     remarks.lost_files += of_message.lost_files;
                     of_message.doubts.into_iter().for_each(|doubt| remarks.doubt(doubt));
+                    let reactions: usize = message.reactions.iter().map(|(_, users)| users.len()).sum();
+                    export.held_bytes += (message.text.capacity() + reactions * REACTION_BYTES) as u64;
                     messages.push(message);
                 }
                 Ok(_) => remarks.leave_out(LeftOut::Repeated),
@@ -373,13 +384,25 @@ impl SlackExport {
         if text.trim().is_empty() {
             return Err(ImportError::Malformed { file: name, why: "it is empty".to_owned() });
         }
-        for entry in parse::<Option<Vec<&RawValue>>>(&name, &text)?.unwrap_or_default() {
+        let limit = memory_max(self.files.bytes_max);
+        self.held_bytes = text.len() as u64 + length(&name, &text)? * ENTRY_BYTES;
+        check_memory(self.held_bytes, limit)
+            .map_err(|why| ImportError::BadLine { place: name.clone(), why })?;
+        let entries = parse::<Option<Vec<&RawValue>>>(&name, &text)?.unwrap_or_default();
+        for (place, entry) in (1_u64..).zip(entries) {
+            check_memory(self.held_bytes + memory_of(entry.get()), limit)
+                .map_err(|why| ImportError::BadLine { place: format!("{name}, up to entry {place}"), why })?;
             // Slack cuts texts by length, also within an emoji.
             let whole = parse(&name, entry.get()).or_else(|_| parse(&name, &mended(entry.get())))?;
             each(self, whole);
         }
         Ok(())
     }
+}
+
+/// How many entries a list has. Counting them takes no memory.
+fn length(file: &str, text: &str) -> Result<u64, ImportError> {
+    Ok(parse::<Option<Vec<IgnoredAny>>>(file, text)?.map_or(0, |entries| entries.len() as u64))
 }
 
 fn parse<'a, T: Deserialize<'a>>(file: &str, text: &'a str) -> Result<T, ImportError> {

@@ -350,3 +350,25 @@ fn comments_on_canvases_files_and_a_missing_list_of_people_are_remarked() {
     open_with(&[channels()], &mut remarks).unwrap();
     assert!(remarks.lacks_user_list);
 }
+
+#[test]
+fn a_day_that_would_fill_the_memory_is_refused_with_its_place() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::create_dir(folder.path().join("a")).unwrap();
+    std::fs::write(folder.path().join("channels.json"), r#"[{"id":"C1","name":"a"}]"#).unwrap();
+    for (text, place) in [
+        (format!("[0,[{}0]]", "{},".repeat(250_000)), "a/1.json, up to entry 2: "),
+        (format!("[{}0]", "0,".repeat(1_000_000)), "a/1.json: "),
+    ] {
+        std::fs::write(folder.path().join("a/1.json"), text).unwrap();
+        let read = |limit_mib: u64| {
+            let (mut files, mut remarks) = (ExportFiles::new(limit_mib << 20), Remarks::default());
+            files.add(folder.path()).unwrap();
+            let mut export = SlackExport::open(files, folder.path(), &mut remarks).unwrap();
+            export.messages(0, 0, &mut remarks).map_err(|error| error.to_string())
+        };
+        let said = read(256).unwrap_err();
+        assert!(said.starts_with(place) && said.contains("--unpacked-max"), "{said}");
+        assert!(read(320).unwrap().is_empty());
+    }
+}
