@@ -11,6 +11,11 @@ const NAMED_MAX: usize = 500;
 /// Kinds of records, and the fields that are read of them. A record within another is called like its field.
 type FieldTable = [(&'static [&'static str], &'static str)];
 
+/// What is read of an attachment in Slack's form, which Mattermost has too.
+const ATTACHMENT: &str = "pretext title title_link text fallback fields blocks message_blocks files actions footer \
+                          image_url thumb_url video_url author_name author_subname author_id author_link \
+                          is_share is_msg_unfurl";
+
 pub(super) const MATTERMOST: &FieldTable = &[
     (&["team"], "name display_name allow_open_invite"),
     (&["channel"], "team name display_name type header purpose key custom delete_at deleted_at"),
@@ -24,6 +29,9 @@ pub(super) const MATTERMOST: &FieldTable = &[
     (&["post", "direct_post", "replies"], "props replies reactions attachments is_pinned"),
     (&["props"], "from_webhook override_username attachments"),
     (&["reactions"], "user emoji_name"),
+    (&["attachments"], "path"),
+    (&["attachments"], ATTACHMENT),
+    (&["fields"], "title value"),
 ];
 
 pub(super) const SLACK: &FieldTable = &[
@@ -36,6 +44,9 @@ pub(super) const SLACK: &FieldTable = &[
     (&["pins"], "id"),
     (&["message"], "type subtype ts thread_ts reply_count user username bot_id user_profile bot_profile"),
     (&["message"], "text blocks attachments comment file files reactions pinned_to"),
+    (&["attachments"], ATTACHMENT),
+    (&["fields"], "title value"),
+    (&["file", "files"], "name title permalink url_private"),
 ];
 
 impl Remarks {

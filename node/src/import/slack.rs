@@ -327,6 +327,7 @@ impl SlackExport {
                     message.is_pinned |=
                         export.pins.get(index).is_some_and(|pins| pins.contains(&message.cid));
                     remarks.count_unread(fields::SLACK, "message", &entry);
+                    remarks.drop_details("previews of links", message::previews(&entry) as u64);
                     remarks.lost_reactions = remarks.lost_reactions.saturating_add(of_message.lost_reactions);
                     remarks.linked_files += of_message.linked_files;
                     remarks.lost_files += of_message.lost_files;

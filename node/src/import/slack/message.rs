@@ -126,18 +126,28 @@ pub(super) fn cid(ts: &str) -> Option<Cid> {
     names::cid(PROGRAM, ts)
 }
 
+/// How many attachments of a message are left out as previews.
+pub(super) fn previews(message: &Value) -> usize {
+    list(message, "attachments").iter().filter(|it| is_preview(it) && !is_of_program(message)).count()
+}
+
+/// What Slack adds to links is not said by anybody, except for quoted messages.
+fn is_preview(attachment: &Value) -> bool {
+    attachment.get("from_url").is_some() && attachment.get("is_msg_unfurl") != Some(&Value::Bool(true))
+}
+
+fn is_of_program(message: &Value) -> bool {
+    message.get("bot_id").is_some_and(|bot| !bot.is_null())
+}
+
 /// The parts of a message that its author wrote.
 fn said(message: &Value) -> Value {
     let of = |name: &str| message.get(name).cloned().unwrap_or_default();
-    let is_of_program = message.get("bot_id").is_some_and(|bot| !bot.is_null());
-    if is_of_program {
+    if is_of_program(message) {
         return json!({ "text": of("text"), "blocks": of("blocks"), "attachments": of("attachments") });
     }
-    // What Slack adds to links is not said by anybody, except for quoted messages.
-    let is_said = |attachment: &&Value| {
-        attachment.get("from_url").is_none() || attachment.get("is_msg_unfurl") == Some(&Value::Bool(true))
-    };
-    let mut attachments: Vec<Value> = list(message, "attachments").iter().filter(is_said).cloned().collect();
+    let mut attachments: Vec<Value> =
+        list(message, "attachments").iter().filter(|it| !is_preview(it)).cloned().collect();
     let has_text = string(message, "text").is_some_and(|text| !text.trim().is_empty());
     // A person's blocks repeat the text, but for these.
     let is_more = |block: &&Value| matches!(string(block, "type"), Some("table" | "image" | "video"));

@@ -372,3 +372,17 @@ fn a_day_that_would_fill_the_memory_is_refused_with_its_place() {
         assert!(read(320).unwrap().is_empty());
     }
 }
+
+#[test]
+fn what_is_not_read_of_attachments_and_files_is_counted() {
+    let card = json!({ "text": "built", "color": "good", "fields": [{ "title": "a", "short": true }] });
+    let mut said = day("hi");
+    said[0]["attachments"] = json!([card, { "from_url": "https://a.example", "title": "A" }]);
+    said[0]["files"] = json!([{ "name": "a.txt", "preview": "words" }]);
+    let files = [("channels.json", json!([{ "id": "C1", "name": "a" }])), ("a/1.json", said)];
+    let mut remarks = Remarks::default();
+    open(&files).unwrap().messages(0, 0, &mut remarks).unwrap();
+    let unread = ["attachments.color", "attachments.from_url", "fields.short", "files.preview"];
+    assert_eq!(Vec::from_iter(remarks.fields), unread.map(|name| (name.to_owned(), 1)));
+    assert_eq!(Vec::from_iter(remarks.details), [("previews of links".to_owned(), 1)]);
+}
