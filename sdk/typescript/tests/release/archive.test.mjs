@@ -31,7 +31,7 @@ function recorded() {
   return line;
 }
 
-test('with 2,000 archived rooms there is one count, a resume takes under 2 KB, and deletions arrive', async (t) => {
+test('with 2,000 archived rooms there is one count, a resume takes under 2 KB, and changes arrive', async (t) => {
   const { url } = await nodeFor(t, { settings: UNLIMITED });
   const sessions = [];
   for (const user of ['seller', 'buyer']) {
@@ -85,6 +85,12 @@ test('with 2,000 archived rooms there is one count, a resume takes under 2 KB, a
     await until(() => isShown() && storage.text().includes(text) === hasStore);
     await buyer('DELETE', `rooms/${room}/messages/${seq}`);
     await until(() => !isShown() && !storage.text().includes(text));
+
+    // No `room_added` comes for a room that the client has in its list.
+    const back = orders.shift().room;
+    await buyer('POST', `rooms/${back}/unarchive`, {});
+    await buyer('POST', `rooms/${back}/messages`, { cid: 'b', text: 'again' });
+    await until(() => client.rooms.get(back).archived === false && client.rooms.get(back).my.unread === 2);
     client.close();
   }
 });
