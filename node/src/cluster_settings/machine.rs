@@ -340,9 +340,11 @@ impl SettingsMachine {
 
     fn value(&self, setting: &SettingInfo) -> Option<Value> {
         let (own, of_nodes) = (self.own.value(setting), self.of_nodes(setting));
+        let on_node = self.record.as_ref().filter(|_| !is_gateway(self.me));
         match (setting.scope, own) {
             _ if self.is_off(setting) => None,
             _ if self.nodes_with(setting, ValueState::Ended).contains(&self.me) => of_nodes,
+            (_, Some(own)) if on_node.is_some_and(|it| it.overrides_default(setting, own)) => of_nodes,
             (SettingScope::Rule(Strictest::Given), Some(own)) if *own != "" => Some(own.clone()),
             (SettingScope::Rule(_), Some(own)) => strictest(setting, &[&self.of_cluster(setting), own]),
             // A lower limit would end sessions on other machines.

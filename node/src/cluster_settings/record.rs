@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::listing::shown;
 use super::machine::{BEFORE_RESTORE, ClusterFacts, Declaration};
 use super::strictest::strictest;
-use super::values::{SettingValues, default_of, main_settings, shared};
+use super::values::{ALWAYS_NAMED, SettingValues, default_of, main_settings, shared};
 use crate::config::{SettingInfo, SettingScope, Strictest, ValueShape};
 
 /// The store of uploaded files. A machine cannot serve them without it.
@@ -99,12 +99,20 @@ impl SettingsRecord {
         (first.state == ValueState::Set || (first.counts() && takes_withdrawn)).then_some(first)
     }
 
+    /// Whether a node's `value` is only the default that every node names, and yields to a value from before a restore.
+    pub(super) fn overrides_default(&self, setting: &SettingInfo, value: &Value) -> bool {
+        setting.key == ALWAYS_NAMED
+            && value == default_of(ALWAYS_NAMED)
+            && self.naming(setting).get(&BEFORE_RESTORE).is_some_and(|restored| *restored != value)
+    }
+
     /// Takes in what a node names, while the nodes in `down` cannot be reached. A repeat only has its restrictions count again.
     pub(super) fn declare(&mut self, node: u64, declaration: &Declaration, down: &BTreeSet<u64>) {
         let earlier = self.starts.insert(node, declaration.version);
         let is_restart = earlier.is_some_and(|earlier| earlier < declaration.version);
         for setting in main_settings() {
-            let new: Option<SettingValues> = declaration.value(setting).map(|_| {
+            let value = declaration.value(setting).filter(|value| !self.overrides_default(setting, value));
+            let new: Option<SettingValues> = value.map(|_| {
                 let together = shared().filter(|it| it.main_key() == setting.key);
                 together.filter_map(|it| Some((it.key.to_owned(), declaration.value(it)?.clone()))).collect()
             });

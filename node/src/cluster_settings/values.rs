@@ -19,7 +19,7 @@ use crate::config::{Config, LiveConfig, SettingInfo, SettingScope, ValueShape};
 /// The largest file that a setting may name.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 /// A node sizes its links by this before it hears from others, so its default counts as named.
-const ALWAYS_NAMED: &str = "limits.text_bytes_max";
+pub(super) const ALWAYS_NAMED: &str = "limits.text_bytes_max";
 
 /// A gateway whose rules differ from the nodes' has their [`SESSION_LIMITS`] among its values, under this key.
 pub(super) const OF_NODES: &str = "of_nodes";

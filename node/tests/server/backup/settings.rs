@@ -119,3 +119,25 @@ async fn a_trial_posts_to_nobody_even_with_the_old_settings_but_a_real_restore_o
         while !service.next().await.json().to_string().contains("for real") {}
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_keeps_a_lower_or_higher_limit_of_texts_until_it_is_removed() {
+    for limit in [100, 30_000] {
+        let old = TestNode::start_with(|config| {
+            with_secret(config);
+            config.limits.text_bytes_max = limit;
+        })
+        .await;
+        recorded(&old).await;
+        let folder = TempDir::new().unwrap();
+        back_up(&old, &folder, 1).unwrap();
+        let node = restored(&folder).await;
+        let mut minji = node.newcomer("minji").await;
+        let room = minji.create_room("group", &[]).await;
+        minji.send(&room, "1", &"a".repeat(limit)).await;
+        let longer = json!({ "room": room, "cid": "2", "text": "a".repeat(limit + 1) });
+        assert_eq!(minji.refused("send", longer).await, "too_large");
+        run(&["settings", "--remove", "limits.text_bytes_max", "--node", &node.peer()]).unwrap();
+        ask_until("the default", LIMIT, async || node.node.service().text_bytes_max() == 16_384).await;
+    }
+}

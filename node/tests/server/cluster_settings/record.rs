@@ -140,3 +140,26 @@ async fn a_mistyped_gateway_refuses_only_its_own_clients_and_ends_no_session() {
     assert_eq!(status(&node, "/v1/me", &minji.token).await, 200);
     minji.send(&room, "2", &text).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_text_limit_of_a_dead_node_ends_on_the_nodes_that_have_met_it() {
+    let mut nodes = TestNode::start_three(|_| {}).await;
+    let stopped = StoppedNode::of(nodes.pop().unwrap()).await;
+    let curt = stopped.start(|config| config.limits.text_bytes_max = 16).await;
+    let all_have = |limit: usize| nodes.iter().all(|node| node.node.service().text_bytes_max() == limit);
+    ask_until("the lower limit", LIMIT, async || {
+        let record = nodes[0].cluster().meta().borrow().settings.open.clone();
+        String::from_utf8_lossy(&record).contains(r#""limits.text_bytes_max":16}"#)
+            && nodes[0].cluster().text_bytes_max() == 16
+            && all_have(16)
+    })
+    .await;
+    let (_dead, peer) = (StoppedNode::of(curt).await, nodes[0].peer());
+    let remove = ["settings", "--remove", "limits.text_bytes_max", "--node", peer.as_str()];
+    ask_until("the default", LIMIT, async || {
+        // It is refused until the node counts as down.
+        let _ = run_with(&[("MADANG_PEER__SECRET", "")], &remove);
+        all_have(16_384)
+    })
+    .await;
+}

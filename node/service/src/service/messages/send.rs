@@ -18,6 +18,9 @@ use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 
+/// The links and caches of every node take a text of this length, whatever its settings are.
+const TEXT_BYTES_OF_ANY_NODE: usize = 1 << 20;
+
 /// A message to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NewMessage {
@@ -191,7 +194,9 @@ impl Service {
 
     /// The current limit for a message's text. It is never above what every other node accepts.
     pub fn text_bytes_max(&self) -> usize {
-        self.0.options.text_bytes_max.min(self.0.cluster.text_bytes_max())
+        // The links remember what a node has started with, also after the record has ended that value.
+        let floor = if self.0.cluster.supports(Since::SettingsRecord) { TEXT_BYTES_OF_ANY_NODE } else { 0 };
+        self.0.options.text_bytes_max.min(self.0.cluster.text_bytes_max().max(floor))
     }
 
     /// Refuses a text above that limit.
