@@ -15,9 +15,10 @@ export function Conversation({ room, onBack }: { room: string; onBack(): void })
   // A message is in the timeline a moment before it leaves `unsent`.
   const waiting = unsent.filter(({ cid }) => !messages.some((message) => message.cid === cid));
 
-  function sendText() {
-    if (text.trim() !== '') void send(text);
+  async function sendText() {
     setText('');
+    // A text that was refused returns to the field.
+    if (text.trim() !== '' && !(await send(text))) setText((typed) => text + typed);
   }
 
   async function sendPhoto() {
