@@ -14,7 +14,7 @@ export default {
   'secret.safetyText':
     'Compare this number with them in person or on a call, never in this chat. If it matches, it is really them, in all your secret chats.',
   'secret.chooseMember': 'You share a safety number with each member. Comparing it confirms only that person.',
-  'secret.noNumber': 'The safety number appears after the first message, once this device has the keys.',
+  'secret.noNumber': 'The safety number appears after the first message, once this device is linked and has the keys.',
   'secret.members': 'Members and their devices',
   'secret.devices': { one: '1 device', other: '{n} devices' },
   'secret.changedMark': 'Changed',

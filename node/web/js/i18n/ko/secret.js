@@ -14,7 +14,7 @@ export default {
   'secret.safetyText':
     '이 대화방 말고, 직접 만나거나 통화하면서 상대와 이 번호를 비교해 보세요. 번호가 같으면 모든 비밀 대화에서 본인이 맞아요.',
   'secret.chooseMember': '안전 번호는 멤버마다 달라요. 비교하면 그 한 사람만 확인돼요.',
-  'secret.noNumber': '첫 메시지가 오간 뒤 이 기기가 암호 키를 받으면 안전 번호가 나와요.',
+  'secret.noNumber': '첫 메시지가 오간 뒤 이 기기가 연결되고 암호 키를 받으면 안전 번호가 나와요.',
   'secret.members': '멤버와 기기',
   'secret.devices': '기기 {n}대',
   'secret.changedMark': '바뀜',
