@@ -1,5 +1,5 @@
 //! Promise: people who test with goose keep its tools. `chat` and `mixed-day` follow its test plan and its controllers,
-//! its report counts what was done, and the scenario that `docs/loadtest.md` shows works.
+//! its report counts what was done, and the scenario that `docs/loadtest.md` shows works. So does each bundled one.
 
 use std::fs::{self, File};
 use std::net::SocketAddrV4;
@@ -27,6 +27,37 @@ mod own_scenario;
 const WITHIN: Duration = Duration::from_secs(120);
 /// Four users, of whom three leave and come again.
 const PLAN: &str = "4,1s;4,1s;1,1s;1,1s;4,1s;4,1s;0,1s";
+/// Each scenario at its smallest size, and a request that must succeed in it.
+const SMALLEST_RUNS: &[(&str, &str)] = &[
+    ("replay --log yard.txt", "send"),
+    ("chat --users 4 --room-size 2 --rate 10 --warm-up 0 --duration 2", "hear"),
+    ("hot-room --members 4 --rate 10 --hot 2 --normal-rooms 1 --calm 1", "hot ack"),
+    ("join-storm --people 10 --gates 2 --joins-per-s 5 --storm 2 --normal-rooms 1 --calm 1", "join"),
+    ("fetch-storm --readers 2 --messages 1000 --waves 1 --normal-rooms 1 --calm 1", "old page"),
+    ("presence-flap --people 10 --share 20 --calm 1 --flap 2", "connect again"),
+    ("history --rooms-of 1000 --readers 1 --read 1", "deep page"),
+    ("idle --connections 10 --steps 2 --step 1 --hold 1", "connect"),
+    ("reconnect-storm --connections 4 --storm 2 --normal-rooms 1 --calm 1", "level"),
+    ("mixed-day --users 4 --messages 5 --day-seconds 2", "hear"),
+    (
+        "media --uploaders 1 --pictures 1 --picture-kb 100 --file-kb 20 --busy 2 --normal-rooms 1 --calm 1",
+        "picture read",
+    ),
+    ("search --messages 200 --rooms 2 --search 1", "rare word"),
+];
+/// The commands of the load tester that are not scenarios.
+const OTHER_COMMANDS: [&str; 5] = ["age", "drill", "measure", "compare", "help"];
+
+#[test]
+fn each_scenario_has_a_smallest_run() {
+    let help = String::from_utf8(load_tester("--help").output().unwrap().stdout).unwrap();
+    let (_, list) = help.split_once("Commands:\n").unwrap();
+    // The further lines of a description are indented more, so their first word is empty.
+    let names = list.lines().map_while(|line| line.strip_prefix("  ")?.split(' ').next());
+    let scenarios: Vec<_> = names.filter(|name| !name.is_empty() && !OTHER_COMMANDS.contains(name)).collect();
+    let tested: Vec<_> = SMALLEST_RUNS.iter().filter_map(|(line, _)| line.split(' ').next()).collect();
+    assert_eq!(scenarios, tested, "SMALLEST_RUNS needs a row for each scenario, in the order of --help");
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_chat_follows_a_test_plan_and_goose_counts_every_ack() {
@@ -66,6 +97,19 @@ mod further_runs {
     use madang_tests::node::binary;
 
     use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn each_scenario_runs_and_finds_nothing_wrong() {
+        for (line, request) in SMALLEST_RUNS {
+            println!("madang-loadtest {line}");
+            let folder = tempfile::tempdir().unwrap();
+            fs::write(folder.path().join("yard.txt"), "[12:18] <kim> hello\n[12:19] <min> hello, kim\n")
+                .unwrap();
+            let mut run = Run::start_in(folder, &format!("{line} --report-html report.html")).await;
+            let (report, goose) = run.ends_with(0).await;
+            assert!(rows(&goose, request) > 0, "no {request} in {line}: {report}");
+        }
+    }
 
     /// The report of a drill that has found nothing wrong. Its goals are about time, and may be missed.
     fn drill(line: &str) -> Value {
@@ -193,7 +237,10 @@ struct Run {
 
 impl Run {
     async fn start(line: &str) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        Self::start_in(tempfile::tempdir().unwrap(), line).await
+    }
+
+    async fn start_in(folder: TempDir, line: &str) -> Self {
         let node = Node::start(&folder.path().join("data"), &SCENARIO_SETTINGS).await;
         let output = File::create(folder.path().join("output")).unwrap();
         let program = load_tester(line)
