@@ -92,6 +92,23 @@ async fn a_spike_of_each_kind_is_counted_and_its_acks_are_found() {
     assert!(check.acked >= 12 && check.wrong().is_empty(), "{check:?}");
 }
 
+#[test]
+fn the_drill_life_refuses_too_many_connections_before_it_starts_a_node() {
+    let error_of = |size: &str| {
+        let script = format!("ulimit -n 1024 && exec \"$0\" drill life {size} --madang /no-such-server");
+        let program = madang_tests::node::built_program("madang-loadtest");
+        let output = Command::new("sh").args(["-c", &script]).arg(program).output().unwrap();
+        assert_eq!(output.status.code(), Some(2), "{output:?}");
+        String::from_utf8(output.stderr).unwrap()
+    };
+    for size in ["--groups 3000", "--groups 3000 --find-rate", "--recipients 95"] {
+        let error = error_of(size);
+        assert!(error.contains("6000 people") && error.contains("the limit is 1024"), "{size}: {error}");
+    }
+    let error = error_of("--groups 3000 --groups-each 10");
+    assert!(error.contains("no-such-server"), "this size fits, so the drill goes on: {error}");
+}
+
 /// Only `make test-release` runs these.
 mod further_runs {
     use madang_tests::node::binary;

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use futures_util::{StreamExt, TryStreamExt, stream};
+use rustix::process::{Resource, getrlimit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until};
 
@@ -30,6 +31,10 @@ const WARM_UP: Duration = Duration::from_secs(5);
 /// Nodes report the age of a backlog in whole seconds.
 const BACKLOG_VISIBLE_AFTER: Duration = Duration::from_secs(1);
 const DRAINED_WITHIN: Duration = Duration::from_secs(600);
+/// A node begins with up to so many connections to the push service, which runs in this process.
+const FILES_PER_NODE: usize = 64;
+/// For the runtime, the nodes' logs and the visits of people with a phone.
+const OTHER_FILES: usize = 32;
 
 pub(crate) struct LifeWorld {
     args: LifeArgs,
@@ -44,6 +49,7 @@ impl LifeWorld {
     pub(crate) async fn found(args: &LifeArgs, setting: &DrillSetting) -> anyhow::Result<Self> {
         ensure!(args.recipients.is_multiple_of(5), "--recipients must be a multiple of 5");
         ensure!(args.groups.is_multiple_of(args.groups_each), "--groups must be a multiple of --groups-each");
+        check_open_files(args)?;
         let service = PushServiceStub::start(StubArgs::PROMPT).await?;
         let shards = args.shards.map(|shards| shards.to_string());
         let mut settings = Vec::from_iter(shards.as_deref().map(|shards| ("MADANG_RAFT__SHARDS", shards)));
@@ -200,4 +206,17 @@ impl LifeWorld {
             ..period
         }
     }
+}
+
+/// People connect only after the set-up, which can take minutes. So this refuses at once a size that would fail then.
+fn check_open_files(args: &LifeArgs) -> anyhow::Result<()> {
+    let online = args.groups / args.groups_each * (1 + args.recipients / 5);
+    let needed = (online + args.nodes * FILES_PER_NODE + OTHER_FILES) as u64;
+    let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
+    ensure!(
+        needed <= limit,
+        "{online} people are online at this size, which needs {needed} open files, but the limit is {limit}; \
+         raise `ulimit -n`, or lower their number with --groups-each"
+    );
+    Ok(())
 }
