@@ -3,17 +3,19 @@
 use std::collections::BTreeMap;
 
 use anyhow::bail;
-use madang_cluster::BackupCut;
+use madang_cluster::{BackupCut, NodeRelease};
+use madang_model::Since;
 use madang_model::row::FileHash;
 use madang_rules::reconcile::Losses;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::chain::BackupChain;
 
-/// The version of the manifest itself.
-const VERSION: u32 = 1;
-/// The version of one with changes or losses. Releases before 0.4.0 then neither restore it nor prune beside it.
-const VERSION_WITH_CHAINS: u32 = 2;
+/// The versions of the manifest itself, before and from format 14. Releases before 0.5.0 go by the version alone, and would
+/// take the rows of a newer format for damage.
+const VERSIONS: [u32; 2] = [1, 3];
+/// The same for one with changes or losses. Releases before 0.4.0 then neither restore it nor prune beside it.
+const VERSIONS_WITH_CHAINS: [u32; 2] = [2, 4];
 
 /// One backup: the list of its objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,7 +62,7 @@ pub(super) struct BackupObject {
 impl BackupManifest {
     pub(super) fn new(cut: &BackupCut) -> Self {
         Self {
-            version: VERSION,
+            version: VERSIONS[0],
             release: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: cut.cluster.clone(),
             at_ms: cut.at_ms,
@@ -75,10 +77,12 @@ impl BackupManifest {
     pub(super) fn parse(name: &str, json: &[u8]) -> anyhow::Result<Self> {
         let damaged = |why: String| DamagedManifest { name: name.to_owned(), why };
         let manifest: Self = serde_json::from_slice(json).map_err(|error| damaged(error.to_string()))?;
-        if manifest.version == VERSION_WITH_CHAINS && manifest.is_plain() {
+        if VERSIONS_WITH_CHAINS.contains(&manifest.version) && manifest.is_plain() {
             return Err(damaged("it lacks its list of changes".to_owned()).into());
         }
-        if ![VERSION, VERSION_WITH_CHAINS].contains(&manifest.version) {
+        let is_newer = manifest.format > NodeRelease::own().newest_format
+            && manifest.release != env!("CARGO_PKG_VERSION");
+        if is_newer || ![VERSIONS, VERSIONS_WITH_CHAINS].as_flattened().contains(&manifest.version) {
             bail!(
                 "{name} was made by madang {}, and this one cannot read it: use that release",
                 manifest.release
@@ -89,7 +93,8 @@ impl BackupManifest {
 
     /// Sets the lowest version whose readers restore it rightly.
     pub(super) fn set_version(&mut self) {
-        self.version = if self.is_plain() { VERSION } else { VERSION_WITH_CHAINS };
+        let [older, newer] = if self.is_plain() { VERSIONS } else { VERSIONS_WITH_CHAINS };
+        self.version = if Since::SettingsRecord.is_in(self.format) { newer } else { older };
     }
 
     /// Whether the cluster gave it all rows and all files.
@@ -165,13 +170,10 @@ mod tests {
         );
         assert_eq!(serde_json::to_string(&manifest).unwrap(), json);
         assert_eq!(BackupManifest::parse("m", json.as_bytes()).unwrap(), manifest);
-        let later = json.replace(r#""version":1"#, r#""version":3"#);
-        assert!(
-            BackupManifest::parse("m", later.as_bytes())
-                .unwrap_err()
-                .to_string()
-                .contains("use that release")
-        );
+        for (field, later) in [(r#""version":1"#, r#""version":5"#), (r#""format":4"#, r#""format":99"#)] {
+            let error = BackupManifest::parse("m", json.replace(field, later).as_bytes()).unwrap_err();
+            assert!(error.to_string().contains("use that release"), "{error}");
+        }
         for damaged in ["{", &json.replace(r#""version":1"#, r#""version":2"#)] {
             let error = BackupManifest::parse("m", damaged.as_bytes()).unwrap_err();
             assert!(error.to_string().contains("m is damaged"), "{error}");

@@ -290,7 +290,7 @@ async fn deleted_words_stay_until_a_full_copy_and_a_lost_part_causes_one() {
     let seq = minji.send(&room, "a", "regretted").await["seq"].take();
     back_up(&node, &folder, 1).unwrap();
     minji.ask("delete", json!({ "room": room, "seq": seq })).await;
-    assert_eq!(manifest(&folder, &back_up(&node, &folder, 1).unwrap())["version"], 2);
+    assert_eq!(manifest(&folder, &back_up(&node, &folder, 1).unwrap())["version"], 4);
     assert!(has_word());
     run(&["backup", text(&folder), "--full-every", "0", "--keep", "1", "--node", &node.peer()]).unwrap();
     assert!(!has_word());
@@ -300,6 +300,6 @@ async fn deleted_words_stay_until_a_full_copy_and_a_lost_part_causes_one() {
     let part = part[0].as_str().unwrap();
     fs::remove_file(folder.path().join("objects").join(&part[..2]).join(part)).unwrap();
     assert!(run(&["verify", text(&folder)]).unwrap_err().contains(part));
-    assert_eq!(manifest(&folder, &back_up(&node, &folder, 1).unwrap())["version"], 1);
+    assert_eq!(manifest(&folder, &back_up(&node, &folder, 1).unwrap())["version"], 3);
     run(&["verify", text(&folder)]).unwrap();
 }
