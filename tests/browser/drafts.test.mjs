@@ -43,6 +43,14 @@ const copies = (person) =>
     return JSON.stringify(all.result);
   });
 
+/** Resolves with the id of the tab's page, once the other tab can tell that it is closed. */
+async function close(tab, other) {
+  const page = await tab.evaluate(() => sessionStorage.getItem('madang.tab'));
+  await tab.close();
+  await other.evaluate((name) => navigator.locks.request(name, () => {}), `madang.tab.${page}`);
+  return page;
+}
+
 test('a draft and its reply target outlive a reload', async () => {
   await minji.say('Where is the ladder?');
   await haru.hears('Where is the ladder?');
@@ -116,6 +124,34 @@ test('a draft that was sent does not come back after reloads that left no time t
   assert.equal(await input(haru).inputValue(), '');
 });
 
+test('a draft of a closed tab is taken once, even if a reload came before its copy was deleted', async () => {
+  const tab = await haru.context.newPage();
+  await tab.goto(haru.page.url());
+  await tab.locator('.message').getByText('Behind the shed').waitFor();
+  await input({ page: tab }).fill('taken once');
+  await until('it is stored', async () => (await copies(haru)).includes('taken once'));
+  const copy = JSON.parse(await copies(haru)).find((each) => JSON.stringify(each).includes('taken once'));
+  const closed = await close(tab, haru.page);
+  await haru.page.reload();
+  await reads(haru, 'taken once');
+  await input(haru).fill('');
+  await until('no copy has it', async () => !(await copies(haru)).includes('taken once'));
+  await haru.page.evaluate(
+    (row) =>
+      new Promise((done) => {
+        indexedDB.open('madang').onsuccess = ({ target: { result: database } }) => {
+          const change = database.transaction('values', 'readwrite');
+          change.objectStore('values').put(...row);
+          change.oncomplete = () => done(database.close());
+        };
+      }),
+    [copy, `unsent.${closed}`],
+  );
+  await haru.page.reload();
+  await until('no copy has it', async () => !(await copies(haru)).includes('taken once'));
+  assert.equal(await input(haru).inputValue(), '');
+});
+
 test('what a tab writes after it was duplicated outlives it', async () => {
   const duplicate = async (page) =>
     (await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]))[0];
@@ -125,9 +161,7 @@ test('what a tab writes after it was duplicated outlives it', async () => {
   await second.locator('.message').getByText('Behind the shed').waitFor();
   await input({ page: first }).fill('only in the first');
   await until('it is stored', async () => (await copies(haru)).includes('only in the first'));
-  const lock = await first.evaluate(() => `madang.tab.${sessionStorage.getItem('madang.tab')}`);
-  await first.close();
-  await second.evaluate((name) => navigator.locks.request(name, () => {}), lock);
+  await close(first, second);
   await second.reload();
   await reads({ page: second }, 'only in the first');
   await input({ page: second }).fill('');

@@ -19,6 +19,7 @@ const LAYOUT = 'madang.layout';
 const NOTIFIES = 'madang.notifies.';
 const TAB = 'madang.tab';
 const PAGES = 'madang.pages';
+const LEFT_DRAFTS = 'madang.leftDrafts';
 const SENDING = 'madang.sending.';
 const EMOJI = 'madang.emoji';
 const FOLDED_NOTICES = 'madang.foldedNotices';
@@ -309,6 +310,8 @@ export const sendingTabs = {
 
 /** A tab remembers so many of its pages. The copy of an older one counts as that of a closed tab. */
 const PAGES_MAX = 16;
+const addInTab = (key, id, value) =>
+  tab.write(key, JSON.stringify([...new Map(listIn(tab.read(key))).set(id, value)].slice(-PAGES_MAX)));
 
 /** The pages that were in this tab, each with the last version of its copy that the tab has seen (unsent-backup.js). */
 export const tabPages = {
@@ -317,9 +320,12 @@ export const tabPages = {
   read: () => new Map(listIn(tab.read(PAGES))),
   write(id, version) {
     tab.write(TAB, id);
-    tab.write(PAGES, JSON.stringify([...tabPages.read().set(id, version)].slice(-PAGES_MAX)));
+    addInTab(PAGES, id, version);
   },
-  forget: () => [TAB, PAGES].forEach(tab.forget),
+  /** By the page of a closed tab from which this one has taken drafts: the keys of those that it has left there. */
+  left: () => new Map(listIn(tab.read(LEFT_DRAFTS))),
+  leave: (id, keys) => addInTab(LEFT_DRAFTS, id, keys),
+  forget: () => [TAB, PAGES, LEFT_DRAFTS].forEach(tab.forget),
 };
 
 /** A mark that this tab finds again when it is back from the provider. */

@@ -75,8 +75,12 @@ export function createUnsentBackup(store, onLost) {
     if (!isKnown && copy === null && sendingTabs.read().includes(tab)) onLost();
     if (!isKnown && copy?.user === user) {
       const own = store.state.drafts;
-      drafts = copy.drafts.filter(([key, draft]) => !opens || (own.has(key) && !isSame(own.get(key), draft)));
-      store.dispatch({ type: 'unsent_found', outbox: withSecret(copy).outbox, drafts: opens ? copy.drafts : [] });
+      // An earlier page may have taken some, and ended before it had deleted them.
+      const left = tabPages.left().get(tab);
+      const found = copy.drafts.filter(([key]) => left?.includes(key) ?? true);
+      drafts = found.filter(([key, draft]) => !opens || (own.has(key) && !isSame(own.get(key), draft)));
+      if (drafts.length < found.length) tabPages.leave(tab, [...new Map(drafts).keys()]);
+      store.dispatch({ type: 'unsent_found', outbox: withSecret(copy).outbox, drafts: opens ? found : [] });
       // In a full storage theirs is the only copy.
       if (!(await save()) || latest?.user !== user) return;
     }
