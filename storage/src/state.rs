@@ -9,7 +9,7 @@
 //!
 //! Not here: the meaning of rows (see `row`), retention, merging.
 //!
-//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `two_queues`, `row_cache`, `damage`,
+//! Reading order: `options`, `key`, `batch`, `scan`, `waiting`, `two_queues`, `row_cache`, `row_counts`, `damage`,
 //! `table_set`, `disk_check`, `store`, `room_log`.
 
 mod options;

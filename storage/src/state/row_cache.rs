@@ -222,7 +222,7 @@ fn caching(key: &[u8]) -> TableCaching {
     }
 }
 
-fn table_of(key: &[u8]) -> Option<u8> {
+pub(super) fn table_of(key: &[u8]) -> Option<u8> {
     key.get(TABLE_PREFIX_BYTES - 1).copied()
 }
 

@@ -211,7 +211,7 @@ impl StateStore {
 
     /// The payload under `key`. Errors: `Corrupt`, `Io`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
-        self.handle.counts.add_read(1);
+        self.handle.counts.add_read(key, 1);
         let waiting = self.handle.waiting.read().get(key);
         match waiting {
             Some(payload) => Ok(payload),
@@ -235,7 +235,7 @@ impl StateStore {
             // RocksDB reads the disk for many keys in any case.
             return keys.iter().map(|key| self.get(key)).collect();
         }
-        self.handle.counts.add_read(keys.len());
+        keys.iter().for_each(|key| self.handle.counts.add_read(key, 1));
         let (waiting, snapshot) = {
             let waiting = self.handle.waiting.read();
             (keys.iter().map(|key| waiting.get(key)).collect::<Vec<_>>(), self.handle.db.snapshot())
@@ -347,7 +347,7 @@ impl StateStore {
                 ScannedRows::WithoutWaiting => (rows, Vec::new()),
             }
         };
-        self.handle.noting(self.handle.counts.of_scan(filter, visit, |filter, visit| {
+        self.handle.noting(self.handle.counts.of_scan(range, filter, visit, |filter, visit| {
             scan::walk((&mut rows, &waiting), direction, limit, filter, visit)
         }))
     }
@@ -438,7 +438,7 @@ pub struct StateView<'a> {
 impl StateView<'_> {
     /// The payload under `key`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
-        self.handle.counts.add_read(1);
+        self.handle.counts.add_read(key, 1);
         if let Some(waiting) = self.waiting.get(key) {
             return Ok(waiting);
         }
@@ -470,7 +470,7 @@ impl StateView<'_> {
         options.fill_cache(false);
         let mut rows = self.snapshot.raw_iterator_opt(options);
         let waiting = self.waiting.for_scan(range, direction, limit.items.max(1), filter);
-        self.handle.noting(self.handle.counts.of_scan(filter, visit, |filter, visit| {
+        self.handle.noting(self.handle.counts.of_scan(range, filter, visit, |filter, visit| {
             scan::walk((&mut rows, &waiting), direction, limit, filter, visit)
         }))
     }

@@ -25,7 +25,7 @@ impl StateStore {
             return Ok(self.get(key)?.map(shared));
         }
         let cached = self.handle.cache.read().row(key);
-        cached.inspect(|_| self.handle.counts.add_cached(1)).or_else(|missed| {
+        cached.inspect(|_| self.handle.counts.add_cached(key, 1)).or_else(|missed| {
             let row = self.for_miss(key).get(key)?.map(shared);
             self.fill(|cache| cache.keep_row(missed, key, row.clone()));
             Ok(row)
@@ -48,7 +48,7 @@ impl StateStore {
             let cache = self.handle.cache.read();
             keys.iter().map(|key| cache.row(key)).collect()
         };
-        cached.inspect(|_| self.handle.counts.add_cached(keys.len())).or_else(|missed| {
+        cached.inspect(|_| self.handle.counts.add_cached(first, keys.len())).or_else(|missed| {
             let rows: Vec<FoundRow> =
                 self.for_miss(first).multi_get(keys)?.into_iter().map(|row| row.map(shared)).collect();
             self.fill(|cache| {
@@ -62,7 +62,7 @@ impl StateStore {
     pub fn list_cached(&self, prefix: &[u8], limit: usize) -> Result<Vec<ListedRow>, StorageError> {
         let limit = ScanLimit { items: limit.max(1), ..ScanLimit::NONE };
         let cached = self.handle.cache.read().list(prefix, limit.items);
-        cached.inspect(|rows| self.handle.counts.add_cached(1 + rows.len())).or_else(|missed| {
+        cached.inspect(|rows| self.handle.counts.add_cached(prefix, 1 + rows.len())).or_else(|missed| {
             let mut rows: Vec<ListedRow> = Vec::new();
             let end = self.for_miss(prefix).scan(
                 &KeyRange::prefix(prefix),

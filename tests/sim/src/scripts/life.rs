@@ -10,16 +10,22 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_model::row::table;
 use tokio::time::{Instant, sleep};
 
 use self::circle::{Circle, MEMBERS, ONLINE};
 use crate::script::{Script, SimCluster, millis, secs};
 use crate::timeline::{complain, note_measured};
 
-scripts![a_message_of_a_load_like_life_stays_within_its_counts];
+scripts![
+    a_message_of_a_load_like_life_stays_within_its_counts,
+    a_message_to_a_silent_room_stays_within_its_counts,
+];
 
 /// What is counted, its counters, and the most for one message. All are sums over the three nodes.
-const LIMITS: &[(&str, &[&str], f64)] = &[
+type Limits = &'static [(&'static str, &'static [&'static str], f64)];
+
+const BUSY_ROOMS: Limits = &[
     ("rows read from the store", &[STORE_READS], 10.0),
     ("rows read, from the row cache too", &["rows_read_total"], 54.0),
     ("rows written", &["rows_written_total"], 20.5),
@@ -27,6 +33,24 @@ const LIMITS: &[(&str, &[&str], f64)] = &[
     ("frames between nodes", &["link_raft_messages_total", "link_bulk_messages_total"], 4.5),
     ("writes to the sockets of nodes", &[LINK_WRITES], 3.1),
     ("writes to the sockets of clients", &["socket_writes_total"], 3.35),
+];
+/// Each recipient with a phone is notified at once. The name of a table counts its reads, also those from the row cache.
+const SILENT_ROOMS: Limits = &[
+    ("the room, by each replica, its owner, notifications and presence", &["ROOM"], 99.0),
+    ("members, by each replica, typing and notifications", &["MEMBER"], 99.0),
+    ("the record of the send and the blocks of a pair, by each replica", &["SENT", "DIRECT_BLOCKS"], 99.0),
+    ("the log, by read markers and notifications", &["ROOM_LOG", "ANNOTATIONS"], 99.0),
+    (
+        "accounts and sessions, by notifications on each replica, and by connections",
+        &["USER", "SESSION"],
+        99.0,
+    ),
+    ("lists of rooms, by notifications, connections and presence", &["USER_ROOM"], 99.0),
+    ("settings and blocks, by notifications", &["NOTIFICATION_SETTINGS", "CONTACT_SETTINGS", "BLOCK"], 99.0),
+    ("inboxes and the queue, by notifications on each replica", &["INBOX", "PUSH_DUE", "PUSH_QUEUE"], 99.0),
+    ("rows read in all", &["rows_read_total"], 99.0),
+    ("rows written", &["rows_written_total"], 99.0),
+    ("commands", &["commands_total"], 99.0),
 ];
 /// Look-ups that the row cache has not answered, scans, and their rows.
 const STORE_READS: &str = "store_reads";
@@ -39,7 +63,6 @@ const ARRIVALS: &[(&str, f64)] =
 
 /// Enough that a sender rests between two messages, as a person does.
 const CIRCLES: usize = 90;
-const MESSAGES_OF_A_SENDER: u32 = 9;
 /// 1,000 messages a second.
 const BETWEEN_MESSAGES: Duration = millis(1);
 /// Decides how many commands share an entry. With this, the counts are near those of the drill on two busy cores.
@@ -51,23 +74,32 @@ const REST: Duration = secs(7);
 type Counters = BTreeMap<String, f64>;
 
 fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
+    counted(9, REST, BUSY_ROOMS)
+}
+
+/// After five minutes a room's owner has stopped, and no notification is merged with an earlier one.
+fn a_message_to_a_silent_room_stays_within_its_counts() -> Script {
+    counted(2, secs(310), SILENT_ROOMS)
+}
+
+fn counted(messages_of_a_sender: u32, silence: Duration, limits: Limits) -> Script {
     let setup = Script::nodes(3)
         .automatic_shards()
         .fast_machines()
         .set("http.connections_max", 2_000)
         // The simulator would compare the replicas sixty times as often as a real cluster.
         .set("storage.compare_every_ms", 0);
-    setup.run(async |cluster| {
+    setup.run(async move |cluster| {
         cluster.delay_pushes(millis(1));
         let people = cluster.crowd(CIRCLES * MEMBERS).await;
         let groups = people.chunks(MEMBERS).enumerate();
         let circles = join_all(groups.map(|(number, people)| Circle::found(cluster, number, people))).await;
-        sleep(REST).await;
+        sleep(silence).await;
         circles.iter().for_each(|circle| drop(circle.take_pushes()));
 
         cluster.slow_syncs(SYNC_TAKES);
         let (before, notified_before) = (counters(cluster), cluster.notified().len());
-        let messages = talk(&circles).await;
+        let messages = talk(&circles, messages_of_a_sender).await;
         sleep(REST).await;
         let mut costs = counters(cluster);
         for (name, count) in &mut costs {
@@ -83,25 +115,25 @@ fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
             }
             circle.assert_all_arrived(&notifications);
         }
-        check(&costs, &arrived);
+        check(&costs, &arrived, limits);
     })
 }
 
 /// All who are online send in turns. Returns the number of messages.
-async fn talk(circles: &[Circle<'_>]) -> f64 {
+async fn talk(circles: &[Circle<'_>], messages_of_a_sender: u32) -> f64 {
     let senders = (0..ONLINE).flat_map(|member| circles.iter().map(move |circle| (circle, member)));
     let (count, begun) = ((CIRCLES * ONLINE) as u32, Instant::now());
     join_all(senders.zip(0..).map(|((circle, member), number)| {
         let due = move |round: u32| begun + BETWEEN_MESSAGES * (round * count + number);
-        circle.talk(member, u64::from(number), (0..MESSAGES_OF_A_SENDER).map(due))
+        circle.talk(member, u64::from(number), (0..messages_of_a_sender).map(due))
     }))
     .await;
-    let (messages, took) = (count * MESSAGES_OF_A_SENDER, begun.elapsed());
+    let (messages, took) = (count * messages_of_a_sender, begun.elapsed());
     assert!(took < BETWEEN_MESSAGES * messages * 5 / 4, "{messages} messages took {took:?}");
     messages.into()
 }
 
-fn check(costs: &Counters, arrived: &Counters) {
+fn check(costs: &Counters, arrived: &Counters, limits: Limits) {
     for (name, count) in costs.iter().filter(|(_, count)| **count > 0.0) {
         note_measured(format_args!("{count:10.3} {name}"));
     }
@@ -112,7 +144,7 @@ fn check(costs: &Counters, arrived: &Counters) {
             complain(format!("{count:.3} of `{name}` arrived for a message, but at least {least} should"));
         }
     }
-    for &(what, names, limit) in LIMITS {
+    for &(what, names, limit) in limits {
         let count: f64 = names.iter().map(|name| costs.get(*name).expect(name)).sum();
         let figures = format!("{what}: {count:.2} for a message; allowed: more than 0, at most {limit}");
         note_measured(format_args!("{figures}"));
@@ -129,7 +161,9 @@ fn counters(cluster: SimCluster) -> Counters {
         let mut metrics = node.node().expect("a node").metrics();
         metrics.retain(|name, _| name.contains("_total") || name.contains("_count"));
         let writes = nodes.iter().map(|to| (LINK_WRITES.to_owned(), node.kernel.writes_to(to.ip()) as f64));
-        for (name, count) in metrics.into_iter().chain(writes) {
+        let rows = node.cluster().expect("a cluster").state_store().row_counts();
+        let reads = table::ALL.iter().map(|table| (table.name.to_owned(), rows.read_of(table.id) as f64));
+        for (name, count) in metrics.into_iter().chain(writes).chain(reads) {
             *sums.entry(name).or_default() += count;
         }
     }
