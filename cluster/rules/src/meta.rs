@@ -137,31 +137,11 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
     check("the number of shards", u64::from(*shards), 1, SHARDS_MAX)?;
     check("the number of replicas", u64::from(*replication), 1, REPLICATION_MAX)?;
     let mut row = MetaRow {
-        cluster_id: *cluster_id,
         version: 1,
-        shards: *shards,
         replication: *replication,
         machine_version: FIRST_FORMAT,
-        next_node: 1,
-        nodes: Default::default(),
-        replicas: Default::default(),
-        placed_by: Default::default(),
         tunables: first_tunables::formed_by(node.protocol),
-        key: None,
-        certificate: None,
-        tuned: Vec::new(),
-        backed_up_ms: None,
-        origin: None,
-        live_key: None,
-        certificate_requests: 0,
-        growth: None,
-        predecessors: Vec::new(),
-        has_automatic_shards: false,
-        community: CommunityValues::default(),
-        lead_region: String::new(),
-        replaced: None,
-        gateway_addresses: Default::default(),
-        settings: Default::default(),
+        ..MetaRow::empty(*cluster_id, *shards)
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {

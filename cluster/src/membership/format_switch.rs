@@ -43,7 +43,7 @@ fn is_ready(meta: &MetaRow) -> bool {
 mod tests {
     use std::collections::BTreeMap;
 
-    use madang_rules::meta::{NodeRow, NodeState, Tunables};
+    use madang_rules::meta::{NodeRow, NodeState};
 
     use super::*;
 
@@ -63,31 +63,12 @@ mod tests {
             renews: false,
         };
         MetaRow {
-            cluster_id: [1; 16],
             version: 1,
-            shards: 1,
             replication: 3,
             machine_version: 1,
             next_node: 9,
             nodes: (1..).zip(protocols.iter().map(node)).collect(),
-            replicas: BTreeMap::new(),
-            placed_by: BTreeMap::new(),
-            tunables: Tunables::default(),
-            key: None,
-            certificate: None,
-            tuned: Vec::new(),
-            backed_up_ms: None,
-            origin: None,
-            live_key: None,
-            certificate_requests: 0,
-            growth: None,
-            predecessors: Vec::new(),
-            has_automatic_shards: false,
-            community: Default::default(),
-            lead_region: String::new(),
-            replaced: None,
-            gateway_addresses: Default::default(),
-            settings: Default::default(),
+            ..MetaRow::empty([1; 16], 1)
         }
     }
 

@@ -144,7 +144,7 @@ fn assemble(
     stamp: Option<FolderStamp>,
 ) -> NodeParts {
     let identity = place.identity;
-    let row = place.row.clone().unwrap_or_else(|| unheard(&identity));
+    let row = place.row.clone().unwrap_or_else(|| MetaRow::empty(identity.cluster_id, identity.shards));
     let shards = KnownShards::new(SlotMap::new(identity.shards).with_shards(row.shards));
     let settings: Arc<PeerLimits> = Arc::default();
     let pace = row.tunables.move_bytes_per_second;
@@ -255,37 +255,6 @@ async fn form(membership: &Membership) -> Result<(), ClusterError> {
         }
     }
     Ok(())
-}
-
-/// META's state on a node that has not received it yet: version 0.
-fn unheard(identity: &Identity) -> MetaRow {
-    MetaRow {
-        cluster_id: identity.cluster_id,
-        version: 0,
-        shards: identity.shards,
-        replication: 1,
-        machine_version: 0,
-        next_node: 1,
-        nodes: BTreeMap::new(),
-        replicas: BTreeMap::new(),
-        placed_by: BTreeMap::new(),
-        tunables: Tunables::default(),
-        key: None,
-        certificate: None,
-        tuned: Vec::new(),
-        backed_up_ms: None,
-        origin: None,
-        live_key: None,
-        certificate_requests: 0,
-        growth: None,
-        predecessors: Vec::new(),
-        has_automatic_shards: false,
-        community: Default::default(),
-        lead_region: String::new(),
-        replaced: None,
-        gateway_addresses: Default::default(),
-        settings: Default::default(),
-    }
 }
 
 /// The identity for a node with an empty data directory: as a member of the cluster that it joins, or as the

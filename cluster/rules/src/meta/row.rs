@@ -222,6 +222,38 @@ impl Default for Tunables {
 }
 
 impl MetaRow {
+    /// Version 0: the state on a node that has not received it yet. Forming a cluster begins with it,
+    /// so its empty values never change.
+    pub fn empty(cluster_id: [u8; 16], shards: u16) -> Self {
+        Self {
+            cluster_id,
+            version: 0,
+            shards,
+            replication: 1,
+            machine_version: 0,
+            next_node: 1,
+            nodes: BTreeMap::new(),
+            replicas: BTreeMap::new(),
+            placed_by: BTreeMap::new(),
+            tunables: Tunables::default(),
+            key: None,
+            certificate: None,
+            tuned: Vec::new(),
+            backed_up_ms: None,
+            origin: None,
+            live_key: None,
+            certificate_requests: 0,
+            growth: None,
+            predecessors: Vec::new(),
+            has_automatic_shards: false,
+            community: Default::default(),
+            lead_region: String::new(),
+            replaced: None,
+            gateway_addresses: Default::default(),
+            settings: Default::default(),
+        }
+    }
+
     /// The newest format in which rows, log entries and messages may be written: every node reads it. It
     /// never goes back.
     pub fn format_version(&self) -> u32 {
