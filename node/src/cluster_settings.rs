@@ -27,5 +27,5 @@ pub(crate) use exchange::SettingsExchange;
 pub(crate) use listing::{ListedSetting, SettingsRequest};
 pub(crate) use sealing::{left_out_by_restore, recorded_store};
 pub(crate) use stored::copy_stored_rules;
-pub(crate) use trial::{REPLACED_BY_TRIAL, TRIAL_NOTICE, is_trial};
+pub(crate) use trial::TRIAL_NOTICE;
 pub(crate) use values::{FollowedFiles, OwnSettings, SettingsInForce};

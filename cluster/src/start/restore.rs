@@ -87,6 +87,12 @@ impl Restore {
         self
     }
 
+    /// Marks the new cluster as a trial. It has the newest format, whichever the backup has, so all its nodes read the mark.
+    pub fn for_trial(mut self) -> Self {
+        self.row.is_trial = true;
+        self
+    }
+
     /// The id of the new cluster, as hexadecimal text.
     pub fn cluster_id(&self) -> String {
         self.identity.cluster_id.iter().map(|byte| format!("{byte:02x}")).collect()

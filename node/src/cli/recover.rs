@@ -111,7 +111,7 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<CommandEnd> {
         };
         let missing = copy_files(&config, &folders, &store, &files).await?;
         copy_stored_rules(&folders, data_dir).context("cannot copy the cluster's rules")?;
-        restore.replacing(args.old_cluster.replaced()).finish().await?;
+        args.old_cluster.mark(restore).finish().await?;
         if args.leave_files_in_store {
             print(&format!(
                 "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"

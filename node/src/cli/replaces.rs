@@ -1,11 +1,11 @@
 //! Keeps `madang restore` and `madang recover` from taking the place of a cluster that works, unless a flag names it.
 
-use madang_cluster::NewcomerPlace;
+use madang_cluster::{NewcomerPlace, Restore};
 use madang_link::ClusterSecret;
 use madang_rules::meta::MetaRow;
 
 use super::output::note;
-use crate::cluster_settings::{REPLACED_BY_TRIAL, TRIAL_NOTICE, left_out_by_restore};
+use crate::cluster_settings::{TRIAL_NOTICE, left_out_by_restore};
 use crate::config::{Config, SecretText};
 use crate::serve::{SecretForms, link_client};
 
@@ -23,9 +23,9 @@ pub(super) struct ReplacesFlag {
 }
 
 impl ReplacesFlag {
-    /// What the new cluster stores as the one that it replaces.
-    pub(super) fn replaced(&self) -> Option<[u8; 16]> {
-        if self.trial { Some(REPLACED_BY_TRIAL) } else { self.replaces }
+    /// Stores the flags in the new cluster.
+    pub(super) fn mark(&self, restore: Restore) -> Restore {
+        if self.trial { restore.for_trial() } else { restore.replacing(self.replaces) }
     }
 
     /// Refuses if another cluster works where the node of these settings would run. `before`: whose data it gets.
@@ -51,7 +51,9 @@ impl ReplacesFlag {
                 u128::from_be_bytes(before.cluster_id)
             ));
         }
-        if let Some(what) = left_out_by_restore(before, &secret_of(config), self.replaced()) {
+        if let Some(what) =
+            left_out_by_restore(before, &secret_of(config), self.trial || self.replaces.is_some())
+        {
             note(&format!("{what}\n"));
         }
         Ok(())

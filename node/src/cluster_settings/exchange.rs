@@ -27,7 +27,6 @@ use super::listing::SettingsForOperators;
 use super::machine::{ClusterFacts, Declaration, SettingsMachine};
 use super::sealing::RecordKeys;
 use super::stored::StoredRules;
-use super::trial::is_trial;
 use super::values::{OF_NODES, OwnSettings, SettingValues, SettingsInForce, default_of, of_admins, shared};
 use crate::identity::Seal;
 
@@ -252,7 +251,7 @@ impl ExchangeShared {
         let members = row.alive().map(|(node, _)| node).filter(|node| !older.contains(node)).collect();
         let public_url = self.used.lock().1.clone();
         let mut machine = self.machine.lock();
-        machine.is_trial = is_trial(&row);
+        machine.is_trial = row.is_trial;
         self.read_record(&row, &mut machine);
         machine.review(ClusterFacts {
             members,

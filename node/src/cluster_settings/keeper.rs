@@ -39,7 +39,9 @@ impl ExchangeShared {
             tracing::warn!("{UNREADABLE}");
         }
         if record.cluster != self.cluster.cluster_id() {
-            let outside = if row.replaced.is_some() { ValueState::Set } else { ValueState::Held };
+            // A trial turns them off anyway, and a real restore of it decides anew.
+            let outside =
+                if row.replaced.is_some() || row.is_trial { ValueState::Set } else { ValueState::Held };
             record = record.restored(self.cluster.cluster_id(), outside);
         }
         machine.stored = Some(record);

@@ -133,10 +133,11 @@ pub(crate) fn recorded_store(row: &MetaRow, secret: &ClusterSecret) -> Option<Fi
 }
 
 /// Tells an operator which settings will not be in force in a cluster that is made of this one.
+/// `is_purpose_known`: the command has `--trial` or `--replaces`.
 pub(crate) fn left_out_by_restore(
     row: &MetaRow,
     secret: &ClusterSecret,
-    replaces: Option<[u8; 16]>,
+    is_purpose_known: bool,
 ) -> Option<String> {
     let (record, is_whole) = RecordKeys { live: None, ..RecordKeys::of(secret, row) }.open(&row.settings);
     if !is_whole {
@@ -145,7 +146,7 @@ pub(crate) fn left_out_by_restore(
     let mut held = record.restored(String::new(), ValueState::Held).named;
     held.retain(|_, nodes| nodes.values().any(|named| named.state == ValueState::Held));
     let held = Vec::from_iter(held.into_keys()).join(", ");
-    (!held.is_empty() && replaces.is_none()).then(|| {
+    (!held.is_empty() && !is_purpose_known).then(|| {
         format!("this may be a trial, so these stay off until a node names them, or `madang settings --resume`: {held}")
     })
 }

@@ -3,23 +3,12 @@
 //! The settings of those systems have no value in it, and the sender of all stored webhooks refuses. Push addresses of
 //! devices are in no restored cluster. It still reads from others: single sign-on and web previews work.
 
-use madang_rules::meta::{ClusterOrigin, MetaRow};
-
 use super::record::OUTSIDE;
 use crate::config::SettingInfo;
-
-/// What META has as the id of the cluster that a trial replaces, since it replaces none. So every machine knows of the trial
-/// from its start, and a cluster that is restored from it is none. Stored on disk.
-pub(crate) const REPLACED_BY_TRIAL: [u8; 16] = *b"none, is a trial";
 
 /// What operators and the owners of webhooks are told.
 pub(crate) const TRIAL_NOTICE: &str = "this cluster is a trial, so it uses no webhook, moderation hook, mail server, \
     push service or store of files. For real use, restore or recover without `--trial`";
-
-/// Whether `--trial` has made this cluster.
-pub(crate) fn is_trial(row: &MetaRow) -> bool {
-    row.replaced == Some(ClusterOrigin(REPLACED_BY_TRIAL))
-}
 
 /// The hook is not [`OUTSIDE`] because it is a rule: no other restore may leave messages unchecked.
 pub(super) fn is_off_in_trial(setting: &SettingInfo) -> bool {

@@ -18,7 +18,7 @@ use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 
 use super::signing::signed;
-use crate::cluster_settings::{TRIAL_NOTICE, is_trial};
+use crate::cluster_settings::TRIAL_NOTICE;
 use crate::config::Config;
 use crate::public_http::PublicHttp;
 use crate::push_services::{answer, now_seconds};
@@ -81,7 +81,7 @@ impl WebhookSender {
 
     /// The signed request. Errors: its address is not allowed, or this is a trial.
     pub(super) fn call(&self, request: WebhookRequest) -> Result<RequestBuilder, PushOutcome> {
-        if is_trial(&self.cluster.meta().borrow()) {
+        if self.cluster.meta().borrow().is_trial {
             return Err(answer::refused(TRIAL_NOTICE));
         }
         let WebhookRequest { address, secret, id, webhook, post, product } = request;

@@ -409,11 +409,42 @@ async fn recover_and_restore_set_the_old_data_aside_within_the_data_folder() {
     }
 }
 
+/// Makes a trial of what `program` has written. Nodes that join it know that it is one.
+async fn check_trial_on_every_node(program: Option<&Path>, command: &str) {
+    let (mut cluster, backup) = after_a_backup_and_a_death(program).await;
+    cluster.kill_all();
+    let from = if command == "restore" { backup } else { copy(cluster.node(0).data_dir(), "old") };
+    (0..3).for_each(|node| cluster.node(node).wipe());
+    if let Err(said) = begin_at_first_node(&cluster, &[command, "--trial"], &from) {
+        // One folder of three may lack something.
+        assert!(command == "recover" && said.ends_with("exit status: 3"), "{said}");
+    }
+    for node in 0..3 {
+        cluster.node_mut(node).run_by(None);
+        cluster.node_mut(node).start_and_wait(WHOLE_WITHIN).await;
+        ask_until("the node to know of the trial", LIMIT, async || {
+            cluster.node(node).output(&["status"]).contains("is a trial")
+        })
+        .await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recovered_trial_is_one_on_every_node() {
+    check_trial_on_every_node(None, "recover").await;
+}
+
 /// `make test-release` runs these, since they compile that release.
 mod older_releases {
     use madang_tests::release::{FORMAT_12, PREVIOUS, Release};
 
     use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_trial_of_a_backup_of_the_previous_format_is_one_on_every_node() {
+        let Some(before) = Release::find(PREVIOUS) else { return };
+        check_trial_on_every_node(Some(&before.madang), "restore").await;
+    }
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_restored_node_yields_to_a_majority_of_the_two_releases_before() {

@@ -90,6 +90,9 @@ pub struct MetaRow {
     /// The record of the cluster's settings. From format 14 on.
     #[serde(default)]
     pub settings: StoredSettings,
+    /// Whether `--trial` has made this cluster. A cluster that is restored from it does not inherit this. From format 14 on.
+    #[serde(default)]
+    pub is_trial: bool,
 }
 
 serialize_row! { MetaRow {
@@ -110,6 +113,7 @@ serialize_row! { MetaRow {
     replaced if replaced.is_some(),
     gateway_addresses if !gateway_addresses.is_empty(),
     settings if settings.version != 0,
+    is_trial if *is_trial,
 } }
 
 /// Writes the id of the cluster as one binary value.
@@ -251,6 +255,7 @@ impl MetaRow {
             replaced: None,
             gateway_addresses: Default::default(),
             settings: Default::default(),
+            is_trial: false,
         }
     }
 

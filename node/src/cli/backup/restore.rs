@@ -60,7 +60,7 @@ pub(in crate::cli) fn restore(args: RestoreArgs) -> anyhow::Result<CommandEnd> {
         }
         old_data.carry_out(&config)?;
         let (log, state) = open_stores(&config).await?;
-        let restore = Restore::begin(log, state, &meta).await?.replacing(old_cluster.replaced());
+        let restore = old_cluster.mark(Restore::begin(log, state, &meta).await?);
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());
         let mut written = 0;

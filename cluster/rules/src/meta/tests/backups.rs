@@ -70,6 +70,18 @@ fn the_last_backup_and_the_origin_keep_their_bytes() {
 }
 
 #[test]
+fn the_mark_of_a_trial_keeps_its_bytes_and_is_not_restored() {
+    let trial = MetaRow { is_trial: true, ..Meta::formed().row() };
+    let bytes = trial.encode().unwrap();
+    assert!(
+        bytes.starts_with(&[0xdc, 0, 26]) && bytes.ends_with(b"\xc0\x80\x93\x00\xc4\x00\x90\xc3"),
+        "{bytes:x?}"
+    );
+    assert_eq!(MetaRow::decode(&bytes).unwrap(), trial);
+    assert!(!restore(&trial, 20).is_trial);
+}
+
+#[test]
 fn changes_of_the_community_add_up_and_are_restored() {
     let mut meta = Meta::formed();
     let named = CommunityValues { team_name: Some("Yard".to_owned()), ..CommunityValues::default() };
