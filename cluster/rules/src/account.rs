@@ -207,8 +207,11 @@ fn after_deletion(
     match op {
         AccountOp::Delete { .. } => Ok(()),
         AccountOp::Readmit { by } => identity::readmit(scope, user, by),
-        AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject: None }) => {
-            Ok(identity::relink(scope, user, identity)?)
+        AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject: None, by }) => {
+            if identity::relink(scope, user, identity)? {
+                identity::audit_subject(scope, user, None, by)?;
+            }
+            Ok(())
         }
         AccountOp::Notification(NotificationOp::Tried { subject, .. }) => {
             Ok(notifications::forget(scope, user, subject)?)

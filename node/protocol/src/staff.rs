@@ -373,6 +373,7 @@ pub enum Act {
     /// Changed a setting of the community, or as `operator` one of the cluster.
     CommunitySet {
         /// A field of `set_community`, `team_logo`, or a setting such as `safety.admins`.
+        /// With `subject_given` or `subject_removed`, the user in `value` has got or lost a login by single sign-on.
         field: String,
         /// The new value as text. Empty if it was removed.
         value: String,

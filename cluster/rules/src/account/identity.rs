@@ -71,14 +71,29 @@ pub(crate) fn link(
     save(scope, user, &row)
 }
 
-/// Replaces the identity of an account that has one.
+/// Replaces the identity of an account that has another. Answers whether it had.
 pub(super) fn relink(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     identity: &IdentityId,
+) -> Result<bool, StorageError> {
+    let Some(row) = load(scope, user)?.filter(|row| row.identity != *identity) else { return Ok(false) };
+    save(scope, user, &AccountIdentityRow { identity: *identity, ..row })?;
+    Ok(true)
+}
+
+/// Writes to the audit log that an account has got a subject, or has none any more.
+pub(super) fn audit_subject(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    subject: Option<&str>,
+    by: &UserId,
 ) -> Result<(), StorageError> {
-    let Some(row) = load(scope, user)? else { return Ok(()) };
-    save(scope, user, &AccountIdentityRow { identity: *identity, ..row })
+    let user = user.clone();
+    match subject {
+        Some(_) => scope.audit(by, AuditAction::SubjectGiven { user }),
+        None => scope.audit(by, AuditAction::SubjectRemoved { user }),
+    }
 }
 
 /// Refuses a login if the account is not that of the identity, or if the token was issued before its session ended. A

@@ -35,6 +35,11 @@ impl Shard {
         RowSet::new(&self.0).load(table::IDENTITY, &identity).unwrap().unwrap()
     }
 
+    fn audit(&self) -> Vec<AuditRow> {
+        let audit = self.0.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
+        audit.map(|(_, row)| AuditRow::decode(row).unwrap()).collect()
+    }
+
     fn link(&self) -> AccountIdentityRow {
         RowSet::new(&self.0).load(table::ACCOUNT_IDENTITY, &user("minji")).unwrap().unwrap()
     }
@@ -81,10 +86,37 @@ fn open_as(identity: IdentityId, session: SessionId, (issued_ms, keeps_time): (u
     }
 }
 
+fn set_identity(identity: IdentityId, subject: Option<&str>) -> AccountOp {
+    AccountOp::Link(AccountLinkOp::SetIdentity {
+        identity,
+        subject: subject.map(str::to_owned),
+        by: user("root"),
+    })
+}
+
+#[test]
+fn each_change_of_a_subject_is_audited_once() {
+    let mut shard = Shard::default();
+    shard.account(1, sign_up(MINJI)).unwrap();
+    // An account with a password has no such row.
+    shard.0.0.retain(|(table, _), _| *table != table::id::ACCOUNT_IDENTITY);
+    let (give, take) = (|| set_identity(MINJI, Some("s")), || set_identity(OTHER, None));
+    let ops = [give(), take(), give(), AccountOp::Delete { checked: None, by: None }, take()];
+    for (at_ms, op) in (2..).step_by(2).zip(ops) {
+        shard.account(at_ms, op.clone()).unwrap();
+        shard.account(at_ms + 1, op).unwrap();
+    }
+    let entry = |act| AuditRow { by: user("root"), act };
+    let given = entry(AuditAction::SubjectGiven { user: user("minji") });
+    let removed = entry(AuditAction::SubjectRemoved { user: user("minji") });
+    assert!(given.names(&user("minji")) && removed.names(&user("minji")));
+    assert_eq!(shard.audit(), [given.clone(), removed.clone(), given, removed]);
+}
+
 #[test]
 fn a_new_identity_locks_the_old_one_out() {
     let mut shard = Shard::default();
-    let give = || AccountOp::Link(AccountLinkOp::SetIdentity { identity: OTHER, subject: Some("s".into()) });
+    let give = || set_identity(OTHER, Some("s"));
     for op in [sign_up(MINJI), token(PHONE, 1), give()] {
         shard.account(1, op).unwrap();
     }
@@ -292,9 +324,10 @@ fn only_the_identity_of_a_deleted_account_is_readmitted_and_that_is_audited_once
     shard.account(4, readmit()).unwrap();
     shard.account(5, readmit()).unwrap();
     assert!(shard.link().is_readmitted);
-    let audit = shard.0.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
-    let audit: Vec<AuditRow> = audit.map(|(_, row)| AuditRow::decode(row).unwrap()).collect();
-    assert_eq!(audit, [AuditRow { by: user("root"), act: AuditAction::Readmitted { user: user("minji") } }]);
+    assert_eq!(
+        shard.audit(),
+        [AuditRow { by: user("root"), act: AuditAction::Readmitted { user: user("minji") } }]
+    );
     assert_eq!(shard.account(6, token(PHONE, 6)), Err(Refusal::NoUser), "the account itself stays deleted");
 
     let mut shard = Shard::default();

@@ -76,8 +76,8 @@ pub(super) fn decide(
             let MailRow { address, .. } = mail.ok_or(Refusal::LinkExpired)?;
             confirm_mail(scope, user, address)?;
         }
-        AccountLinkOp::SetIdentity { identity, subject } => {
-            set_identity(scope, (user, row), identity, subject.as_deref())?
+        AccountLinkOp::SetIdentity { identity, subject, by } => {
+            set_identity(scope, (user, row), identity, subject.as_deref(), by)?
         }
         AccountLinkOp::RemoveMail => remove_mail(scope, user)?,
         AccountLinkOp::ResetMailed { hash, for_ms } => {
@@ -98,13 +98,16 @@ fn set_identity(
     (user, mut row): (&UserId, UserRow),
     id: &IdentityId,
     subject: Option<&str>,
+    by: &UserId,
 ) -> Result<(), StorageError> {
     if !scope.rows.has(table::ACCOUNT_IDENTITY, user)? {
         identity::link(scope, user, id)?;
+        identity::audit_subject(scope, user, subject, by)?;
     } else if !identity::belongs(scope, user, id)? {
         end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
         save(scope, user, &row)?;
         identity::relink(scope, user, id)?;
+        identity::audit_subject(scope, user, subject, by)?;
     }
     identity::set_subject(scope, user, subject)
 }

@@ -1,6 +1,6 @@
 //! Operations on reset links, mail addresses and identities. From format 12 on.
 
-use madang_model::id::{IdentityId, SessionId};
+use madang_model::id::{IdentityId, SessionId, UserId};
 use madang_model::row::ResetLinkMaker;
 use serde::{Deserialize, Serialize};
 
@@ -66,6 +66,8 @@ pub enum AccountLinkOp {
         identity: IdentityId,
         /// What its issuer calls it. Only without one may the account be a deleted one.
         subject: Option<String>,
+        /// Who does it, for the audit log.
+        by: UserId,
     },
 }
 
@@ -90,8 +92,12 @@ mod tests {
         run(AccountLinkOp::ConfirmMail { hash }, &format!("81a13491{nines}"));
         run(AccountLinkOp::RemoveMail, "a135");
         run(AccountLinkOp::ResetMailed { hash, for_ms: 2 }, &format!("81a13692{nines}02"));
-        let given = AccountLinkOp::SetIdentity { identity: IdentityId(hash), subject: Some("s".into()) };
-        run(given, &format!("81a13792{nines}a173"));
+        let given = AccountLinkOp::SetIdentity {
+            identity: IdentityId(hash),
+            subject: Some("s".into()),
+            by: UserId::parse("root").unwrap(),
+        };
+        run(given, &format!("81a13793{nines}a173a4726f6f74"));
         let open = Box::new(AccountOp::CloseSession(session));
         check(AccountOp::LogIn { open, in_use: vec![session] }, &format!("81a33134309281a133{id}91{id}"));
     }

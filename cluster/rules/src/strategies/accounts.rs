@@ -145,8 +145,8 @@ fn link() -> impl Strategy<Value = AccountLinkOp> {
         }),
         Just(AccountLinkOp::ConfirmMail { hash: secret }),
         Just(AccountLinkOp::RemoveMail),
-        (identity(), prop::option::of(Just("s".to_owned())))
-            .prop_map(|(identity, subject)| AccountLinkOp::SetIdentity { identity, subject }),
+        (identity(), prop::option::of(Just("s".to_owned())), user())
+            .prop_map(|(identity, subject, by)| AccountLinkOp::SetIdentity { identity, subject, by }),
         Just(AccountLinkOp::ResetMailed { hash: secret, for_ms }),
     ]
 }

@@ -99,6 +99,13 @@ impl From<AuditAction> for Act {
             AuditAction::Readmitted { user } => Self::Readmitted { user },
             AuditAction::AccountDeleted { user } => Self::AccountDeleted { user },
             AuditAction::CommunitySet { field, value } => Self::CommunitySet { field, value },
+            // Not acts of their own, because a generated client fails on an act that it does not know.
+            AuditAction::SubjectGiven { user } => {
+                Self::CommunitySet { field: "subject_given".to_owned(), value: user.to_string() }
+            }
+            AuditAction::SubjectRemoved { user } => {
+                Self::CommunitySet { field: "subject_removed".to_owned(), value: user.to_string() }
+            }
             AuditAction::Invited { link } => Self::Invited { link },
             AuditAction::InvitationRevoked { link } => Self::InvitationRevoked { link },
             AuditAction::Server { key, act, room, user, seq } => server_act(key, act, (room, user, seq)),

@@ -45,6 +45,8 @@ fn rows_of_the_desk_keep_their_bytes() {
     check(audit(AuditAction::PasswordRenewed { user: user() }), &format!("92{by}81a2393491{by}"));
     check(audit(AuditAction::SecondFactorRemoved { user: user() }), &format!("92{by}81a331383091{by}"));
     check(audit(AuditAction::Readmitted { user: user() }), &format!("92{by}81a2393591{by}"));
+    check(audit(AuditAction::SubjectGiven { user: user() }), &format!("92{by}81a2393691{by}"));
+    check(audit(AuditAction::SubjectRemoved { user: user() }), &format!("92{by}81a2393791{by}"));
     let row = SuspensionRow { by: user(), at_ms: 1, until, reason: reason.clone() };
     check(row, &format!("94{by}0107a172"));
     let suspended = SuspendedRow { until, reason, version: 2, at_ms: 0 };

@@ -198,6 +198,8 @@ impl AuditRow {
             | AuditAction::SessionEnded { user }
             | AuditAction::PasswordRenewed { user }
             | AuditAction::ResetLinkMade { user }
+            | AuditAction::SubjectGiven { user }
+            | AuditAction::SubjectRemoved { user }
             | AuditAction::Readmitted { user } => Some(user),
             AuditAction::Room { user, .. } | AuditAction::Server { user, .. } => user.as_ref(),
             AuditAction::Report { .. }
@@ -302,6 +304,19 @@ pub enum AuditAction {
     #[serde(rename = "140")]
     ResetLinkMade {
         /// The user.
+        user: UserId,
+    },
+    /// Let a subject of single sign-on log in to an account. The subject is personal data, so it is not kept here. From
+    /// format 14 on.
+    #[serde(rename = "96")]
+    SubjectGiven {
+        /// The account.
+        user: UserId,
+    },
+    /// Took its subject from an account. From format 14 on.
+    #[serde(rename = "97")]
+    SubjectRemoved {
+        /// The account, which may be deleted.
         user: UserId,
     },
     /// Changed a setting of the community. From format 12 on.

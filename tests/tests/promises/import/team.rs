@@ -224,6 +224,17 @@ async fn a_workspace_in_two_parts_brings_its_team_too() {
     cluster.node(0).operate(&["user", "subject", "jun", "8", "--replace"]);
     assert_ne!(user_of(&jun).await.as_deref(), Some("jun"));
     says(&cluster.node(0).ask(&import).unwrap(), &["2 imported (0 new"]);
+
+    cluster.node(0).operate(&["user", "add", "sol"]);
+    cluster.node(0).operate(&["user", "subject", "sol", "8", "--replace"]);
+    let admin = signed_on(&cluster, "m@example.org", 0);
+    for (user, changes) in [("jun", vec!["removed", "given", "given"]), ("sol", vec!["given"])] {
+        let audit = get(&admin, "/v1/audit", json!({ "user": user })).await;
+        let entries = audit["entries"].as_array().unwrap().iter().filter(|it| it["act"] == "community_set");
+        let found = Vec::from_iter(entries.map(|it| json!([it["by"], it["field"], it["value"]])));
+        let expected = changes.iter().map(|change| json!(["operator", format!("subject_{change}"), user]));
+        assert_eq!(found, Vec::from_iter(expected));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

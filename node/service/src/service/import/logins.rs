@@ -112,7 +112,10 @@ impl Service {
         identity: IdentityId,
         subject: String,
     ) -> Result<(), ServiceError> {
-        let set = |identity, subject| AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject });
+        let by = operator()?;
+        let set = |identity, subject| {
+            AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject, by: by.clone() })
+        };
         // A login of the old identity would get a new account, to which the next import must not go.
         if let Some(old) = self.linked_identity(user).await?.filter(|old| *old != identity)
             && self.identity_name(&author_id(&old)).await?.is_none()

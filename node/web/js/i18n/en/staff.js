@@ -53,6 +53,8 @@ export default {
   'audit.second_factor_removed': '{by} removed the second factor of {user}',
   'audit.readmitted': '{by} let the user of the deleted account {user} come back',
   'audit.reset_link_made': '{by} made a password reset link for {user}',
+  'audit.subject_given': '{by} linked {user} to a single sign-on login',
+  'audit.subject_removed': '{by} removed the single sign-on login of {user}',
   'audit.community_set': '{by} set “{name}” to “{value}”',
   'audit.community_cleared': '{by} cleared “{name}”',
   'audit.logo_set': '{by} changed the logo',
