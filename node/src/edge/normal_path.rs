@@ -34,6 +34,9 @@ pub(crate) fn normalise(request: &mut ServiceRequest) {
 /// Removes double slashes, and the slash at the end where it makes no difference. Borrows a path that needs no
 /// change.
 pub(crate) fn normal_path(path: &str) -> Cow<'_, str> {
+    if !path.ends_with('/') && !path.contains("//") {
+        return Cow::Borrowed(path);
+    }
     let mut merged = String::with_capacity(path.len());
     for c in path.chars() {
         if c != '/' || !merged.ends_with('/') {

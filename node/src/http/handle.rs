@@ -96,14 +96,15 @@ async fn carry_out(
     }
     let _permit;
     let response = if matches!(route.method, Method::GET | Method::DELETE) {
+        _permit = state.admit(route.operation, &caller, http).await?;
         let query = query_fields(http.query_string(), &path_fields(http));
         let request = Request::read_query(route.operation, &query)?;
-        _permit = state.admit(route.operation, &caller, request.room()).await?;
         state.dispatch.dispatch_written(caller, request, &|| Some(WrittenRequest::Query(query.clone())))
     } else {
         let body = read_body_for(Some(route.operation), http, body, state).await?;
+        // After reading, since an unread body would end the connection. Before parsing, which a refusal does not need.
+        _permit = state.admit(route.operation, &caller, http).await?;
         let request = Request::read_parsed(route.operation, tree(route, http, &body)?, &body)?;
-        _permit = state.admit(route.operation, &caller, request.room()).await?;
         let written = || {
             let tree = tree(route, http, &body).ok()?;
             // Only `custom` is read from the body. All else would cross the line twice.

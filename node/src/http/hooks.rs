@@ -63,7 +63,7 @@ async fn take(
     let (remote, source) =
         (state.trusted_proxies.client(request.head()), RequestSource::of(request.headers()));
     let _permit = state
-        .admit(Operation::Send, &ClientCaller { token: None, remote, source, as_user: None }, None)
+        .admit(Operation::Send, &ClientCaller { token: None, remote, source, as_user: None }, request)
         .await?;
     let webhook = operations.webhook_of(&code).await?;
     let body = read_any_body(request, body, state).await?;
