@@ -2,7 +2,7 @@
 //!
 //! A hash takes a core and megabytes of memory by design. The number of running and of waiting hashes is
 //! therefore bounded; above it the caller gets [`PasswordError::Overloaded`] at once. A burst may fill that
-//! queue. Once the queue has proved too long, hashes wait only briefly until the crowd is gone.
+//! queue. Once the queue has proved too long, or keeps growing, hashes wait only briefly until the crowd is gone.
 //!
 //! A password is normalized before it is hashed, so that it is the same from every keyboard. Hashes of the
 //! bytes as typed are still accepted.
@@ -21,9 +21,11 @@ use tokio::time::{Instant, timeout};
 
 /// How long a hash of a burst may wait.
 const BURST_WAIT_MAX: Duration = Duration::from_secs(3);
+/// A burst arrives within this time.
+const BURST_ARRIVES_WITHIN: Duration = Duration::from_secs(1);
 /// How long one may wait in a crowd.
-const CROWD_WAIT_MAX: Duration = Duration::from_millis(400);
-/// The crowd is gone after so long without a refusal.
+const CROWD_WAIT_MAX: Duration = Duration::from_millis(300);
+/// The crowd is gone after so long without a sign of it.
 const CROWD_GONE_AFTER: Duration = Duration::from_secs(2);
 
 /// The cost of one hash, and how many run at a time.
@@ -85,7 +87,18 @@ struct PasswordsShared {
     places: Arc<Semaphore>,
     /// One permit for each running hash.
     turns: Arc<Semaphore>,
-    refused_at: Mutex<Option<Instant>>,
+    waiting_max: usize,
+    crowd: Mutex<CrowdDetector>,
+}
+
+/// Tells a crowd, whose queue keeps growing, from a burst or a program with a fixed number of open requests. Pure.
+#[derive(Default)]
+struct CrowdDetector {
+    queue_began: Option<Instant>,
+    /// The greatest length of the queue in its first [`BURST_ARRIVES_WITHIN`].
+    burst: usize,
+    /// When a hash was last refused, or the queue had outgrown its burst.
+    seen_at: Option<Instant>,
 }
 
 /// The permits of one hash. They are released when the work ends, not when the caller gives up.
@@ -100,9 +113,17 @@ impl Passwords {
         let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
         let decoy = hash(&argon2, &rand::random::<[u8; 16]>())?;
         let turns = options.concurrency_max.clamp(1, Semaphore::MAX_PERMITS / 2);
-        let places = turns + options.waiting_max.min(Semaphore::MAX_PERMITS / 2);
+        let waiting_max = options.waiting_max.min(Semaphore::MAX_PERMITS / 2);
+        let places = turns + waiting_max;
         let (places, turns) = (Arc::new(Semaphore::new(places)), Arc::new(Semaphore::new(turns)));
-        Ok(Self(Arc::new(PasswordsShared { argon2, decoy, places, turns, refused_at: Mutex::default() })))
+        Ok(Self(Arc::new(PasswordsShared {
+            argon2,
+            decoy,
+            places,
+            turns,
+            waiting_max,
+            crowd: Mutex::default(),
+        })))
     }
 
     /// The password's hash as a PHC string, with a fresh salt.
@@ -151,25 +172,43 @@ impl Passwords {
 
     async fn turn(&self) -> Result<HashPermit, PasswordError> {
         let refuse = || {
-            *self.0.refused_at.lock() = Some(Instant::now());
+            self.0.crowd.lock().seen_at = Some(Instant::now());
             PasswordError::Overloaded
         };
         let place = Arc::clone(&self.0.places).try_acquire_owned().map_err(|_| refuse())?;
         let (arrived, mut turn) = (Instant::now(), pin!(Arc::clone(&self.0.turns).acquire_owned()));
+        let waiting = self.0.waiting_max.saturating_sub(self.0.places.available_permits());
+        self.0.crowd.lock().on_arrival(waiting, arrived);
         loop {
             if let Ok(turn) = timeout(CROWD_WAIT_MAX, &mut turn).await {
                 return Ok((place, turn.map_err(broken)?));
             }
-            let since_refusal = self.0.refused_at.lock().map(|at| at.elapsed());
-            if arrived.elapsed() >= wait_max(since_refusal) {
+            let wait_max = self.0.crowd.lock().wait_max(Instant::now());
+            if arrived.elapsed() >= wait_max {
                 return Err(refuse());
             }
         }
     }
 }
 
-fn wait_max(since_refusal: Option<Duration>) -> Duration {
-    if since_refusal.is_some_and(|since| since < CROWD_GONE_AFTER) { CROWD_WAIT_MAX } else { BURST_WAIT_MAX }
+impl CrowdDetector {
+    /// `waiting` includes the hash that has arrived.
+    fn on_arrival(&mut self, waiting: usize, now: Instant) {
+        match self.queue_began.filter(|_| waiting > 1) {
+            None => (self.queue_began, self.burst) = (Some(now), waiting),
+            Some(began) if now < began + BURST_ARRIVES_WITHIN => self.burst = self.burst.max(waiting),
+            Some(_) if waiting > self.burst + (self.burst / 3).max(2) => self.seen_at = Some(now),
+            Some(_) => {}
+        }
+    }
+
+    fn wait_max(&self, now: Instant) -> Duration {
+        if self.seen_at.is_some_and(|at| now < at + CROWD_GONE_AFTER) {
+            CROWD_WAIT_MAX
+        } else {
+            BURST_WAIT_MAX
+        }
+    }
 }
 
 fn hash(argon2: &Argon2<'_>, password: &[u8]) -> Result<PasswordHash, PasswordError> {
@@ -252,8 +291,22 @@ mod tests {
 
     #[test]
     fn a_burst_may_wait_for_long_and_a_crowd_only_briefly() {
-        let since_refusal = [None, Some(1), Some(2)].map(|seconds| seconds.map(Duration::from_secs));
-        assert_eq!(since_refusal.map(|since| wait_max(since).as_millis()), [3_000, 400, 3_000]);
+        // The length of the queue at arrivals that are 400 ms apart.
+        let cases: [(&str, &[usize], Duration); 5] = [
+            ("a batch", &[1, 20, 30], BURST_WAIT_MAX),
+            ("a fixed number of open requests", &[1, 28, 27, 30, 29, 30, 30], BURST_WAIT_MAX),
+            ("a small batch and a large one", &[1, 3, 2, 0, 1, 30], BURST_WAIT_MAX),
+            ("twice the capacity", &[1, 3, 5, 7, 9], CROWD_WAIT_MAX),
+            ("a crowd that has gone", &[1, 3, 5, 7, 9, 0, 0, 0, 0, 0], BURST_WAIT_MAX),
+        ];
+        for (name, lengths, expected) in cases {
+            let (mut crowd, mut now) = (CrowdDetector::default(), Instant::now());
+            for waiting in lengths {
+                now += Duration::from_millis(400);
+                crowd.on_arrival(*waiting, now);
+            }
+            assert_eq!(crowd.wait_max(now), expected, "{name}");
+        }
     }
 
     #[test]
