@@ -99,6 +99,7 @@ async fn begin(request: &HttpRequest, state: &HttpState) -> Result<(Bytes, Runni
     })?;
     let missing = || ApiError::new(ErrorKind::NotFound, "this node exports nothing");
     let operations = state.files.clone().ok_or_else(missing)?;
+    let _permit = state.admit(Operation::Search, &asked_by, request).await?;
     let caller = operations.exported(&token, &asked_by).await?;
     let (dispatch, parts) = (Arc::clone(&state.dispatch), PARTS.into_iter().collect());
     let step = ExportStep::Parts { parts, next: None };

@@ -15,7 +15,7 @@ mod upload_body;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_model::id::{FileId, RoomId};
 use madang_protocol::operation::{BotAccess, KeyRule};
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
 
 use super::handle::caller;
@@ -25,6 +25,9 @@ use super::{PlainRoute, problem};
 use crate::operations::{Operations, file_error};
 
 type FileResponse = Result<HttpResponse, HttpRefusal>;
+
+/// Under overload, files give way to sends.
+const ADMITTED_LIKE: Operation = Operation::History;
 
 /// Registers the paths of files. They take precedence over those of the table of operations.
 pub(super) fn routes(config: &mut web::ServiceConfig) {
@@ -84,6 +87,14 @@ async fn session(
 ) -> Result<Caller, ApiError> {
     let remote = state.trusted_proxies.client(request.head());
     let mut client = caller(request, remote)?;
+    // A download has its permit already, and an upload that has begun is never refused. No permit waits for a client's bytes.
+    let _permit = match route {
+        PlainRoute::DownloadFile
+        | PlainRoute::ContinueUpload
+        | PlainRoute::UploadOffset
+        | PlainRoute::RemoveUpload => None,
+        _ => Some(state.admit(ADMITTED_LIKE, &client, request).await?),
+    };
     let Some(token) = client.token.take() else {
         let message = "this needs a header `Authorization: Bearer <token>`";
         return Err(ApiError::new(ErrorKind::Unauthenticated, message));

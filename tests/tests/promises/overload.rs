@@ -1,11 +1,14 @@
 //! Promise: a node that is offered more than it can do refuses the excess, and executes nothing that it has refused.
 
+use std::cell::Cell;
+
 use futures_util::future::join_all;
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{ClientConnection, ClientError, SendMessage};
 use madang_loadtest::local::SCENARIO_SETTINGS;
 use madang_tests::node::Node;
 use madang_tests::people::{LIMIT, Person, messages, read_forwards};
+use reqwest::Method;
 use serde_json::{Value, json};
 
 const USERS: usize = 400;
@@ -50,12 +53,38 @@ fn is_overloaded(result: &Result<Value, ClientError>) -> bool {
     matches!(result, Err(ClientError::Refused(error)) if error.name == "overloaded" && error.retry_after_ms.is_some())
 }
 
-/// Lets everybody write at once, and checks what became of it. Returns how many sends were refused.
-async fn refused_of(sends_each: usize) -> usize {
+/// Asks for an upload, a download and an export until each is refused, or the crowd has gone. Returns whether all were refused.
+async fn refuses_transfers(url: &str, writer: &Writer, has_gone: &Cell<bool>) -> bool {
+    let (http, files) = (&writer.person.http(url), format!("/v1/rooms/{}/files", writer.room));
+    let is_refused = |(method, path): (Method, String)| async move {
+        while !has_gone.get() {
+            if is_overloaded(&http.request(method.clone(), &path, &Value::Null, None::<&Value>).await) {
+                return true;
+            }
+        }
+        false
+    };
+    let transfers = [
+        (Method::GET, format!("{files}/none")),
+        (Method::POST, files),
+        (Method::GET, "/v1/me/export".to_owned()),
+    ];
+    !join_all(transfers.map(is_refused)).await.contains(&false)
+}
+
+/// Lets everybody write at once, and checks what became of it. Returns whether sends and transfers were refused.
+async fn refuses_at(sends_each: usize) -> bool {
     let folder = tempfile::tempdir().unwrap();
     let node = Node::start(folder.path(), &SCENARIO_SETTINGS).await;
     let (writers, mut refused) = (crowd(&node.url).await, 0);
-    let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
+    let has_gone = Cell::new(false);
+    let bursts = async {
+        let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
+        has_gone.set(true);
+        results
+    };
+    let (transfers_refused, results) =
+        tokio::join!(refuses_transfers(&node.url, &writers[0], &has_gone), bursts);
     for (writer, mut results) in writers.iter().zip(results) {
         results.pop().unwrap().expect("a ban always passes");
         let acked = results.iter().take_while(|result| result.is_ok()).count();
@@ -67,16 +96,16 @@ async fn refused_of(sends_each: usize) -> usize {
     }
     assert!(refused < USERS * sends_each, "nothing was served");
     assert!(writers.iter().all(|writer| writer.connection.closed().is_none()));
-    refused
+    refused > 0 && transfers_refused
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_excess_of_a_crowd_is_refused_and_not_executed_unless_admission_control_is_off() {
     // What is too much depends on the machine.
     let mut sends_each = 15;
-    while refused_of(sends_each).await == 0 {
+    while !refuses_at(sends_each).await {
         sends_each *= 4;
-        assert!(sends_each < 256, "the node has refused nothing");
+        assert!(sends_each < 256, "the node has refused no send, or not each kind of transfer");
     }
 
     let folder = tempfile::tempdir().unwrap();

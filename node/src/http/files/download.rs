@@ -17,7 +17,9 @@ use madang_service::files::FileReader;
 use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
-use super::{FileResponse, answer, headers, operations, room_and_file, session};
+use super::{ADMITTED_LIKE, FileResponse, answer, headers, operations, room_and_file, session};
+use crate::client::RequestSource;
+use crate::dispatch::ClientCaller;
 use crate::http::PlainRoute;
 use crate::http::handle::caller;
 use crate::http::problem;
@@ -51,6 +53,12 @@ pub(super) async fn download(
 }
 
 async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState) -> FileResponse {
+    let (remote, source) =
+        (state.trusted_proxies.client(request.head()), RequestSource::of(request.headers()));
+    // A signed address is valid with any headers.
+    let client =
+        caller(request, remote).unwrap_or(ClientCaller { token: None, remote, source, as_user: None });
+    let _permit = state.admit(ADMITTED_LIKE, &client, request).await?;
     let (room, file) = room_and_file(path)?;
     let asked: AddressQuery = serde_urlencoded::from_str(request.query_string())
         .map_err(|error| ApiError::bad_request(error.to_string()))?;
