@@ -3,6 +3,8 @@
 //! Files come from strangers, so no answer can run anything in a browser: the type is known to be harmless, the
 //! policy allows nothing, and everything but pictures, sound and videos is a download.
 
+use std::time::Duration;
+
 use actix_web::body::SizedStream;
 use actix_web::http::header::{self, ByteRangeSpec, EntityTag, Header, IfNoneMatch, Range};
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -18,6 +20,7 @@ use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{ADMITTED_LIKE, FileResponse, answer, headers, operations, room_and_file, session};
+use crate::admission::RequestPermit;
 use crate::client::RequestSource;
 use crate::dispatch::ClientCaller;
 use crate::http::PlainRoute;
@@ -53,15 +56,10 @@ pub(super) async fn download(
 }
 
 async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState) -> FileResponse {
-    let (remote, source) =
-        (state.trusted_proxies.client(request.head()), RequestSource::of(request.headers()));
-    // A signed address is valid with any headers.
-    let client =
-        caller(request, remote).unwrap_or(ClientCaller { token: None, remote, source, as_user: None });
-    let _permit = state.admit(ADMITTED_LIKE, &client, request).await?;
-    let (room, file) = room_and_file(path)?;
     let asked: AddressQuery = serde_urlencoded::from_str(request.query_string())
         .map_err(|error| ApiError::bad_request(error.to_string()))?;
+    let _permit = admit(request, state, &asked).await?;
+    let (room, file) = room_and_file(path)?;
     let caller = who(request, state, &asked, (room, file)).await?;
     let service = operations(state)?.service();
     let row = service.file(&caller, room, file).await.map_err(|error| file_error(&error))?;
@@ -103,6 +101,26 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
         .insert_header(ANY_PAGE)
         .content_type(mime);
     Ok(response.body(SizedStream::new(to - from, parts(reader))))
+}
+
+/// A signed address is put off instead of refused: a browser does not retry, but shows a broken picture.
+async fn admit(
+    request: &HttpRequest,
+    state: &HttpState,
+    asked: &AddressQuery,
+) -> Result<RequestPermit, ApiError> {
+    let (remote, source) =
+        (state.trusted_proxies.client(request.head()), RequestSource::of(request.headers()));
+    // A signed address is valid with any headers.
+    let client =
+        caller(request, remote).unwrap_or(ClientCaller { token: None, remote, source, as_user: None });
+    match state.admit(ADMITTED_LIKE, &client, request).await {
+        Err(error) if !asked.sign.is_empty() => {
+            tokio::time::sleep(Duration::from_millis(error.retry_after_ms.unwrap_or_default())).await;
+            Ok(RequestPermit::default())
+        }
+        verdict => verdict,
+    }
 }
 
 /// Who asks: the session of the token, or the one that signed the address.
