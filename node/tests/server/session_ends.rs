@@ -182,7 +182,7 @@ async fn check(how: &str, expected: &[&str]) {
         let user = madang_model::id::UserId::parse("jun").unwrap();
         ask_until("it was the last", LIMIT, async || {
             let reader = node.cluster().reader_of_user(&user).await.unwrap();
-            reader.callee(&user, None, &user).await.unwrap().settings.devices.is_empty()
+            reader.callee(&user, None).await.unwrap().settings.devices.is_empty()
         })
         .await;
     }

@@ -20,7 +20,7 @@ pub struct CalleeSettings {
     pub settings: NotificationSettingsRow,
     /// The room in the user's list.
     pub room: Option<UserRoomRow>,
-    /// Whether the user blocks who calls.
+    /// Whether the user blocks who calls. Only nodes before format 14 ask for it.
     pub blocked: Blocked,
     /// The notification about the room's messages.
     pub push: PushDueRow,
@@ -99,7 +99,7 @@ fn callee(
         }
         None => (None, PushDueRow::default()),
     };
-    let block = local.load(table::BLOCK, (user, by))?;
+    let block = if by == user { None } else { local.load(table::BLOCK, (user, by))? };
     let blocked = block.map_or(Blocked::No, |block| block.blocked);
     Ok(CalleeSettings { settings, room, blocked, push })
 }
@@ -138,14 +138,19 @@ fn is_called(local: &LocalReader, user: &UserId, room: &RoomId) -> Result<bool, 
 }
 
 impl ShardReader {
-    /// What a user has set for being called by `by`, in `room`.
-    pub async fn callee(
-        &self,
-        user: &UserId,
-        room: Option<&RoomId>,
-        by: &UserId,
-    ) -> Result<CalleeSettings, ClusterError> {
-        Ok(*self.boxed_callee(user, room, by).await?)
+    /// What a user has set for being called in `room`.
+    pub async fn callee(&self, user: &UserId, room: Option<&RoomId>) -> Result<CalleeSettings, ClusterError> {
+        Ok(*self.boxed_callee(user, room, user).await?)
+    }
+
+    /// Whether a user blocks anybody. Most do not, and this row is cached more often than that of a pair.
+    pub async fn has_blocks(&self, user: &UserId) -> Result<bool, ClusterError> {
+        Ok(self.people(user).await?.is_some_and(|row| row.blocks > 0))
+    }
+
+    /// Whether a user blocks another one.
+    pub async fn is_blocking(&self, user: &UserId, other: &UserId) -> Result<bool, ClusterError> {
+        Ok(self.block(user, other).await?.is_some_and(|row| row.blocked == Blocked::Yes))
     }
 
     /// Whether a user has an unread entry or a waiting notification about a room. `None` if this node has no

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{
-    Blocked, ContactRow, EventBody, Extra, InboxEntry, MemberRow, MemberState, NotificationReason as Reason,
+    ContactRow, EventBody, Extra, InboxEntry, MemberRow, MemberState, NotificationReason as Reason,
     NotificationSubject as Subject, Relation, RoomClass, RoomLife, RoomRow, Switch, UserRow,
 };
 use madang_rules::command::MarkerMove;
@@ -205,7 +205,7 @@ impl<'a> Causes<'a> {
         }
         let (mine, owner) = (self.of_user(self.user).await?, account.as_ref().and_then(UserRow::bot_owner));
         for other in std::iter::once(by).chain(owner) {
-            if mine.block(self.user, other).await?.is_some_and(|row| row.blocked == Blocked::Yes) {
+            if mine.has_blocks(self.user).await? && mine.is_blocking(self.user, other).await? {
                 return Ok(true);
             }
         }

@@ -100,7 +100,7 @@ impl NotificationsShared {
         let (cluster, user) = (&self.parts.cluster, &row.user);
         // Rows that are behind may lack the device or the room, and the notification would be dropped.
         let reader = causes.of_user(user).await?;
-        let mut callee = reader.callee(user, row.subject.room(), &row.by).await?;
+        let mut callee = reader.callee(user, row.subject.room()).await?;
         let (coming, mut inbox) = (self.unstored.of(user), reader.inbox(user).await?);
         if let Some(call) = unstored {
             let is_new = if call.inbox == Switch::On {

@@ -10,7 +10,7 @@ use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
 use madang_model::id::UserId;
 use madang_model::row::{
-    Blocked, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomClass,
+    InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomClass,
     RoomNotifications, Switch,
 };
 use madang_rules::command::{InboxCorrection, NotificationCall, NotificationOp, ReadNotifications, Ring};
@@ -42,8 +42,8 @@ struct NoticeToCallee {
     displaces: Option<u64>,
     /// Whether the plain messages of the next [`HELD_WITHIN`] would only take this one's place in the queue.
     stays_delayed: bool,
-    /// Most users block nobody, which one row shows.
     has_blocks: bool,
+    is_blocked: bool,
 }
 
 impl NotificationsShared {
@@ -75,11 +75,9 @@ impl NotificationsShared {
             let attention = in_room.as_ref().and_then(|_| attention.next());
             let is_of_blocked_owner = one.has_blocks && matches!(owners.next(), Some(Ok(true)));
             let UserNotice { to, subject, reason, by, seq, at_ms, is_hot, class } = one.notice;
-            let (is_blocked, is_looking) =
-                (one.callee.blocked == Blocked::Yes, attention == Some(UserAttention::Looking));
             let facts = CallFacts {
-                is_blocked,
-                is_looking,
+                is_blocked: one.is_blocked,
+                is_looking: attention == Some(UserAttention::Looking),
                 is_hot,
                 is_shown: one.is_shown,
                 ..self.facts(&one.callee, reason, class)
@@ -157,7 +155,7 @@ impl NotificationsShared {
         let reader = current(&self.parts.cluster, self.parts.cluster.slots().of_user(&first.to)).await?;
         let mut callees = Vec::new();
         for notice in notices {
-            let callee = reader.callee(&notice.to, notice.subject.room(), &notice.by).await?;
+            let callee = reader.callee(&notice.to, notice.subject.room()).await?;
             let is_plain =
                 notice.reason == Reason::Message && matches!(notice.subject, NotificationSubject::Room(_));
             // It rings nowhere and enters no inbox, or the state machine would drop it as a repeat.
@@ -175,8 +173,17 @@ impl NotificationsShared {
                     && self.options.later.checked_sub(age + HELD_WITHIN).is_some_and(shows);
             }
             let displaces = self.displaced_seq(&reader, &notice, &callee).await?;
-            let has_blocks = reader.people(&notice.to).await?.is_some_and(|row| row.blocks > 0);
-            callees.push(NoticeToCallee { notice, callee, is_shown, displaces, stays_delayed, has_blocks });
+            let has_blocks = reader.has_blocks(&notice.to).await?;
+            let is_blocked = has_blocks && reader.is_blocking(&notice.to, &notice.by).await?;
+            callees.push(NoticeToCallee {
+                notice,
+                callee,
+                is_shown,
+                displaces,
+                stays_delayed,
+                has_blocks,
+                is_blocked,
+            });
         }
         Ok(callees)
     }
@@ -235,7 +242,7 @@ impl NotificationsShared {
         let reader = cluster.reader_now(cluster.slots().of_user(&notice.to))?;
         let sender = cluster.reader_of_user(&notice.by).await?.user(&notice.by).await?;
         let Some(owner) = sender.as_ref().and_then(|row| row.bot_owner()) else { return Ok(false) };
-        Ok(reader.block(&notice.to, owner).await?.is_some_and(|row| row.blocked == Blocked::Yes))
+        reader.is_blocking(&notice.to, owner).await
     }
 
     /// Before format 9, when there are no reviews.

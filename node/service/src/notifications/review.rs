@@ -224,7 +224,7 @@ async fn read_before_due(
     user: &UserId,
     room: &RoomId,
 ) -> Result<Option<InboxCorrection>, ClusterError> {
-    let waiting = causes.of_user(user).await?.callee(user, Some(room), user).await?.push;
+    let waiting = causes.of_user(user).await?.callee(user, Some(room)).await?.push;
     if waiting.due_ms == 0 {
         return Ok(None);
     }
@@ -243,7 +243,7 @@ pub(super) async fn change_of(
     let was = &shown.entry;
     let least = match was.subject.room().filter(|_| !matches!(was.reason, Reason::Message | Reason::Direct)) {
         Some(room) => {
-            let callee = causes.of_user(user).await?.callee(user, Some(room), user).await?;
+            let callee = causes.of_user(user).await?.callee(user, Some(room)).await?;
             least_reason(&callee, causes.class_of(&was.subject).await?)
         }
         None => Reason::Message,

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use madang_cluster::{Cluster, ClusterError, ShardReader};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{AccountNotifications, Blocked, EventBody, RoomClass, RoomNotifications};
+use madang_model::row::{AccountNotifications, EventBody, RoomClass, RoomNotifications};
 use madang_rules::event::RoomEvent;
 
 use super::concerned;
@@ -61,7 +61,7 @@ pub(crate) async fn find(
             let choice = match choices.entry(notice.to.clone()) {
                 Entry::Occupied(known) => *known.get(),
                 Entry::Vacant(place) => {
-                    *place.insert(choice_of(cluster, reader, &event.room, &notice, again_ms).await?)
+                    *place.insert(choice_of(cluster, reader, &event.room, &notice.to, again_ms).await?)
                 }
             };
             if let Some(CountedMessages { room, account, from_ms }) = choice
@@ -126,7 +126,7 @@ async fn choice_of(
     cluster: &Cluster,
     reader: &ShardReader,
     room: &RoomId,
-    UserNotice { to, by, .. }: &UserNotice,
+    to: &UserId,
     again_ms: Option<u64>,
 ) -> Result<Option<CountedMessages>, ClusterError> {
     let from_ms = match (posted_at_ms(reader, room, to).await?, again_ms) {
@@ -135,7 +135,7 @@ async fn choice_of(
         (Some(_), None) => return Ok(None),
     };
     let home = validity::current(cluster, cluster.slots().of_user(to)).await?;
-    let callee = home.callee(to, Some(room), by).await?;
+    let callee = home.callee(to, Some(room)).await?;
     let is_left_out = callee.room.as_ref().is_some_and(|listed| listed.quiet.holds(cluster.now_ms()))
         || home.user(to).await?.is_none_or(|row| row.bot_owner().is_some())
         || validity::of_account(cluster, to).await? != AccountValidity::Good;
@@ -164,12 +164,12 @@ async fn posted_at_ms(
 /// Whether the user blocks the sender, or the owner of the bot that has sent it.
 async fn is_blocked(cluster: &Cluster, UserNotice { to, by, .. }: &UserNotice) -> Result<bool, ClusterError> {
     let home = cluster.reader_now(cluster.slots().of_user(to))?;
-    if home.people(to).await?.is_none_or(|row| row.blocks == 0) {
+    if !home.has_blocks(to).await? {
         return Ok(false);
     }
     let owner = cluster.reader_of_user(by).await?.user(by).await?.and_then(|row| row.bot_owner().cloned());
     for other in std::iter::once(by.clone()).chain(owner) {
-        if home.block(to, &other).await?.is_some_and(|row| row.blocked == Blocked::Yes) {
+        if home.is_blocking(to, &other).await? {
             return Ok(true);
         }
     }

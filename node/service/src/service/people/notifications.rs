@@ -71,8 +71,7 @@ impl Service {
         _: Empty,
     ) -> Result<NotificationSettings, ServiceError> {
         let readers = self.readers();
-        let row =
-            readers.of_user(&caller.user).await?.callee(&caller.user, None, &caller.user).await?.settings;
+        let row = readers.of_user(&caller.user).await?.callee(&caller.user, None).await?.settings;
         let devices = addresses::still_own(&self.0.cluster, &caller.user, row.devices).await?;
         let mine = devices.into_iter().find(|device| device.session == caller.session);
         let account = readers.of_user(&caller.user).await?.user(&caller.user).await?;
