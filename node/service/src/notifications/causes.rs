@@ -153,17 +153,6 @@ impl<'a> Causes<'a> {
         Ok(self.membership(id).await?.map(|(room, _)| RoomClass::of(&room)).unwrap_or_default())
     }
 
-    /// Whether a message of `by` that was the first thing to be judged `before` is sure to be judged the same now. Each edit
-    /// and each deletion is an event of its room.
-    pub(super) async fn finds_the_same_as(
-        &self,
-        before: &Causes<'_>,
-        by: &UserId,
-    ) -> Result<bool, ClusterError> {
-        let Some((id, was)) = before.first_room.get() else { return Ok(false) };
-        Ok(self.membership(id).await? == *was && !self.is_shut_out(by).await?)
-    }
-
     /// The display name of an author, if it was read while judging.
     pub(super) fn known_name(&self, by: &UserId) -> Option<String> {
         self.first_name.get().filter(|(user, _)| user == by).map(|(_, name)| name.clone())

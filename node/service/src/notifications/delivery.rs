@@ -112,8 +112,8 @@ impl NotificationsShared {
                 return Ok(None);
             }
         }
-        for call in coming {
-            add_entry(&mut inbox, &call);
+        for call in coming.iter().filter(|call| call.inbox == Switch::On) {
+            add_entry(&mut inbox, call);
         }
         let decided = async {
             let devices = std::mem::take(&mut callee.settings.devices);
@@ -193,8 +193,7 @@ impl NotificationsShared {
         let stands = shown.as_ref().is_some_and(|shown| shown.entry.unread == Switch::On);
         self.finish(row, pushed, shown).await?;
         if stands && self.corrects() {
-            let causes = Causes::new(&self.parts.cluster, &row.user, &[]);
-            self.review_again(&causes, &row.user, ReviewScope::Shown(&row.subject)).await?;
+            self.review_again(&row.user, ReviewScope::Shown(&row.subject)).await?;
         }
         Ok(())
     }
@@ -202,10 +201,10 @@ impl NotificationsShared {
     /// Reviews what has just been stored. A review while it was under way has not found it.
     pub(super) async fn review_again(
         &self,
-        causes: &Causes<'_>,
         user: &UserId,
         scope: ReviewScope<'_>,
     ) -> Result<(), ClusterError> {
+        let causes = &Causes::new(&self.parts.cluster, user, &[]);
         let inbox = causes.of_user(user).await?.inbox(user).await?;
         let (_, corrections) = self.review(causes, (user, &inbox), scope).await?;
         self.correct(user, corrections).await

@@ -7,6 +7,7 @@
 use std::collections::HashMap;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::StreamExt;
@@ -42,8 +43,8 @@ pub(super) struct ImmediatePush {
     pub(super) call: NotificationCall,
     /// Takes the devices that have it. Closed once the call is queued instead.
     pub(super) reached: oneshot::Sender<Vec<SessionId>>,
-    /// Closed if its command fails. The readers are not used before it is stored.
-    stored: oneshot::Receiver<SharedReaders>,
+    /// Closed if its command fails.
+    stored: oneshot::Receiver<()>,
     turn: Arc<ImmediateTurn>,
 }
 
@@ -52,7 +53,7 @@ struct AwaitedPush<'a> {
     listed: ListedCall<'a>,
     result: oneshot::Receiver<Vec<SessionId>>,
     reached: Option<Vec<SessionId>>,
-    stored: oneshot::Sender<SharedReaders>,
+    stored: oneshot::Sender<()>,
 }
 
 impl AwaitedPush<'_> {
@@ -69,6 +70,8 @@ struct ImmediateTurn {
     before: SharedReaders,
     /// Closed when their commands have ended.
     storing: watch::Receiver<()>,
+    /// Whether a review of one of their users has come too early to find the call.
+    missed_review: AtomicBool,
 }
 
 type CallInTurn = (NotificationCall, Arc<ImmediateTurn>);
@@ -83,18 +86,23 @@ impl UnstoredCalls {
         self.0.lock().get(user).into_iter().flatten().map(|(call, _)| call.clone()).collect()
     }
 
-    /// Waits for the commands of the calls that a user has now.
+    /// Has the calls that a user has now reviewed once they are stored. Must be called before a review makes its reader.
+    pub(super) fn note_review(&self, user: &UserId) {
+        for (_, turn) in self.0.lock().get(user).into_iter().flatten() {
+            turn.missed_review.store(true, Ordering::SeqCst);
+        }
+    }
+
+    /// Waits for the commands of the inbox entries that a user has now.
     pub(super) async fn settle(&self, user: &UserId) {
         let calls = self.0.lock().get(user).cloned().unwrap_or_default();
-        for (_, turn) in calls {
+        for (_, turn) in calls.into_iter().filter(|(call, _)| call.inbox == Switch::On) {
             let _closed = turn.storing.clone().changed().await;
         }
     }
 
     fn list<'a>(&'a self, (user, call): &'a UserCall, turn: &'a Arc<ImmediateTurn>) -> ListedCall<'a> {
-        if call.inbox == Switch::On {
-            self.0.lock().entry(user.clone()).or_default().push((call.clone(), Arc::clone(turn)));
-        }
+        self.0.lock().entry(user.clone()).or_default().push((call.clone(), Arc::clone(turn)));
         ListedCall { unstored: self, user, call, turn }
     }
 }
@@ -138,7 +146,8 @@ impl NotificationsShared {
             return Ok(());
         }
         let (cluster, (_until_stored, storing)) = (&self.parts.cluster, watch::channel(()));
-        let turn = Arc::new(ImmediateTurn { before: SharedReaders::new(cluster), storing });
+        let (before, missed_review) = (SharedReaders::new(cluster), AtomicBool::new(false));
+        let turn = Arc::new(ImmediateTurn { before, storing, missed_review });
         let (mut pushes, mut awaited) = (Vec::new(), Vec::new());
         for one in &calls {
             let ((user, call), listed) = (one.clone(), self.unstored.list(one, &turn));
@@ -206,14 +215,13 @@ impl NotificationsShared {
             changes.push((listed.user.clone(), op));
         }
         self.change_all(changes).await?;
-        let readers = SharedReaders::new(&self.parts.cluster);
         for AwaitedPush { listed, reached, stored, .. } in ended {
             count(&self.counters.called);
             if reached.is_none() {
                 self.send_first((listed.user.clone(), listed.call.subject.clone()), listed.call.reason);
             }
             // Its delivery may never have begun.
-            let _ = stored.send(readers.clone());
+            let _ = stored.send(());
         }
         Ok(())
     }
@@ -227,17 +235,20 @@ impl NotificationsShared {
         let (row, before) =
             (call.queued(&user, Switch::Off), Causes::sharing(cluster, &user, &[], turn.before.clone()));
         let Some(attempt) = self.attempt(&before, &row, Some(&call)).await? else { return Ok(()) };
-        let is_stored_as_sent =
-            attempt.devices_showing(&call.entry()).is_some_and(move |devices| reached.send(devices).is_ok());
-        let after = stored.await.unwrap_or_else(|_| SharedReaders::new(cluster));
-        let now = Causes::sharing(cluster, &user, &[], after);
-        // A review may have come before the entry was stored.
+        let devices = attempt.devices_showing(&call.entry());
+        let is_shown = devices.is_some();
+        let is_stored_as_sent = devices.is_some_and(move |devices| reached.send(devices).is_ok());
+        // Whatever ends a cause after the decision asks the leader of the user's shard for a review.
+        let holds = stored.await.is_ok()
+            && is_shown
+            && !turn.missed_review.load(Ordering::SeqCst)
+            && self.leads(cluster.slots().of_user(&user));
         let mut reviewed = Ok(());
         if let Some(room) = call.subject.room()
+            && !holds
             && cluster.fault_switch() != FaultSwitch::SentUnreviewed
-            && !now.finds_the_same_as(&before, &call.by).await.unwrap_or(false)
         {
-            reviewed = Box::pin(self.review_again(&now, &user, ReviewScope::Room(room))).await;
+            reviewed = Box::pin(self.review_again(&user, ReviewScope::Room(room))).await;
         }
         if !is_stored_as_sent {
             Box::pin(self.conclude(&row, attempt)).await?;

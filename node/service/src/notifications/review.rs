@@ -80,6 +80,7 @@ impl NotificationsShared {
     pub(super) async fn take_reviews(self: &Arc<Self>, reviews: Vec<UserReview>) -> Result<(), ClusterError> {
         let Some(first) = reviews.first() else { return Ok(()) };
         let cluster = &self.parts.cluster;
+        reviews.iter().for_each(|asked| self.unstored.note_review(&asked.user));
         let reader = current(cluster, cluster.slots().of_user(&first.user)).await?;
         let mut due = Vec::new();
         for asked in reviews {
