@@ -114,7 +114,8 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
 /// What is under way.
 #[derive(Default)]
 struct Running {
-    keys: HashMap<QueuedKey, QueuedVersion>,
+    /// `None`: it is not from the queue, and no row has had to wait for it.
+    keys: HashMap<QueuedKey, Option<QueuedVersion>>,
     tasks: JoinSet<QueuedKey>,
     /// Those that have just ended. A newer row may have taken the place of theirs meanwhile.
     ended: Vec<(QueuedKey, QueuedVersion)>,
@@ -135,7 +136,7 @@ impl Running {
     fn begin(
         &mut self,
         key: QueuedKey,
-        version: QueuedVersion,
+        version: Option<QueuedVersion>,
         delivery: impl Future<Output = ()> + Send + 'static,
     ) {
         self.keys.insert(key.clone(), version);
@@ -144,7 +145,7 @@ impl Running {
 
     fn finish(&mut self, done: Option<QueuedKey>) {
         match done {
-            Some(key) => self.ended.extend(self.keys.remove_entry(&key)),
+            Some(key) => self.ended.extend(self.keys.remove(&key).flatten().map(|version| (key, version))),
             // A task failed, and did not say which: the others are found in the queue again.
             None => self.keys.clear(),
         }
@@ -230,8 +231,7 @@ impl NotificationsShared {
                 let key = (push.user.clone(), push.call.subject.clone());
                 let is_here = self.parts.cluster.slots().of_user(&push.user) == shard;
                 if is_here && running.keys.len() < limit && !running.keys.contains_key(&key) {
-                    // No row has this version, so one that is in the queue at its end is started then.
-                    running.begin(key, QueuedVersion::default(), deliver_immediately(Arc::clone(self), push));
+                    running.begin(key, None, deliver_immediately(Arc::clone(self), push));
                 }
             }
         }
@@ -354,12 +354,13 @@ impl NotificationsShared {
         let wait = wait_left(due_in, &row, self.options.later, was_ahead);
         if !wait.is_zero() {
             running.look_in(wait.max(WAIT_MIN));
-        } else if let Some(known) = running.keys.get(&key) {
-            // With pages it is looked up when the one that is under way ends.
-            running.left_some |= *known != version_of(due_ms, &row) && !self.has_pages();
+        } else if let Some(known) = running.keys.get_mut(&key) {
+            // With pages it is looked up when the one that is under way ends. No row has the default version.
+            running.left_some |=
+                *known.get_or_insert_default() != version_of(due_ms, &row) && !self.has_pages();
         } else {
             running.tried_since.extend((was_ahead && row.tries > 0).then(|| key.clone()));
-            running.begin(key, version_of(due_ms, &row), deliver(Arc::clone(self), row));
+            running.begin(key, Some(version_of(due_ms, &row)), deliver(Arc::clone(self), row));
         }
     }
 }
