@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_actors::views::{NotificationChange, PageNotification};
-use madang_cluster::ClusterError;
+use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
@@ -85,7 +85,8 @@ impl PushAttempt {
 impl NotificationsShared {
     /// Delivers a notification and stores what became of it. Errors: it stays in the queue as it is.
     pub(super) async fn deliver(self: &Arc<Self>, row: QueuedPushRow) -> Result<(), ClusterError> {
-        let attempt = self.attempt(&Causes::new(&self.parts.cluster, &row.user, &[]), &row, None).await?;
+        let attempt =
+            self.attempt(&Causes::new(&self.parts.cluster, &row.user, &[]), &row, None, None).await?;
         self.conclude(&row, attempt.unwrap_or_default()).await
     }
 
@@ -96,11 +97,15 @@ impl NotificationsShared {
         causes: &Causes<'_>,
         row: &QueuedPushRow,
         unstored: Option<&NotificationCall>,
+        just_read: Option<CalleeSettings>,
     ) -> Result<Option<PushAttempt>, ClusterError> {
         let (cluster, user) = (&self.parts.cluster, &row.user);
         // Rows that are behind may lack the device or the room, and the notification would be dropped.
         let reader = causes.of_user(user).await?;
-        let mut callee = reader.callee(user, row.subject.room()).await?;
+        let mut callee = match just_read {
+            Some(callee) => callee,
+            None => reader.callee(user, row.subject.room()).await?,
+        };
         let (coming, mut inbox) = (self.unstored.of(user), reader.inbox(user).await?);
         if let Some(call) = unstored {
             let is_new = if call.inbox == Switch::On {

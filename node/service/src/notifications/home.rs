@@ -14,6 +14,7 @@ use madang_model::row::{
     RoomNotifications, Switch,
 };
 use madang_rules::command::{InboxCorrection, NotificationCall, NotificationOp, ReadNotifications, Ring};
+use tokio::time::Instant;
 
 use super::NotificationsShared;
 use super::changes::STORED_AT_ONCE;
@@ -29,8 +30,8 @@ use crate::validity::current;
 /// Each shard has its [`shard_share`].
 const CROWD_FROM: usize = 100;
 
-/// A call, and whom it calls.
-pub(super) type UserCall = (UserId, NotificationCall);
+/// A call, whom it calls, and the settings by which it was decided.
+pub(super) type UserCall = (UserId, NotificationCall, CalleeSettings);
 
 /// A notice, with what is stored about its user.
 struct NoticeToCallee {
@@ -56,7 +57,7 @@ impl NotificationsShared {
         let at_once = shard_share(STORED_AT_ONCE, self.parts.cluster.slots().shards());
         let read = stream::iter(reads).map(|read| self.take_read(read));
         read.buffer_unordered(at_once).try_collect::<()>().await?;
-        let callees = self.callees(notices).await?;
+        let (read_at, callees) = (Instant::now(), self.callees(notices).await?);
         let to_subscribers = callees.iter().filter(|one| one.notice.class == RoomClass::Large).count();
         // Only whoever can be called is asked about.
         let looked_at = |one: &NoticeToCallee| {
@@ -92,7 +93,7 @@ impl NotificationsShared {
             }
             // A message of somebody who is blocked must not stand for the ones before it.
             delayed.extend(in_room.filter(|_| one.stays_delayed && !one.has_blocks));
-            let call = (to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring });
+            let call = (to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }, one.callee);
             if class == RoomClass::Large && self.is_crowd(to_subscribers) {
                 crowd.push(call);
             } else {
@@ -102,9 +103,9 @@ impl NotificationsShared {
         self.change_all(displaced).await?;
         // First those that wait for no push service. The badges of the others count them.
         let [queued, immediate] = self.divide(calls);
-        let to_everybody = queued.iter().filter(|(_, call)| call.reason == Reason::Everybody).count();
+        let to_everybody = queued.iter().filter(|(_, call, _)| call.reason == Reason::Everybody).count();
         self.store_calls(queued, self.is_crowd(to_everybody).then_some(Reason::Everybody)).await?;
-        self.send_and_store(immediate).await?;
+        self.send_and_store(immediate, read_at).await?;
         if !crowd.is_empty() {
             self.store_calls(crowd, Some(Reason::Message)).await?;
         }
@@ -119,25 +120,25 @@ impl NotificationsShared {
     fn divide(&self, calls: Vec<(UserCall, Option<UserAttention>)>) -> [Vec<UserCall>; 2] {
         let (now_ms, tries_immediate) = (self.parts.cluster.now_ms(), self.tries_immediate());
         let mut counts = HashMap::<_, usize>::with_capacity(calls.len());
-        for ((to, call), _) in &calls {
+        for ((to, call, _), _) in &calls {
             *counts.entry((to.clone(), call.subject.clone())).or_default() += 1;
         }
         let (mut queued, mut immediate) = (Vec::new(), Vec::new());
-        for ((to, call), attention) in calls {
+        for ((to, call, callee), attention) in calls {
             let is_sent_first = tries_immediate
                 && attention == Some(UserAttention::Offline)
                 && is_immediate(&call, now_ms)
                 && counts.get(&(to.clone(), call.subject.clone())) == Some(&1);
-            if is_sent_first { immediate.push((to, call)) } else { queued.push((to, call)) }
+            if is_sent_first { immediate.push((to, call, callee)) } else { queued.push((to, call, callee)) }
         }
         [queued, immediate]
     }
 
     /// Stores calls, and tells the queue of those that ring. Those with the reason `of_crowd` wait for their turn there.
     async fn store_calls(&self, calls: Vec<UserCall>, of_crowd: Option<Reason>) -> Result<(), ClusterError> {
-        let changes: Vec<_> = calls.iter().map(|(to, call)| (to.clone(), self.call_op(call))).collect();
+        let changes: Vec<_> = calls.iter().map(|(to, call, _)| (to.clone(), self.call_op(call))).collect();
         self.change_all(changes).await?;
-        for (to, call) in calls.into_iter().filter(|(_, call)| call.ring != Ring::No) {
+        for (to, call, _) in calls.into_iter().filter(|(_, call, _)| call.ring != Ring::No) {
             count(&self.counters.called);
             if of_crowd == Some(call.reason) {
                 self.wake_queue(&to);

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use madang_cluster::ClusterError;
+use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{NotificationReason, NotificationSubject, Switch};
 use madang_rules::command::{NotificationCall, NotificationOp, Ring};
@@ -34,6 +34,8 @@ const SENT_WITHIN: Duration = Duration::from_millis(250);
 const STORED_WITHIN: Duration = Duration::from_millis(10);
 /// If no call of a request was sent in time, calls are queued for so long.
 const QUEUED_FOR: Duration = Duration::from_secs(3);
+/// A call that has waited longer since its user's settings were read reads them again.
+const SETTINGS_HOLD: Duration = Duration::from_millis(100);
 /// An older event comes from a follower that is behind, and must not wait for push services.
 const EVENT_AGE_MS_MAX: u64 = 2_500;
 
@@ -41,6 +43,7 @@ const EVENT_AGE_MS_MAX: u64 = 2_500;
 pub(super) struct ImmediatePush {
     pub(super) user: UserId,
     pub(super) call: NotificationCall,
+    callee: CalleeSettings,
     /// Takes the devices that have it. Closed once the call is queued instead.
     pub(super) reached: oneshot::Sender<Vec<SessionId>>,
     /// Closed if its command fails.
@@ -68,6 +71,7 @@ impl AwaitedPush<'_> {
 struct ImmediateTurn {
     /// For their decisions.
     before: SharedReaders,
+    read_at: Instant,
     /// Closed when their commands have ended.
     storing: watch::Receiver<()>,
     /// Whether a review of one of their users has come too early to find the call.
@@ -101,7 +105,7 @@ impl UnstoredCalls {
         }
     }
 
-    fn list<'a>(&'a self, (user, call): &'a UserCall, turn: &'a Arc<ImmediateTurn>) -> ListedCall<'a> {
+    fn list<'a>(&'a self, (user, call, _): &'a UserCall, turn: &'a Arc<ImmediateTurn>) -> ListedCall<'a> {
         self.0.lock().entry(user.clone()).or_default().push((call.clone(), Arc::clone(turn)));
         ListedCall { unstored: self, user, call, turn }
     }
@@ -140,19 +144,23 @@ impl NotificationsShared {
         self.has_immediate() && self.found_slow_at.lock().is_none_or(|at| at.elapsed() >= QUEUED_FOR)
     }
 
-    /// Has calls sent, and stores them. Errors: some may be sent and not stored.
-    pub(super) async fn send_and_store(&self, calls: Vec<UserCall>) -> Result<(), ClusterError> {
+    /// Has calls sent whose settings were read at `read_at`, and stores them. Errors: some may be sent and not stored.
+    pub(super) async fn send_and_store(
+        &self,
+        calls: Vec<UserCall>,
+        read_at: Instant,
+    ) -> Result<(), ClusterError> {
         if calls.is_empty() {
             return Ok(());
         }
         let (cluster, (_until_stored, storing)) = (&self.parts.cluster, watch::channel(()));
         let (before, missed_review) = (SharedReaders::new(cluster), AtomicBool::new(false));
-        let turn = Arc::new(ImmediateTurn { before, storing, missed_review });
+        let turn = Arc::new(ImmediateTurn { before, read_at, storing, missed_review });
         let (mut pushes, mut awaited) = (Vec::new(), Vec::new());
         for one in &calls {
-            let ((user, call), listed) = (one.clone(), self.unstored.list(one, &turn));
+            let ((user, call, callee), listed) = (one.clone(), self.unstored.list(one, &turn));
             let ((reached, result), (tell_stored, stored)) = (oneshot::channel(), oneshot::channel());
-            pushes.push(ImmediatePush { user, call, reached, stored, turn: Arc::clone(&turn) });
+            pushes.push(ImmediatePush { user, call, callee, reached, stored, turn: Arc::clone(&turn) });
             awaited.push(AwaitedPush { listed, result, reached: None, stored: tell_stored });
         }
         if cluster.fault_switch() == FaultSwitch::SentUnlisted {
@@ -231,10 +239,12 @@ impl NotificationsShared {
         self: &Arc<Self>,
         push: ImmediatePush,
     ) -> Result<(), ClusterError> {
-        let (ImmediatePush { user, call, reached, stored, turn }, cluster) = (push, &self.parts.cluster);
+        let (ImmediatePush { user, call, callee, reached, stored, turn }, cluster) =
+            (push, &self.parts.cluster);
         let (row, before) =
             (call.queued(&user, Switch::Off), Causes::sharing(cluster, &user, &[], turn.before.clone()));
-        let Some(attempt) = self.attempt(&before, &row, Some(&call)).await? else { return Ok(()) };
+        let callee = (turn.read_at.elapsed() <= SETTINGS_HOLD).then_some(callee);
+        let Some(attempt) = self.attempt(&before, &row, Some(&call), callee).await? else { return Ok(()) };
         let devices = attempt.devices_showing(&call.entry());
         let is_shown = devices.is_some();
         let is_stored_as_sent = devices.is_some_and(move |devices| reached.send(devices).is_ok());
