@@ -63,7 +63,8 @@ pub(super) fn decide(
         NotificationOp::CallAnew(call) => apply_call(scope, user, call, EarlierTries::Forgotten)?,
         NotificationOp::Read(read) => apply_read(scope, user, read)?,
         NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
-            tried(scope, user, (subject, *seq), reached, *again_after_ms, 1)?;
+            let known = queued(scope, user, subject)?.filter(|(_, row)| row.seq == *seq);
+            tried(scope, known, reached, *again_after_ms, 1)?;
         }
         NotificationOp::Pause(for_ms) => {
             let paused = if *for_ms == 0 { Until::OVER } else { Until(scope.at_ms.saturating_add(*for_ms)) };
@@ -231,16 +232,8 @@ fn apply_call(
             return Ok(());
         }
         save_inbox(scope, user, &inbox, Vec::new())?;
-    } else if push_due(scope, user, &call.subject)?.seq >= call.seq {
-        return Ok(());
     }
-    match call.ring {
-        Ring::No => Ok(()),
-        Ring::Now => queue(scope, user, call, (scope.at_ms, Switch::Off), earlier),
-        Ring::Later(after_ms) => {
-            queue(scope, user, call, (scope.at_ms.saturating_add(after_ms), Switch::On), earlier)
-        }
-    }
+    queue(scope, user, call, earlier)
 }
 
 /// Stores a call that devices show already. The queue is touched only if something about the subject has entered it meanwhile.
@@ -323,18 +316,24 @@ fn save_inbox(
     Ok(())
 }
 
-/// Puts a notification into the queue, in the place of an older one about the same subject.
+/// Puts a call that rings into the queue, in the place of an older one about the same subject.
 fn queue(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
-    (due_ms, unless_read): (u64, Switch),
     earlier: EarlierTries,
 ) -> Result<(), StorageError> {
-    let new = call.queued(user, unless_read);
-    let Some((known_ms, known)) = queued(scope, &new.user, &new.subject)? else {
-        return save_queued(scope, due_ms.max(1), &new);
+    let (due_ms, unless_read) = match call.ring {
+        Ring::No => return Ok(()),
+        Ring::Now => (scope.at_ms, Switch::Off),
+        Ring::Later(after_ms) => (scope.at_ms.saturating_add(after_ms), Switch::On),
     };
+    let (due, new) = (push_due(scope, user, &call.subject)?, call.queued(user, unless_read));
+    if call.inbox == Switch::Off && due.seq >= call.seq {
+        return Ok(());
+    }
+    let known = if due.due_ms == 0 { None } else { queued(scope, user, &call.subject)? };
+    let Some((known_ms, known)) = known else { return save_queued(scope, due_ms.max(1), &new) };
     scope.rows.remove(table::PUSH_QUEUE, (known_ms, &new.user, &new.subject));
     // Its delivery replaces what is shown too.
     if known.is_update {
@@ -452,16 +451,12 @@ pub(super) fn forget(
 /// Takes a notification out of the queue, or keeps it for the devices that did not get it.
 fn tried(
     scope: &mut CommandScope<'_, '_>,
-    user: &UserId,
-    (subject, seq): (&NotificationSubject, u64),
+    known: Option<(u64, QueuedPushRow)>,
     reached: &[SessionId],
     again_after_ms: Option<u64>,
     tries_used: u32,
 ) -> Result<(), StorageError> {
-    let Some((due_ms, mut row)) = queued(scope, user, subject)? else { return Ok(()) };
-    if row.seq != seq {
-        return Ok(());
-    }
+    let Some((due_ms, mut row)) = known else { return Ok(()) };
     unqueue(scope, (due_ms, &row))?;
     let Some(after_ms) = again_after_ms else { return Ok(()) };
     row.tries += tries_used;

@@ -114,8 +114,6 @@ pub(super) fn delivered(
         add_shown(&mut inbox, shown.clone());
         scope.rows.save(table::INBOX, user, &inbox)?;
     }
-    if queued(scope, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {
-        tried(scope, user, (subject, *seq), reached, *again_after_ms, u32::from(!*is_postponed))?;
-    }
-    Ok(())
+    let known = queued(scope, user, subject)?.filter(|(_, row)| (row.seq, row.at_ms) == (*seq, *at_ms));
+    tried(scope, known, reached, *again_after_ms, u32::from(!*is_postponed))
 }
