@@ -48,6 +48,8 @@ impl InboxCause {
     }
 }
 
+type RoomAndMember = Arc<(RoomRow, MemberRow)>;
+
 /// Judges what concerns one user. It shows all that was acknowledged before it was made.
 pub(super) struct Causes<'a> {
     cluster: &'a Cluster,
@@ -56,7 +58,7 @@ pub(super) struct Causes<'a> {
     read: &'a [MarkerMove],
     shards: SharedReaders,
     /// The first room that was read, and the first author's display name. A notification needs both again for its text.
-    first_room: OnceLock<(RoomId, Option<(RoomRow, MemberRow)>)>,
+    first_room: OnceLock<(RoomId, Option<RoomAndMember>)>,
     first_name: OnceLock<(UserId, String)>,
 }
 
@@ -80,8 +82,8 @@ struct JudgedEntry<'a> {
     entry: &'a InboxEntry,
     reader: &'a ShardReader,
     id: &'a RoomId,
-    room: RoomRow,
-    member: MemberRow,
+    room: &'a RoomRow,
+    member: &'a MemberRow,
     is_in_thread: bool,
     least: Reason,
 }
@@ -123,7 +125,7 @@ impl<'a> Causes<'a> {
             Subject::Invitation(room) => self
                 .membership(room)
                 .await?
-                .map(|(_, member)| concerned::is_open_invitation(&member, &entry.by, entry.seq)),
+                .map(|found| concerned::is_open_invitation(&found.1, &entry.by, entry.seq)),
             Subject::ContactRequest(other) => match self.relation(other).await? {
                 Relation::RequestReceived => Some(true),
                 Relation::Contact => Some(false),
@@ -136,13 +138,13 @@ impl<'a> Causes<'a> {
     }
 
     /// The room and the user's place in it, if there is one.
-    pub(super) async fn membership(&self, id: &RoomId) -> Result<Option<(RoomRow, MemberRow)>, ClusterError> {
+    pub(super) async fn membership(&self, id: &RoomId) -> Result<Option<RoomAndMember>, ClusterError> {
         if let Some((_, known)) = self.first_room.get().filter(|(room, _)| room == id) {
             return Ok(known.clone());
         }
         let reader = self.of_room(id).await?;
         let room = reader.room(id).await?.filter(|room| room.life != RoomLife::Deleted);
-        let found = room.zip(reader.member(id, self.user).await?);
+        let found = room.zip(reader.member(id, self.user).await?).map(Arc::new);
         self.first_room.get_or_init(|| (*id, found.clone()));
         Ok(found)
     }
@@ -150,7 +152,7 @@ impl<'a> Causes<'a> {
     /// The class of the subject's room, if the user is in one.
     pub(super) async fn class_of(&self, subject: &Subject) -> Result<RoomClass, ClusterError> {
         let Some(id) = subject.room() else { return Ok(RoomClass::default()) };
-        Ok(self.membership(id).await?.map(|(room, _)| RoomClass::of(&room)).unwrap_or_default())
+        Ok(self.membership(id).await?.map(|found| RoomClass::of(&found.0)).unwrap_or_default())
     }
 
     /// The display name of an author, if it was read while judging.
@@ -158,7 +160,7 @@ impl<'a> Causes<'a> {
         self.first_name.get().filter(|(user, _)| user == by).map(|(_, name)| name.clone())
     }
 
-    async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ClusterError> {
+    pub(super) async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ClusterError> {
         self.of(self.shards.slots.of_room(room)).await
     }
 
@@ -207,8 +209,8 @@ impl<'a> Causes<'a> {
         id: &RoomId,
         least: Reason,
     ) -> Result<Option<InboxCause>, ClusterError> {
-        let joined = self.membership(id).await?.filter(|(_, member)| member.state == MemberState::Joined);
-        let Some((room, member)) = joined else { return Ok(None) };
+        let joined = self.membership(id).await?.filter(|found| found.1.state == MemberState::Joined);
+        let Some((room, member)) = joined.as_deref() else { return Ok(None) };
         let reader = self.of_room(id).await?;
         let is_in_thread = match entry.subject {
             Subject::Thread(..) if entry.reason == Reason::Thread => true,
@@ -234,7 +236,7 @@ impl<'a> Causes<'a> {
             if own.is_unread() {
                 own.entry.reason >= entry.reason
             } else {
-                judged.member.has_read_all(&judged.room)
+                judged.member.has_read_all(judged.room)
             }
         });
         if is_settled || entry.unread == Switch::Off {
@@ -328,7 +330,7 @@ impl<'a> Causes<'a> {
         if self.is_shut_out(by).await? {
             return Ok(None);
         }
-        let unread = if self.has_read(&judged.member, event) { Switch::Off } else { Switch::On };
+        let unread = if self.has_read(judged.member, event) { Switch::Off } else { Switch::On };
         let (subject, by, seq, at_ms) = (entry.subject.clone(), by.clone(), event.seq, event.row.at_ms);
         Ok(Some(InboxCause {
             entry: InboxEntry { subject, reason, by, seq, at_ms, unread },
@@ -347,6 +349,6 @@ impl<'a> Causes<'a> {
         {
             return Ok(Some(Reason::Reply));
         }
-        Ok(concerned::everybody(&judged.room, extra).max(judged.is_in_thread.then_some(Reason::Thread)))
+        Ok(concerned::everybody(judged.room, extra).max(judged.is_in_thread.then_some(Reason::Thread)))
     }
 }

@@ -219,7 +219,9 @@ impl NotificationsShared {
     /// known to be right.
     async fn badge(&self, causes: &Causes<'_>, user: &UserId, inbox: &InboxRow, judged: &InboxEntry) -> u32 {
         let now_ms = self.parts.cluster.now_ms();
-        let mut entries = inbox.entries.clone();
+        let counts =
+            |entry: &&InboxEntry| entry.counts_as_unread() && !is_too_old(&self.parts.cluster, entry, now_ms);
+        let mut unread = inbox.entries.iter().filter(counts).count();
         let is_recent =
             |shown: &DeliveredNotification| now_ms.abs_diff(shown.entry.at_ms) < REVIEWED_AFTER_MS;
         let has_others = inbox.entries.iter().any(|entry| entry.unread == Switch::On && entry != judged)
@@ -230,13 +232,12 @@ impl NotificationsShared {
                 timeout(REVIEWED_WITHIN, Box::pin(self.review(causes, (user, inbox), ReviewScope::Unread)))
                     .await
         {
-            entries = now.into_iter().map(|cause| cause.entry).collect();
+            unread = now.iter().map(|cause| &cause.entry).filter(counts).count();
             if let Err(error) = Box::pin(self.correct(user, corrections)).await {
                 tracing::debug!(%error, "an inbox is corrected later");
             }
         }
-        entries.retain(|entry| !is_too_old(&self.parts.cluster, entry, now_ms));
-        InboxRow { entries, delivered: Vec::new() }.unread()
+        u32::try_from(unread).unwrap_or(u32::MAX)
     }
 
     /// Shows it on open pages. Returns the devices that did.

@@ -136,7 +136,8 @@ impl NotificationsShared {
             device.clone_into(&mut about.device);
         }
         let Some(id) = entry.subject.room() else { return Ok(about) };
-        let Some((room, member)) = causes.membership(id).await? else { return Ok(about) };
+        let found = causes.membership(id).await?;
+        let Some((room, member)) = found.as_deref() else { return Ok(about) };
         if let Some(event) = message.as_deref().filter(|_| !matches!(entry.subject, Subject::Reactions(..)))
             && let EventBody::Message { text, extra, .. } = &event.row.body
         {
@@ -144,13 +145,12 @@ impl NotificationsShared {
             let text = without_open_spoiler(text, extra.live);
             about.message = Some((self.with_names(&text, &extra.mentions.users).await?, extra.content));
             if concerned::only_thread(event).is_none() {
-                about.unread = self.unread_in_room((id, user), (&room, &member)).await?;
+                about.unread = self.unread_in_room((id, user), (room, member)).await?;
             }
         }
-        let cluster = &self.parts.cluster;
-        let reader = cluster.reader_now(cluster.slots().of_room(id))?;
-        let (named, _) = default_title(cluster, &reader, (id, &room), user).await?;
-        about.room_title = room.pair.is_none().then(|| named.unwrap_or(room.title));
+        let (named, _) =
+            default_title(&self.parts.cluster, causes.of_room(id).await?, (id, room), user).await?;
+        about.room_title = room.pair.is_none().then(|| named.unwrap_or_else(|| room.title.clone()));
         Ok(about)
     }
 
