@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::options::shard_share;
-use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
+use madang_cluster::{CalleeSettings, Cluster, ClusterError, ShardReader};
 use madang_model::id::UserId;
 use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomClass,
@@ -43,8 +43,8 @@ struct NoticeToCallee {
     displaces: Option<u64>,
     /// Whether the plain messages of the next [`HELD_WITHIN`] would only take this one's place in the queue.
     stays_delayed: bool,
-    has_blocks: bool,
-    is_blocked: bool,
+    /// Whether the user blocks who has caused it; `None`: the user blocks nobody.
+    blocks: Option<bool>,
 }
 
 impl NotificationsShared {
@@ -66,18 +66,18 @@ impl NotificationsShared {
         };
         let asked: Vec<_> = callees.iter().filter_map(looked_at).collect();
         let mut attention = self.attention(asked).await.into_iter();
-        let blocking = callees.iter().filter(|one| one.has_blocks);
-        let owners: Vec<_> = blocking.map(|one| self.is_of_blocked_owner(&one.notice)).collect();
+        let blocking = callees.iter().filter(|one| one.blocks.is_some());
+        let owners: Vec<_> = blocking.map(|one| blocks_owner(&self.parts.cluster, &one.notice)).collect();
         let mut owners = join_all(owners).await.into_iter();
         let (mut calls, mut displaced, mut delayed) = (Vec::new(), Vec::new(), Vec::new());
         let mut crowd = Vec::new();
         for one in callees {
             let in_room = looked_at(&one);
             let attention = in_room.as_ref().and_then(|_| attention.next());
-            let is_of_blocked_owner = one.has_blocks && matches!(owners.next(), Some(Ok(true)));
+            let is_of_blocked_owner = one.blocks.is_some() && matches!(owners.next(), Some(Ok(true)));
             let UserNotice { to, subject, reason, by, seq, at_ms, is_hot, class } = one.notice;
             let facts = CallFacts {
-                is_blocked: one.is_blocked,
+                is_blocked: one.blocks == Some(true),
                 is_looking: attention == Some(UserAttention::Looking),
                 is_hot,
                 is_shown: one.is_shown,
@@ -92,7 +92,7 @@ impl NotificationsShared {
                 displaced.push((to.clone(), NotificationOp::Correct(vec![unqueue])));
             }
             // A message of somebody who is blocked must not stand for the ones before it.
-            delayed.extend(in_room.filter(|_| one.stays_delayed && !one.has_blocks));
+            delayed.extend(in_room.filter(|_| one.stays_delayed && one.blocks.is_none()));
             let call = (to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }, one.callee);
             if class == RoomClass::Large && self.is_crowd(to_subscribers) {
                 crowd.push(call);
@@ -175,16 +175,9 @@ impl NotificationsShared {
             }
             let displaces = self.displaced_seq(&reader, &notice, &callee).await?;
             let has_blocks = reader.has_blocks(&notice.to).await?;
-            let is_blocked = has_blocks && reader.is_blocking(&notice.to, &notice.by).await?;
-            callees.push(NoticeToCallee {
-                notice,
-                callee,
-                is_shown,
-                displaces,
-                stays_delayed,
-                has_blocks,
-                is_blocked,
-            });
+            let blocks =
+                if has_blocks { Some(reader.is_blocking(&notice.to, &notice.by).await?) } else { None };
+            callees.push(NoticeToCallee { notice, callee, is_shown, displaces, stays_delayed, blocks });
         }
         Ok(callees)
     }
@@ -236,16 +229,6 @@ impl NotificationsShared {
         }
     }
 
-    /// Whether a bot calls whose owner the user blocks. Errors: the sender's shard does not answer, which must not hold up
-    /// the calls of others.
-    async fn is_of_blocked_owner(&self, notice: &UserNotice) -> Result<bool, ClusterError> {
-        let cluster = &self.parts.cluster;
-        let reader = cluster.reader_now(cluster.slots().of_user(&notice.to))?;
-        let sender = cluster.reader_of_user(&notice.by).await?.user(&notice.by).await?;
-        let Some(owner) = sender.as_ref().and_then(|row| row.bot_owner()) else { return Ok(false) };
-        reader.is_blocking(&notice.to, owner).await
-    }
-
     /// Before format 9, when there are no reviews.
     async fn take_read(&self, read: RoomRead) -> Result<(), ClusterError> {
         let RoomRead { user, room, seq } = read;
@@ -261,6 +244,13 @@ impl NotificationsShared {
         }
         self.change(&user, NotificationOp::Read(ReadNotifications::Room(room, seq))).await
     }
+}
+
+/// Whether a bot calls whose owner the user blocks. Errors: the sender's shard does not answer.
+pub(super) async fn blocks_owner(cluster: &Cluster, notice: &UserNotice) -> Result<bool, ClusterError> {
+    let sender = cluster.reader_of_user(&notice.by).await?.user(&notice.by).await?;
+    let Some(owner) = sender.as_ref().and_then(|row| row.bot_owner()) else { return Ok(false) };
+    cluster.reader_now(cluster.slots().of_user(&notice.to))?.is_blocking(&notice.to, owner).await
 }
 
 /// Whether all these devices show a notification of an unread plain message of the notice's room, which was sent at most

@@ -70,7 +70,7 @@ impl AwaitedPush<'_> {
 /// What the calls of one request share.
 struct ImmediateTurn {
     /// For their decisions.
-    before: SharedReaders,
+    readers: SharedReaders,
     read_at: Instant,
     /// Closed when their commands have ended.
     storing: watch::Receiver<()>,
@@ -154,8 +154,8 @@ impl NotificationsShared {
             return Ok(());
         }
         let (cluster, (_until_stored, storing)) = (&self.parts.cluster, watch::channel(()));
-        let (before, missed_review) = (SharedReaders::new(cluster), AtomicBool::new(false));
-        let turn = Arc::new(ImmediateTurn { before, read_at, storing, missed_review });
+        let (readers, missed_review) = (SharedReaders::new(cluster), AtomicBool::new(false));
+        let turn = Arc::new(ImmediateTurn { readers, read_at, storing, missed_review });
         let (mut pushes, mut awaited) = (Vec::new(), Vec::new());
         for one in &calls {
             let ((user, call, callee), listed) = (one.clone(), self.unstored.list(one, &turn));
@@ -241,10 +241,10 @@ impl NotificationsShared {
     ) -> Result<(), ClusterError> {
         let (ImmediatePush { user, call, callee, reached, stored, turn }, cluster) =
             (push, &self.parts.cluster);
-        let (row, before) =
-            (call.queued(&user, Switch::Off), Causes::sharing(cluster, &user, &[], turn.before.clone()));
+        let (row, causes) =
+            (call.queued(&user, Switch::Off), Causes::sharing(cluster, &user, &[], turn.readers.clone()));
         let callee = (turn.read_at.elapsed() <= SETTINGS_HOLD).then_some(callee);
-        let Some(attempt) = self.attempt(&before, &row, Some(&call), callee).await? else { return Ok(()) };
+        let Some(attempt) = self.attempt(&causes, &row, Some(&call), callee).await? else { return Ok(()) };
         let devices = attempt.devices_showing(&call.entry());
         let is_shown = devices.is_some();
         let is_stored_as_sent = devices.is_some_and(move |devices| reached.send(devices).is_ok());

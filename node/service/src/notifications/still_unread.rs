@@ -13,6 +13,7 @@ use madang_rules::event::RoomEvent;
 
 use super::concerned;
 use super::decision::is_wanted;
+use super::home::blocks_owner;
 use super::wire::UserNotice;
 use crate::validity::{self, AccountValidity};
 
@@ -162,16 +163,8 @@ async fn posted_at_ms(
 }
 
 /// Whether the user blocks the sender, or the owner of the bot that has sent it.
-async fn is_blocked(cluster: &Cluster, UserNotice { to, by, .. }: &UserNotice) -> Result<bool, ClusterError> {
-    let home = cluster.reader_now(cluster.slots().of_user(to))?;
-    if !home.has_blocks(to).await? {
-        return Ok(false);
-    }
-    let owner = cluster.reader_of_user(by).await?.user(by).await?.and_then(|row| row.bot_owner().cloned());
-    for other in std::iter::once(by.clone()).chain(owner) {
-        if home.is_blocking(to, &other).await? {
-            return Ok(true);
-        }
-    }
-    Ok(false)
+async fn is_blocked(cluster: &Cluster, notice: &UserNotice) -> Result<bool, ClusterError> {
+    let home = cluster.reader_now(cluster.slots().of_user(&notice.to))?;
+    Ok(home.has_blocks(&notice.to).await?
+        && (home.is_blocking(&notice.to, &notice.by).await? || blocks_owner(cluster, notice).await?))
 }
