@@ -23,6 +23,7 @@ scripts![
     a_notification_that_goes_out_at_once_takes_one_command,
     a_home_that_fails_before_it_has_stored_a_notification_loses_none,
     a_notification_whose_cause_ends_while_it_is_sent_is_withdrawn,
+    a_block_withdraws_a_plain_message_that_is_being_sent,
     the_next_leader_withdraws_a_notification_that_left_beside_a_slow_one,
     badge_and_inbox_have_the_notifications_that_are_being_sent,
     messages_for_a_summary_take_few_commands_and_outlive_their_leader,
@@ -66,10 +67,14 @@ impl PhoneChat {
         last
     }
 
-    /// Mentions Jun, and returns the `seq` as soon as the push service has the request.
     async fn mention_in(&self, room: &str) -> u64 {
+        self.notify(room, json!({ "text": "secret", "mentions": { "users": [self.jun.user] } })).await
+    }
+
+    /// Sends a message, and returns its `seq` as soon as the push service has the request.
+    async fn notify(&self, room: &str, mut message: Value) -> u64 {
         let (before, cid) = (self.requests().len(), rand::random::<u64>().to_string());
-        let message = json!({ "cid": cid, "text": "secret", "mentions": { "users": [self.jun.user] } });
+        message["cid"] = cid.into();
         let sent = self.ask(&self.minji, Method::POST, &format!("/v1/rooms/{room}/messages"), message).await;
         let has_left = async {
             while self.requests().len() == before {
@@ -206,6 +211,18 @@ fn a_notification_whose_cause_ends_while_it_is_sent_is_withdrawn() -> Script {
             chat.assert_is_withdrawn(seq).await;
             chat.ask(&chat.jun, Method::DELETE, &block, json!({})).await;
         }
+    })
+}
+
+/// It enters no inbox, and the review of the block comes before it is stored.
+fn a_block_withdraws_a_plain_message_that_is_being_sent() -> Script {
+    let setup = Script::nodes(1).shards(2);
+    setup.finds(FaultSwitch::SentUnreviewed, "is not withdrawn").run(async |cluster| {
+        let chat = PhoneChat::new(cluster).await;
+        cluster.delay_pushes(millis(230));
+        let seq = chat.notify(&chat.room, json!({ "text": "secret" })).await;
+        chat.ask(&chat.jun, Method::POST, &format!("/v1/me/blocks/{}", chat.minji.user), json!({})).await;
+        chat.assert_is_withdrawn(seq).await;
     })
 }
 
