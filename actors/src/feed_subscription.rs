@@ -20,16 +20,16 @@ pub(crate) enum FeedMessage {
     Complete(Instant),
 }
 
-/// Forwards `feed` to `hand_over`, which returns whether there is still a receiver. With `complete_at`, each of its times is
+/// Forwards `feed` to `hand_over`, which returns whether there is still a receiver. Each time of `complete_at` is
 /// forwarded behind what the feed had then.
 pub(crate) async fn forward_feed(
     mut feed: Receiver<FeedBatch>,
-    mut complete_at: Option<watch::Receiver<Option<Instant>>>,
+    mut complete_at: watch::Receiver<Option<Instant>>,
     ahead_max: usize,
     hand_over: impl Fn(FeedMessage) -> bool + Send + 'static,
 ) {
     let permits = Arc::new(Semaphore::new(ahead_max.max(1)));
-    complete_at.iter_mut().for_each(watch::Receiver::mark_changed);
+    complete_at.mark_changed();
     // A time, and how many batches are still in front of it.
     let mut waiting: Option<(Instant, usize)> = None;
     while let Ok(permit) = permits.clone().acquire_owned().await {
@@ -37,7 +37,7 @@ pub(crate) async fn forward_feed(
             Some((at, 0)) => FeedMessage::Complete(at),
             _ => tokio::select! {
                 biased;
-                Some(at) = next_time(complete_at.as_mut()), if waiting.is_none() => {
+                Some(at) = next_time(&mut complete_at), if waiting.is_none() => {
                     waiting = Some((at, feed.len()));
                     continue;
                 }
@@ -59,8 +59,7 @@ pub(crate) async fn forward_feed(
     }
 }
 
-async fn next_time(times: Option<&mut watch::Receiver<Option<Instant>>>) -> Option<Instant> {
-    let times = times?;
+async fn next_time(times: &mut watch::Receiver<Option<Instant>>) -> Option<Instant> {
     loop {
         times.changed().await.ok()?;
         if let Some(at) = *times.borrow_and_update() {

@@ -93,7 +93,7 @@ impl Actor for Audience {
     ) -> Result<AudienceState, ActorProcessingErr> {
         let AudienceArguments { audience: seats, parts, counters, options } = arguments;
         let feed = parts.cluster.feed(parts.shard)?;
-        let complete_at = Some(parts.cluster.feed_complete_at(parts.shard)?);
+        let complete_at = parts.cluster.feed_complete_at(parts.shard)?;
         let tasks = LinkedTasks::new(&*parts.cluster, myself.get_cell());
         let shards = parts.cluster.slots().shards();
         let news_max = shard_share(options.user_news_max, shards);

@@ -1,14 +1,17 @@
 //! The router actor: starts owners, sends them their messages, and has them hibernate.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, Leader, ServiceId};
 use madang_model::id::RoomId;
-use madang_rules::event::ShardEvent;
+use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_supervision::TaskGuard;
+use parking_lot::Mutex;
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
+use tokio::sync::broadcast::Receiver;
+use tokio::sync::broadcast::error::RecvError;
 
 use super::command_route::{CommandRoute, RouterStep, TurnedAway};
 use super::forwarded_commands::{ForwardedCommand, Forwarding};
@@ -16,13 +19,16 @@ use super::mailbox::ShardMessage;
 use super::room_owners::{RoomOwners, Routed};
 use super::wire::Response;
 use crate::error::ActorError;
-use crate::feed_subscription::{FeedMessage, forward_feed};
 use crate::linked_tasks::LinkedTasks;
 use crate::options::shard_share;
 use crate::room::{Owner, OwnerArguments, RoomMessage, ShardContext, Submit, TypingNote};
 use crate::shard_router::wire;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The owners that were asked for a page. Only these get events: the others would cache them for nobody.
+/// An owner loads what came before its first reader.
+type ReadRooms = Arc<Mutex<HashMap<RoomId, ActorRef<RoomMessage>>>>;
 
 /// The router of one shard. The node's supervisor starts and restarts it.
 pub(crate) struct ShardRouter;
@@ -38,9 +44,7 @@ pub(crate) struct ShardState {
     rooms: HashMap<ActorId, RoomId>,
     /// Whether the timer for idle owners is set. A shard without owners has none.
     will_sweep: bool,
-    /// The rooms whose owners were asked for a page. Only these get events: the others would cache them for nobody.
-    /// An owner loads what came before its first reader.
-    read: HashSet<RoomId>,
+    read: ReadRooms,
     _feed: TaskGuard,
     _leader: TaskGuard,
 }
@@ -57,11 +61,8 @@ impl Actor for ShardRouter {
     ) -> Result<ShardState, ActorProcessingErr> {
         let options = &around.options;
         let machine = RoomOwners::new(awake_max(&around), options.room_queue_max, options.room_idle_ms);
-        let feed = around.cluster.feed(around.shard)?;
-        let to = myself.clone();
-        let feed = forward_feed(feed, None, options.feed_batches_ahead_max, move |fed| {
-            to.cast(ShardMessage::Fed(fed)).is_ok()
-        });
+        let read = ReadRooms::default();
+        let feed = feed_owners(around.cluster.feed(around.shard)?, Arc::clone(&read));
         let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
         let feed = tasks.start("router's feed", feed);
         let mut leader = around.cluster.leader(around.shard)?;
@@ -85,7 +86,7 @@ impl Actor for ShardRouter {
             wakes_at_ms: None,
             rooms: HashMap::new(),
             will_sweep: false,
-            read: HashSet::new(),
+            read,
             _feed: feed,
             _leader: leader,
         })
@@ -123,8 +124,6 @@ impl Actor for ShardRouter {
                 state.take_all(steps, &myself).await;
             }
             ShardMessage::Route { room, message } => state.route(room, message, &myself).await,
-            ShardMessage::Fed(FeedMessage::Batch(batch, _permit)) => state.feed(&batch.events),
-            ShardMessage::Fed(FeedMessage::Skipped(_) | FeedMessage::Complete(_)) => {}
             ShardMessage::Sweep => {
                 put_to_sleep(state.machine.sweep(state.now_ms()));
                 state.will_sweep = false;
@@ -152,7 +151,7 @@ impl Actor for ShardRouter {
             _ => return Ok(()),
         };
         if let Some(room) = state.rooms.remove(&who.get_id()) {
-            state.read.remove(&room);
+            state.read.lock().remove(&room);
             for message in state.machine.ended(room) {
                 state.route(room, message, &myself).await;
             }
@@ -294,7 +293,7 @@ impl ShardState {
 
     fn send(&mut self, room: RoomId, owner: &ActorRef<RoomMessage>, message: RoomMessage) {
         if matches!(message, RoomMessage::Read(_)) {
-            self.read.insert(room);
+            self.read.lock().insert(room, owner.clone());
         }
         // With any other error the message is dropped, and the reply in it reports that.
         if let Err(MessagingErr::SendErr(message)) = owner.cast(message) {
@@ -316,18 +315,6 @@ impl ShardState {
         }
     }
 
-    fn feed(&mut self, events: &[ShardEvent]) {
-        for event in events {
-            if let ShardEvent::Room(event) = event
-                && self.read.contains(&event.room)
-                && let Some(owner) = self.machine.owner(&event.room)
-            {
-                // An owner that is stopping needs no events.
-                let _ = owner.cast(RoomMessage::Logged(event.clone()));
-            }
-        }
-    }
-
     fn turn_away(&self, message: RoomMessage) {
         let limit = self.around.options.room_queue_max;
         let error = ActorError::Overloaded { what: "what waits for the room to wake up", limit };
@@ -341,6 +328,25 @@ impl ShardState {
 
     fn now_ms(&self) -> u64 {
         u64::try_from(self.around.epoch.elapsed().as_millis()).unwrap_or(u64::MAX)
+    }
+}
+
+/// Passes events on without waking the router. An owner notices skipped events by the gap in `seq`.
+async fn feed_owners(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
+    loop {
+        let batch = match feed.recv().await {
+            Ok(batch) => batch,
+            Err(RecvError::Lagged(_)) => continue,
+            Err(RecvError::Closed) => return,
+        };
+        for event in batch.events.iter() {
+            if let ShardEvent::Room(event) = event
+                && let Some(owner) = read.lock().get(&event.room)
+            {
+                // An owner that is stopping needs no events.
+                let _ = owner.cast(RoomMessage::Logged(event.clone()));
+            }
+        }
     }
 }
 

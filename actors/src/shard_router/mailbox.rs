@@ -4,7 +4,6 @@ use madang_cluster::Leader;
 use madang_model::id::RoomId;
 
 use super::command_route::ForwardPass;
-use crate::feed_subscription::FeedMessage;
 use crate::room::{RoomMessage, Submit, TypingNote};
 
 /// A message to a shard's router.
@@ -60,9 +59,6 @@ pub(crate) enum ShardMessage {
         /// For the room's owner.
         message: RoomMessage,
     },
-    /// From the feed: events for the running owners that have readers. An owner notices skipped events by the gap in
-    /// `seq`.
-    Fed(FeedMessage),
     /// From a timer: check for idle owners.
     Sweep,
     /// Panics, as a bug would.

@@ -67,14 +67,6 @@ impl<O: Clone, M> RoomOwners<O, M> {
         }
     }
 
-    /// The room's owner, if there is one. This does not count as use.
-    pub(super) fn owner(&self, room: &RoomId) -> Option<&O> {
-        match self.rooms.get(room) {
-            Some(OwnerSlot::Awake { owner, .. }) => Some(owner),
-            _ => None,
-        }
-    }
-
     /// An owner was started. Returns the owners that must hibernate to make room for it.
     pub(super) fn started(&mut self, room: RoomId, owner: O, now_ms: u64) -> Vec<O> {
         let asleep = if self.awake >= self.awake_max { self.evict() } else { Vec::new() };

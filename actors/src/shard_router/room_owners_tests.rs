@@ -18,8 +18,7 @@ fn a_room_gets_an_owner_with_its_first_message() {
     assert_eq!(router.route(A, 1, 0), Routed::Start(1));
     assert!(router.started(A, "a", 0).is_empty());
     assert_eq!(router.route(A, 2, 0), Routed::To("a", 2));
-    assert_eq!(router.owner(&A), Some(&"a"));
-    assert_eq!(router.owner(&B), None);
+    assert_eq!(router.route(B, 3, 0), Routed::Start(3));
 }
 
 #[test]
@@ -30,7 +29,6 @@ fn what_comes_while_an_owner_falls_asleep_waits_for_the_next_in_order() {
     assert_eq!(router.route(A, 1, 1_000), Routed::Waits);
     assert_eq!(router.route(A, 2, 1_000), Routed::Waits);
     assert_eq!(router.route(A, 3, 1_000), Routed::Full(3), "the queue is bounded");
-    assert_eq!(router.owner(&A), None);
     assert_eq!(router.ended(A), [1, 2]);
     assert_eq!(router.route(A, 1, 1_000), Routed::Start(1));
 }
@@ -77,9 +75,9 @@ fn at_the_limit_the_longest_idle_make_room() {
     router.started(B, "b", 1);
     router.route(A, 1, 2);
     assert_eq!(router.started(C, "c", 3), ["b"]);
-    assert_eq!(router.owner(&B), None);
+    assert_eq!(router.route(B, 2, 3), Routed::Waits);
     // A failed owner no longer counts towards the limit.
     assert!(router.ended(C).is_empty());
-    assert!(router.ended(B).is_empty());
+    assert_eq!(router.ended(B), [2]);
     assert!(router.started(B, "b", 4).is_empty());
 }
