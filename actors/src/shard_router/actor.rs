@@ -107,7 +107,6 @@ impl Actor for ShardRouter {
             ShardMessage::DecideForPeer { room, submit } => state.decide(room, submit, &myself).await,
             ShardMessage::Typing { room, note } => state.typing(room, note, &myself).await,
             ShardMessage::TypingForPeer { room, note } => state.typing_there(room, note, &myself).await,
-            ShardMessage::Answered(pass) => state.commands.answered(pass),
             ShardMessage::Refused { pass, node, submit } => {
                 let steps = state.commands.refused(pass, node, submit, state.now_ms());
                 state.take_all(steps, &myself).await;
@@ -190,6 +189,7 @@ impl ShardState {
             {
                 Ok(payload) => {
                     let answer = self.around.cluster.request(node, ServiceId::ROOMS, payload);
+                    self.forwarding.take_answered().for_each(|pass| self.commands.answered(pass));
                     self.forwarding.carry(ForwardedCommand { node, answer, pass, submit });
                 }
                 Err(error) => {

@@ -19,8 +19,8 @@ use crate::error::ActorError;
 use crate::linked_tasks::LinkedTasks;
 use crate::room::{ShardContext, Submit};
 
-/// The task's queue. After this is dropped, the task ends as soon as all commands are answered.
-pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>);
+/// The task's queues. After this is dropped, the task ends as soon as all commands are answered.
+pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>, mpsc::UnboundedReceiver<ForwardPass>);
 
 /// A command that was forwarded to another node. Their number is bounded by the shard's permits.
 pub(super) struct ForwardedCommand {
@@ -39,6 +39,7 @@ impl Forwarding {
         around: Arc<ShardContext>,
     ) -> Self {
         let (sender, mut commands) = mpsc::unbounded_channel::<ForwardedCommand>();
+        let (answered, passes) = mpsc::unbounded_channel::<ForwardPass>();
         let task = tasks.start("forwarded commands", async move {
             let mut under_way = FuturesUnordered::new();
             loop {
@@ -47,13 +48,20 @@ impl Forwarding {
                         Some(command) => under_way.push(finish(command, &router, &around)),
                         None => break,
                     },
-                    Some(()) = under_way.next() => {}
+                    Some(pass) = under_way.next() => if let Some(pass) = pass {
+                        let _ = answered.send(pass);
+                    },
                 }
             }
             while under_way.next().await.is_some() {}
         });
         task.detach();
-        Self(sender)
+        Self(sender, passes)
+    }
+
+    /// The commands that were answered since the last call. They do not wake the router, which only forgets them.
+    pub(super) fn take_answered(&mut self) -> impl Iterator<Item = ForwardPass> {
+        std::iter::from_fn(move || self.1.try_recv().ok())
     }
 
     /// Waits for a command's answer in the task.
@@ -63,7 +71,12 @@ impl Forwarding {
     }
 }
 
-async fn finish(command: ForwardedCommand, router: &ActorRef<ShardMessage>, around: &ShardContext) {
+/// Returns the pass of a command that is answered.
+async fn finish(
+    command: ForwardedCommand,
+    router: &ActorRef<ShardMessage>,
+    around: &ShardContext,
+) -> Option<ForwardPass> {
     let ForwardedCommand { node, answer, pass, submit } = command;
     let is_committing = || around.cluster.is_committing(around.shard);
     let answered = while_committing(Instant::now(), around.options.answer_timeout_ms, is_committing, answer)
@@ -74,7 +87,7 @@ async fn finish(command: ForwardedCommand, router: &ActorRef<ShardMessage>, arou
         // Nothing was done there. The router decides whether to send it again.
         Ok(Ok(Response::Failed(RoomFailure::NotLeader(_)))) | Err(ClusterError::Unavailable { .. }) => {
             let _ = router.cast(ShardMessage::Refused { pass, node, submit });
-            return;
+            return None;
         }
         Ok(Ok(Response::Failed(failure))) => Err(failure.into()),
         Ok(Err(error)) => {
@@ -84,5 +97,5 @@ async fn finish(command: ForwardedCommand, router: &ActorRef<ShardMessage>, arou
         Err(error) => Err(error.into()),
     };
     submit.answer.send(result);
-    let _ = router.cast(ShardMessage::Answered(pass));
+    Some(pass)
 }

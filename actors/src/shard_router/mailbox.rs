@@ -38,8 +38,6 @@ pub(crate) enum ShardMessage {
         /// The notice with its reply.
         note: TypingNote,
     },
-    /// From the task for forwarded commands: this one was answered.
-    Answered(ForwardPass),
     /// From the task for forwarded commands: this one came back, and nothing was done.
     Refused {
         /// The router's data on the command.
