@@ -5,7 +5,7 @@
 //!
 //! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room),
 //! `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted and what is read),
-//! `waiting_commands` (how many commands wait), `large_sends`, `plain_words`, `actor`. The rate limits are those of
+//! `large_sends`, `plain_words`, `actor`. The rate limits are those of
 //! [`crate::admission`], and the cache is [`crate::newest_events`].
 
 mod mailbox;
@@ -20,7 +20,6 @@ mod machine;
 
 mod large_sends;
 mod plain_words;
-mod waiting_commands;
 
 mod actor;
 pub(crate) use actor::{Owner, OwnerArguments, ShardContext};

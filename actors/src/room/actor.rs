@@ -2,9 +2,9 @@
 //! own.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
+use futures_util::FutureExt;
 use madang_cluster::{ClusterError, CommandAnswer, LogPage};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, Outcome, Refusal, Reply};
@@ -17,7 +17,6 @@ use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
-use super::waiting_commands::WaitingCommandGuard;
 use crate::cluster_port::{ClusterPort, TypingPermission};
 use crate::counters::{ActiveRoom, ActorCounters};
 use crate::error::ActorError;
@@ -61,7 +60,8 @@ pub(crate) struct OwnerState {
     room: RoomId,
     around: Arc<ShardContext>,
     machine: RoomMachine<PageReader>,
-    in_flight: Arc<AtomicUsize>,
+    /// Each command that waits for its answer has a clone.
+    in_flight: Arc<()>,
     large_sends: LargeSends,
     plain_words: PlainWordsCheck,
     heat: HeatReport,
@@ -114,21 +114,21 @@ impl Actor for Owner {
                     return Ok(());
                 }
                 let effects = state.machine.read(wanted, reader);
-                state.carry_out(effects, &myself);
+                state.carry_out(effects, None, &myself);
             }
             RoomMessage::Logged(event) => state.machine.logged(event),
             RoomMessage::Loaded(Ok(page)) => {
                 let effects = state.machine.loaded(page);
-                state.carry_out(effects, &myself);
+                state.carry_out(effects, None, &myself);
             }
             RoomMessage::Loaded(Err(error)) => {
                 tracing::debug!(%error, "the newest events of a room are not cached");
                 let effects = state.machine.load_failed();
-                state.carry_out(effects, &myself);
+                state.carry_out(effects, None, &myself);
             }
             RoomMessage::SharedRead(key, read) => {
                 let effects = state.machine.landed(key, &read);
-                state.carry_out_with(effects, read.err(), &myself);
+                state.carry_out(effects, read.err(), &myself);
             }
             RoomMessage::MeasureHeat => {
                 let now_ms = state.now_us() / 1_000;
@@ -154,7 +154,7 @@ impl OwnerState {
     fn submit(&mut self, submit: Submit) {
         let Submit { user, op, answer, permit } = submit;
         let now_us = self.now_us();
-        let in_flight = self.in_flight.load(Ordering::Relaxed);
+        let in_flight = Arc::strong_count(&self.in_flight) - 1;
         let admitted =
             self.machine.admit(&user, &op, in_flight, now_us).and_then(|()| match RequestKind::by(&op) {
                 Some(RequestKind::Join) => self.let_in(&user, now_us),
@@ -168,7 +168,7 @@ impl OwnerState {
         }
         let op = Op::Room { room: self.room, user, op };
         let Some(answer) = self.large_sends.enter(&op, answer) else { return };
-        let counted = WaitingCommandGuard::new(&self.in_flight);
+        let counted = Arc::clone(&self.in_flight);
         let then = move |outcome: CommandAnswer| {
             drop((permit, counted));
             answer.send(match outcome {
@@ -197,7 +197,7 @@ impl OwnerState {
         };
         let members_max = self.around.options.typing.room_members_max;
         let (around, room) = (self.around.clone(), self.room);
-        tokio::spawn(async move {
+        let mut check = Box::pin(async move {
             let now_ms = around.cluster.now_ms();
             let typist =
                 async { around.cluster.reader_now(around.shard)?.typist(&room, &user, now_ms).await };
@@ -215,18 +215,18 @@ impl OwnerState {
             answer.send(Ok(outcome));
             drop(permit);
         });
+        // A leader reads its own rows at once.
+        if check.as_mut().now_or_never().is_none() {
+            tokio::spawn(check);
+        }
     }
 
     fn now_us(&self) -> u64 {
         u64::try_from(self.around.epoch.elapsed().as_micros()).unwrap_or(u64::MAX)
     }
 
-    fn carry_out(&self, effects: Vec<RoomEffect<PageReader>>, myself: &ActorRef<RoomMessage>) {
-        self.carry_out_with(effects, None, myself);
-    }
-
     /// `why` is the error for readers whose read failed.
-    fn carry_out_with(
+    fn carry_out(
         &self,
         effects: Vec<RoomEffect<PageReader>>,
         why: Option<ClusterError>,
