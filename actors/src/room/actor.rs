@@ -13,7 +13,7 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
-use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
+use super::mailbox::{Addressed, OwnerRef, PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
@@ -31,13 +31,6 @@ const LOAD_BYTES_MAX: usize = 1 << 20;
 
 /// The owner of one room. The shard's router starts and restarts it.
 pub(crate) struct Owner;
-
-/// What an owner starts with.
-pub(crate) struct OwnerArguments {
-    pub(crate) room: RoomId,
-    /// What it shares with the shard's other rooms.
-    pub(crate) around: Arc<ShardContext>,
-}
 
 /// What the owners of one shard share.
 pub(crate) struct ShardContext {
@@ -69,37 +62,27 @@ pub(crate) struct OwnerState {
 }
 
 impl Actor for Owner {
-    type Msg = RoomMessage;
+    type Msg = Addressed;
     type State = OwnerState;
-    type Arguments = OwnerArguments;
+    type Arguments = (RoomId, Arc<ShardContext>);
 
     async fn pre_start(
         &self,
-        _: ActorRef<RoomMessage>,
-        arguments: OwnerArguments,
+        _: ActorRef<Addressed>,
+        (room, around): Self::Arguments,
     ) -> Result<OwnerState, ActorProcessingErr> {
-        let OwnerArguments { room, around } = arguments;
-        let machine = RoomMachine::new(&around.options, around.budget.clone());
-        let active = ActiveRoom::new(&around.counters);
-        let warmth = HeatReport::new(room, around.board.clone());
-        Ok(OwnerState {
-            room,
-            around,
-            machine,
-            in_flight: Arc::default(),
-            large_sends: LargeSends::default(),
-            plain_words: PlainWordsCheck::default(),
-            heat: warmth,
-            _active: active,
-        })
+        Ok(OwnerState::new(room, around))
     }
 
     async fn handle(
         &self,
-        myself: ActorRef<RoomMessage>,
-        message: RoomMessage,
+        _: ActorRef<Addressed>,
+        Addressed(myself, message): Addressed,
         state: &mut OwnerState,
     ) -> Result<(), ActorProcessingErr> {
+        if myself.room != state.room {
+            *state = OwnerState::new(myself.room, Arc::clone(&state.around));
+        }
         match message {
             RoomMessage::Submit(submit) => {
                 state.count(RequestKind::by(&submit.op), &myself);
@@ -144,7 +127,20 @@ impl Actor for Owner {
 }
 
 impl OwnerState {
-    fn count(&mut self, asked: Option<RequestKind>, myself: &ActorRef<RoomMessage>) {
+    fn new(room: RoomId, around: Arc<ShardContext>) -> Self {
+        Self {
+            room,
+            machine: RoomMachine::new(&around.options, around.budget.clone()),
+            in_flight: Arc::default(),
+            large_sends: LargeSends::default(),
+            plain_words: PlainWordsCheck::default(),
+            heat: HeatReport::new(room, around.board.clone()),
+            _active: ActiveRoom::new(&around.counters),
+            around,
+        }
+    }
+
+    fn count(&mut self, asked: Option<RequestKind>, myself: &Arc<OwnerRef>) {
         let now_ms = self.now_us() / 1_000;
         if let Some(asked) = asked {
             look_again(self.heat.count(asked, now_ms), now_ms, myself);
@@ -230,7 +226,7 @@ impl OwnerState {
         &self,
         effects: Vec<RoomEffect<PageReader>>,
         why: Option<ClusterError>,
-        myself: &ActorRef<RoomMessage>,
+        myself: &Arc<OwnerRef>,
     ) {
         for effect in effects {
             match effect {
@@ -251,7 +247,7 @@ impl OwnerState {
         }
     }
 
-    fn load(&self, events_max: usize, myself: ActorRef<RoomMessage>) {
+    fn load(&self, events_max: usize, myself: Arc<OwnerRef>) {
         self.around.counters.page_read();
         let (now, room) = (self.around.cluster.reader_now(self.around.shard), self.room);
         tokio::spawn(async move {
@@ -266,12 +262,7 @@ impl OwnerState {
     }
 
     /// Reads a page for this reader. With a key in `for_all`, readers who wait for the same page get it too.
-    fn read_for(
-        &self,
-        reader: PageReader,
-        wanted: PageRequest,
-        for_all: Option<(PageKey, ActorRef<RoomMessage>)>,
-    ) {
+    fn read_for(&self, reader: PageReader, wanted: PageRequest, for_all: Option<(PageKey, Arc<OwnerRef>)>) {
         self.around.counters.page_read();
         let room = self.room;
         tokio::spawn(async move {
@@ -288,9 +279,10 @@ impl OwnerState {
     }
 }
 
-fn look_again(then: NextLook, now_ms: u64, myself: &ActorRef<RoomMessage>) {
+fn look_again(then: NextLook, now_ms: u64, myself: &Arc<OwnerRef>) {
     if then == NextLook::Look {
         // If the owner has stopped by then, the message is dropped.
-        myself.send_after(until_next_look(now_ms), || RoomMessage::MeasureHeat);
+        let to = Arc::clone(myself);
+        myself.actor.send_after(until_next_look(now_ms), move || Addressed(to, RoomMessage::MeasureHeat));
     }
 }
