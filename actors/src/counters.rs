@@ -1,12 +1,13 @@
 //! What the actors count.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The counters of one node's actors.
 #[derive(Debug, Default)]
 pub(crate) struct ActorCounters {
-    pub(crate) rooms_active: AtomicUsize,
+    /// Each owner has a clone.
+    pub(crate) rooms_active: Arc<()>,
     pub(crate) feed_skips: AtomicU64,
     pub(crate) heal_reads: AtomicU64,
     pub(crate) shed_changes: AtomicU64,
@@ -33,22 +34,5 @@ impl ActorCounters {
 
     pub(crate) fn heal_read(&self) {
         self.heal_reads.fetch_add(1, Ordering::Relaxed);
-    }
-}
-
-/// Counts one active room until it is dropped, however its owner ends.
-#[derive(Debug)]
-pub(crate) struct ActiveRoom(Arc<ActorCounters>);
-
-impl ActiveRoom {
-    pub(crate) fn new(counters: &Arc<ActorCounters>) -> Self {
-        counters.rooms_active.fetch_add(1, Ordering::Relaxed);
-        Self(counters.clone())
-    }
-}
-
-impl Drop for ActiveRoom {
-    fn drop(&mut self) {
-        self.0.rooms_active.fetch_sub(1, Ordering::Relaxed);
     }
 }

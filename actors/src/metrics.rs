@@ -59,7 +59,7 @@ impl ActorMeter {
     pub fn read(&self) -> ActorMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         ActorMetrics {
-            rooms_active: self.counters.rooms_active.load(Ordering::Relaxed),
+            rooms_active: Arc::strong_count(&self.counters.rooms_active) - 1,
             tail_bytes: self.budget.used_bytes(),
             heat: self.board.summary(),
             shed: self.hubs.levels().summary(),

@@ -25,19 +25,9 @@ impl<M: Message> RestartableRef<M> {
 
     /// Sends a message, in the order of calls. Without an actor the message is dropped, and a reply in it
     /// reports that.
-    pub(crate) fn cast(&self, message: M) -> SendResult {
-        match &*self.0.read() {
-            Some(actor) if actor.cast(message).is_ok() => SendResult::Over,
-            _ => SendResult::ToNobody,
+    pub(crate) fn cast(&self, message: M) {
+        if let Some(actor) = &*self.0.read() {
+            let _ = actor.cast(message);
         }
     }
-}
-
-/// The result of sending a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SendResult {
-    /// It is in the actor's mailbox.
-    Over,
-    /// The actor is being restarted, and the message was dropped.
-    ToNobody,
 }

@@ -345,10 +345,8 @@ impl RoomActors {
             return receiver;
         };
         match places(lane).take() {
-            Ok(permit) => {
-                // Without a router the message is dropped, and the reply in it reports that.
-                lane.router.cast(message(answer, permit));
-            }
+            // Without a router the message is dropped, and the reply in it reports that.
+            Ok(permit) => lane.router.cast(message(answer, permit)),
             Err(error) => answer.send(Err(error)),
         }
         receiver

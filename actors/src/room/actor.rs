@@ -18,7 +18,7 @@ use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
 use crate::cluster_port::{ClusterPort, TypingPermission};
-use crate::counters::{ActiveRoom, ActorCounters};
+use crate::counters::ActorCounters;
 use crate::error::ActorError;
 use crate::heat::RequestKind;
 use crate::hot_rooms::HotRoomBoard;
@@ -58,7 +58,7 @@ pub(crate) struct OwnerState {
     large_sends: LargeSends,
     plain_words: PlainWordsCheck,
     heat: HeatReport,
-    _active: ActiveRoom,
+    _active: Arc<()>,
 }
 
 impl Actor for Owner {
@@ -135,7 +135,7 @@ impl OwnerState {
             large_sends: LargeSends::default(),
             plain_words: PlainWordsCheck::default(),
             heat: HeatReport::new(room, around.board.clone()),
-            _active: ActiveRoom::new(&around.counters),
+            _active: Arc::clone(&around.counters.rooms_active),
             around,
         }
     }

@@ -39,7 +39,7 @@ pub(super) enum RoomEffect<W> {
 /// One room's owner.
 #[derive(Debug)]
 pub(super) struct RoomMachine<W> {
-    limits: RoomLimits,
+    limits: Arc<ActorOptions>,
     rates: UserRates,
     /// The rates of users who tried to join lately.
     entrants: UserRates,
@@ -52,16 +52,6 @@ pub(super) struct RoomMachine<W> {
     newest_events: NewestEvents,
     loading: Loading<W>,
     shared_reads: SharedReads<W>,
-}
-
-#[derive(Debug)]
-struct RoomLimits {
-    send_rate: Option<crate::options::SendRate>,
-    room_rate: Option<crate::options::SendRate>,
-    commands_max: usize,
-    readers_max: usize,
-    tail_events_max: usize,
-    busy_tail_events_max: usize,
 }
 
 /// Whether the newest events are being read, and which readers wait for them.
@@ -80,26 +70,16 @@ type PageWaiters<W> = Vec<(PageRequest, W)>;
 
 impl<W> RoomMachine<W> {
     /// The machine of an owner that has just started.
-    pub(super) fn new(options: &ActorOptions, budget: TailBudget) -> Self {
-        let limits = RoomLimits {
-            send_rate: options.send_rate,
-            room_rate: options.room_rate,
-            commands_max: options.room_commands_max,
-            readers_max: options.room_readers_max,
-            tail_events_max: options.tail_events_max,
-            busy_tail_events_max: options.busy_tail_events_max.max(options.tail_events_max),
-        };
-        let tail = NewestEvents::new(options.tail_events_max, budget);
-        let typists = TypingRate::new(options.typing);
+    pub(super) fn new(options: &Arc<ActorOptions>, budget: TailBudget) -> Self {
         Self {
-            limits,
+            limits: Arc::clone(options),
             rates: UserRates::default(),
             entrants: UserRates::default(),
             everybody: Bucket::default(),
-            typists,
+            typists: TypingRate::new(options.typing),
             join_limit: Admission::default(),
             catch_up_limit: Admission::default(),
-            newest_events: tail,
+            newest_events: NewestEvents::new(options.tail_events_max, budget),
             loading: Loading::No,
             shared_reads: SharedReads::new(options.room_readers_max),
         }
@@ -108,8 +88,8 @@ impl<W> RoomMachine<W> {
     /// Sets whether the room is hot. A hot room caches more events, because many clients catch up with it
     /// page by page.
     pub(super) fn heated(&mut self, hot: bool) {
-        let limits = &self.limits;
-        self.newest_events.keep(if hot { limits.busy_tail_events_max } else { limits.tail_events_max });
+        let busy_max = if hot { self.limits.busy_tail_events_max } else { 0 };
+        self.newest_events.keep(busy_max.max(self.limits.tail_events_max));
     }
 
     /// Whether a command may be submitted, with `in_flight` commands of the room waiting for an answer.
@@ -120,8 +100,8 @@ impl<W> RoomMachine<W> {
         in_flight: usize,
         now_us: u64,
     ) -> Result<(), ActorError> {
-        if in_flight >= self.limits.commands_max {
-            let limit = self.limits.commands_max;
+        if in_flight >= self.limits.room_commands_max {
+            let limit = self.limits.room_commands_max;
             return Err(ActorError::Overloaded { what: "the room's commands", limit });
         }
         if RequestKind::by(op) != Some(RequestKind::Send) {
@@ -197,8 +177,8 @@ impl<W> RoomMachine<W> {
             return self.read_off_the_thread(wanted, reader).into_iter().collect();
         }
         match &mut self.loading {
-            Loading::For { asked, late } if asked.len() + late.len() >= self.limits.readers_max => {
-                vec![RoomEffect::TurnAway(reader, self.limits.readers_max)]
+            Loading::For { asked, late } if asked.len() + late.len() >= self.limits.room_readers_max => {
+                vec![RoomEffect::TurnAway(reader, self.limits.room_readers_max)]
             }
             Loading::For { late, .. } => {
                 late.push((wanted, reader));
@@ -267,7 +247,7 @@ impl<W> RoomMachine<W> {
             ReadJoined::Read(key, wanted, reader) => Some(RoomEffect::ReadForAll(key, reader, wanted)),
             ReadJoined::ReadAlone(reader, wanted) => Some(RoomEffect::ReadFor(reader, wanted)),
             ReadJoined::Waits => None,
-            ReadJoined::Full(reader) => Some(RoomEffect::TurnAway(reader, self.limits.readers_max)),
+            ReadJoined::Full(reader) => Some(RoomEffect::TurnAway(reader, self.limits.room_readers_max)),
         }
     }
 

@@ -26,7 +26,7 @@ fn newest(limit: usize, at_least: u64) -> PageRequest {
 
 fn machine(options: ActorOptions) -> RoomMachine<u32> {
     let budget = TailBudget::new(options.tails_bytes_max);
-    RoomMachine::new(&options, budget)
+    RoomMachine::new(&Arc::new(options), budget)
 }
 
 #[test]
