@@ -14,15 +14,6 @@ use madang_model::id::{SessionId, UserId};
 use crate::cluster_port::ClusterPort;
 use crate::presence::ConnectedUsers;
 
-/// Whether a device has a connection.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DeviceConnection {
-    /// To some node, now.
-    Yes,
-    /// To no node that answers.
-    No,
-}
-
 /// Asks all nodes for a user's connected devices. Clones share everything.
 #[derive(Clone)]
 pub struct Devices {
