@@ -160,11 +160,6 @@ pub trait PeerNodes: Send + Sync + 'static {
     /// Sends a request to a service of another node. Order: requests start there in the order of calls.
     /// Errors: `Unavailable` (nothing was done), `Lost` or `Timeout` (it may have been done).
     fn request(&self, node: u64, service: ServiceId, payload: Bytes) -> ReadFuture<'static, Bytes>;
-
-    /// See [`Cluster::post`].
-    fn post(&self, node: u64, service: ServiceId, payload: Bytes) {
-        drop(self.request(node, service, payload));
-    }
 }
 
 /// All that the actors need of the cluster.
@@ -300,10 +295,6 @@ impl PeerNodes for Cluster {
 
     fn request(&self, node: u64, service: ServiceId, payload: Bytes) -> ReadFuture<'static, Bytes> {
         Self::request(self, node, service, payload)
-    }
-
-    fn post(&self, node: u64, service: ServiceId, payload: Bytes) {
-        Self::post(self, node, service, payload);
     }
 }
 

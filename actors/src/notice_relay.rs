@@ -1,5 +1,5 @@
 //! Brings notices that are in no log, and may be lost, to the nodes that may have listeners of their room.
-//! Between two nodes one request is in progress at a time, and a few notices after it need no response.
+//! Between two nodes one message is in progress at a time.
 //! Notices that come meanwhile go together in the next one, so that busy rooms cost no more messages.
 
 use std::collections::HashMap;
@@ -8,7 +8,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use madang_cluster::{FeedTopic, PeerService, ServiceId, is_gateway};
+use madang_cluster::{FeedTopic, PeerService, ServiceId};
 use madang_model::id::RoomId;
 use parking_lot::Mutex;
 use serde::Serialize;
@@ -16,9 +16,6 @@ use serde::de::DeserializeOwned;
 
 use crate::cluster_port::ClusterPort;
 use crate::wire;
-
-/// After each request, notices of this weight go to a data node without a response.
-const CREDIT: usize = 16;
 
 /// A kind of notice.
 pub(crate) trait RelayedNotice: Clone + Serialize + DeserializeOwned + Send + Sync + 'static {
@@ -48,8 +45,7 @@ pub(crate) struct NoticeRelay<N> {
 struct NodeLane<N> {
     notices: Vec<N>,
     weight: usize,
-    /// What is left of the [`CREDIT`]. `None`: a task is sending.
-    credit: Option<usize>,
+    busy: bool,
 }
 
 impl<N: RelayedNotice> NoticeRelay<N> {
@@ -78,33 +74,27 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     fn tell_node(self: &Arc<Self>, node: u64, notice: &N) {
         let mut lanes = self.lanes.lock();
         let lane =
-            lanes.entry(node).or_insert_with(|| NodeLane { notices: Vec::new(), weight: 0, credit: Some(0) });
-        if let Some(left) = lane.credit.and_then(|credit| credit.checked_sub(notice.weight()))
-            && let Ok(payload) = wire::write(std::slice::from_ref(notice))
-        {
-            lane.credit = Some(left);
-            return self.cluster.post(node, N::SERVICE, payload);
-        }
+            lanes.entry(node).or_insert_with(|| NodeLane { notices: Vec::new(), weight: 0, busy: false });
         if lane.weight < N::WAITING_MAX {
             lane.weight += notice.weight();
             lane.notices.push(notice.clone());
         }
-        if lane.credit.take().is_some() {
+        if !std::mem::replace(&mut lane.busy, true) {
             let relay = self.clone();
             self.cluster.supervisor().start(N::TASK, move || relay.clone().send(node)).detach();
         }
     }
 
-    /// Takes the waiting notices for a node. If there are none, the sending task ends.
+    /// Takes the waiting notices for a node. If there are none, the next notice starts a new sending task.
     fn take(&self, node: u64) -> Vec<N> {
         let mut lanes = self.lanes.lock();
         let Some(lane) = lanes.get_mut(&node) else { return Vec::new() };
-        if lane.notices.is_empty() && is_gateway(node) {
+        if lane.notices.is_empty() {
             // Each start of a gateway has a new id.
             lanes.remove(&node);
             return Vec::new();
         }
-        (lane.weight, lane.credit) = (0, lane.notices.is_empty().then_some(CREDIT));
+        lane.weight = 0;
         std::mem::take(&mut lane.notices)
     }
 

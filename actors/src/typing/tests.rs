@@ -81,25 +81,3 @@ fn it_is_told_on_all_nodes_whichever_leads() {
         second.actors.stop().await;
     });
 }
-
-#[test]
-fn notices_keep_their_order_whether_or_not_they_ask_for_a_response() {
-    run(async {
-        let (one, two) = (FakeCluster::new(1), FakeCluster::of_node(2, 1));
-        two.leader.send_replace(Leader::Node(1));
-        one.link(&two);
-        let mut limits = options();
-        limits.typing.user_rate.burst = 40;
-        let (first, second) =
-            (TestNode::start(one.clone(), limits).await, TestNode::start(two.clone(), options()).await);
-        let (_here, mut there) = (listen(&first, &one, PHONE), listen(&second, &two, LAPTOP));
-        for _ in 0..20 {
-            let (on, off) =
-                futures_util::future::join(types(&first, Typing::On), types(&first, Typing::Off)).await;
-            assert_eq!((on.unwrap(), off.unwrap()), (Ok(()), Ok(())));
-        }
-        there.hears(&["jun types: On\njun types: Off\n".repeat(20)]).await;
-        first.actors.stop().await;
-        second.actors.stop().await;
-    });
-}

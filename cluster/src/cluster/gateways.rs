@@ -87,11 +87,6 @@ impl Cluster {
         async move { Ok(response.await?) }.instrument(span).boxed()
     }
 
-    /// Like [`Self::request`] to a data node, and in order with it, but without a response. It may be lost.
-    pub fn post(&self, node: u64, service: ServiceId, payload: Bytes) {
-        let _ = self.parts.router.peers.links().post(node, Lane::Bulk, service.0, payload);
-    }
-
     /// Records that another node has just run an operation for this one. Its response may show the present state of any
     /// shard for which this node has no voter.
     pub fn note_forwarded(&self) {
