@@ -9,7 +9,7 @@
 //! [`crate::admission`], and the cache is [`crate::newest_events`].
 
 mod mailbox;
-pub(crate) use mailbox::{OwnerRef, PageReader, ReadPage, RoomMessage, Submit, TypingNote};
+pub(crate) use mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 
 mod shared_reads;
 
@@ -22,7 +22,7 @@ mod large_sends;
 mod plain_words;
 
 mod actor;
-pub(crate) use actor::{Owner, ShardContext};
+pub(crate) use actor::{Owner, OwnerArguments, ShardContext};
 
 #[cfg(test)]
 mod machine_tests;

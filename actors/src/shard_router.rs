@@ -6,7 +6,6 @@
 //!
 //! No command is lost between two owners of a room. An owner that hibernates first handles its whole mailbox
 //! (`drain`). New messages wait meanwhile, and the successor starts only after the old owner has stopped.
-//! At the limit of owners, an actor that has nothing left to do takes the new room instead of stopping.
 //!
 //! Reading order: `mailbox`, `command_route` (where commands go), `room_owners` (which rooms have an owner),
 //! `wire`, `forwarded_commands` (commands to other nodes), `actor`.

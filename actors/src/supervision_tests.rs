@@ -12,7 +12,7 @@ use madang_test_support::wait_until;
 
 use crate::error::ActorError;
 use crate::fake_cluster::{FakeCluster, LIMIT, page_of, send, text_of, user};
-use crate::options::{ActorOptions, SendRate};
+use crate::options::ActorOptions;
 use crate::outbound::Close;
 use crate::test_node::{FIRST_SHARD, TestNode, options, run};
 
@@ -145,26 +145,6 @@ fn owners_that_fall_asleep_under_load_lose_nothing_and_keep_the_order() {
             assert_eq!(cluster.texts(room), expected);
         }
         yard.actors.stop().await;
-    });
-}
-
-#[test]
-fn an_actor_that_takes_another_room_keeps_neither_events_nor_rates_of_the_former() {
-    run(async {
-        let send_rate = Some(SendRate { per_second: 1, burst: 1 });
-        let (node, cluster) =
-            TestNode::fake(ActorOptions { rooms_active_max: 1, send_rate, ..options() }).await;
-        for number in 1..=30 {
-            let (room, text) = (RoomId([number; 16]), format!("m{number}"));
-            node.insist(room, &user("minji"), &send(&text)).await;
-            let page = node.history(room, LogPage::Newest, 5).await.unwrap();
-            assert_eq!(cluster.texts(room), [text]);
-            assert_eq!(
-                page.events.iter().map(|event| text_of(event)).collect::<Vec<_>>(),
-                cluster.texts(room)
-            );
-        }
-        node.actors.stop().await;
     });
 }
 

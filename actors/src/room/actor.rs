@@ -13,7 +13,7 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
-use super::mailbox::{Addressed, OwnerRef, PageReader, ReadPage, RoomMessage, Submit, TypingNote};
+use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
@@ -31,6 +31,13 @@ const LOAD_BYTES_MAX: usize = 1 << 20;
 
 /// The owner of one room. The shard's router starts and restarts it.
 pub(crate) struct Owner;
+
+/// What an owner starts with.
+pub(crate) struct OwnerArguments {
+    pub(crate) room: RoomId,
+    /// What it shares with the shard's other rooms.
+    pub(crate) around: Arc<ShardContext>,
+}
 
 /// What the owners of one shard share.
 pub(crate) struct ShardContext {
@@ -62,27 +69,37 @@ pub(crate) struct OwnerState {
 }
 
 impl Actor for Owner {
-    type Msg = Addressed;
+    type Msg = RoomMessage;
     type State = OwnerState;
-    type Arguments = (RoomId, Arc<ShardContext>);
+    type Arguments = OwnerArguments;
 
     async fn pre_start(
         &self,
-        _: ActorRef<Addressed>,
-        (room, around): Self::Arguments,
+        _: ActorRef<RoomMessage>,
+        arguments: OwnerArguments,
     ) -> Result<OwnerState, ActorProcessingErr> {
-        Ok(OwnerState::new(room, around))
+        let OwnerArguments { room, around } = arguments;
+        let machine = RoomMachine::new(&around.options, around.budget.clone());
+        let active = Arc::clone(&around.counters.rooms_active);
+        let warmth = HeatReport::new(room, around.board.clone());
+        Ok(OwnerState {
+            room,
+            around,
+            machine,
+            in_flight: Arc::default(),
+            large_sends: LargeSends::default(),
+            plain_words: PlainWordsCheck::default(),
+            heat: warmth,
+            _active: active,
+        })
     }
 
     async fn handle(
         &self,
-        _: ActorRef<Addressed>,
-        Addressed(myself, message): Addressed,
+        myself: ActorRef<RoomMessage>,
+        message: RoomMessage,
         state: &mut OwnerState,
     ) -> Result<(), ActorProcessingErr> {
-        if myself.room != state.room {
-            *state = OwnerState::new(myself.room, Arc::clone(&state.around));
-        }
         match message {
             RoomMessage::Submit(submit) => {
                 state.count(RequestKind::by(&submit.op), &myself);
@@ -127,20 +144,7 @@ impl Actor for Owner {
 }
 
 impl OwnerState {
-    fn new(room: RoomId, around: Arc<ShardContext>) -> Self {
-        Self {
-            room,
-            machine: RoomMachine::new(&around.options, around.budget.clone()),
-            in_flight: Arc::default(),
-            large_sends: LargeSends::default(),
-            plain_words: PlainWordsCheck::default(),
-            heat: HeatReport::new(room, around.board.clone()),
-            _active: Arc::clone(&around.counters.rooms_active),
-            around,
-        }
-    }
-
-    fn count(&mut self, asked: Option<RequestKind>, myself: &Arc<OwnerRef>) {
+    fn count(&mut self, asked: Option<RequestKind>, myself: &ActorRef<RoomMessage>) {
         let now_ms = self.now_us() / 1_000;
         if let Some(asked) = asked {
             look_again(self.heat.count(asked, now_ms), now_ms, myself);
@@ -226,7 +230,7 @@ impl OwnerState {
         &self,
         effects: Vec<RoomEffect<PageReader>>,
         why: Option<ClusterError>,
-        myself: &Arc<OwnerRef>,
+        myself: &ActorRef<RoomMessage>,
     ) {
         for effect in effects {
             match effect {
@@ -247,7 +251,7 @@ impl OwnerState {
         }
     }
 
-    fn load(&self, events_max: usize, myself: Arc<OwnerRef>) {
+    fn load(&self, events_max: usize, myself: ActorRef<RoomMessage>) {
         self.around.counters.page_read();
         let (now, room) = (self.around.cluster.reader_now(self.around.shard), self.room);
         tokio::spawn(async move {
@@ -262,7 +266,12 @@ impl OwnerState {
     }
 
     /// Reads a page for this reader. With a key in `for_all`, readers who wait for the same page get it too.
-    fn read_for(&self, reader: PageReader, wanted: PageRequest, for_all: Option<(PageKey, Arc<OwnerRef>)>) {
+    fn read_for(
+        &self,
+        reader: PageReader,
+        wanted: PageRequest,
+        for_all: Option<(PageKey, ActorRef<RoomMessage>)>,
+    ) {
         self.around.counters.page_read();
         let room = self.room;
         tokio::spawn(async move {
@@ -279,10 +288,9 @@ impl OwnerState {
     }
 }
 
-fn look_again(then: NextLook, now_ms: u64, myself: &Arc<OwnerRef>) {
+fn look_again(then: NextLook, now_ms: u64, myself: &ActorRef<RoomMessage>) {
     if then == NextLook::Look {
         // If the owner has stopped by then, the message is dropped.
-        let to = Arc::clone(myself);
-        myself.actor.send_after(until_next_look(now_ms), move || Addressed(to, RoomMessage::MeasureHeat));
+        myself.send_after(until_next_look(now_ms), || RoomMessage::MeasureHeat);
     }
 }

@@ -1,13 +1,11 @@
 //! The messages of a room owner.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_cluster::{ClusterError, EventPage};
-use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use madang_rules::command::{Outcome, RoomOp};
 use madang_rules::event::RoomEvent;
-use ractor::{ActorRef, MessagingErr};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::shared_reads::{PageKey, SharedPage};
@@ -15,43 +13,6 @@ use crate::cluster_port::ShardLog;
 use crate::newest_events::PageRequest;
 use crate::reply::ReplyTo;
 use crate::typing::Typing;
-
-/// An actor that got so many messages is not reused: from 32 on, its mailbox keeps a second block of memory.
-const REUSED_MESSAGES_MAX: usize = 20;
-
-/// The address of a room's owner. Each message, read and timer of the owner holds it, so the actor can take
-/// another room once only the router does.
-pub(crate) struct OwnerRef {
-    pub(crate) room: RoomId,
-    pub(crate) actor: ActorRef<Addressed>,
-    messages: AtomicUsize,
-}
-
-/// What is in an owner's mailbox.
-pub(crate) struct Addressed(pub(super) Arc<OwnerRef>, pub(super) RoomMessage);
-
-impl OwnerRef {
-    pub(crate) fn new(room: RoomId, actor: ActorRef<Addressed>) -> Arc<Self> {
-        Arc::new(Self { room, actor, messages: AtomicUsize::new(0) })
-    }
-
-    /// Returns the message if the owner is stopping. With any other error the reply in it reports its loss.
-    pub(crate) fn cast(self: &Arc<Self>, message: RoomMessage) -> Option<RoomMessage> {
-        self.messages.fetch_add(1, Ordering::Relaxed);
-        match self.actor.cast(Addressed(Arc::clone(self), message)) {
-            Err(MessagingErr::SendErr(Addressed(_, message))) => Some(message),
-            _ => None,
-        }
-    }
-
-    /// Gives the actor another room, if it has nothing left to do for its own.
-    pub(crate) fn reassign(self: &mut Arc<Self>, room: RoomId) -> bool {
-        let is_young = self.messages.load(Ordering::Relaxed) < REUSED_MESSAGES_MAX;
-        let Some(idle) = Arc::get_mut(self).filter(|_| is_young) else { return false };
-        idle.room = room;
-        true
-    }
-}
 
 /// A message to a room owner.
 pub(crate) enum RoomMessage {
@@ -78,7 +39,7 @@ pub(crate) enum RoomMessage {
 }
 
 /// Local only: it is never sent to another node.
-impl ractor::Message for Addressed {}
+impl ractor::Message for RoomMessage {}
 
 /// A command for the room's state machine.
 pub(crate) struct Submit {

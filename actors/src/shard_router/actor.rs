@@ -9,7 +9,7 @@ use madang_model::id::RoomId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
-use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, SupervisionEvent};
+use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 
@@ -21,14 +21,14 @@ use super::wire::Response;
 use crate::error::ActorError;
 use crate::linked_tasks::LinkedTasks;
 use crate::options::shard_share;
-use crate::room::{Owner, OwnerRef, RoomMessage, ShardContext, Submit, TypingNote};
+use crate::room::{Owner, OwnerArguments, RoomMessage, ShardContext, Submit, TypingNote};
 use crate::shard_router::wire;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The owners that were asked for a page. Only these get events: the others would cache them for nobody.
 /// An owner loads what came before its first reader.
-type ReadRooms = Arc<Mutex<HashMap<RoomId, Arc<OwnerRef>>>>;
+type ReadRooms = Arc<Mutex<HashMap<RoomId, ActorRef<RoomMessage>>>>;
 
 /// The router of one shard. The node's supervisor starts and restarts it.
 pub(crate) struct ShardRouter;
@@ -38,7 +38,7 @@ pub(crate) struct ShardState {
     around: Arc<ShardContext>,
     commands: CommandRoute<Submit>,
     forwarding: Forwarding,
-    machine: RoomOwners<Arc<OwnerRef>, RoomMessage>,
+    machine: RoomOwners<ActorRef<RoomMessage>, RoomMessage>,
     /// When the timer for waiting commands fires, if it is set.
     wakes_at_ms: Option<u64>,
     rooms: HashMap<ActorId, RoomId>,
@@ -124,7 +124,7 @@ impl Actor for ShardRouter {
             }
             ShardMessage::Route { room, message } => state.route(room, message, &myself).await,
             ShardMessage::Sweep => {
-                state.machine.sweep(state.now_ms()).into_iter().for_each(put_to_sleep);
+                put_to_sleep(state.machine.sweep(state.now_ms()));
                 state.will_sweep = false;
                 state.sweep_in_time(&myself);
             }
@@ -291,41 +291,28 @@ impl ShardState {
         }
     }
 
-    fn send(&mut self, room: RoomId, owner: &Arc<OwnerRef>, message: RoomMessage) {
+    fn send(&mut self, room: RoomId, owner: &ActorRef<RoomMessage>, message: RoomMessage) {
         if matches!(message, RoomMessage::Read(_)) {
             self.read.lock().insert(room, owner.clone());
         }
-        if let Some(message) = owner.cast(message) {
+        // With any other error the message is dropped, and the reply in it reports that.
+        if let Err(MessagingErr::SendErr(message)) = owner.cast(message) {
             self.machine.rejected(room, message);
         }
     }
 
     async fn start(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
-        let mut reused = None;
-        while let Some(mut owner) = self.machine.evict() {
-            let former = owner.room;
-            self.read.lock().remove(&former);
-            if reused.is_none() && owner.reassign(room) {
-                self.machine.ended(former);
-                reused = Some(owner);
-            } else {
-                put_to_sleep(owner);
+        let arguments = OwnerArguments { room, around: self.around.clone() };
+        match Owner::spawn_linked(None, Owner, arguments, myself.get_cell()).await {
+            Ok((owner, _)) => {
+                self.rooms.insert(owner.get_id(), room);
+                self.sweep_in_time(myself);
+                put_to_sleep(self.machine.started(room, owner.clone(), self.now_ms()));
+                self.send(room, &owner, message);
             }
+            // The message is dropped, and the reply in it reports that.
+            Err(error) => tracing::error!(%error, "cannot start a room's owner"),
         }
-        let owner = match reused {
-            Some(owner) => owner,
-            None => {
-                match Owner::spawn_linked(None, Owner, (room, self.around.clone()), myself.get_cell()).await {
-                    Ok((actor, _)) => OwnerRef::new(room, actor),
-                    // The message is dropped, and the reply in it reports that.
-                    Err(error) => return tracing::error!(%error, "cannot start a room's owner"),
-                }
-            }
-        };
-        self.rooms.insert(owner.actor.get_id(), room);
-        self.sweep_in_time(myself);
-        self.machine.started(room, owner.clone(), self.now_ms());
-        self.send(room, &owner, message);
     }
 
     fn turn_away(&self, message: RoomMessage) {
@@ -368,7 +355,9 @@ fn awake_max(around: &ShardContext) -> usize {
     around.options.rooms_active_max.div_ceil(around.cluster.slots().shards().into())
 }
 
-fn put_to_sleep(owner: Arc<OwnerRef>) {
-    // An owner that has already stopped needs no request to.
-    let _ = owner.actor.drain();
+fn put_to_sleep(owners: Vec<ActorRef<RoomMessage>>) {
+    for owner in owners {
+        // An owner that has already stopped needs no request to.
+        let _ = owner.drain();
+    }
 }

@@ -5,7 +5,8 @@ use std::collections::{HashMap, VecDeque};
 
 use madang_model::id::RoomId;
 
-/// One search finds one in this many owners, the longest idle. It also bounds how many idle owners stop together.
+/// One in this many owners hibernates at once. At the limit, this saves a search for the longest idle owner
+/// with each new one. It also bounds how many idle owners stop together.
 const EVICT_SHARE: usize = 16;
 
 /// What to do with a message.
@@ -25,8 +26,6 @@ pub(super) enum Routed<O, M> {
 #[derive(Debug)]
 pub(super) struct RoomOwners<O, M> {
     rooms: HashMap<RoomId, OwnerSlot<O, M>>,
-    /// The next to be evicted, unless they were used after this time.
-    oldest: VecDeque<(u64, RoomId)>,
     awake: usize,
     awake_max: usize,
     queue_max: usize,
@@ -44,8 +43,7 @@ enum OwnerSlot<O, M> {
 impl<O: Clone, M> RoomOwners<O, M> {
     /// Without any owner.
     pub(super) fn new(awake_max: usize, queue_max: usize, idle_ms: u64) -> Self {
-        let (rooms, oldest) = (HashMap::new(), VecDeque::new());
-        Self { rooms, oldest, awake: 0, awake_max: awake_max.max(1), queue_max, idle_ms }
+        Self { rooms: HashMap::new(), awake: 0, awake_max: awake_max.max(1), queue_max, idle_ms }
     }
 
     /// Changes how many owners there may be. Those above that hibernate when others start.
@@ -69,10 +67,12 @@ impl<O: Clone, M> RoomOwners<O, M> {
         }
     }
 
-    /// A room has got an owner.
-    pub(super) fn started(&mut self, room: RoomId, owner: O, now_ms: u64) {
+    /// An owner was started. Returns the owners that must hibernate to make room for it.
+    pub(super) fn started(&mut self, room: RoomId, owner: O, now_ms: u64) -> Vec<O> {
+        let asleep = if self.awake >= self.awake_max { self.evict() } else { Vec::new() };
         self.rooms.insert(room, OwnerSlot::Awake { owner, used_ms: now_ms });
         self.awake += 1;
+        asleep
     }
 
     /// The owner did not take the message: it is stopping, and its successor will get it.
@@ -99,34 +99,33 @@ impl<O: Clone, M> RoomOwners<O, M> {
     /// Returns idle owners, which must hibernate: the longest idle first, and a few at a time, so that rooms
     /// that became idle together do not free their memory together.
     pub(super) fn sweep(&mut self, now_ms: u64) -> Vec<O> {
-        let Some(until_ms) = now_ms.checked_sub(self.idle_ms) else { return Vec::new() };
-        self.longest_idle(until_ms).into_iter().filter_map(|(_, room)| self.end(room)).collect()
+        let idle_ms = self.idle_ms;
+        let mut idle = self.by_use();
+        idle.retain(|(used_ms, _)| used_ms + idle_ms <= now_ms);
+        self.end_first(idle)
     }
 
-    /// The longest idle owner, if it must give way to a new one.
-    pub(super) fn evict(&mut self) -> Option<O> {
-        while self.awake >= self.awake_max {
-            if self.oldest.is_empty() {
-                self.oldest = self.longest_idle(u64::MAX).into();
-            }
-            let (at_ms, room) = self.oldest.pop_front()?;
-            if matches!(self.rooms.get(&room), Some(OwnerSlot::Awake { used_ms, .. }) if *used_ms == at_ms) {
-                return self.end(room);
-            }
-        }
-        None
+    fn evict(&mut self) -> Vec<O> {
+        let all = self.by_use();
+        self.end_first(all)
     }
 
-    /// A few of the rooms that were last used up to this time, the longest idle first.
-    fn longest_idle(&self, until_ms: u64) -> Vec<(u64, RoomId)> {
-        let used = |(room, place): (&RoomId, &OwnerSlot<O, M>)| match place {
-            OwnerSlot::Awake { used_ms, .. } if *used_ms <= until_ms => Some((*used_ms, *room)),
-            _ => None,
-        };
-        let mut rooms: Vec<_> = self.rooms.iter().filter_map(used).collect();
+    fn end_first(&mut self, mut rooms: Vec<(u64, RoomId)>) -> Vec<O> {
         rooms.sort_unstable();
         rooms.truncate((self.awake_max / EVICT_SHARE).max(1));
-        rooms
+        self.end_all(rooms.into_iter().map(|(_, room)| room).collect())
+    }
+
+    fn by_use(&self) -> Vec<(u64, RoomId)> {
+        let used = |(room, place): (&RoomId, &OwnerSlot<O, M>)| match place {
+            OwnerSlot::Awake { used_ms, .. } => Some((*used_ms, *room)),
+            OwnerSlot::Ending(_) => None,
+        };
+        self.rooms.iter().filter_map(used).collect()
+    }
+
+    fn end_all(&mut self, rooms: Vec<RoomId>) -> Vec<O> {
+        rooms.into_iter().filter_map(|room| self.end(room)).collect()
     }
 
     fn end(&mut self, room: RoomId) -> Option<O> {

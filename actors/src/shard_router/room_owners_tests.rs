@@ -16,7 +16,7 @@ fn router(awake_max: usize) -> Router {
 fn a_room_gets_an_owner_with_its_first_message() {
     let mut router = router(10);
     assert_eq!(router.route(A, 1, 0), Routed::Start(1));
-    router.started(A, "a", 0);
+    assert!(router.started(A, "a", 0).is_empty());
     assert_eq!(router.route(A, 2, 0), Routed::To("a", 2));
     assert_eq!(router.route(B, 3, 0), Routed::Start(3));
 }
@@ -64,7 +64,7 @@ fn many_that_are_idle_fall_asleep_a_few_at_a_time_the_longest_idle_first() {
     assert_eq!(steps, [10; 10]);
     let mut other = self::router(160);
     other.started(A, "older", 0);
-    (2..12).for_each(|number| other.started(RoomId([number; 16]), "newer", 1));
+    (2..12).for_each(|number| drop(other.started(RoomId([number; 16]), "newer", 1)));
     assert_eq!(other.sweep(2_000)[0], "older");
 }
 
@@ -74,21 +74,10 @@ fn at_the_limit_the_longest_idle_make_room() {
     router.started(A, "a", 0);
     router.started(B, "b", 1);
     router.route(A, 1, 2);
-    assert_eq!([router.evict(), router.evict()], [Some("b"), None]);
-    router.started(C, "c", 3);
+    assert_eq!(router.started(C, "c", 3), ["b"]);
     assert_eq!(router.route(B, 2, 3), Routed::Waits);
     // A failed owner no longer counts towards the limit.
     assert!(router.ended(C).is_empty());
     assert_eq!(router.ended(B), [2]);
-    assert_eq!(router.evict(), None);
-}
-
-#[test]
-fn a_room_that_was_used_since_the_search_for_the_longest_idle_keeps_its_owner() {
-    let mut router = RoomOwners::<u8, u32>::new(64, 2, 1_000);
-    (1..=64_u8).for_each(|number| router.started(RoomId([number; 16]), number, number.into()));
-    assert_eq!(router.evict(), Some(1));
-    router.route(B, 1, 100);
-    router.limit_awake(58);
-    assert_eq!(std::iter::from_fn(|| router.evict()).collect::<Vec<_>>(), [3, 4, 5, 6, 7, 8]);
+    assert!(router.started(B, "b", 4).is_empty());
 }
