@@ -62,7 +62,6 @@ pub fn app(
         (headers::cors(&settings.http, state.peer_origins.clone()), headers::security(&settings.http));
     App::new()
         .app_data(web::Data::new(state))
-        .app_data(admission::RefusalQueue::new())
         .configure(handle::first_routes)
         .configure(files::routes)
         .configure(web_pictures::routes)

@@ -139,7 +139,6 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("node/src/edge/upgrade.rs", 2),
     ("node/src/edge/waiting.rs", 1),
     ("node/src/edge/workers.rs", 1),
-    ("node/src/http/admission.rs", 1),
     ("node/src/http/files/pictures.rs", 1),
     ("node/src/identity/key_source.rs", 1),
     ("node/src/telemetry/bounded_write.rs", 1),
