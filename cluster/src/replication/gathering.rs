@@ -10,9 +10,6 @@
 //!
 //! While the nodes take their clients' requests in bursts, the commands of a burst arrive over some milliseconds, and
 //! their number says nothing about the next. So one turn waits for the whole burst.
-//!
-//! An overloaded node takes longer to commit a turn than to gather one. Small turns would then add to its load, so it
-//! prolongs a turn until the one before is answered and its clients had a moment to send again.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -34,10 +31,6 @@ const COMMANDS_FOR_LONG_TURNS: u32 = 32;
 const COMMANDS_ON_AVERAGE: u32 = 20;
 /// A burst counts towards that average for at most so many times the whole time.
 const AVERAGED_TIMES: u32 = 20;
-/// A prolonged turn waits at most so many times the whole time.
-const PROLONGED_TIMES_MAX: u32 = 4;
-/// A turn is prolonged by this part of the whole time. After an answer, clients get two such parts to send again.
-const PARTS_PER_WAIT: u32 = 5;
 /// The commands of a burst, forwarded ones too, have arrived after so many short turns.
 const SHORT_TURNS_PER_BURST: u32 = 3;
 /// Those of other nodes may come this part of the whole time before the burst.
@@ -80,10 +73,6 @@ pub(super) struct Gathering {
     credit: u32,
     /// When the last command came.
     last_at: Option<Instant>,
-    /// When the last one was answered.
-    answered_at: Option<Instant>,
-    /// Until when the next turn may be prolonged; `None`: it is a short one.
-    prolonged_until_max: Option<Instant>,
     /// When the commands of the newest burst of requests arrive, and those of the next.
     bursts: Option<[Range<Instant>; 2]>,
     /// Whether the newest turn is a short one that waits for a burst.
@@ -91,7 +80,7 @@ pub(super) struct Gathering {
 }
 
 impl Gathering {
-    /// A command waits longer than `wait_max` only in a prolonged turn.
+    /// No command waits longer than `wait_max`.
     pub(super) fn new(wait_max: Duration) -> Self {
         Self { wait_max, ..Self::default() }
     }
@@ -114,7 +103,6 @@ impl Gathering {
             // There are more senders than were known, perhaps many more.
             self.expected = 2 * self.under_way;
         }
-        self.prolong(now, self.under_way - 1);
         let ahead = self.fast_until.map_or(Duration::ZERO, |until| until.saturating_duration_since(now));
         let each = self.wait_max / COMMANDS_ON_AVERAGE;
         self.fast_until = Some(now + (ahead + each).min(self.wait_max * AVERAGED_TIMES));
@@ -125,7 +113,6 @@ impl Gathering {
             self.wait = if is_short { self.wait_max / SHORT_TURNS_PER_WAIT } else { self.wait_max };
             self.wait = self.wait.max(burst_end.map_or(Duration::ZERO, |end| end - now));
             self.is_for_burst = is_short && burst_end.is_some();
-            self.prolonged_until_max = (!is_short).then(|| now + self.wait_max * PROLONGED_TIMES_MAX);
         }
         let (until, before) = self.waiting.unwrap_or((now + self.wait, 0));
         let enough = if burst_end.is_some() { COMMANDS_ENOUGH } else { self.expected.min(COMMANDS_ENOUGH) };
@@ -138,8 +125,8 @@ impl Gathering {
     }
 
     /// A command was answered, or given up.
-    pub(super) fn answered(&mut self, now: Instant) {
-        (self.under_way, self.answered_at) = (self.under_way.saturating_sub(1), Some(now));
+    pub(super) fn answered(&mut self) {
+        self.under_way = self.under_way.saturating_sub(1);
     }
 
     /// When a turn's time is up. `None`: it has begun.
@@ -148,10 +135,8 @@ impl Gathering {
     }
 
     /// That time has come. Returns whether the turn begins by this.
-    pub(super) fn time_is_up(&mut self, turn: Turn, now: Instant) -> bool {
-        self.prolong(now, self.under_way);
-        let is_due = |(until, _): &(Instant, usize)| turn == self.next && *until <= now;
-        let Some((until, commands)) = self.waiting.filter(is_due) else { return false };
+    pub(super) fn time_is_up(&mut self, turn: Turn) -> bool {
+        let Some((until, commands)) = self.waiting.filter(|_| turn == self.next) else { return false };
         if commands == 1 {
             self.credit = self.credit.saturating_sub(IN_VAIN);
         }
@@ -164,18 +149,6 @@ impl Gathering {
         }
         self.begin();
         true
-    }
-
-    /// Gives a turn whose time is up a little more, if the one before is not over. `under_way` includes its own commands.
-    fn prolong(&mut self, now: Instant, under_way: usize) {
-        let (Some((until, commands)), Some(until_max)) = (&mut self.waiting, self.prolonged_until_max) else {
-            return;
-        };
-        let part = self.wait_max / PARTS_PER_WAIT;
-        let is_answering = self.answered_at.is_some_and(|answered_at| now < answered_at + 2 * part);
-        if *until <= now && (under_way > *commands || is_answering) {
-            *until = until_max.min(now + part);
-        }
     }
 
     fn begin(&mut self) {

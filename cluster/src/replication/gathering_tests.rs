@@ -25,22 +25,22 @@ enum Happens {
 /// Submits commands at these microseconds; each answer leads to another command, until there were `total`. Returns for
 /// each turn how long its commands have waited.
 fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Vec<Vec<u64>> {
-    turns_of_shards((8, COMMIT_US), wait_us, first, total)
+    turns_of_shards(8, wait_us, first, total)
 }
 
 fn turns_of_shards(
-    cluster: (u16, u64),
+    shards: u16,
     wait_us: u64,
     first: impl IntoIterator<Item = u64>,
     total: usize,
 ) -> Vec<Vec<u64>> {
-    turns_with_bursts(0, cluster, wait_us, first, total)
+    turns_with_bursts(0, shards, wait_us, first, total)
 }
 
 /// The node also takes so many bursts of requests, from the beginning on.
 fn turns_with_bursts(
     bursts: u64,
-    (shards, commit_us): (u16, u64),
+    shards: u16,
     wait_us: u64,
     first: impl IntoIterator<Item = u64>,
     total: usize,
@@ -56,12 +56,8 @@ fn turns_with_bursts(
         });
         let begins_us = match (ends, due.first().copied()) {
             (Some((turn, us)), next) if next.is_none_or(|(next_us, ..)| us <= next_us) => {
-                let now = zero + Duration::from_micros(us);
-                if !gathering.time_is_up(turn, now) {
-                    assert!(gathering.begins_at(turn).unwrap() > now, "it is prolonged");
-                    continue;
-                }
-                assert!(!gathering.time_is_up(turn, now));
+                assert!(gathering.time_is_up(turn));
+                assert!(!gathering.time_is_up(turn));
                 us
             }
             (_, None) => return turns,
@@ -72,7 +68,7 @@ fn turns_with_bursts(
             }
             (_, Some((us, Happens::Answer, id))) => {
                 due.pop_first();
-                gathering.answered(zero + Duration::from_micros(us));
+                gathering.answered();
                 if sent < total {
                     sent += 1;
                     due.insert((us + 100, Happens::Command, id));
@@ -92,7 +88,7 @@ fn turns_with_bursts(
             }
         };
         open = None;
-        due.extend(waiting.iter().map(|(_, id)| (begins_us + commit_us, Happens::Answer, *id)));
+        due.extend(waiting.iter().map(|(_, id)| (begins_us + COMMIT_US, Happens::Answer, *id)));
         turns.push(waiting.drain(..).map(|(us, _)| begins_us - us).collect());
     }
 }
@@ -104,11 +100,7 @@ fn each(us: u64, count: u64) -> impl Iterator<Item = u64> {
 #[test]
 fn a_single_shard_waits_the_whole_time_only_while_commands_come_fast() {
     let longest_wait = |shards, every_us| {
-        turns_of_shards((shards, COMMIT_US), WAIT_US, each(every_us, 2_000), 0)
-            .into_iter()
-            .flatten()
-            .max()
-            .unwrap()
+        turns_of_shards(shards, WAIT_US, each(every_us, 2_000), 0).into_iter().flatten().max().unwrap()
     };
     assert_eq!(longest_wait(8, 1_000), WAIT_US);
     assert_eq!(longest_wait(1, 1_000), WAIT_US / 4);
@@ -118,7 +110,7 @@ fn a_single_shard_waits_the_whole_time_only_while_commands_come_fast() {
 #[test]
 fn a_single_shard_does_not_wait_the_whole_time_after_a_short_burst() {
     let bursts = each(20_000, 100).flat_map(|us| each(100, 20).chain([8_000]).map(move |later| us + later));
-    let waits = turns_of_shards((1, COMMIT_US), WAIT_US, bursts, 0).concat();
+    let waits = turns_of_shards(1, WAIT_US, bursts, 0).concat();
     assert_eq!(waits.into_iter().max(), Some(WAIT_US / 4));
 }
 
@@ -131,8 +123,7 @@ fn a_burst_of_requests_takes_one_turn() {
             .flat_map(move |node| each(50, 7).map(move |later| us + node + later))
     };
     let turns = |bursts| {
-        turns_with_bursts(bursts, (1, COMMIT_US), WAIT_US, each(BURST_US, 100).flat_map(of_burst), 0)
-            .split_off(40)
+        turns_with_bursts(bursts, 1, WAIT_US, each(BURST_US, 100).flat_map(of_burst), 0).split_off(40)
     };
     assert!(turns(101).iter().all(|waits| waits.len() == 21 && waits[0] == 8_000), "{:?}", turns(101));
     assert!(turns(3).concat().iter().all(|us| *us <= WAIT_US / 4), "after the bursts");
@@ -142,7 +133,7 @@ fn a_burst_of_requests_takes_one_turn() {
 fn a_lone_command_between_two_bursts_does_not_wait() {
     let commands =
         each(BURST_US, 100).flat_map(|us| each(100, 20).chain([12_000]).map(move |later| us + later));
-    let turns = turns_with_bursts(100, (1, COMMIT_US), WAIT_US, commands, 0);
+    let turns = turns_with_bursts(100, 1, WAIT_US, commands, 0);
     assert_eq!(turns.last().unwrap(), &[0]);
 }
 
@@ -173,25 +164,6 @@ fn clients_that_wait_for_their_answers_share_turns_and_wait_only_for_each_other(
 }
 
 #[test]
-fn a_node_that_commits_slowly_gathers_until_the_turn_before_is_answered() {
-    let longest_wait = |shards, commit_us| {
-        turns_of_shards((shards, commit_us), WAIT_US, each(1_000, 2_000), 0)
-            .into_iter()
-            .flatten()
-            .max()
-            .unwrap()
-    };
-    assert_eq!(longest_wait(8, 5_000), WAIT_US);
-    assert!((20_000..=26_000).contains(&longest_wait(8, 20_000)));
-    assert_eq!(
-        longest_wait(8, 1_000_000),
-        4 * WAIT_US,
-        "a shard that does not commit holds up no other for long"
-    );
-    assert_eq!(longest_wait(1, 20_000), WAIT_US / 4, "a short turn is not prolonged");
-}
-
-#[test]
 fn a_rush_does_not_wait_for_the_time() {
     let turns = turns(WAIT_US, each(5, 3_000), 0);
     assert_eq!(turns.iter().map(Vec::len).max(), Some(COMMANDS_ENOUGH));
@@ -217,7 +189,7 @@ proptest! {
             *us += gap;
             Some(*us)
         });
-        let waits = turns_with_bursts(bursts, (shards, COMMIT_US), WAIT_US, times, gaps.len() + more).concat();
+        let waits = turns_with_bursts(bursts, shards, WAIT_US, times, gaps.len() + more).concat();
         prop_assert_eq!(waits.len(), gaps.len() + more);
         prop_assert!(waits.iter().all(|us| *us <= WAIT_US));
     }

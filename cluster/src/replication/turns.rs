@@ -24,7 +24,7 @@ pub(super) struct TurnTicket {
 }
 
 impl Turns {
-    /// A turn usually gathers commands for up to `wait_max`.
+    /// A turn gathers commands for up to `wait_max`.
     pub(crate) fn new(wait_max: Duration, shards: KnownShards) -> Self {
         Self { gathering: Mutex::new(Gathering::new(wait_max)), begun: Notify::new(), shards }
     }
@@ -58,7 +58,7 @@ impl TurnTicket {
         loop {
             let notified = begun.notified();
             let Some(at) = gathering.lock().begins_at(turn) else { return };
-            if timeout_at(at, notified).await.is_err() && gathering.lock().time_is_up(turn, Instant::now()) {
+            if timeout_at(at, notified).await.is_err() && gathering.lock().time_is_up(turn) {
                 begun.notify_waiters();
             }
         }
@@ -67,6 +67,6 @@ impl TurnTicket {
 
 impl Drop for TurnTicket {
     fn drop(&mut self) {
-        self.turns.gathering.lock().answered(Instant::now());
+        self.turns.gathering.lock().answered();
     }
 }

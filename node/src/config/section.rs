@@ -378,9 +378,9 @@ section! {
         /// this is 1. More shorten a send between nodes that are far apart, and cost CPU time.
         entries_in_flight: usize = 2, number("entries", 1, 64), Restart, Machine;
         /// How long a busy node may collect commands before it proposes them, so that they share raft entries, fsyncs
-        /// and network frames. This saves CPU time, but delays messages by up to this long, or by up to four times as
-        /// long while earlier commands are not committed yet. Before that, a WebSocket request that follows a pause
-        /// waits for others for up to twice this time, and 40 ms at most. A node that is not busy never waits. 0: off.
+        /// and network frames. This saves CPU time, but delays messages by up to this long. Before that, a WebSocket
+        /// request that follows a pause waits for others for up to twice this time, and 40 ms at most. A node that is
+        /// not busy never waits. 0: off.
         gather_ms: u64 = 10, number("milliseconds", 0, 100), Restart, Machine;
         /// How often a leader sends a heartbeat. Use a multiple of 100 ms, because the timers of all shards fire at
         /// that interval.
