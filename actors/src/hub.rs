@@ -9,8 +9,6 @@
 //! room keep their order. A session that joins gets everything that is delivered after its join. A hub never
 //! reads the log and never decides who is a member; `machine/membership.rs` follows what it is told of that.
 //!
-//! On a busy thread a sender gets its event and its response in one write (`machine/joint_writes.rs`).
-//!
 //! A hub also tracks up to which feed positions its sessions have everything (`delivered_positions`), and
 //! every other second pushes them as a cursor to the sessions that got something since. A session that
 //! opens is held (`delivery`): its pushes wait until it has got what it missed.
@@ -46,15 +44,13 @@ mod actor;
 pub use actor::Hub;
 
 mod hubs;
-pub use hubs::{Backlogged, Begun, HubRef, Hubs, LocalHub, SendInFlight};
+pub use hubs::{Backlogged, Begun, HubRef, Hubs, LocalHub};
 pub use interest::{HubId, Interest};
 
 #[cfg(test)]
 mod delivery_pace_tests;
 #[cfg(test)]
 mod hubs_tests;
-#[cfg(test)]
-mod joint_writes_tests;
 #[cfg(test)]
 mod machine_tests;
 #[cfg(test)]

@@ -147,10 +147,10 @@ impl Outbound {
         }))
     }
 
-    /// Queues an encoded frame and wakes the driver, unless the queue is corked.
+    /// Queues an encoded frame and wakes the driver.
     pub fn push(&self, frame: Bytes) -> Pushed {
         let put = self.put(frame);
-        if put == Pushed::Queued && !self.is_corked() {
+        if put == Pushed::Queued {
             self.wake();
         }
         put

@@ -97,7 +97,7 @@ impl Hub {
 
     /// Sets the timer for the next tick if anything waits for one.
     fn tick_later(&mut self, ctx: &mut Context<Self>) {
-        if self.machine.borrow().needs_tick() && !std::mem::replace(&mut self.has_tick_timer, true) {
+        if self.machine.borrow().has_held_rooms() && !std::mem::replace(&mut self.has_tick_timer, true) {
             ctx.run_later(TICK, |hub, ctx| {
                 hub.has_tick_timer = false;
                 hub.machine.borrow_mut().tick();

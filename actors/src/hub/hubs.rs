@@ -155,16 +155,6 @@ impl Hubs {
         })
     }
 
-    /// A session of this thread has begun a send. `None`: the thread has no hub.
-    pub fn send_began(&self, key: SessionKey) -> Option<SendInFlight> {
-        let machine = LOCAL.with_borrow(|local| {
-            let known = local.iter().find(|(hubs, _)| Arc::ptr_eq(&hubs.0, &self.0));
-            known.map(|(_, hub)| Rc::clone(&hub.machine))
-        })?;
-        machine.borrow_mut().send_began(key);
-        Some(SendInFlight { machine, key })
-    }
-
     /// All running hubs.
     pub fn all(&self) -> Arc<[HubRef]> {
         self.0.hubs.lock().hubs.clone()
@@ -282,21 +272,6 @@ impl Hubs {
 impl fmt::Debug for Hubs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Hubs").field(&self.all()).finish()
-    }
-}
-
-/// A send that has no response yet. On a busy thread its session's events wait a moment for that.
-pub struct SendInFlight {
-    machine: Rc<RefCell<HubMachine>>,
-    key: SessionKey,
-}
-
-impl SendInFlight {
-    /// Sends the response through `outbound`, the session's queue: if possible in one write with `event`, the room and seq
-    /// that the send has got. A session that is behind is closed.
-    pub fn respond(self, outbound: &Outbound, response: Bytes, event: Option<(RoomId, u64)>) {
-        let _ = outbound.put_or_close(response);
-        self.machine.borrow_mut().send_answered(self.key, outbound, event);
     }
 }
 

@@ -5,7 +5,6 @@
 //! session fits into the session's queue, and the connection's driver can write before the next turn. No
 //! clock and no waiting: the actor provides both.
 
-mod joint_writes;
 mod membership;
 
 use std::collections::VecDeque;
@@ -16,7 +15,6 @@ use bytes::Bytes;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_system::ThreadLoad;
 
-use self::joint_writes::JointWrites;
 pub(super) use self::membership::RoomChanges;
 use super::backlog::Backlog;
 use super::delivered_positions::DeliveredPositions;
@@ -72,7 +70,6 @@ pub(super) struct HubMachine {
     work: VecDeque<HubWork>,
     /// Sessions whose queues are written to the sockets at the end of the turn.
     unwritten: Vec<u32>,
-    joint_writes: JointWrites,
     /// Rooms whose frames wait for a tick.
     held: Vec<u32>,
     ticks: u64,
@@ -100,7 +97,6 @@ impl HubMachine {
             rooms: HubRooms::new(WritePacing::new(options.room_writes_per_s)),
             work: VecDeque::new(),
             unwritten: Vec::new(),
-            joint_writes: JointWrites::default(),
             held: Vec::new(),
             ticks: 0,
             demands: Demands::default(),
@@ -131,7 +127,6 @@ impl HubMachine {
     /// Removes a session. Returns the rooms that have no session on this thread any more.
     pub(super) fn unregister(&mut self, key: SessionKey) -> Vec<RoomId> {
         let Some(session) = self.sessions.remove(key) else { return Vec::new() };
-        self.joint_writes.unregistered(&session);
         session.rooms.into_iter().filter_map(|(room, _)| self.rooms.leave(room, key.index)).collect()
     }
 
@@ -191,7 +186,6 @@ impl HubMachine {
     }
 
     pub(super) fn deliver(&mut self, room: RoomId, logged: Option<Logged>, frame: Bytes, pace: DeliveryPace) {
-        self.joint_writes.delivered();
         let bytes = frame.len();
         let frame = OutgoingFrame::of_room(logged, frame);
         let paced = (pace, self.ticks);
@@ -217,11 +211,6 @@ impl HubMachine {
         !self.held.is_empty()
     }
 
-    /// Whether rooms or deferred writes wait for a tick.
-    pub(super) fn needs_tick(&self) -> bool {
-        self.has_held_rooms() || self.joint_writes.needs_tick()
-    }
-
     /// Takes the thread's load, which the write rate of rooms follows.
     pub(super) fn measured(&mut self, load: ThreadLoad) {
         self.rooms.pacing().measured(load);
@@ -230,7 +219,6 @@ impl HubMachine {
     /// Counts a tick, and resumes the rooms that were waiting for it.
     pub(super) fn tick(&mut self) {
         self.ticks += 1;
-        self.joint_writes.tick(&mut self.sessions);
         let (rooms, work, tick) = (&mut self.rooms, &mut self.work, self.ticks);
         self.held.retain(|index| {
             let next = rooms.tick(*index, tick);
@@ -380,7 +368,7 @@ impl HubMachine {
         let turn = self.take_turn(writes);
         for index in self.unwritten.drain(..) {
             if let Some(session) = self.sessions.by_index(index) {
-                self.joint_writes.write_events(index, session);
+                session.outbound.write_now();
             }
         }
         turn

@@ -94,16 +94,6 @@ impl HubRooms {
         })
     }
 
-    /// Whether a member has yet to get the event `seq`, or others that wait, in a room with at most `listeners_max` listeners.
-    pub(super) fn is_coming(&self, id: RoomId, seq: u64, member: u32, listeners_max: usize) -> bool {
-        let Some(index) = self.find(id) else { return false };
-        self.slots.get(index as usize).is_some_and(|room| {
-            room.listeners() <= listeners_max
-                && room.members.contains(&member)
-                && (room.last_seq < seq || !self.due(index, member).is_empty())
-        })
-    }
-
     /// The newest event of a room that this thread has got.
     pub(super) fn last_seq(&self, id: RoomId) -> u64 {
         self.find(id).and_then(|index| self.slots.get(index as usize)).map_or(0, |room| room.last_seq)

@@ -37,20 +37,7 @@ pub(super) struct HubSession {
     pub(super) cursor: SessionCursor,
     /// Set while its frames wait.
     pub(super) held: Option<Box<HeldFrames>>,
-    /// Its sends that have no response yet.
-    pub(super) sends: u16,
-    /// Set while its queue waits to be written together with something else.
-    pub(super) deferred: Option<DeferredWrite>,
     serial: u32,
-}
-
-/// What waits in a session's queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum DeferredWrite {
-    /// Events, for the response to a send.
-    Events,
-    /// The response to a send, for its event.
-    Response,
 }
 
 impl HubSession {
@@ -94,8 +81,6 @@ impl HubSessions {
             list_pos: 0,
             cursor: SessionCursor::default(),
             held: None,
-            sends: 0,
-            deferred: None,
             serial: key.serial,
         });
         let (slots, hasher) = (&self.slots, &self.hasher);

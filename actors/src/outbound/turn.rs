@@ -1,14 +1,9 @@
 //! A connection's part in the turns in which a busy node takes requests. The edge decides when a turn begins and ends.
-//!
-//! A send that a turn has taken corks the queue, so that its response, its event and whatever else comes meanwhile leave in
-//! one write. The end of the turn uncorks it at the latest, so that needs no timer of its own.
 
 use super::{CoarseTime, Outbound};
 
 /// A client is at rest after so long without a request or a response.
 const AT_REST_AFTER_MS: u32 = 100;
-/// A queue with more bytes waits for nothing.
-const DEFERRED_BYTES_MAX: usize = 4 * 1024;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TurnPhase {
@@ -17,8 +12,6 @@ pub(super) enum TurnPhase {
     Waiting,
     /// The current turn has taken it.
     Taken,
-    /// It was a send, whose response or event has not come yet.
-    Corked,
     /// Nothing more is waited for in the current turn.
     Answered,
 }
@@ -27,7 +20,6 @@ impl Outbound {
     /// Bytes of a request have arrived. Returns whether the client was at rest. One that sends a request after each
     /// response is not.
     pub fn request_arrived(&self, now: CoarseTime) -> bool {
-        self.uncork();
         self.0.active.replace(now).age_ms(now) >= AT_REST_AFTER_MS && self.0.expected.get() == 0
     }
 
@@ -48,13 +40,10 @@ impl Outbound {
         self.wake();
     }
 
-    /// Has the driver write what is corked.
+    /// The turn that has taken the requests is over.
     pub fn end_turn(&self) {
         if !matches!(self.0.turn.get(), TurnPhase::Outside | TurnPhase::Waiting) {
             self.0.turn.set(TurnPhase::Outside);
-            if self.waiting_bytes() > 0 {
-                self.wake();
-            }
         }
     }
 
@@ -73,29 +62,5 @@ impl Outbound {
         if self.0.turn.get() == TurnPhase::Taken {
             self.0.turn.set(TurnPhase::Answered);
         }
-    }
-
-    /// A send has begun. Only a single one corks the queue: one response must not wait for another send.
-    pub(crate) fn cork_for_send(&self) {
-        match self.0.turn.get() {
-            TurnPhase::Taken => self.0.turn.set(TurnPhase::Corked),
-            _ => self.end_turn(),
-        }
-    }
-
-    /// The caller has the queue written.
-    pub(crate) fn uncork(&self) {
-        if self.0.turn.get() == TurnPhase::Corked {
-            self.0.turn.set(TurnPhase::Answered);
-        }
-    }
-
-    pub(crate) fn is_corked(&self) -> bool {
-        self.0.turn.get() == TurnPhase::Corked && self.may_defer()
-    }
-
-    /// Whether the queue is short enough to wait for more.
-    pub(crate) fn may_defer(&self) -> bool {
-        self.waiting_bytes() <= DEFERRED_BYTES_MAX.min(self.own_bytes_max() / 2)
     }
 }

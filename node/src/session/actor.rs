@@ -13,9 +13,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures_util::FutureExt;
-use madang_actors::hub::{Hubs, LocalHub, SendInFlight, SessionKey};
+use madang_actors::hub::{Hubs, LocalHub, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
 use madang_protocol::accounts::ClientLimits;
@@ -275,7 +274,6 @@ impl SessionShared {
         permit: RequestPermit,
     ) {
         let live = Rc::clone(self);
-        let send = echo.filter(ExpectedOutput::has_event).and_then(|_| self.send_began());
         self.link.spawn(async move {
             let outcome = answer.await;
             drop(permit);
@@ -288,13 +286,7 @@ impl SessionShared {
                 live.wait_until_read().await;
             }
             live.machine.borrow_mut().on_answered();
-            if let Some(send) = send {
-                if let Some(reply) = live.encode_reply(Some(id), outcome.as_ref()) {
-                    send.respond(live.link.outbound(), reply, echo.and_then(|echo| echo.event(&outcome)));
-                }
-            } else {
-                live.reply(Some(id), outcome.as_ref());
-            }
+            live.reply(Some(id), outcome.as_ref());
             match (then, &outcome) {
                 (AfterAnswer::Continue, _) => {}
                 (AfterAnswer::AllClosed, _) => live.link.outbound().release_close(),
@@ -344,27 +336,15 @@ impl SessionShared {
         Some(act(&self.parts.hubs.local(), key))
     }
 
-    /// Tells the hub of a send, so that it can write the reply together with the event.
-    fn send_began(&self) -> Option<SendInFlight> {
-        let key = self.place.borrow().as_ref().map(|place| place.key)?;
-        self.parts.hubs.send_began(key)
-    }
-
     fn reply(&self, id: Option<u64>, outcome: Result<&Response, &ApiError>) {
-        if let Some(reply) = self.encode_reply(id, outcome) {
-            // The link handles a peer that is too slow or gone.
-            let _ = self.link.push(reply);
-        }
-    }
-
-    /// `None`: that has failed, and the connection is closed.
-    fn encode_reply(&self, id: Option<u64>, outcome: Result<&Response, &ApiError>) -> Option<Bytes> {
         match (WebSocketReply { id, outcome }).to_json() {
-            Ok(json) => Some(frame::text(json.as_bytes())),
+            Ok(json) => {
+                // The link handles a peer that is too slow or gone.
+                let _ = self.link.push(frame::text(json.as_bytes()));
+            }
             Err(error) => {
                 tracing::error!(%error, "a reply cannot be written");
                 self.link.close(Close::INTERNAL);
-                None
             }
         }
     }

@@ -61,13 +61,8 @@ impl ExpectedOutput {
         Self { room, bytes, waits }
     }
 
-    /// Whether the command's event is pushed to its own client too.
-    pub(super) fn has_event(&self) -> bool {
-        self.room.is_some()
-    }
-
     /// The room and seq of the event that belongs to this response.
-    pub(super) fn event(self, answer: &Result<Response, ApiError>) -> Option<(RoomId, u64)> {
+    fn event(self, answer: &Result<Response, ApiError>) -> Option<(RoomId, u64)> {
         Some((self.room?, answer.as_ref().ok()?.summary().seq?))
     }
 

@@ -1,4 +1,4 @@
-//! Promise: under load, messages share raft entries, syncs, messages between nodes and writes to sockets, and a lone
+//! Promise: under load, messages share raft entries, syncs and messages between nodes, and a lone
 //! message waits for no others. These counts decide the CPU time of an ack, and unlike times they are not noisy.
 
 use std::time::Duration;
@@ -22,10 +22,10 @@ scripts![
 ];
 
 /// The bounds: the least number of commands in an entry, and the most of everything else.
-const ONE_SHARD: Counts = Counts { commands: 20.0, syncs: 0.15, peer_messages: 2.0, socket_writes: 1.8 };
-const EIGHT_SHARDS: Counts = Counts { commands: 4.0, syncs: 0.3, peer_messages: 3.0, socket_writes: 1.8 };
+const ONE_SHARD: Counts = Counts { commands: 20.0, syncs: 0.15, peer_messages: 2.0 };
+const EIGHT_SHARDS: Counts = Counts { commands: 4.0, syncs: 0.3, peer_messages: 3.0 };
 
-const IN_TURNS: Counts = Counts { commands: 25.0, syncs: 0.25, peer_messages: 6.5, socket_writes: 4.2 };
+const IN_TURNS: Counts = Counts { commands: 25.0, syncs: 0.25, peer_messages: 6.5 };
 
 /// Each types and sends once in so many milliseconds, which makes 1,000 messages a second.
 const PAUSING_SENDERS: usize = 180;
@@ -52,8 +52,6 @@ struct Counts {
     syncs: f64,
     /// Requests, responses and other messages between nodes for each ack, on both lanes.
     peer_messages: f64,
-    /// Writes to the sockets of clients for each ack. Without batching there are three: the ack and two events.
-    socket_writes: f64,
 }
 
 /// One of the two members of a room.
@@ -155,7 +153,6 @@ impl Counts {
             commands: commands / entries,
             syncs: syncs / acks,
             peer_messages: (raft_messages + bulk_messages) / acks,
-            socket_writes: socket_writes / acks,
         };
         let is_counted = [entries, syncs, raft_messages, socket_writes].iter().all(|count| *count > 0.0);
         assert!(is_counted, "a metric does not count: {counts:.2?}");
@@ -166,7 +163,6 @@ impl Counts {
         self.commands >= bounds.commands
             && self.syncs <= bounds.syncs
             && self.peer_messages <= bounds.peer_messages
-            && self.socket_writes <= bounds.socket_writes
     }
 }
 
