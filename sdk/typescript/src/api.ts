@@ -149,7 +149,7 @@ export interface AuditEntryCommunitySet {
   at_ms: number;
   /** The user who took it. */
   by: string;
-  /** A field of `set_community`, `team_logo`, or a setting such as `safety.admins`. */
+  /** A field of `set_community`, `team_logo`, or a setting such as `safety.admins`. With `subject_given` or `subject_removed`, the user in `value` has got or lost a login by single sign-on. */
   field: string;
   /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
   room_title?: string;
