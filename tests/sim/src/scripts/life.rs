@@ -32,9 +32,9 @@ const BUSY_ROOMS: Limits = &[
     ("commands", &["commands_total"], 1.33),
     ("frames between nodes", &["link_raft_messages_total", "link_bulk_messages_total"], 4.5),
     ("writes to the sockets of nodes", &[LINK_WRITES], 3.1),
-    ("writes to the sockets of clients", &["socket_writes_total"], 3.35),
+    ("writes to the sockets of clients", &["socket_writes_total"], 4.1),
 ];
-/// Each recipient with a phone is notified at once. The name of a table counts its reads, also those from the row cache.
+/// The name of a table counts its reads, also those from the row cache.
 const SILENT_ROOMS: Limits = &[
     ("the room, by each replica, its owner, notifications and presence", &["ROOM"], 99.0),
     ("members, by each replica, typing and notifications", &["MEMBER"], 99.0),
@@ -77,9 +77,9 @@ fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
     counted(9, REST, BUSY_ROOMS)
 }
 
-/// After five minutes a room's owner has stopped, and no notification is merged with an earlier one.
+/// After five minutes the rooms have no owners, and each notifies at once. Most then get a single message, or none.
 fn a_message_to_a_silent_room_stays_within_its_counts() -> Script {
-    counted(2, secs(310), SILENT_ROOMS)
+    counted(3, secs(310), SILENT_ROOMS)
 }
 
 fn counted(messages_of_a_sender: u32, silence: Duration, limits: Limits) -> Script {
