@@ -14,7 +14,7 @@ use madang_model::row::table;
 use tokio::time::{Instant, sleep};
 
 use self::circle::{Circle, MEMBERS, ONLINE};
-use crate::script::{Script, SimCluster, millis, secs};
+use crate::script::{Script, ScriptSetup, SimCluster, millis, secs};
 use crate::timeline::{complain, note_measured};
 
 scripts![
@@ -27,7 +27,7 @@ type Limits = &'static [(&'static str, &'static [&'static str], f64)];
 
 const BUSY_ROOMS: Limits = &[
     ("rows read from the store", &[STORE_READS], 10.0),
-    ("rows read, from the row cache too", &["rows_read_total"], 54.0),
+    ("rows read, from the row cache too", &["rows_read_total"], 46.0),
     ("rows written", &["rows_written_total"], 20.5),
     ("commands", &["commands_total"], 1.33),
     ("frames between nodes", &["link_raft_messages_total", "link_bulk_messages_total"], 4.5),
@@ -74,16 +74,17 @@ const REST: Duration = secs(7);
 type Counters = BTreeMap<String, f64>;
 
 fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
-    counted(9, REST, BUSY_ROOMS)
+    counted(Script::nodes(3), 9, REST, BUSY_ROOMS)
 }
 
-/// After five minutes the rooms have no owners, and each notifies at once. Most then get a single message, or none.
+/// After the silence the rooms have no owners, and each notifies at once. Most then get a single message, or none.
 fn a_message_to_a_silent_room_stays_within_its_counts() -> Script {
-    counted(3, secs(310), SILENT_ROOMS)
+    let setup = Script::nodes(3).set("rooms.idle_hibernate_ms", 10_000).set("notifications.later_ms", 10_000);
+    counted(setup, 3, secs(25), SILENT_ROOMS)
 }
 
-fn counted(messages_of_a_sender: u32, silence: Duration, limits: Limits) -> Script {
-    let setup = Script::nodes(3)
+fn counted(setup: ScriptSetup, messages_of_a_sender: u32, silence: Duration, limits: Limits) -> Script {
+    let setup = setup
         .automatic_shards()
         .fast_machines()
         .set("http.connections_max", 2_000)
