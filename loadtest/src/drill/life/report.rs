@@ -21,6 +21,8 @@ const MEDIAN_GROWTH_MAX_S: f64 = 0.5;
 const BEHIND_MAX_S: f64 = 2.0;
 /// Even an idle node reports up to 4 s: a notification waits 2 s for an open page, and the age is renewed every 2 s.
 const NOTIFICATIONS_BEHIND_MAX_S: f64 = 5.0;
+/// A further notification from the same room waits up to so long on purpose.
+const NOTIFICATION_PAUSE_S: f64 = 60.0;
 /// Who has just disconnected misses a message.
 const DELIVERED_MIN_PERCENT: f64 = 97.0;
 
@@ -94,7 +96,10 @@ impl LifeFigures {
         // In a period without any notification, they may have waited since the start.
         let delay_s = |period: &LifePeriod| match period.notifications.count {
             0 => period.end_s,
-            _ => period.notifications.p95_us as f64 / 1e6,
+            _ => {
+                let pause_s = if period.end_s > NOTIFICATION_PAUSE_S { NOTIFICATION_PAUSE_S } else { 0.0 };
+                (period.notifications.p95_us as f64 / 1e6 - pause_s).max(0.0)
+            }
         };
         let mut goals = vec![
             Goal::about("messages", rate, 5.0, sent_per_s, "/s"),
@@ -323,6 +328,23 @@ mod tests {
             |run| run.periods[2].backlog_s = notifications(5.0),
             &["backlog of notifications at the end under 5 s"],
         );
+    }
+
+    #[test]
+    fn notifications_that_wait_a_minute_on_purpose_are_no_growth() {
+        let grows = |last_end_s, last_p95_us| {
+            let period = |(end_s, p95_us)| LifePeriod {
+                end_s,
+                notifications: LatencySummary { count: 1, p95_us, ..LatencySummary::default() },
+                ..LifePeriod::default()
+            };
+            let periods = [(20.0, 80_000), (last_end_s, last_p95_us)].map(period).to_vec();
+            let goals = LifeFigures { periods, ..LifeFigures::default() }.goals(1.0);
+            goals.iter().any(|goal| goal.wanted.contains("p95") && !goal.met)
+        };
+        assert!(!grows(180.0, 60_300_000));
+        assert!(grows(180.0, 62_000_000));
+        assert!(grows(40.0, 2_000_000));
     }
 
     fn notifications(age_s: f64) -> BTreeMap<String, f64> {
