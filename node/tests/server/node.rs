@@ -115,6 +115,10 @@ impl TestNode {
         change: impl FnOnce(&mut Config),
         overrides: &dyn Overrides,
     ) -> Self {
+        if let Ok(filter) = tracing_subscriber::EnvFilter::try_from_default_env() {
+            // Only the first node of the process succeeds, and then all of them log.
+            tracing_subscriber::fmt().with_env_filter(filter).with_test_writer().try_init().ok();
+        }
         let mut config = Config::default();
         config.node.data_dir = folder.path().join("data");
         config.node.shutdown_grace_ms = 2_000;
