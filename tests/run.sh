@@ -32,6 +32,9 @@ first_promises=(
   the_excess_of_a_crowd_is_refused_and_not_executed_unless_admission_control_is_off
 )
 
+# These tests of the server keep the cores busy. Without optimisation a split can then outlast the 2 s for which a send waits.
+skip_unoptimised=(--skip splits::nothing_is_lost_ --skip splits::after_splits_and_moves_ --skip backup::seeded_damage::)
+
 # Cargo's flags for the build, and the folder of its programs.
 build=(--locked --workspace) profile=dev folder=debug
 if [ "$1" = --quick ]; then
@@ -123,11 +126,11 @@ documentation() {
     cargo doc --locked --workspace --no-deps --document-private-items --keep-going
 }
 
-# Zig compiles the C libraries for that system. Nothing is linked or run.
+# Zig compiles the C libraries for that system, except jemalloc, which needs a header of Apple's SDK. Nothing is linked or run.
 check_for_macos() {
   local target=aarch64-apple-darwin
   if [ -d "$(rustc --print target-libdir --target $target)" ] && command -v cargo-zigbuild > /dev/null; then
-    step "types for macOS" cargo-zigbuild check --locked --target $target -p madang-node -p madang-loadtest
+    step "types for macOS" cargo-zigbuild check --locked --no-default-features --target $target -p madang-node -p madang-loadtest
   else
     echo "types for macOS: not checked, since that needs Rust's target $target and cargo-zigbuild" | tee -a "$work/times"
   fi
@@ -166,7 +169,10 @@ for part; do
       step "Python and the build scripts" node_tests tests/generated test:unit
       ;;
     first)
-      step "unit tests and the server" cargo_tests --lib "${first_programs[@]/#/--test=}" -- "${skip_release[@]}"
+      [ $profile = quick ] || skip_unoptimised=()
+      # Most of them wait more than they work.
+      RUST_TEST_THREADS=${RUST_TEST_THREADS:-4} step "unit tests and the server" \
+        cargo_tests --lib "${first_programs[@]/#/--test=}" -- "${skip_release[@]}" "${skip_unoptimised[@]}"
       step "promises" promise_tests
       step "page" node_tests tests/browser test:unit
       sdk_tests
@@ -224,7 +230,7 @@ awk -v rust="$(wc -l < "$work/rust.skipped")" -v node="$(wc -l < "$work/node.ski
 ' "$work/output"
 [ "$*" != first ] || cat << 'END'
 left out, and run by `make test-all`: the further tests with processes, faults and load, the tests of clusters and disks,
-  the simulator, the data folders of earlier formats, and the chat page in a browser
+  moving splits, seeded damage to backups, the simulator, the data folders of earlier formats, and the chat page in a browser
 left out, and run by `make test-release`: upgrades from earlier releases, the packages, the chart, and other people's programs
 END
 [ ${#broken[@]} = 0 ] || { printf 'FAILED: %s\n' "${broken[@]}" >&2; echo "logs and traces are in $MADANG_FAILURES" >&2; exit 1; }
