@@ -102,7 +102,7 @@ pub enum NodeError {
     #[error(transparent)]
     Address(#[from] NoAdvertiseAddress),
     /// The listen address for clients cannot be used.
-    #[error("cannot listen on {address}: {error}")]
+    #[error("cannot listen on {address}: {error}. Choose another address with --http-listen")]
     Listen {
         /// The address.
         address: SocketAddr,

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail, ensure};
+use madang_cluster::ClusterError;
+use madang_link::LinkError;
 use madang_system::EventLoop;
 use tokio::runtime::{Builder, LocalOptions};
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -99,6 +101,12 @@ async fn run(serve: Serve) -> anyhow::Result<()> {
     };
     // Whatever else went wrong may follow from it.
     let ended = disk.check().map_err(anyhow::Error::from).and(ended);
+    if let Err(error) = &ended
+        && let Some(NodeError::Cluster(ClusterError::Link(error @ LinkError::Listen { .. }))) =
+            error.downcast_ref()
+    {
+        bail!("{error}. Choose another address with --peer-listen");
+    }
     if ended.as_ref().is_err_and(|error| !is_of_folder(error, config.gateway.enabled)) {
         return ended;
     }

@@ -98,6 +98,33 @@ fn a_killed_node_comes_back_and_a_killed_parent_takes_its_nodes_along() {
 }
 
 #[test]
+fn no_node_starts_if_one_of_the_ports_is_taken() {
+    let (folder, port) = (TempDir::new().unwrap(), free_port());
+    let (http, peer) = (port.to_string(), (port + PEER_OFFSET).to_string());
+    for taken in [port + PEER_OFFSET, port + 2] {
+        let _other_program = TcpListener::bind(("127.0.0.1", taken)).unwrap();
+        let ended =
+            madang(folder.path(), &["dev", "--http-port", &http, "--peer-port", &peer]).output().unwrap();
+        let said = String::from_utf8(ended.stderr).unwrap();
+        assert_eq!(ended.status.code(), Some(1), "{said}");
+        assert!(!folder.path().join("madang-dev").exists(), "{said}");
+        assert!(said.contains("cannot listen on 127.0.0.1:") && said.contains("--peer-port"), "{said}");
+    }
+}
+
+#[test]
+fn a_node_whose_port_is_taken_names_the_flag_and_does_not_blame_its_folder() {
+    let other_program = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = other_program.local_addr().unwrap().to_string();
+    for (taken, free) in [("--peer-listen", "--http-listen"), ("--http-listen", "--peer-listen")] {
+        let said = run(&["serve", taken, &address, free, "127.0.0.1:0"]);
+        assert_eq!(said.code, Some(1), "{}", said.err);
+        let error = said.err.lines().last().unwrap();
+        assert!(error.contains(&address) && error.contains(taken) && !error.contains("folder"), "{error}");
+    }
+}
+
+#[test]
 fn sigterm_ends_all_nodes_in_good_order() {
     let mut dev = Dev::start();
     let pids = dev.wait_ready();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io::Write;
+use std::net::TcpListener;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::time::{Duration, Instant};
@@ -24,10 +25,24 @@ const STOP_WITHIN: Duration = Duration::from_secs(15);
 
 /// Runs the nodes until a signal arrives.
 pub(super) fn run(plan: &DevPlan, restart_after: Option<Duration>, logs: LogOutput) -> anyhow::Result<()> {
+    check_ports(plan)?;
     std::fs::create_dir_all(plan.folder()).with_context(|| format!("{}", plan.folder().display()))?;
     // The runtime uses this thread only, because the children are tied to the thread that starts them.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(RunningNodes { plan, restart_after, logs, running: BTreeMap::new() }.run())
+}
+
+/// Another node that listens on one of the ports would be taken for a seed, and the new nodes would join its cluster.
+fn check_ports(plan: &DevPlan) -> anyhow::Result<()> {
+    for address in plan.numbers().flat_map(|number| [plan.http(number), plan.peer(number)]) {
+        if let Err(error) = TcpListener::bind(&address) {
+            bail!(
+                "cannot listen on {address}: {error}. If a node is running there, stop it first. Otherwise choose other \
+                 ports with --http-port and --peer-port"
+            );
+        }
+    }
+    Ok(())
 }
 
 /// The running nodes and their settings.
