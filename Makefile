@@ -25,7 +25,7 @@ LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
 
-try: build-try ## the quickest build, for a first look: start a node, or three with NODES=3
+try: build-try ## the quickest build, for a first look: start a node, or three with NODES=3 (ARGS="--help" for the flags)
 	@echo "This build is not optimised. It is for a look, not for measuring: 'make run' builds the real program, which opens the same data." >&2
 	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/quick/madang" $(if $(filter-out 1,$(NODES)),dev --nodes $(NODES),serve) $(ARGS)'
 
@@ -80,7 +80,7 @@ test: ## on the build of `make try`: unit tests, the server's tests, each promis
 	@deploy/setup.sh $(or $(filter test-all,$(MAKECMDGOALS)),test)
 	@$(TESTS) $(if $(filter test-all,$(MAKECMDGOALS)),,--quick) first
 
-test-all: ## on a faster build: also clusters, faults, load, the simulator, old data folders and a browser
+test-all: ## on a lightly optimised build: also clusters, faults, load, the simulator, old data folders and a browser
 	@deploy/setup.sh test-all
 	@$(TESTS) $(if $(filter test,$(MAKECMDGOALS)),rest,rust browser sdk)
 

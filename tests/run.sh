@@ -126,7 +126,7 @@ documentation() {
     cargo doc --locked --workspace --no-deps --document-private-items --keep-going
 }
 
-# Zig compiles the C libraries for that system, except jemalloc, which needs a header of Apple's SDK. Nothing is linked or run.
+# Zig compiles the C libraries for that system, except RocksDB, and jemalloc, which needs Apple's SDK. Nothing is linked or run.
 check_for_macos() {
   local target=aarch64-apple-darwin
   if [ -d "$(rustc --print target-libdir --target $target)" ] && command -v cargo-zigbuild > /dev/null; then
