@@ -11,7 +11,7 @@
 #   deploy/setup.sh helm           Helm, which packs the chart and renders deploy/kubernetes
 #   deploy/setup.sh dist           what `make dist` needs (Helm, mdBook, and tools for the Debian package and the image)
 #   deploy/setup.sh test           what `make test` needs: build, node, python, and small tools
-#   deploy/setup.sh test-all       also what `make test-all` needs (nextest, Chromium, fonts, tools for faults)
+#   deploy/setup.sh test-all       also what `make test-all` needs (nextest, Chromium, fonts, libfaketime)
 #   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -187,6 +187,11 @@ check_test() {
   want "curl, $skipped" curl curl - has curl
   want "jq, $skipped" jq jq - has jq
   want "oathtool, $skipped" oathtool oathtool - has oathtool
+  want "mkfs.ext4, $skipped" e2fsprogs e2fsprogs - has_program mkfs.ext4
+  want "ip, $skipped" iproute2 iproute - has_program ip
+  want "tc, $skipped" iproute2 iproute-tc - has_program tc
+  want "strace, $skipped" strace strace - has strace
+  want "xz, $skipped" xz-utils xz - has xz
 }
 
 check_test_all() {
@@ -197,11 +202,6 @@ check_test_all() {
     want "Chromium's headless shell, which is faster" chromium-headless-shell - - test -x "$chromium-headless-shell"
   want "Noto's fonts for CJK, for the browser" fonts-noto-cjk google-noto-sans-cjk-fonts - has_font 'NotoSans*CJK*'
   want "Noto's emojis, for the browser" fonts-noto-color-emoji google-noto-color-emoji-fonts - has_font 'Noto*Color*Emoji*'
-  want "mkfs.ext4, $skipped" e2fsprogs e2fsprogs - has_program mkfs.ext4
-  want "ip, $skipped" iproute2 iproute - has_program ip
-  want "tc, $skipped" iproute2 iproute-tc - has_program tc
-  want "strace, $skipped" strace strace - has strace
-  want "xz, $skipped" xz-utils xz - has xz
   want "libfaketime in /usr/lib/*/faketime, $skipped" libfaketime - - any_exists /usr/lib/*/faketime/libfaketime.so.1
 }
 
