@@ -10,6 +10,8 @@ SHELL_CODE := .ci/run deploy/*.sh tests/run.sh deploy/dist/*.sh deploy/debian/*.
 PYTHON_CODE := deploy/dist/licences.py sdk/python/src sdk/python/tests sdk/examples/support-desk/server.py tests/generated/shop.py tests/generated/smtp.py
 RUFF := $(PYTHON)/bin/ruff --config sdk/python/pyproject.toml
 BUNDLE_PAGE = node deploy/bundle-page.mjs
+# Unoptimised code needs 4 MB of stack for the deepest MessagePack that a node accepts, and a thread has 2.
+QUICK_STACK := RUST_MIN_STACK=16777216
 ARGS ?=
 BEFORE ?=
 DRILLS ?=
@@ -27,7 +29,7 @@ help: ## this list
 
 try: build-try ## the quickest build, for a first look: start a node, or three with NODES=3 (ARGS="--help" for the flags)
 	@echo "This build is not optimised. It is for a look, not for measuring: 'make run' builds the real program, which opens the same data." >&2
-	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/quick/madang" $(if $(filter-out 1,$(NODES)),dev --nodes $(NODES),serve) $(ARGS)'
+	@$(QUICK_STACK) $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/quick/madang" $(if $(filter-out 1,$(NODES)),dev --nodes $(NODES),serve) $(ARGS)'
 
 run: build-node ## build all that is needed and start a node (ARGS="--help" for its flags)
 	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/release/madang" serve $(ARGS)'
@@ -78,7 +80,7 @@ check: ## formatting and the tests that need no server and no browser
 # In `make test test-all`, which CI runs, the two share one build, and no test runs twice.
 test: ## on the build of `make try`: unit tests, the server's tests, each promise with real processes, and the SDKs
 	@deploy/setup.sh $(or $(filter test-all,$(MAKECMDGOALS)),test)
-	@$(TESTS) $(if $(filter test-all,$(MAKECMDGOALS)),,--quick) first
+	@$(if $(filter test-all,$(MAKECMDGOALS)),$(TESTS),$(QUICK_STACK) $(TESTS) --quick) first
 
 test-all: ## on a lightly optimised build: also clusters, faults, load, the simulator, old data folders and a browser
 	@deploy/setup.sh test-all

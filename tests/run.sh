@@ -224,6 +224,8 @@ awk -v rust="$(wc -l < "$work/rust.skipped")" -v node="$(wc -l < "$work/node.ski
       if ($i ~ /^(failed|timed)/) failed += $(i - 1)
     }
   }
+  # A test program that aborts prints no result.
+  /^ +process didn.t exit successfully: .*\(signal: / { failed++ }
   /^(#|ℹ) pass [0-9]+$/ { passed += $3 }
   /^(#|ℹ) (fail|cancelled) [0-9]+$/ { failed += $3 }
   END { printf "%d passed, %d failed, %d skipped\n", passed - rust, failed, rust + node }
