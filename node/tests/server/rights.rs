@@ -1,5 +1,5 @@
-//! What a person set up ends with that person's right: each cell of the table in `docs/security.md` is done, and each
-//! operation has its place there or here.
+//! What a person set up ends with that person's right: each thing in `docs/security.md` is tried with each loss, and
+//! each operation has its place there or here.
 
 mod further;
 mod scene;
@@ -76,8 +76,9 @@ fn text(value: &Value) -> String {
 #[test]
 fn every_operation_sets_something_up_takes_a_right_or_does_neither() {
     let (things, losses) = (table("thing"), table("loss"));
-    let columns: Vec<&String> = things[0][2..].iter().collect();
-    assert_eq!(columns, losses[1..].iter().map(|row| &row[0]).collect::<Vec<_>>());
+    for named in things[1..].iter().flat_map(|row| row[2].split(", ")).filter(|named| *named != "none") {
+        assert!(losses[1..].iter().any(|row| row[0] == named), "docs/security.md defines no loss `{named}`");
+    }
     let cells = things[1..].iter().chain(&losses[1..]).map(|row| &row[1]);
     let written: BTreeSet<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
     let neither: BTreeSet<&str> = NEITHER.split_whitespace().collect();
@@ -103,21 +104,20 @@ async fn each_thing_ends_and_stays_as_the_table_says() {
     let invitation =
         attempt(&node, Some(&root), "invite_to_sign_up", json!({})).await.unwrap()["code"].take();
 
-    let (table, product) = (table("thing"), Product::set_up(&node).await);
-    let (node, root, invitation, table, product) = (&node, &root, &invitation, &table, &product);
-    let columns = table[0].iter().enumerate().skip(2).map(|(column, loss)| async move {
-        let mut scene = Scene::set_up(node, root, invitation, product, column).await;
+    let (things, losses, product) = (table("thing"), table("loss"), Product::set_up(&node).await);
+    let (node, root, invitation, things, product) = (&node, &root, &invitation, &things, &product);
+    let scenes = losses.iter().map(|row| &row[0]).enumerate().skip(1).map(|(number, loss)| async move {
+        let mut scene = Scene::set_up(node, root, invitation, product, number).await;
         scene.lose(loss).await;
         let mut wrong = Vec::new();
-        for row in &table[1..] {
-            let (thing, cell) = (&row[0], row[column].as_str());
-            assert!(["stays", "**ends**"].contains(&cell), "{thing}, {loss}: {cell}");
-            if scene.works(thing, cell == "stays").await != (cell == "stays") {
-                wrong.push(format!("{thing}, {loss}: not as written, {cell}"));
+        for row in &things[1..] {
+            let (thing, stays) = (&row[0], row[2].split(", ").all(|named| named != loss));
+            if scene.works(thing, stays).await != stays {
+                wrong.push(format!("{thing}, {loss}: it should {}", if stays { "stay" } else { "end" }));
             }
         }
         wrong
     });
-    let wrong = join_all(columns.map(Box::pin)).await.concat();
+    let wrong = join_all(scenes.map(Box::pin)).await.concat();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

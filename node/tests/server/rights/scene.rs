@@ -1,4 +1,4 @@
-//! One column of the table: jun, an admin of minji's group and of the staff, sets everything up on his phone, and then
+//! One loss of the table: jun, an admin of minji's group and of the staff, sets everything up on his phone, and then
 //! loses one right.
 
 mod products;
