@@ -26,6 +26,8 @@ export interface AnswerOptions {
  * Writes what `answer` returns for each message of a person, in that message's thread. The person can stop it. Each
  * message gets one answer, also if it is heard again after a restart, or by two processes without a storage. Call it
  * before `connect`. Returns a function that ends it.
+ *
+ * Without a storage that keeps positions, each process calls `answer`, and one writes the answer.
  */
 export function answerMessages(
   client: Client,

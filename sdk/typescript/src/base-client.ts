@@ -41,6 +41,12 @@ type Online = Extract<ConnectionState, { state: 'online' }>;
 /**
  * For applications that keep rooms and messages in a store of their own. They hear each `event` as it is pushed: after a
  * break some come again, and `state` says in `resume` whether others are to be read.
+ *
+ * - `applyToRoom`, `applyToMessage` and `withOwnVote` return an updated room or message.
+ * - For a room that may be stale, store `mergeRoom(known, room)`. Never remove a room because a stale list lacks it.
+ *   Fetch such a list until it is current, even after a resume that is `ok`.
+ * - `LiveTexts` keeps the texts of live messages up to date, and `new EventStore(client, options)` keeps events on the
+ *   device.
  */
 export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> extends Emitter<Events> {
   /** @internal */
@@ -149,6 +155,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
    * Connects, and stays connected until `close`. Resolves once the client is ready, however long that takes. Rejects if
    * the session is not valid, or the address wrong. Without a `user` it is whoever has the token: then the storages are
    * opened once the server has named the user, and the connection is shared only from when no other tab has one.
+   *
+   * A `Client` that connects as the same user again keeps the rooms and timelines of the connection before.
    */
   connect({ user = '', token }: { user?: string; token: string }): Promise<void> {
     this.close();
@@ -192,7 +200,10 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     if (this.#sender !== null) this.connection.stop(closed());
   }
 
-  /** Asks the server whether the connection works, and reconnects if not. The `platform` does it when a device wakes up. */
+  /**
+   * Asks the server whether the connection works, and reconnects if not. The `platform` does it when a device wakes up
+   * or its network changes.
+   */
   check(): void {
     this.connection.check();
   }
@@ -211,7 +222,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
 
   /**
    * All pages of a list, each when it is asked for: `for await (const { members } of client.pages('members', …))`.
-   * `history` and `thread` go towards older events, or with `after` or `from_ms` towards newer ones.
+   * `history` and `thread` go towards older events, or with `after` or `from_ms` towards newer ones. They begin with
+   * the newest page, or with `after: 0` the oldest.
    */
   async *pages<Name extends PagedOperation>(
     operation: Name,
@@ -227,6 +239,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /**
    * Sends a message: a text, or an object with more. Resolves once it is in the log for good. It waits for a connection,
    * and arrives once and in order.
+   *
+   * While the server is overloaded, the outbox tries one message at a time, keeps the order of each room, and speeds up
+   * with each success.
    */
   async send(room: string, message: string | Sendable): Promise<Operations['send']['answer']> {
     if (this.#sender === null) throw closed();
@@ -239,8 +254,15 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   }
 
   /**
-   * Writes a message live: listeners see each text as the iterable gives it. Resolves once the whole message is durable.
-   * It goes on at another node after a break, and ends the iterable if a reader asks to stop.
+   * Writes a message live: listeners see each text as the iterable gives it. Resolves once the whole message is
+   * durable. It goes on at another node after a break, and ends the iterable if a reader asks to stop. It sends at most
+   * 50 parts a second, keeps the message open during a pause, and resends what a failed node has lost.
+   *
+   * - If there is neither text nor a button, the message ends as `failed`, and it resolves with an empty `text`.
+   * - If the iterable or `atEnd` throws, or a part is refused, the message ends as `failed`, and it rejects with that
+   *   error.
+   * - If no node accepts a part for two minutes, it rejects, and the message ends as `abandoned`.
+   * - If the message of this `cid` is already finished or stopped, it resolves with that message.
    */
   stream(room: string, texts: AsyncIterable<string>, options: StreamOptions = {}): Promise<Streamed> {
     const { session } = this.connection;
@@ -253,12 +275,18 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return this.#sender === null ? Promise.reject(closed()) : stream({ call, room, open }, texts, options);
   }
 
-  /** Presses a button of a message. Its sender hears of it once, also after a double click or a break. */
+  /**
+   * Presses a button of a message. Its sender hears of it once, also after a double click or a break. Another press
+   * within 500 ms, or before the response, counts as the same one.
+   */
   press(room: string, seq: number, button: string): Promise<Operations['press']['answer']> {
     return this.#presses.press(room, seq, button);
   }
 
-  /** Call it with every key: others are told as often as they need. `false`: the user has given up the text. */
+  /**
+   * Call it with every key: others are told as often as they need. `false`: the user has given up the text. A notice
+   * that an overloaded server refuses is dropped.
+   */
   typing(room: string, on = true): void {
     this.#typing.typing(room, on);
   }

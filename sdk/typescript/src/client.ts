@@ -94,7 +94,10 @@ export class Client extends BaseClient<ClientEvents> {
     return this.#shed.get(room)?.includes(step) ?? false;
   }
 
-  /** The room's notice, which is its newest pin, or null. */
+  /**
+   * The room's notice, which is its newest pin, or null. Call it again after `pinned`, `expired`, and any event whose
+   * `target` is that message.
+   */
   async notice(room: string): Promise<MessageEvent | null> {
     const event = (await this.call('pins', { room, limit: 1 })).pins[0]?.event;
     return event?.kind === 'message' ? event : null;

@@ -6,7 +6,10 @@ import { asMadangError } from './errors.js';
 
 /** What an application does while its user sets up an authenticator app. */
 export interface Enrolment {
-  /** Shows the key, and gives the code that the user has typed. Called again after a wrong one. Throw to give up. */
+  /**
+   * Shows the key, and gives the code that the user has typed. It is called again after a wrong one, up to ten times in
+   * all. Throw to give up.
+   */
   askCode(setup: AuthenticatorSetup, wasWrong: boolean): string | Promise<string>;
   /** Shows the recovery codes, which cannot be read again. */
   showRecoveryCodes(codes: string[]): unknown;

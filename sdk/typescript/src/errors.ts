@@ -17,7 +17,7 @@ export interface ErrorFields {
  * client's in the README.
  */
 export class MadangError extends Error {
-  /** The number of a server's error. Errors of the client have 0. */
+  /** The number of a server's error, or the close code that led to `logged_out` or `refused`. Else it is 0. */
   readonly code: number;
   /** Whether the same may succeed later. */
   readonly temporary: boolean;

@@ -19,6 +19,9 @@ export interface ClientOptions {
   /**
    * One connection for all tabs in which this user is connected to these addresses: one tab has it, the others use it.
    * Where browsers have no Web Locks, as without https, and in Node.js, each client has its own. Default: false.
+   *
+   * It does not apply to workers. If the tab that holds the connection closes, or freezes for two or three seconds,
+   * another takes over as after any disconnect. Only the tab that holds it calls `renewToken`.
    */
   shareConnection?: boolean;
   /**
@@ -31,6 +34,9 @@ export interface ClientOptions {
   /**
    * How long a call may take, with its repeats and the wait for a connection. The wait behind earlier calls on a slow line
    * does not count. Default: 20,000.
+   *
+   * A send also waits while pushes arrive, for up to 5 minutes. The largest page of history needs 13 kB/s to arrive in
+   * time.
    */
   timeoutMs?: number;
   /** Calls that wait for an answer. One more is `too_many_calls`. Default: 1,000. */

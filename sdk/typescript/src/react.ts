@@ -106,7 +106,10 @@ export function useUnread(client: Client, room?: RoomId): { unread: number; ment
   return useMemo(() => ({ unread, mentions }), [unread, mentions]);
 }
 
-/** The newest messages of a room; live ones grow. With `markRead` they are marked as read while the app is visible. */
+/**
+ * The newest messages of a room; live ones grow. With `markRead` they are marked as read while the app is visible.
+ * `timelinesMax` never drops a timeline that is mounted.
+ */
 export function useTimeline(client: Client, room: RoomId, { markRead = false } = {}): TimelineView {
   const connection = useConnection(client);
   const membership = useClientValue(client, 'rooms', () => client.rooms.get(room ?? '')?.my?.state, undefined);
@@ -194,13 +197,20 @@ export function useLiveMessage(client: Client, message: MessageEvent | null | un
   return { writing: live === 'writing', stopping: isAsked && live === 'writing', stop, error };
 }
 
-/** The first `max` members of a room, with their names, roles and presence. */
+/**
+ * The first `max` members of a room, with their names, roles and presence. `max` is 200 by default. Presence is kept up
+ * to date in rooms of up to 200 members. Names and pictures change as in `useProfile`.
+ */
 export function useMembers(client: Client, room: RoomId, { max = MEMBERS_PAGE } = {}): MembersView {
   const { value, ...loaded } = useQuery(client, room ? membersOf(client, room, max) : null);
   return { members: NONE, hasMore: false, ...value, ...loaded };
 }
 
-/** The name and picture of any user, also of one who has left the room, and of the system. */
+/**
+ * The name and picture of any user, also of one who has left the room, and of the system. `picture` is a whole address.
+ * A new name or picture appears at once if the user shares a room of up to 200 members, and else with the next
+ * connection.
+ */
 export function useProfile(client: Client, user: string | null | undefined): Loaded & { profile: Profile | undefined } {
   const { value, ...loaded } = useQuery(client, user ? profileOf(client, user) : null);
   return { profile: value, ...loaded };

@@ -19,11 +19,21 @@ export interface StreamOptions
   user?: string;
   /** What is known only when the iterable has ended, such as sources. It replaces the options of these names. */
   atEnd?(written: { text: string; stopped: boolean }): Ending | undefined | Promise<Ending | undefined>;
-  /** If an earlier try with this `cid` broke off, it is ended as failed, and the text goes to a new message. */
+  /**
+   * If an earlier try with this `cid` broke off, it is ended as failed, and the text goes to a new message. Without
+   * this option, `stream` then rejects with `live_ended`, or with `wrong_offset` if the message is still open and has a
+   * different text.
+   */
   replace?: boolean;
-  /** With `replace`: other processes may write the same `cid`. A message that one of them is writing is left to it. */
+  /**
+   * With `replace`: other processes may write the same `cid`. A message that one of them is writing is left to it.
+   * `stream` then resolves with its text so far.
+   */
   shared?: boolean;
-  /** How many messages one `cid` may take, those that were replaced included. Default: 16. */
+  /**
+   * How many messages one `cid` may take, those that were replaced included. A longer text ends as `failed`, with
+   * `too_large`. Default: 16.
+   */
   messagesMax?: number;
 }
 
@@ -31,7 +41,10 @@ export interface StreamOptions
 export interface Streamed {
   /** Its first message. */
   seq: number;
-  /** The messages in which it goes on, if it did not fit into one. */
+  /**
+   * The messages in which it goes on, if it did not fit into one. Their `cid` ends in `.2`, `.3` and so on. The text
+   * breaks after a line or word. The first message has the mentions, and the last one the buttons.
+   */
   continued?: number[];
   text: string;
   /** A reader has asked to stop, and the iterable was ended. */

@@ -63,7 +63,10 @@ export class Assistant {
     }
   }
 
-  /** Resolves once the answers that were started have ended. */
+  /**
+   * Resolves once the answers that were started have ended. Wait for it before the process exits, because they are not
+   * written again.
+   */
   async finished(): Promise<void> {
     await Promise.all(this.#running);
   }

@@ -1,4 +1,8 @@
 // Stays connected: dials, resumes by cursor, and comes back after a break, to another node if need be.
+//
+// A `connect` that an overloaded node refuses is repeated three times on its WebSocket, and then at the next node. If
+// the node's deadline for `connect` passes meanwhile, the client reconnects. A connected client stays with its node
+// during an overload.
 
 import type { Connected, TokenRenewed } from '../api.js';
 import { abort } from '../deferred.js';

@@ -1,5 +1,9 @@
 // Finds a better node when the connected one answers but cannot serve. The client leaves only for a node that may be
 // ready: if none is, or its own is, it stays and reads.
+//
+// It asks `/readyz` after three `unavailable` or `timeout` errors in a row, or one `stale` response, and keeps asking
+// while no node is ready. If a proxy blocks `/readyz`, it tries only one other node, until a minute has passed without
+// errors.
 
 import { asMadangError } from '../errors.js';
 import { request } from './http.js';

@@ -32,7 +32,11 @@ export class RoomList {
     };
   }
 
-  /** It is `partial` until the list was read. The client reads it again until it is `current`. */
+  /**
+   * It is `partial` until the list was read. The client keeps the rooms that it knows, and reads the list again every 1
+   * to 31 s until it is `current`. Then it delivers what it missed. The server does not announce a failed shard, so the
+   * status changes only when rooms or unread counts are fetched.
+   */
   get status(): RoomListStatus {
     return this.#status;
   }

@@ -80,7 +80,10 @@ export class KeptHistory {
     return encryptArchive(user, parts, passphrase);
   }
 
-  /** Adds the messages of a file from `save`. After `wrong_passphrase`, `wrong_user` or `bad_archive` it has added none. */
+  /**
+   * Adds the messages of a file from `save`, and compares them with the rooms' logs: at once, or else at the next
+   * connect. After `wrong_passphrase` (also for a damaged file), `wrong_user` or `bad_archive` it has added none.
+   */
   async load(file: Blob, passphrase: string): Promise<LoadedHistory> {
     const [{ user }, records] = [this.#client, this.#records()];
     const parts = await decryptArchive(user, file, passphrase);

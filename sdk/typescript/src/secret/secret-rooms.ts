@@ -101,7 +101,14 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return room;
   }
 
-  /** Resolves once the message is in the log for good. It waits for a connection, and arrives once and in order. */
+  /**
+   * Resolves once the message is in the log for good. It waits for a connection, and arrives once and in order. A
+   * message that is stored is also sent after a reload or a crash. Up to 1,000 can wait for each room. A message can
+   * have three quarters of `limits.text_bytes_max`, less about 250 bytes.
+   *
+   * While it is offline, it does not check a message's `reply` or the right to mention everybody. If a `cid` is used
+   * again, it cannot compare the text with one that was edited or deleted since.
+   */
   async send(room: string, message: string | SecretSendable): Promise<Sent> {
     return this.#send(room, messageOf(message));
   }
@@ -121,7 +128,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#in(room, (each) => each.resend(seq));
   }
 
-  /** `mark_read` for a secret room. What this device could not decrypt stays unread, and its sender is told. */
+  /**
+   * `mark_read` for a secret room. What this device could not decrypt stays unread, and its sender is told. The marker
+   * passes such a message only for a later one that this device could decrypt.
+   */
   async markRead(room: string, seq: number): Promise<ReadMark> {
     return this.#client.call('mark_read', { room, seq: await this.readThrough(room, seq) });
   }
@@ -143,7 +153,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return (await this.#in(room, (each) => each.message(seq)))?.reactions ?? [];
   }
 
-  /** Encrypts and uploads a file. A message then has the result as its `file`. */
+  /**
+   * Encrypts and uploads a file. A message then has the result as its `file`. You may add `width`, `height`,
+   * `duration_ms` and `waveform` to the result, or set its `type` to `voice`.
+   */
   async upload(room: string, file: Blob, options: SecretUploadOptions = {}): Promise<SecretFile> {
     if (typeof file?.arrayBuffer !== 'function') throw badField('file', 'expected a Blob');
     await unlessAborted(options.signal ?? new AbortController().signal, () => this.ready());
@@ -154,6 +167,7 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return upload(this.#client, room, file, options);
   }
 
+  /** Returns the decrypted file. Its type is `application/octet-stream` unless it is a raster picture or audio. */
   download(room: string, file: SecretFile): Promise<Blob> {
     return download(this.#client, room, file);
   }
@@ -178,7 +192,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#in(room, (each) => each.status());
   }
 
-  /** Accepts the keys of the warnings that the user was shown, for all rooms. What has changed since stays a warning. */
+  /**
+   * Accepts the keys of the warnings that the user was shown, for all rooms. What has changed since stays a warning.
+   * The accepted keys replace the former ones.
+   */
   async accept(room: string, warnings: SecretWarning[]): Promise<void> {
     checkWarnings(warnings);
     const { me } = await (this.#device ?? this.#opened.promise);
@@ -198,12 +215,21 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return this.#in(room, (each) => each.dismiss());
   }
 
-  /** The user has compared this `safetyNumber` of `status.people` with its person. It confirms only that one. */
+  /**
+   * The user has compared this `safetyNumber` of `status.people` with its person. It confirms only that one. The
+   * confirmation holds in all rooms, as `isCompared`. It fails with `conflict` if the number has changed.
+   *
+   * It also takes `status.safetyNumber`, which is of the whole room. Give that only after a comparison with each
+   * member, since it confirms them all.
+   */
   markCompared(room: string, safetyNumber: string): Promise<void> {
     return this.#decide(room, (each) => each.markCompared(safetyNumber));
   }
 
-  /** Pins a room that is shown as the direct room with this user, so that nothing in it is encrypted for a third one. */
+  /**
+   * Pins a room that is shown as the direct room with this user, so that nothing in it is encrypted for a third one. It
+   * fails with `conflict` if the room is known as another user's.
+   */
   async expectDirect(room: string, peer: string): Promise<void> {
     if (!isUser(peer)) throw badField('peer', 'expected a user id');
     const pinned = await pinPeer(this.#records(), room, peer);
@@ -216,7 +242,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return { device: me.key, person: personOf(me) };
   }
 
-  /** Starts over with a new person key. All contacts get a warning, and the other devices have to be linked again. */
+  /**
+   * Starts over with a new person key. All contacts get a warning, and the other devices have to be linked again. An
+   * unlinked device, or one with `onePersonKey`, needs a fresh proof.
+   */
   async renewIdentity(): Promise<void> {
     const { user, isUnlinked } = (await this.#opened.promise).me;
     const sinceMs = await resetPersonKey(this.#client, isUnlinked || this.#onePersonKey ? 'needed' : 'optional');
@@ -264,7 +293,10 @@ export class SecretRooms extends Emitter<SecretRoomsEvents> {
     return erase(this.#records());
   }
 
-  /** Stops for good. The storage stays as it is, and a later instance sends what is unsent. */
+  /**
+   * Stops for good. The storage stays as it is, and a later instance sends what is unsent. Once it resolves, another
+   * process can use the folder.
+   */
   async close(): Promise<void> {
     for (const end of this.#unsubscribe) end();
     this.#stop(closed());

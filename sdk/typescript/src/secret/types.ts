@@ -58,7 +58,10 @@ export type SecretCommit = OfKind<'commit'> & { added?: Devices; removed?: Devic
 /** With `message`, it is a copy by which this device can read its `target` at last. `notice`: it comes from `resend`. */
 export type SecretChange = OfKind<'secret_change'> & { message?: SecretMessage; notice?: true };
 
-/** An event in the shape that it has in a plain room. A `secret_change` without `message` has nothing to show. */
+/**
+ * An event in the shape that it has in a plain room. A `secret_change` without `message` has nothing to show. An edit
+ * or a reaction that this device cannot read is a `secret_change` too.
+ */
 export type SecretEvent =
   Exclude<Event, { kind: 'message' | 'commit' | 'secret_change' }> | SecretMessage | SecretCommit | SecretChange;
 
@@ -169,7 +172,12 @@ export interface LoadedHistory {
   messages: number;
 }
 
-/** The linking of a new device with a known one of the same user, as one of the two sees it. */
+/**
+ * The linking of a new device with a known one of the same user, as one of the two sees it.
+ *
+ * Both devices must be online to compare the code. The history then goes on after a reload or a lost connection, for up
+ * to 7 days. It travels as files, so where uploads are off, use `kept.save` and `kept.load`.
+ */
 export interface SecretLink {
   id: string;
   /** Of this device. Until `compare`, the one that has asked is `new`; then the one that gets the other's person key. */
@@ -189,7 +197,9 @@ export interface SecretLink {
   signed: boolean;
   /** Sent or received so far. */
   messages: number;
-  /** `link_cancelled`, `link_expired`, `link_broken`, or an error of the server or the storage. */
+  /**
+   * `link_cancelled`, `link_expired`, `link_broken` if a check has failed, or an error of the server or the storage.
+   */
   error?: { name: string; message: string };
 }
 

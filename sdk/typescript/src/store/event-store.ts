@@ -17,7 +17,10 @@ import { Damaged, expiresAt, StoredRooms } from './stored-rooms.js';
 
 export interface EventStoreOptions {
   storage: EventStorage;
-  /** The most bytes of all records, as UTF-8. Default: 32 MiB. */
+  /**
+   * The most bytes of all records, as UTF-8. Default: 32 MiB. If the storage is full, the store gives up half of what
+   * it has.
+   */
   bytesMax?: number;
   /** A room that has missed more events is dropped, since any of them may be a deletion. Default: 10,000. */
   missedMax?: number;
@@ -47,6 +50,10 @@ const NO_MEMBER = new Set(['forbidden', 'not_found']);
 export const fetchPage = (call: Call, { thread, ...query }: PageQuery): Promise<Page> =>
   thread === undefined ? call('history', { ...query, cached: true }) : call('thread', { ...query, seq: thread });
 
+/**
+ * The events on the device. A `Client` with the option `store` has one as `client.store`. With a `BaseClient`, make it
+ * yourself, and call `note`, `voted` and `flush`. Tabs can share one storage. If it fails, reads go to the server.
+ */
 export class EventStore {
   readonly #client: BaseClient;
   readonly #storage: EventStorage;
@@ -87,7 +94,10 @@ export class EventStore {
     client.atLogOut(() => this.erase());
   }
 
-  /** A current page: from the device if it has it, after fetching what the room has missed, or else from the server. */
+  /**
+   * A current page: from the device if it has it, after fetching what the room has missed, or else from the server. It
+   * is a page of `history`, or of a `thread`, and is stored. It may be shorter than `limit`: go by `more`.
+   */
   async page(query: PageQuery): Promise<LogPage> {
     const { room } = query;
     if (!this.#standings.has(room)) await this.#learn(room);
@@ -98,12 +108,18 @@ export class EventStore {
     return page ?? (await this.#fetch(query, Date.now())).page;
   }
 
-  /** A page as the device has it, without a request. It ends where the device has a gap. Null: it has nothing there. */
+  /**
+   * A page as the device has it, without a request. It ends where the device has a gap. Null: it has nothing there. The
+   * page may be outdated.
+   */
   async stored(query: PageQuery): Promise<LogPage | null> {
     return (await this.transact(async (rooms) => (await rooms.log(query.room))?.page(query)))?.page ?? null;
   }
 
-  /** Searches the stored messages, without a request. The newest come first. */
+  /**
+   * Searches the stored messages, without a request. The newest come first. The query is that of the operation
+   * `search`. A word matches any part of a text.
+   */
   async search(query: SearchQuery): Promise<FoundMessages> {
     const { limit = 20, next } = query;
     const match = matcher(query);
@@ -136,7 +152,10 @@ export class EventStore {
     await this.transact(async (rooms) => (await rooms.log(room))?.change(seq, (poll) => withOwnVote(poll, answers)));
   }
 
-  /** Writes the pushes that are gathered. */
+  /**
+   * Writes the pushes that are gathered, which are those of the last second. A `Client` does that when it goes to the
+   * background.
+   */
   async flush(): Promise<void> {
     await this.transact(async () => {});
   }
