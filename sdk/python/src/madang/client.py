@@ -30,6 +30,13 @@ class Madang(Calls):
     seconds, and 10 minutes for a message to overloaded nodes. `text_bytes_max` is the server's limit of that name.
     Without it, the first `stream` connects once to learn it. `proxy` is the address of an HTTP proxy, or says whether
     HTTP_PROXY, HTTPS_PROXY and NO_PROXY count.
+
+    A node may be silent for 10 seconds, plus the time that the requests under way would need at 8 kB/s, up to 5
+    minutes. After `overloaded` a call waits for the time that the server names, and moves to the next node only after
+    four tries. While a message is being refused, the same user's later messages to that room wait behind it, and then
+    go in order. A refused `typing` is dropped without an error.
+
+    The calls work in any event loop. Each loop has its own connections, which end with its `asyncio.run`.
     """
 
     def __init__(
@@ -62,7 +69,11 @@ class Madang(Calls):
         device_key: str | None = None,
         proxy: str | bool = False,
     ) -> LoggedIn:
-        """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
+        """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`.
+
+        If calls raise `second_factor_required`, run `begin_second_factor` and `confirm_second_factor` with that client.
+        After `reauthentication_required`, run `reauthenticate` and repeat the call.
+        """
         request = requests.of_login(user=user, password=password, code=code, device=device, device_key=device_key)
         transport = Transport(urls, "", PATIENCE_S, proxy)
         try:
@@ -90,7 +101,10 @@ class Madang(Calls):
 
     @staticmethod
     async def pages(call: Callable[P, Awaitable[PageT]], *args: P.args, **kwargs: P.kwargs) -> AsyncIterator[PageT]:
-        """All pages of a list: `pages(chat.members, room)`, or oldest first `pages(chat.history, room, after=0)`."""
+        """All pages of a list: `pages(chat.members, room)`, or oldest first `pages(chat.history, room, after=0)`.
+
+        A list whose rest cannot be requested raises `TypeError`.
+        """
         has_more = True
         while has_more:
             page = await call(*args, **kwargs)
@@ -120,6 +134,11 @@ class Madang(Calls):
 
         If `texts` raises, or this call is cancelled, the message ends as `failed`. If a reader asks to stop, `texts` is
         closed. With the `cid` of a finished message it writes nothing; one that broke off is followed by a new one.
+        A text without any words ends as `failed` too, even with buttons. If the room gets a new leader, the text is
+        sent again.
+
+        The first call connects once to learn `limits.text_bytes_max`, unless the client was given `text_bytes_max`. A
+        bot with too many rooms to connect assumes 16,384.
         """
         send = self.server_send if self._has_key and not self._headers else self.send
         writer = Writer(self, send, room, await self._text_bytes_max(), options)

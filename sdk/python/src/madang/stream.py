@@ -38,9 +38,12 @@ class StreamOptions(Ending, total=False):
     at_end: Callable[[], Ending]
     """Gives what is known only after the last part, such as sources."""
     messages_max: int
-    """How many messages the text may take. Default: 16."""
+    """How many messages the text may take. A longer text ends as `failed`, with `too_large`. Default: 16."""
     shared: bool
-    """Other processes may write the same `cid`. A message that one of them is writing is left to it."""
+    """Other processes may write the same `cid`. A message that one of them is writing is left to it.
+
+    `stream` then returns its text so far.
+    """
 
 
 @dataclass(frozen=True)

@@ -92,6 +92,8 @@ class SyncMadang(SyncCalls):
         """As `Madang.stream`, which runs in another thread and keeps the message open while `texts` blocks.
 
         `texts` is read in the caller's thread, to which a framework binds its request and its database connection.
+        `at_end` is called in the other thread. After a request to stop, this returns once `texts` has yielded its next
+        string.
         """
         iterator = iter(texts)
         wanted: SimpleQueue[bool] = SimpleQueue()
