@@ -1,4 +1,4 @@
-// The manual as a site, opened from its files in a browser: its links, and what its search finds.
+// The manual as a site, opened from its files in a browser: its links, its width, and what its search finds.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -12,7 +12,7 @@ import { ROOT } from '../programs.mjs';
 
 /** A newcomer's words, and the pages that answer them. */
 const QUESTIONS = {
-  'rate limit': /docs\/(protocol|operating)\.html/,
+  'rate limit': /docs\/(operating|madang\.toml)\.html/,
   'restore a backup': /operating\/backup/,
   'React Native': /guides\/phones/,
   docker: /operating\/install/,
@@ -32,6 +32,11 @@ const QUESTIONS = {
   'chat widget': /docs\/embed/,
   reconnect: /docs\/protocol/,
   'stress test': /docs\/loadtest/,
+  'delete my message': /guides\/chat-page/,
+  'mute notifications': /guides\/chat-page/,
+  'send a picture': /guides\/chat-page/,
+  'block someone': /guides\/chat-page/,
+  'http.connections_max': /madang\.toml/,
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'madang-site-'));
@@ -45,22 +50,44 @@ before(() => {
 });
 after(() => rmSync(folder, { recursive: true }));
 
-test('each link of the site leads to a file, and to its anchor', () => {
-  const files = readdirSync(site, { recursive: true }).filter((file) => /(?<!404)\.html$/.test(file));
-  const pages = new Map(files.map((file) => [file, readFileSync(join(site, file), 'utf8')]));
+const htmlFiles = () => readdirSync(site, { recursive: true }).filter((file) => /(?<!404)\.html$/.test(file));
+
+test('each link of the site leads to a page or a picture, and to its anchor', () => {
+  const pages = new Map(htmlFiles().map((file) => [file, readFileSync(join(site, file), 'utf8')]));
   assert.ok(pages.has('sdk/python/README.html'));
   const dead = [];
   for (const [file, html] of pages) {
     for (const [, path, anchor] of html.matchAll(/<(?:a|img) [^>]*?(?:href|src)="([^":#]*)(?:#([^"]*))?"/g)) {
       const target = path ? join(dirname(file), path) : file;
       const isThere = anchor ? pages.get(target)?.includes(`id="${anchor}"`) : existsSync(join(site, target));
-      if (!isThere) dead.push(`${file}: ${path}#${anchor ?? ''}`);
+      if (!isThere || !/\.(html|png|svg)$/.test(target)) dead.push(`${file}: ${path}#${anchor ?? ''}`);
     }
   }
   assert.deepEqual(dead, []);
 });
 
+test('each setting has its place on the page of the settings', () => {
+  const page = readFileSync(join(site, 'docs/madang.toml.html'), 'utf8');
+  const names = readFileSync(join(ROOT, 'docs/madang.toml'), 'utf8').match(/(?<=^(# )?)\w+\.\w+(?= = )/gm);
+  assert.ok(names.includes('http.listen') && names.includes('limits.sends_per_second'));
+  const lacking = names.filter((name) => !page.includes(`<h4 id="${name.replace('.', '')}"`));
+  assert.deepEqual(lacking, []);
+});
+
 for (const [screen, width] of Object.entries({ desktop: 1280, phone: 390 })) {
+  test(`on a ${screen}, no table or command is wider than its page`, async (t) => {
+    const browser = await launch();
+    t.after(() => browser.close());
+    const page = await browser.newPage({ viewport: { width, height: 800 } });
+    const wide = [];
+    for (const file of htmlFiles().filter((file) => readFileSync(join(site, file), 'utf8').includes('<table>'))) {
+      await page.goto(`file://${join(site, file)}`);
+      const isWide = (parts) => parts.some((part) => part.scrollWidth > part.clientWidth + 1);
+      if (await page.$$eval('.table-wrapper, pre > code', isWide)) wide.push(file);
+    }
+    assert.deepEqual(wide, []);
+  });
+
   test(`on a ${screen}, the search has the right page among its first three results`, async (t) => {
     const browser = await launch();
     t.after(() => browser.close());
