@@ -68,7 +68,8 @@ function markdownOf(path) {
 }
 
 /**
- * Gives each group and each setting a heading, so that the search finds them and links can name them.
+ * Gives each group and each setting a heading. Only the groups are results of a search: single settings are so short
+ * that they would come before the pages which explain their subject.
  * @param {string} toml
  */
 function settingsPage(toml) {
