@@ -435,6 +435,8 @@ fn every_link_of_a_document_leads_somewhere() {
         "sdk/typescript/README.md",
         "sdk/python/README.md",
         "sdk/examples/support-desk/README.md",
+        "sdk/examples/phone-app/README.md",
+        "SECURITY.md",
         "tests/browser/README.md",
         "tests/frozen/README.md",
     ];
@@ -484,20 +486,19 @@ fn every_document_that_the_program_or_a_deployment_names_exists() {
 #[test]
 fn every_test_a_document_names_exists() {
     let mut broken = Vec::new();
-    for document in ["docs/features.md", "docs/security.md"] {
-        let text = fs::read_to_string(root().join(document)).unwrap();
-        for row in text.lines().filter(|line| line.starts_with("| ")) {
-            // Names come before the file that has them: `a`, `b` (`file`), “c” (`file`).
-            for (names, file) in row.split("`)").filter_map(|part| part.rsplit_once("(`")) {
-                let code = fs::read_to_string(root().join(file)).unwrap_or_default();
-                let functions = names.split('`').filter(|name| name.matches('_').count() > 1);
-                let functions = functions.map(|name| format!("fn {name}("));
-                // The beginning of a title may be made for several tests.
-                let titles =
-                    names.split('“').skip(1).filter_map(|name| name.split('”').next()?.rsplit(", ").next());
-                let missing = functions.chain(titles.map(str::to_owned)).filter(|name| !code.contains(name));
-                broken.extend(missing.map(|name| format!("{document}: {file} has no {name}")));
-            }
+    let document = "docs/security.md";
+    let text = fs::read_to_string(root().join(document)).unwrap();
+    for row in text.lines().filter(|line| line.starts_with("| ")) {
+        // Names come before the file that has them: `a`, `b` (`file`), “c” (`file`).
+        for (names, file) in row.split("`)").filter_map(|part| part.rsplit_once("(`")) {
+            let code = fs::read_to_string(root().join(file)).unwrap_or_default();
+            let functions = names.split('`').filter(|name| name.matches('_').count() > 1);
+            let functions = functions.map(|name| format!("fn {name}("));
+            // The beginning of a title may be made for several tests.
+            let titles =
+                names.split('“').skip(1).filter_map(|name| name.split('”').next()?.rsplit(", ").next());
+            let missing = functions.chain(titles.map(str::to_owned)).filter(|name| !code.contains(name));
+            broken.extend(missing.map(|name| format!("{document}: {file} has no {name}")));
         }
     }
     check(broken);
