@@ -86,7 +86,7 @@ pub async fn run(
     let rest_bytes = memory_bytes(node).context("no memory of the node")?;
     let begun = Instant::now();
     let messages = args.notifications.div_ceil(PEOPLE);
-    let calling = tokio::spawn(call_all(crowd, room, messages));
+    let mut calling = Some(tokio::spawn(call_all(crowd, room, messages)));
     let wanted = messages * PEOPLE;
     let (mut peak_bytes, until) = (rest_bytes, begun + args.limit);
     while service.taken() < wanted && Instant::now() < until {
@@ -98,14 +98,22 @@ pub async fn run(
             service.pause(WORSE.1);
         }
         peak_bytes = peak_bytes.max(memory_bytes(node).unwrap_or_default());
-        anyhow::ensure!(!calling.is_finished() || service.taken() > 0, "nobody is called");
+        if let Some(finished) = calling.take_if(|calling| calling.is_finished()) {
+            finished.await.context("those who write")??;
+        }
+        anyhow::ensure!(
+            service.taken() > 0 || service.refused() > 0 || begun.elapsed() < PATIENCE,
+            "no notification has reached the push service: run again with --keep, and read the node's log"
+        );
     }
     let ended = Instant::now();
     anyhow::ensure!(
         !args.gets_worse || service.has_paused(),
         "the run ended before the pause: raise --notifications or --limit"
     );
-    calling.await.context("those who write")??;
+    if let Some(calling) = calling {
+        calling.await.context("those who write")??;
+    }
     let mut acks = talkers.end(&[(rest, begun), (begun, ended)]).await?.acks.into_iter();
     let (others_before, others) = (acks.next().unwrap_or_default(), acks.next().unwrap_or_default());
     let missing = wanted.saturating_sub(service.taken());

@@ -162,6 +162,12 @@ mod further_runs {
     }
 
     #[test]
+    fn the_drill_notifications_waits_for_a_service_that_is_slower_than_the_senders() {
+        let report = drill("notifications --notifications 50 --answer-ms 1000 --fails-every 0 --rest 1");
+        assert_eq!([&report["notifications"], &report["missing"]], [50, 0], "{report}");
+    }
+
+    #[test]
     fn the_listeners_of_the_drill_gateways_miss_nothing() {
         let report = drill("gateways --gateways 2 --few 50 --many 200 --turns 1 --warm-up 1 --duration 2");
         for (turn, connections) in [(&report["turns"][0], 100), (&report["turns"][1], 400)] {
