@@ -102,7 +102,7 @@ pub async fn run(
             finished.await.context("those who write")??;
         }
         anyhow::ensure!(
-            service.taken() > 0 || service.refused() > 0 || begun.elapsed() < PATIENCE,
+            service.taken() > 0 || service.refused() > 0 || begun.elapsed() < PATIENCE.min(args.limit),
             "no notification has reached the push service: run again with --keep, and read the node's log"
         );
     }
