@@ -1,5 +1,5 @@
-// Measures how soon the page shows something on a slow line, with Chromium's network emulation, and prints the row for
-// docs/benchmarks.md: MADANG_BIN=$(which madang) node tests/browser/slow-line.mjs
+// Measures how soon the page shows something on a slow network, with Chromium's network emulation, and prints a row of
+// a table: MADANG_BIN=$(which madang) node tests/browser/slow-line.mjs
 // With several binaries as arguments it measures them in turns, and prints a row for each.
 
 import { cpus, release } from 'node:os';

@@ -1,5 +1,5 @@
 // Measures the page's CPU time for a key and for an arriving message, in a room with 400 rows against one with 10, and
-// prints the row for docs/benchmarks.md: MADANG_BIN=$(which madang) node tests/browser/timeline-cost.mjs
+// prints both: MADANG_BIN=$(which madang) node tests/browser/timeline-cost.mjs
 // The time is that of the page's main thread, as Chromium reports it. The rooms take turns, and the median counts.
 
 import { cpus, release } from 'node:os';

@@ -1,4 +1,4 @@
-// A secret room of 100 people with two devices each. It prints the times for docs/benchmarks.md, and asserts none.
+// A secret room of 100 people with two devices each. It prints the times, and asserts none.
 // Only the devices whose work is timed are online: all share this process.
 
 import assert from 'node:assert/strict';
