@@ -166,7 +166,7 @@ curves: build ## how cost grows with size, as plots (ARGS=--small to see that it
 stages: build ## where the CPU time of a send and a delivery goes, with perf (ARGS=sends-ring for one); writes docs/benchmarks.md
 	@$(LOADTEST) measure stages $(ARGS)
 
-bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit, in turns (ARGS=acks-ring for one); writes docs/benchmarks.md
+bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit, alternately (ARGS=acks-ring for one); writes docs/benchmarks.md
 	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
 	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 

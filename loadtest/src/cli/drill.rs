@@ -65,7 +65,7 @@ enum DrillName {
     People(DrillCommand<proportion::PeopleDrillArgs>),
     /// Compare the CPU time of a message to a long poll for a user in few rooms and in many
     Poll(DrillCommand<proportion::PollDrillArgs>),
-    /// Measure what clients notice of far nodes and gateways, slow lines and slow disks
+    /// Measure what clients notice of remote nodes and gateways, slow network links and slow disks
     Far(DrillCommand<far::FarArgs>),
     /// Compare the CPU time and memory of three nodes with few connections on gateways and with many
     Gateways(DrillCommand<gateways::GatewaysArgs>),

@@ -30,7 +30,7 @@ enum Measurement {
     Curves(CurvesArgs),
     /// Where the CPU time of a send and of a delivery goes, with perf (`make stages`)
     Stages(StagesArgs),
-    /// The same load on madang, on an earlier commit of it and on NATS, in turns (`make bench-peers`)
+    /// The same load on madang, on an earlier commit of it and on NATS, alternately (`make bench-peers`)
     Peers(PeersArgs),
     /// Drills that do bad things to nodes (`make drill`)
     Drills(DrillsArgs),

@@ -1,4 +1,4 @@
-//! Drill `far`: what do clients notice of long and slow lines, and of slow disks? Each case starts its own nodes.
+//! Drill `far`: what do clients notice of long and slow network links, and of slow disks? Each case starts its own nodes.
 
 // What the cases share.
 mod conversation;
@@ -38,11 +38,11 @@ enum FarCase {
     Paste,
     /// The same with one raft entry of --entry-bytes
     Entry,
-    /// Two far nodes join one that has --bytes of text, while people talk
+    /// Two remote nodes join one that has --bytes of text, while people talk
     Replica,
     /// Eight people talk on nodes with slow disks. Needs strace
     Syncs,
-    /// The leader restarts, or the line is cut, with and without idle users at a far gateway
+    /// The leader restarts, or the network link is cut, with and without idle users at a remote gateway
     IdleUsers,
     /// Downloads and uploads of --bytes at a far gateway
     Files,
@@ -57,7 +57,7 @@ pub struct FarArgs {
     /// What to measure, separated by commas
     #[arg(long, default_value = "round-trips", value_name = "NAME", value_delimiter = ',')]
     case: Vec<FarCase>,
-    /// The rate of each line in each direction, in Mbit/s. The default is 20, and no limit for round-trips
+    /// The rate of each network link in each direction, in Mbit/s. The default is 20, and no limit for round-trips
     #[arg(long, value_name = "N", value_parser = number(1..=10_000))]
     mbit: Option<usize>,
     /// The round trip between the far node or gateway and the other nodes, in milliseconds

@@ -45,10 +45,10 @@ pub struct GatewaysArgs {
     /// Gateways
     #[arg(long, default_value_t = 4, value_name = "N", value_parser = number(1..=16))]
     gateways: usize,
-    /// Connections per gateway in a turn with few
+    /// Connections per gateway in a run with few
     #[arg(long, default_value_t = 1_500, value_name = "N", value_parser = number(1..=100_000))]
     few: usize,
-    /// Connections per gateway in a turn with many
+    /// Connections per gateway in a run with many
     #[arg(long, default_value_t = 15_000, value_name = "N", value_parser = number(2..=100_000))]
     many: usize,
     /// Rooms of each user, with 20 members each
@@ -60,7 +60,7 @@ pub struct GatewaysArgs {
     /// Seconds with all connections and messages that are not measured
     #[arg(long, default_value = "30", value_name = "S", value_parser = whole_seconds(0..=600))]
     warm_up: Duration,
-    /// Seconds for which each turn is measured
+    /// Seconds for which each run is measured
     #[arg(long, default_value = "30", value_name = "S", value_parser = whole_seconds(1..=600))]
     duration: Duration,
 }

@@ -45,7 +45,7 @@ const DRILLS: [MeasuredDrill; 23] = [
     MeasuredDrill { name: "notifications", row: "slow push service", words: "notifications" },
     MeasuredDrill { name: "live", row: "answers written live, three nodes", words: "live" },
     MeasuredDrill { name: "recovery", row: "ready after kill -9", words: "recovery" },
-    MeasuredDrill { name: "life", row: "a load like life, three nodes", words: "life" },
+    MeasuredDrill { name: "life", row: "a realistic workload, three nodes", words: "life" },
     MeasuredDrill { name: "everybody", row: "everybody is mentioned", words: "everybody" },
     MeasuredDrill { name: "sweep", row: "a room is deleted", words: "sweep" },
     MeasuredDrill { name: "people", row: "a page of people", words: "people" },

@@ -54,10 +54,10 @@ pub struct PeersArgs {
     /// How many times each server is measured
     #[arg(long, value_name = "N", default_value_t = TURNS, value_parser = clap::value_parser!(u32).range(1..=99))]
     turns: u32,
-    /// Seconds of each turn, or of each rate that a search tries; by default 8, and 20 for a load like life
+    /// Seconds of each run, or of each rate that a search tries; by default 8, and 20 for a realistic workload
     #[arg(long, value_name = "S", value_parser = whole_seconds(1..=600))]
     seconds: Option<Duration>,
-    /// An IRC log, or a folder of them, whose words fill the messages of all loads but those like life
+    /// An IRC log, or a folder of them, whose words fill the messages of all loads but the realistic ones
     #[arg(long, value_name = "PATH")]
     words: Option<PathBuf>,
 }

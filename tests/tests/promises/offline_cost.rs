@@ -1,4 +1,4 @@
-//! Promise: people who are offline are notified under a load like life, and of an `@everybody`. The drills that measure
+//! Promise: people who are offline are notified under a realistic workload, and of an `@everybody`. The drills that measure
 //! this, and the cost of an operation by size, work at small sizes.
 
 use std::time::Duration;
@@ -16,7 +16,7 @@ fn setting() -> DrillSetting {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_small_load_like_life_notifies_phones_and_reads_the_backlogs() {
+async fn a_small_realistic_workload_notifies_phones_and_reads_the_backlogs() {
     let args = LifeArgs {
         nodes: 1,
         shards: None,

@@ -24,7 +24,7 @@ pub(super) struct PeerTurn {
     pub(super) cpu: Duration,
     /// Cores that neither the servers nor the load used while it counted.
     pub(super) idle_cores: f64,
-    /// Whether a delivery was lost, doubled or swapped, a connection lost, or a request like life failed.
+    /// Whether a delivery was lost, doubled or swapped, a connection lost, or a request of `drill life` failed.
     pub(super) is_faulty: bool,
 }
 

@@ -1,4 +1,4 @@
-//! The loads like life, which NATS has no part in.
+//! The realistic workloads, which NATS has no part in.
 //!
 //! Each program gets its people and rooms once. Its nodes are started for each turn and stopped after it, so the rows
 //! of the set-up are on the disk, and the last flush writes only those of the turn.
@@ -30,27 +30,27 @@ pub(super) struct LifePeerLoad {
 pub(super) static LIFE_LOADS: [LifePeerLoad; 5] = [
     LifePeerLoad {
         name: "life-ring-rate",
-        row: "the highest steady rate like life, three nodes",
+        row: "the highest steady rate of a realistic workload, three nodes",
         flags: "--find-rate",
         figures: &[SteadyRate, Notifications, AckP99, IdleCores],
     },
     LifePeerLoad {
         name: "life-ring",
-        row: "a load like life, three nodes",
+        row: "a realistic workload, three nodes",
         flags: "--nodes 3",
         figures: COST,
     },
-    LifePeerLoad { name: "life", row: "a load like life", flags: "--nodes 1", figures: COST },
+    LifePeerLoad { name: "life", row: "a realistic workload", flags: "--nodes 1", figures: COST },
     // Few messages of a group share a notification here. Nodes that fell behind would merge more, and seem cheaper.
     LifePeerLoad {
         name: "life-ring-many-groups",
-        row: "a load like life in 20,000 groups, three nodes",
+        row: "a realistic workload in 20,000 groups, three nodes",
         flags: "--groups 20000 --groups-each 10 --rate 400",
         figures: COST,
     },
     LifePeerLoad {
         name: "life-many-groups",
-        row: "a load like life in 20,000 groups",
+        row: "a realistic workload in 20,000 groups",
         flags: "--groups 20000 --groups-each 10 --rate 400 --nodes 1",
         figures: COST,
     },

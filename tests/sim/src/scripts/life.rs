@@ -1,4 +1,4 @@
-//! Promise: a message of a load like life costs few rows, commands, frames and writes. These counts decide what an operator
+//! Promise: a message of a realistic workload costs few rows, commands, frames and writes. These counts decide what an operator
 //! pays, and unlike times they are the same on every machine.
 //!
 //! The count runs from rest to rest, so work that is put off for a moment counts too. The summaries of groups, which go
@@ -18,7 +18,7 @@ use crate::script::{Script, ScriptSetup, SimCluster, millis, secs};
 use crate::timeline::{complain, note_measured};
 
 scripts![
-    a_message_of_a_load_like_life_stays_within_its_counts,
+    a_message_of_a_realistic_workload_stays_within_its_counts,
     a_message_to_a_silent_room_stays_within_its_counts,
 ];
 
@@ -73,7 +73,7 @@ const REST: Duration = secs(7);
 
 type Counters = BTreeMap<String, f64>;
 
-fn a_message_of_a_load_like_life_stays_within_its_counts() -> Script {
+fn a_message_of_a_realistic_workload_stays_within_its_counts() -> Script {
     counted(Script::nodes(3), 9, REST, BUSY_ROOMS)
 }
 
