@@ -10,8 +10,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    Cluster, ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
-    PeerService, ServiceId, ShardReader,
+    Cluster, ClusterError, CommandAnswer, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds,
+    LogPage, OnAnswer, PeerService, ServiceId, ShardReader,
 };
 use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
@@ -42,6 +42,9 @@ pub trait Proposer: Send + Sync + 'static {
     /// Enqueues a command, in the order of calls, and never waits. `then` gets the answer, and must return at
     /// once.
     fn submit(&self, shard: ShardId, op: Op, then: OnAnswer);
+
+    /// See [`Cluster::propose`]: the command follows a new leader, and a split.
+    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer>;
 }
 
 /// Reads one shard. Long reads do not block the runtime's threads.
@@ -253,6 +256,10 @@ pub struct EndedSessions {
 impl Proposer for Cluster {
     fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
         Self::submit(self, shard, op, then);
+    }
+
+    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer> {
+        Self::propose(self, shard, op)
     }
 }
 

@@ -11,8 +11,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::{
-    ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer,
-    PeerService, ServiceId,
+    ClusterError, CommandAnswer, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnd, LogEnds,
+    LogPage, OnAnswer, PeerService, ServiceId,
 };
 use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
@@ -211,15 +211,9 @@ impl FakeCluster {
             then(Ok(Ok(reply)));
         }
     }
-}
 
-impl Proposer for FakeCluster {
-    fn submit(&self, _: ShardId, op: Op, then: OnAnswer) {
-        let less_one = |left: usize| left.checked_sub(1);
-        if self.deposed.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less_one).is_ok() {
-            return then(Err(ClusterError::NotLeader { leader: None }));
-        }
-        let reply = match op {
+    fn apply(&self, op: Op) -> Reply {
+        match op {
             Op::Room { room, user, op: RoomOp::Send { text, .. } } => {
                 let seq = self.log(room, &user, &text);
                 Reply::Sent { seq, at_ms: 0, dup: Repeat::First }
@@ -229,11 +223,25 @@ impl Proposer for FakeCluster {
                 Reply::Done { outbox: vec![] }
             }
             _ => Reply::Done { outbox: vec![] },
-        };
+        }
+    }
+}
+
+impl Proposer for FakeCluster {
+    fn submit(&self, _: ShardId, op: Op, then: OnAnswer) {
+        let less_one = |left: usize| left.checked_sub(1);
+        if self.deposed.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less_one).is_ok() {
+            return then(Err(ClusterError::NotLeader { leader: None }));
+        }
+        let reply = self.apply(op);
         match &mut *self.held.lock() {
             Some(held) => held.push((then, reply)),
             None => then(Ok(Ok(reply))),
         }
+    }
+
+    fn propose(&self, _: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer> {
+        Box::pin(ready(Ok(Ok(self.apply(op)))))
     }
 }
 

@@ -11,7 +11,7 @@ use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::CommunityValues;
 use madang_rules::command::{
-    AccountOp, Command, KeyPackageOp, MetaOp, Op, Outcome, Refusal, RoomOp, SecretOp,
+    AccountOp, Command, KeyPackageOp, MetaOp, Op, Outcome, PresenceOp, Refusal, RoomOp, SecretOp,
 };
 use madang_rules::meta::{MetaRow, Tunables};
 use madang_rules::ownership::slot_of_op;
@@ -354,6 +354,7 @@ fn is_repeatable(op: &Op) -> bool {
                 op,
                 AccountOp::Contact(_)
                     | AccountOp::SessionSeen(_)
+                    | AccountOp::Presence(PresenceOp::WentOffline { .. })
                     | AccountOp::Notification(_)
                     | AccountOp::Bot(_)
                     | AccountOp::KeyPackages(KeyPackageOp::Publish { .. })

@@ -13,8 +13,8 @@ use madang_actors::cluster_port::{
 };
 use madang_actors::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
-    ClusterError, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService,
-    ServiceId,
+    ClusterError, CommandAnswer, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage,
+    OnAnswer, PeerService, ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{ArchiveMark, Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
@@ -85,6 +85,10 @@ impl BenchCluster {
 impl Proposer for BenchCluster {
     fn submit(&self, _: ShardId, _: Op, then: OnAnswer) {
         then(Ok(Ok(Reply::Done { outbox: Vec::new() })));
+    }
+
+    fn propose(&self, _: ShardId, _: Op) -> BoxFuture<'_, CommandAnswer> {
+        Box::pin(ready(Ok(Ok(Reply::Done { outbox: Vec::new() }))))
     }
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::FutureExt;
-use madang_cluster::{CommandAnswer, GrowingTable};
+use madang_cluster::GrowingTable;
 use madang_model::id::{SessionId, ShardId, UserId};
 use madang_model::row::{PresenceRow, Visibility};
 use madang_rules::command::{AccountOp, Op, PresenceOp};
@@ -212,17 +212,17 @@ impl PresenceCore {
         self.queue_notices(news);
     }
 
-    /// Stores when a user was last active. Nothing waits for it, and little is lost if it fails.
+    /// Stores when a user was last active, also if the shard is split or gets another leader meanwhile: the next home
+    /// knows nothing of a user who is offline. Nothing waits for it. The older time stays if the shard's queue is full,
+    /// or if it has no leader within the time limit of a command.
     pub(super) fn remember(&self, user: &UserId, last_active_ms: u64) {
         let op = AccountOp::Presence(PresenceOp::WentOffline { last_active_ms });
-        let then = |answer: CommandAnswer| {
-            if let Err(error) = answer {
+        let (cluster, shard, user) = (self.cluster.clone(), self.shard_of(user), user.clone());
+        tokio::spawn(async move {
+            if let Err(error) = cluster.propose(shard, Op::User { user, op }).await {
                 tracing::debug!(%error, "when a user was active last is not stored");
             }
-        };
-        // The home's shard, which this node leads. The cluster's map may already name one without a leader.
-        let shard = self.slots().of_user(user);
-        self.cluster.submit(shard, Op::User { user: user.clone(), op }, Box::new(then));
+        });
     }
 
     /// Queues changes of a board for the listeners on this node, and on the nodes without boards.

@@ -67,7 +67,8 @@ fn a_room_hears_who_comes_with_the_first_device_and_goes_with_the_last() {
         hears(&mut jun, "minji has gone", "minji online\nminji offline\n").await;
         assert!(!is_online(&yard, &minji));
         assert_eq!(counted(), (0, 0));
-        assert!(cluster.shows.lock()[&minji].last_active_ms > 0, "what is stored when somebody goes");
+        let is_stored = || cluster.shows.lock().get(&minji).is_some_and(|row| row.last_active_ms > 0);
+        wait_until("the last activity is stored", LIMIT, is_stored).await;
         presence.opened(&minji, PHONE);
         hears(&mut jun, "minji is back", "minji online\nminji offline\nminji online\n").await;
         yard.actors.stop().await;

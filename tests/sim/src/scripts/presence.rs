@@ -24,6 +24,7 @@ scripts![
     who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does,
     a_rolling_restart_takes_nobody_offline_on_any_node,
     nodes_that_keep_only_their_own_shards_push_and_read_everybody,
+    the_last_activity_is_stored_while_shards_are_split_and_their_leaders_move,
 ];
 
 fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does() -> Script {
@@ -113,6 +114,30 @@ fn nodes_that_keep_only_their_own_shards_push_and_read_everybody() -> Script {
     })
 }
 
+fn the_last_activity_is_stored_while_shards_are_split_and_their_leaders_move() -> Script {
+    Script::nodes(3).shards(1).set("presence.grace_ms", 100).run(async |cluster| {
+        let (urls, people) = (cluster.urls(), people_in_a_room(cluster, 60).await);
+        let connections = join_all(people.iter().map(|person| person.listen(&urls[0]))).await;
+        wait_until_all_are(&urls, &people, "online").await;
+
+        // Several leave while a split is logged but not yet applied.
+        cluster.slow_syncs(millis(200));
+        cluster.operator().want_shards(3).await.expect("more shards");
+        for connection in connections {
+            drop(connection);
+            sleep(millis(50)).await;
+        }
+        assert!(cluster.slots().shards() > 1, "not much of a test: all have left before the split");
+        cluster.wait_until_balanced().await;
+        wait_until_all_are(&urls, &people, "offline").await;
+        let are_stored = async || {
+            let all = shown(&urls[0], &people).await;
+            all.is_some_and(|all| all.iter().all(|user| user["last_active_ms"].is_u64()))
+        };
+        ask_until("it is stored when they left", LIMIT, are_stored).await;
+    })
+}
+
 /// Waits for pushes, which may be repeated, that these people are in a state; panics if anybody else goes offline.
 async fn receive_all(feed: &mut PushFeed, people: &[Person], state: &str) {
     let all: BTreeSet<String> = people.iter().map(|person| person.user.clone()).collect();
@@ -137,12 +162,16 @@ pub(super) async fn people_in_a_room(cluster: SimCluster, count: usize) -> Vec<P
     people
 }
 
-/// The states of these users, as a node shows them to the first; `None`: it does not respond now.
-async fn states(url: &str, people: &[Person]) -> Option<Vec<(String, String)>> {
+/// The presence of these users, as a node shows it to the first; `None`: it does not respond now.
+async fn shown(url: &str, people: &[Person]) -> Option<Vec<Value>> {
     let users: Vec<&str> = people.iter().map(|person| person.user.as_str()).collect();
     let response = post(&people[0], url, "/v1/presence", json!({ "users": users })).await.ok()?;
+    response["users"].as_array().cloned()
+}
+
+async fn states(url: &str, people: &[Person]) -> Option<Vec<(String, String)>> {
     let state = |user: &Value| (text(&user["user"]), text(&user["state"]));
-    Some(response["users"].as_array()?.iter().map(state).collect())
+    Some(shown(url, people).await?.iter().map(state).collect())
 }
 
 pub(super) async fn wait_until_all_are(urls: &[String], people: &[Person], state: &str) {
