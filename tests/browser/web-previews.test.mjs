@@ -55,6 +55,7 @@ async function respond({ url: address }, response) {
 }
 
 const card = (person, text) => person.rowOf(text).locator('.web-card');
+const isAtEnd = (el) => el.scrollHeight - el.scrollTop - el.clientHeight <= 1;
 
 test('a link has a card with what its page says, and it leads there', async () => {
   const { minji, haru } = people;
@@ -168,9 +169,35 @@ test('nothing moves when cards appear', async () => {
   const moved = (await line.evaluate((el) => el.getBoundingClientRect().top)) - start.top;
   assert.ok(Math.abs(moved) <= 1, `moved by ${moved} px`);
   await haru.page.locator('[data-do=jump]').click();
-  await until('the end is in view', () =>
-    scroll.evaluate((el) => el.scrollHeight - el.scrollTop - el.clientHeight <= 1),
-  );
+  await until('the end is in view', () => scroll.evaluate(isAtEnd));
+});
+
+test('a scroll away from the end holds, also if rows are drawn before its event', async () => {
+  const { haru } = people;
+  await haru.page.locator('[data-do=jump]').waitFor({ state: 'hidden' });
+  await haru.page.locator('.room-column .scroll').evaluate(async (el) => {
+    // This frame finds the rows that come near, and only the next one has the event.
+    await new Promise(requestAnimationFrame);
+    el.scrollTop /= 2;
+  });
+  await haru.page.locator('[data-do=jump]').waitFor();
+});
+
+test('a jump to the end holds, also if the page has just scrolled to keep its place', async () => {
+  const { haru } = people;
+  const scroll = haru.page.locator('.room-column .scroll');
+  await scroll.evaluate((el) => el.scrollTo(0, el.scrollHeight / 2));
+  await haru.page.locator('[data-do=jump]').waitFor();
+  await scroll.evaluate((el) => {
+    const rows = el.querySelector('.messages');
+    // As a card above the view does. This observer runs after the page's own, which scrolls.
+    rows.firstElementChild.style.marginBottom = '100px';
+    new ResizeObserver((_, observer) => {
+      observer.disconnect();
+      document.querySelector('[data-do=jump]').click();
+    }).observe(rows);
+  });
+  await until('the end is in view', () => scroll.evaluate(isAtEnd));
 });
 
 test('a user can do without cards in this browser', async () => {

@@ -26,8 +26,11 @@ export function createScrollAnchor(scroll, rowsBetween, rowAt) {
   function toEnd() {
     scroll.scrollTop = scroll.scrollHeight;
     endTop = scroll.scrollTop;
-    held = [];
+    [held, heldTop] = [[], endTop];
   }
+
+  /** Whether somebody else has scrolled since the place was last kept, or the end followed. */
+  const hasScrolled = () => scroll.scrollTop !== heldTop;
 
   const below = () => scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
 
@@ -80,7 +83,7 @@ export function createScrollAnchor(scroll, rowsBetween, rowAt) {
     hold();
   }
 
-  return { toEnd, below, isAtEnd, positions, restore, hold, keep, held: () => held };
+  return { toEnd, hasScrolled, below, isAtEnd, positions, restore, hold, keep, held: () => held };
 }
 
 /** @param {HTMLElement} row */

@@ -67,10 +67,7 @@ export function timelineView(app, room, thread) {
     role: 'log',
     'aria-live': 'off',
     'aria-label': t(thread === undefined ? 'room.messages' : 'thread.replies'),
-    onscroll: () => {
-      if (!isFollowing()) anchor.keep();
-      onScroll();
-    },
+    onscroll: onScrollEvent,
   });
   scroll.addEventListener(
     'keydown',
@@ -78,7 +75,11 @@ export function timelineView(app, room, thread) {
   );
   // A view that follows the end would scroll past the rest of the message.
   scroll.addEventListener('unfolded', () => store.dispatch({ type: 'scrolled', place, atEnd: false }));
-  const rows = createRowBlocks(app, place, scroll, () => draw(store.state));
+  const rows = createRowBlocks(app, place, scroll, () => {
+    // Between two frames the event of a scroll may still be due. A view that follows the end would undo that scroll.
+    if (isFollowing() && anchor.hasScrolled()) onScroll();
+    draw(store.state);
+  });
   scroll.append(h('div', { class: 'history-note' }, noteText, earlier, again), rows.el);
   const updateActions = quickActions(app, place, rows.el);
   const unreadCount = h('span', { class: 'jump-count' });
@@ -248,6 +249,14 @@ export function timelineView(app, room, thread) {
   function showNewest() {
     if (windowOf(store.state, place)?.newest) store.dispatch({ type: 'scrolled', place, atEnd: true });
     else void app.sync.load(place, 'newest');
+  }
+
+  /** The event comes a frame late, also for the page's own scrolling. That must not undo a jump to the end in between. */
+  function onScrollEvent() {
+    if (!isFollowing()) anchor.keep();
+    if (!isFollowing() || anchor.hasScrolled()) return onScroll();
+    noteSight();
+    loadMore();
   }
 
   function onScroll() {
