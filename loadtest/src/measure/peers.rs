@@ -179,6 +179,6 @@ async fn life_in_turns(load: &LifePeerLoad, args: &PeersArgs) -> anyhow::Result<
 }
 
 fn tell(load: &str, figures: &[PeerFigure], number: u32, who: &str, turn: PeerTurn) -> PeerTurn {
-    eprintln!("{load}, turn {number}, {who}: {}", turn.text(figures));
+    eprintln!("{load}, run {number}, {who}: {}", turn.text(figures));
     turn
 }

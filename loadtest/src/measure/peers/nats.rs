@@ -29,7 +29,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Until all servers know who listens.
 const LISTENING_AFTER: Duration = Duration::from_secs(1);
 const NOT_INSTALLED: &str =
-    "docs/benchmarks.md says how to install nats-server; --without-nats measures without it";
+    "docs/loadtest.md says how to install nats-server; --without-nats measures without it";
 
 /// One user of a load.
 struct NatsMember {
