@@ -104,7 +104,8 @@ pub async fn run(args: &FetchStormArgs, setting: &Setting) -> anyhow::Result<Rec
     }
     let reads = || counted(setting.nodes.iter(), "madang_room_page_reads_total");
     let before = reads().await;
-    let played = setting.play("fetch_storm", parts, args.beside.calm + busy + AFTER + setting.limit).await?;
+    let limit = args.beside.time_limit(busy, AFTER + setting.limit);
+    let played = setting.play("fetch_storm", parts, limit).await?;
     let from_disk = before.zip(reads().await).map(|(before, after)| after.saturating_sub(before));
     Ok(setting.record("fetch_storm", findings(args, played, from_disk)))
 }

@@ -90,7 +90,7 @@ pub async fn run(args: &ReconnectStormArgs, setting: &Setting) -> anyhow::Result
     let (crowd, calm) = (Arc::new(crowd), args.beside.calm);
     parts.push(Box::new(move |tell| Box::pin(async move { say(&crowd, halls, size, calm, tell).await })));
     let played =
-        setting.play("reconnect_storm", parts, args.beside.calm + args.storm + setting.limit).await?;
+        setting.play("reconnect_storm", parts, args.beside.time_limit(args.storm, setting.limit)).await?;
     Ok(setting.record("reconnect_storm", findings(args, played)))
 }
 

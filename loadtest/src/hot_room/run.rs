@@ -36,7 +36,7 @@ pub struct HotRoomArgs {
     /// Seconds in which the hot room talks too
     #[arg(long, default_value = "30", value_name = "S", value_parser = seconds)]
     pub(super) hot: Duration,
-    /// Seconds that its members then have to read what was not pushed
+    /// Seconds that its members then have to read what was not pushed; a value below 10 counts as 10
     #[arg(long, default_value = "120", value_name = "S", value_parser = seconds)]
     drain: Duration,
     #[command(flatten)]
@@ -72,13 +72,13 @@ pub async fn run(args: &HotRoomArgs, setting: &Setting) -> anyhow::Result<Record
         parts.push(hot.member(user, &crowd).with_context(|| format!("member {user}"))?);
     }
     parts.push(hot.herald(crowd));
-    let limit = args.beside.calm + args.hot + args.drain;
+    let limit = args.beside.time_limit(args.hot, args.drain);
     let played = setting.play("hot_room", parts, limit).await?;
     let heat = played.start + args.beside.calm;
     let seen = HotRoomSpans {
         calm: Span { from: played.start, to: heat },
         hot: Span { from: heat, to: heat + args.hot },
-        after: Span { from: heat + args.hot, to: heat + args.hot + args.drain },
+        after: Span { from: heat + args.hot, to: played.start + limit },
         said: hot.said(),
     };
     Ok(setting.record("hot_room", findings(args, played, &seen)))

@@ -63,7 +63,7 @@ pub async fn run(args: &JoinStormArgs, setting: &Setting) -> anyhow::Result<Reco
         let gates = Arc::clone(&gates);
         Box::new(move |tell| Box::pin(async move { gates.stand(gate, tell).await }))
     }));
-    let limit = args.beside.calm + args.storm + AFTER + setting.limit;
+    let limit = args.beside.time_limit(args.storm, AFTER + setting.limit);
     let played = setting.play("join_storm", parts, limit).await?;
     let begin = played.start + args.beside.calm;
     let seen = JoinStormSpans {

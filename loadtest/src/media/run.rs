@@ -92,7 +92,7 @@ pub async fn run(args: &MediaArgs, setting: &Setting) -> anyhow::Result<Record> 
         };
         parts.push(part);
     }
-    let played = setting.play("media", parts, args.beside.calm + args.busy + AFTER).await?;
+    let played = setting.play("media", parts, args.beside.time_limit(args.busy, AFTER)).await?;
     let peak = setting.server_pids.iter().map(|pid| peak_memory_bytes(*pid)).sum::<Option<u64>>();
     let peak = peak.filter(|bytes| *bytes > 0);
     let ended = *exchange.progress.lock().unwrap_or_else(PoisonError::into_inner);

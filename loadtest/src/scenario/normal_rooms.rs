@@ -50,6 +50,12 @@ pub struct Beside {
 }
 
 impl Beside {
+    /// How long a scenario may take that is `busy` after the calm, and then has `after` to end. The normal rooms
+    /// always listen on for a while, so it has at least twice that time.
+    pub(crate) fn time_limit(&self, busy: Duration, after: Duration) -> Duration {
+        self.calm + busy + after.max(2 * LAST_WORDS)
+    }
+
     /// The rooms that talk while it is calm and `busy` longer; their first person has this number.
     pub(crate) fn neighbours(&self, setting: &Setting, first: usize, busy: Duration) -> Neighbours {
         Neighbours {

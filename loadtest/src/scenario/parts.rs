@@ -201,7 +201,7 @@ impl ScenarioCast {
         };
         tokio::select! {
             ended = part => ended,
-            () = too_long => anyhow::bail!("not at its end {:?} after the start", self.limit),
+            () = too_long => anyhow::bail!("a user had not finished {:?} after the start", self.limit),
         }
     }
 }

@@ -31,7 +31,7 @@ const PLAN: &str = "4,1s;4,1s;1,1s;1,1s;4,1s;4,1s;0,1s";
 const SMALLEST_RUNS: &[(&str, &str)] = &[
     ("replay --log yard.txt", "send"),
     ("chat --users 4 --room-size 2 --rate 10 --warm-up 0 --duration 2", "hear"),
-    ("hot-room --members 4 --rate 10 --hot 2 --normal-rooms 1 --calm 1", "hot ack"),
+    ("hot-room --members 4 --rate 10 --hot 2 --drain 1 --normal-rooms 1 --calm 1", "hot ack"),
     ("join-storm --people 10 --gates 2 --joins-per-s 5 --storm 2 --normal-rooms 1 --calm 1", "join"),
     ("fetch-storm --readers 2 --messages 1000 --waves 1 --normal-rooms 1 --calm 1", "old page"),
     ("presence-flap --people 10 --share 20 --calm 1 --flap 2", "connect again"),
