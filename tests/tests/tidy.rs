@@ -122,6 +122,7 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("node/service/src/service/gateway_cache.rs", 1),
     ("actors/src/audience/actor.rs", 3),
     ("actors/src/presence/homes.rs", 1),
+    ("actors/src/presence/shared_state.rs", 1),
     ("actors/src/room/actor.rs", 3),
     ("actors/src/shard_router/actor.rs", 1),
     ("cluster/link/src/accept.rs", 1),
