@@ -9,9 +9,14 @@ use madang_loadtest::local::SCENARIO_SETTINGS;
 use madang_tests::node::Node;
 use madang_tests::people::{LIMIT, Person, messages, read_forwards};
 use reqwest::Method;
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use serde_json::{Value, json};
 
-const USERS: usize = 400;
+/// Users, and the sends of each. What is too much depends on the machine. It is the users that grow: a fast node serves all
+/// that 400 may have in flight as one burst, and a client that writes for over a second overtakes its refused sends.
+const CROWDS: [(usize, usize); 4] = [(400, 15), (1_600, 15), (3_200, 30), (6_400, 30)];
+/// So many of them also ask for transfers. The requests of one alone can miss the moments in which the queue stands.
+const TRANSFER_USERS: usize = 50;
 
 struct Writer {
     person: Person,
@@ -35,10 +40,10 @@ impl Writer {
     }
 }
 
-async fn crowd(url: &str) -> Vec<Writer> {
+async fn crowd(url: &str, users: usize) -> Vec<Writer> {
     Person::sign_up(url, "troll").await;
     let mut writers = Vec::new();
-    for some in (0..USERS).collect::<Vec<_>>().chunks(20) {
+    for some in (0..users).collect::<Vec<_>>().chunks(20) {
         let writer = async |number| {
             let person = Person::sign_up(url, &format!("fan{number}")).await;
             let room = person.open_room(url, "match").await;
@@ -53,30 +58,35 @@ fn is_overloaded(result: &Result<Value, ClientError>) -> bool {
     matches!(result, Err(ClientError::Refused(error)) if error.name == "overloaded" && error.retry_after_ms.is_some())
 }
 
-/// Asks for an upload, a download and an export until each is refused, or the crowd has gone. Returns whether all were refused.
-async fn refuses_transfers(url: &str, writer: &Writer, has_gone: &Cell<bool>) -> bool {
-    let (http, files) = (&writer.person.http(url), format!("/v1/rooms/{}/files", writer.room));
-    let is_refused = |(method, path): (Method, String)| async move {
-        while !has_gone.get() {
-            if is_overloaded(&http.request(method.clone(), &path, &Value::Null, None::<&Value>).await) {
-                return true;
+/// Asks for uploads, downloads and exports until one of each is refused, or the crowd has gone. Returns whether all were.
+async fn refuses_transfers(url: &str, writers: &[Writer], has_gone: &Cell<bool>) -> bool {
+    let clients: Vec<_> = writers.iter().map(|writer| (writer.person.http(url), &writer.room)).collect();
+    let is_refused = async |(method, path): (Method, &str)| {
+        let (was_refused, method) = (&Cell::new(false), &method);
+        let askers = clients.iter().map(|(http, room)| async move {
+            let path = path.replace("ROOM", room);
+            while !has_gone.get() && !was_refused.get() {
+                if is_overloaded(&http.request(method.clone(), &path, &Value::Null, None::<&Value>).await) {
+                    was_refused.set(true);
+                }
             }
-        }
-        false
+        });
+        join_all(askers).await;
+        was_refused.get()
     };
     let transfers = [
-        (Method::GET, format!("{files}/none")),
-        (Method::POST, files),
-        (Method::GET, "/v1/me/export".to_owned()),
+        (Method::GET, "/v1/rooms/ROOM/files/none"),
+        (Method::POST, "/v1/rooms/ROOM/files"),
+        (Method::GET, "/v1/me/export"),
     ];
     !join_all(transfers.map(is_refused)).await.contains(&false)
 }
 
 /// Lets everybody write at once, and checks what became of it. Returns whether sends and transfers were refused.
-async fn refuses_at(sends_each: usize) -> bool {
+async fn refuses_at((users, sends_each): (usize, usize)) -> bool {
     let folder = tempfile::tempdir().unwrap();
     let node = Node::start(folder.path(), &SCENARIO_SETTINGS).await;
-    let (writers, mut refused) = (crowd(&node.url).await, 0);
+    let (writers, mut refused) = (crowd(&node.url, users).await, 0);
     let has_gone = Cell::new(false);
     let bursts = async {
         let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
@@ -84,7 +94,7 @@ async fn refuses_at(sends_each: usize) -> bool {
         results
     };
     let (transfers_refused, results) =
-        tokio::join!(refuses_transfers(&node.url, &writers[0], &has_gone), bursts);
+        tokio::join!(refuses_transfers(&node.url, &writers[..TRANSFER_USERS], &has_gone), bursts);
     for (writer, mut results) in writers.iter().zip(results) {
         results.pop().unwrap().expect("a ban always passes");
         let acked = results.iter().take_while(|result| result.is_ok()).count();
@@ -94,24 +104,30 @@ async fn refuses_at(sends_each: usize) -> bool {
         assert!(stored.iter().map(|message| message.0).eq(acked_seqs), "{stored:?} after {results:?}");
         refused += sends_each - acked;
     }
-    assert!(refused < USERS * sends_each, "nothing was served");
+    assert!(refused < users * sends_each, "nothing was served");
     assert!(writers.iter().all(|writer| writer.connection.closed().is_none()));
+    eprintln!("{users} users: {refused} sends were refused; each kind of transfer too: {transfers_refused}");
     refused > 0 && transfers_refused
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_excess_of_a_crowd_is_refused_and_not_executed_unless_admission_control_is_off() {
-    // What is too much depends on the machine.
-    let mut sends_each = 15;
-    while !refuses_at(sends_each).await {
-        sends_each *= 4;
-        assert!(sends_each < 256, "the node has refused no send, or not each kind of transfer");
-    }
+    // Many systems start a process with 1,024 open files.
+    let files = Rlimit { current: madang_system::open_files_ceiling(), ..getrlimit(Resource::Nofile) };
+    setrlimit(Resource::Nofile, files).unwrap();
+
+    let mut crowds = CROWDS.into_iter();
+    let (users, sends_each) = loop {
+        let size = crowds.next().expect("the node has refused no send, or not each kind of transfer");
+        if refuses_at(size).await {
+            break size;
+        }
+    };
 
     let folder = tempfile::tempdir().unwrap();
     let settings = [&SCENARIO_SETTINGS[..], &[("MADANG_TEST_WITHOUT_ADMISSION", "1")]].concat();
     let node = Node::start(folder.path(), &settings).await;
-    let writers = crowd(&node.url).await;
+    let writers = crowd(&node.url, users).await;
     let results = join_all(writers.iter().map(|writer| writer.burst(sends_each))).await;
     assert!(
         !results.iter().flatten().any(is_overloaded),
