@@ -6,13 +6,14 @@
 mod scene;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, UNIX_EPOCH};
 
 use jsonwebtoken::Algorithm;
 use madang_model::id::UserId;
 use madang_model::row::BotScope;
 use madang_protocol::{Operation, Request};
 use madang_service::service::operators::client::{restore, revoke_key};
-use madang_test_support::issuer::{Issuer, claims_with, now_s};
+use madang_test_support::issuer::{Issuer, claims_with};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -88,9 +89,11 @@ fn secrets_in(value: &Value) -> Vec<String> {
     }
 }
 
-/// A token of the product, so many seconds newer than all that has happened.
+/// A token of the product, so many seconds newer than all that has happened. Its time has a fraction, because a node repeats
+/// a refusal for a second to tokens of the same time. That would hide a suspension which was lifted meanwhile.
 fn product_token(subject: &str, ahead_s: u64) -> String {
-    Issuer::new(Algorithm::HS256).sign(&claims_with(subject, json!({ "iat": now_s() + ahead_s })))
+    let issued = UNIX_EPOCH.elapsed().unwrap() + Duration::from_secs(ahead_s);
+    Issuer::new(Algorithm::HS256).sign(&claims_with(subject, json!({ "iat": issued.as_secs_f64() })))
 }
 
 impl Scene {
