@@ -132,9 +132,10 @@ test('a first visit stays within its budget of bytes, and a reload takes 2 reque
   await minji.page.reload();
   await minji.hears('soup is ready');
   await minji.page.evaluate(() => localStorage.removeItem('madang.language'));
-  minji.problems.splice(0, Infinity, ...minji.problems.filter((problem) => !problem.includes('ERR_FAILED')));
   await line.mend();
   await minji.page.reload();
+  // The page before this reload kept asking for the Korean texts until it went.
+  minji.problems.splice(0, Infinity, ...minji.problems.filter((problem) => !problem.includes('ERR_FAILED')));
   for (const file of ['/page/ko', '/page/emoji-data', '/page/highlighter', '/page/sdk-secret'])
     await until(`it has ${file}`, async () => (await cached(minji)).some((path) => path.startsWith(file)));
   line.requests.length = 0;
