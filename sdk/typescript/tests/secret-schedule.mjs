@@ -1,6 +1,7 @@
 // One seeded schedule of faults in a secret room, and what must hold after it. The seed repeats the steps, not their timing.
 
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { BaseClient } from 'madang';
 import { startNodes } from '../../../tests/browser/node.mjs';
 import { leaderOf, onNode20, until } from './people.mjs';
@@ -25,8 +26,8 @@ export async function runSchedule(t, seed, rounds) {
   await schedule.begin();
   for (let round = 0; round < rounds; round += 1) await schedule.round();
   await schedule.end();
-  const log = await schedule.log();
-  await checkReading(schedule, log);
+  const { log, readings } = await schedule.outcome();
+  checkReading(schedule, log, readings);
   await checkKeys(schedule, log);
   const crashes = schedule.devices.reduce((sum, device) => sum + device.crashes, 0);
   t.diagnostic(`${log.length} messages, ${new Set(log.map(({ roster }) => roster)).size} epochs, ${crashes} crashes`);
@@ -143,8 +144,19 @@ class Schedule {
     this.#revive = await this.cluster.kill(leader);
   }
 
+  /** The log, and what each remaining device reads of that log. Copies may still be sent, so it must not change meanwhile. */
+  async outcome() {
+    for (let log = await this.#log(); ; ) {
+      const readings = new Map();
+      for (const device of this.remaining) readings.set(device, await device.messages(this.room));
+      const later = await this.#log();
+      if (isDeepStrictEqual(later, log)) return { log, readings };
+      log = later;
+    }
+  }
+
   /** The messages of the log, each with the keys of its epoch's `roster`, and the users who were `kicked` before it. */
-  async log() {
+  async #log() {
     const { owner, room } = this;
     const messages = [];
     let [roster, kicked] = [[], []];
@@ -203,14 +215,14 @@ class Schedule {
 }
 
 /** Each message is in the log once. Each remaining device reads those of its epochs, and no others. */
-async function checkReading({ devices, remaining, sends, last, room }, log) {
+function checkReading({ devices, remaining, sends, last }, log, readings) {
   const logged = new Map(log.map((message) => [message.cid, message]));
   assert.equal(logged.size, log.length, 'a message is in the log twice');
   for (const [cid, { device, seq }] of sends)
     if (seq !== undefined || !device.isGone) assert.equal(logged.get(cid)?.seq ?? 'lost', seq, cid);
   for (const cid of last) assert.deepEqual(logged.get(cid).roster, remaining.map(({ key }) => key).sort());
   for (const device of remaining) {
-    const shown = (await device.messages(room)).map(({ seq, text, unreadable }) => [seq, unreadable ?? text]);
+    const shown = readings.get(device).map(({ seq, text, unreadable }) => [seq, unreadable ?? text]);
     const due = log.map(({ seq, cid, readers }) => [seq, readers.includes(device.key) ? textOf(cid) : 'earlier']);
     assert.deepEqual(shown, due, `${device.user} ${device.key}`);
   }
