@@ -133,9 +133,10 @@ test('a first visit stays within its budget of bytes, and a reload takes 2 reque
   await minji.hears('soup is ready');
   await minji.page.evaluate(() => localStorage.removeItem('madang.language'));
   await line.mend();
-  await minji.page.reload();
-  // The page before this reload kept asking for the Korean texts until it went.
+  // The old page asks for the Korean texts until the new one replaces it. Errors of the new one count.
+  await minji.page.reload({ waitUntil: 'commit' });
   minji.problems.splice(0, Infinity, ...minji.problems.filter((problem) => !problem.includes('ERR_FAILED')));
+  await minji.page.waitForLoadState();
   for (const file of ['/page/ko', '/page/emoji-data', '/page/highlighter', '/page/sdk-secret'])
     await until(`it has ${file}`, async () => (await cached(minji)).some((path) => path.startsWith(file)));
   line.requests.length = 0;

@@ -146,13 +146,16 @@ class Schedule {
 
   /** The log, and what each remaining device reads of that log. Copies may still be sent, so it must not change meanwhile. */
   async outcome() {
-    for (let log = await this.#log(); ; ) {
-      const readings = new Map();
+    const readings = new Map();
+    let log = await this.#log();
+    const isUnchanged = async () => {
+      const before = log;
       for (const device of this.remaining) readings.set(device, await device.messages(this.room));
-      const later = await this.#log();
-      if (isDeepStrictEqual(later, log)) return { log, readings };
-      log = later;
-    }
+      log = await this.#log();
+      return isDeepStrictEqual(log, before);
+    };
+    await until(isUnchanged, () => 'the last copy', SEND_MS);
+    return { log, readings };
   }
 
   /** The messages of the log, each with the keys of its epoch's `roster`, and the users who were `kicked` before it. */
