@@ -17,10 +17,12 @@ BEFORE ?=
 DRILLS ?=
 SCENARIOS ?=
 TARGETS ?=
-# Which build measures, simulates and plays back: release, dist (for published figures) or debug.
+# Which build measures, simulates and plays back: release, incremental (quick after an edit), dist (for published figures) or debug.
 PROFILE = $(or $(MADANG_PROFILE),release)
-CARGO_PROFILE = $(patsubst dist,release,$(PROFILE:debug=dev))
-LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
+PROFILE_ENV = $(ENV) $(if $(filter incremental,$(PROFILE)),deploy/incremental.sh)
+PROFILE_FOLDER = $(PROFILE:incremental=release)
+CARGO_PROFILE = $(patsubst dist,release,$(PROFILE_FOLDER:debug=dev))
+LOADTEST = $(PROFILE_ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE_FOLDER)/madang-loadtest" "$$@"' madang-loadtest
 
 .PHONY: help try run dev desk build-try build-node build dist install check test test-all test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
 
@@ -56,7 +58,7 @@ build-try:
 
 build: ## the release binaries: madang and madang-loadtest
 	@deploy/setup.sh build
-	@$(if $(filter dist,$(PROFILE)),$(ENV) deploy/dist/guided-build.sh,$(CARGO) build --profile $(CARGO_PROFILE) --locked --workspace --bins)
+	@$(if $(filter dist,$(PROFILE)),$(ENV) deploy/dist/guided-build.sh,$(PROFILE_ENV) cargo build --profile $(CARGO_PROFILE) --locked --workspace --bins)
 
 dist: PROFILE = dist
 dist: needs-dist build ## all that a release publishes, in the folder dist: archive, Debian package, image, chart and SDKs; slow
@@ -96,7 +98,7 @@ test-rust test-browser test-sdk:
 
 sim: ## the whole cluster in simulated time: new seeds for a minute (SECONDS=600), or one seed with its timeline (SEED=7)
 	@deploy/setup.sh build
-	@$(CARGO) test --profile $(CARGO_PROFILE) --locked --workspace --test sim -- run \
+	@$(PROFILE_ENV) cargo test --profile $(CARGO_PROFILE) --locked --workspace --test sim -- run \
 	  $(if $(SEED),--seed $(SEED)) $(if $(SECONDS),--seconds $(SECONDS)) $(ARGS)
 
 fault: ## random faults against three to five nodes, while clients resume and lose rights (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SEED=18)
@@ -166,7 +168,7 @@ curves: build ## how cost grows with size, as plots (ARGS=--small to see that it
 stages: build ## where the CPU time of a send and a delivery goes, with perf (ARGS=sends-ring for one); writes docs/benchmarks.md
 	@$(LOADTEST) measure stages $(ARGS)
 
-bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit, alternately (ARGS=acks-ring for one); writes docs/benchmarks.md
+bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit (ARGS=acks-ring for one); writes docs/benchmarks.md
 	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
 	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 

@@ -3,11 +3,12 @@
 #
 #   deploy/release-before.sh f1c2bb5           debug builds of madang and madang-loadtest, for the tests of upgrades
 #   deploy/release-before.sh f1c2bb5 release   madang alone with today's profile `release`, to be measured; `dist` gives the same
+#   deploy/release-before.sh f1c2bb5 incremental   the same, compiled as with MADANG_PROFILE=incremental
 #
 # It shares the build folder, and so most dependencies. Its own packages get a version that names the commit, by which
 # cargo and the tests tell releases apart.
 set -euo pipefail
-case "$#:${2:-debug}" in [12]:debug | 2:release | 2:dist) ;; *) sed -n 2,5p "$0" >&2; exit 2 ;; esac
+case "$#:${2:-debug}" in [12]:debug | 2:release | 2:dist | 2:incremental) ;; *) sed -n 2,6p "$0" >&2; exit 2 ;; esac
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/.."
 commit=$1 profile=${2:-debug}
@@ -16,11 +17,13 @@ profile=${profile/dist/release}
 [[ $commit =~ ^[0-9a-f]{7,}$ ]] || commit=$(git rev-parse --quiet --verify --short=8 "$commit^{commit}" || true)
 [ -n "$commit" ] || { echo "$1 names no commit: git log --oneline lists them" >&2; exit 2; }
 out="${XDG_CACHE_HOME:-$HOME/.cache}/madang/releases/$commit"
-programs="madang-loadtest madang"
+programs="madang-loadtest madang" within=env
 if [ "$profile" != debug ]; then
   profiles=$(awk '/^\[/ { inside = /^\[profile\./ } inside && !/^#/' Cargo.toml)
+  [ "$profile" != incremental ] || within=$here/incremental.sh
   # What was built with other profiles than today's is no fair match.
-  out="$out/$profile-$(cksum <<< "$profiles" | cut -d ' ' -f 1)"
+  out="$out/$profile-$(cksum <<< "$profiles$(grep -s ^export "$within")" | cut -d ' ' -f 1)"
+  profile=release
   programs=madang
 fi
 mkdir -p "$out"
@@ -42,7 +45,7 @@ cd "$work"
 version="version = \"0.0.0-of-$commit\""
 sed -i.old "s/^version = .*/$version/" Cargo.toml
 sed -i.old "/^name = \"madang/{n;s/.*/$version/;}" Cargo.lock
-build() { "$here/with-env.sh" env CARGO_TARGET_DIR="$work/target" cargo build --quiet --locked --workspace "$@"; }
+build() { "$here/with-env.sh" "$within" env CARGO_TARGET_DIR="$work/target" cargo build --quiet --locked --workspace "$@"; }
 if [ "$profile" = debug ]; then
   # With a test among the targets and these two settings of today's profile, most dependencies are those of `make test-all`.
   # The release's own crates carry little load in the tests, and compile in half the time without optimisation.
