@@ -32,14 +32,14 @@ pub(super) struct AcmeHttp {
 impl AcmeHttp {
     /// `trusted`: the root certificates of an authority of one's own (PEM); empty: those of the system.
     pub(super) fn new(trusted: &Path) -> Result<Self, AcmeError> {
-        let mut builder = outgoing_http::builder().timeout(TIMEOUT);
-        if !trusted.as_os_str().is_empty() {
+        let builder = if trusted.as_os_str().is_empty() {
+            outgoing_http::builder()
+        } else {
             let chain = madang_link::pem::certificates(trusted)?;
-            let roots: Result<Vec<Certificate>, _> =
-                chain.iter().map(|der| Certificate::from_der(der)).collect();
-            builder = builder.tls_certs_only(roots?);
-        }
-        Ok(Self { client: builder.build()?, wanted_pause: Arc::default() })
+            let roots = chain.iter().map(|der| Certificate::from_der(der));
+            outgoing_http::builder_trusting(roots.collect::<Result<_, _>>()?)
+        };
+        Ok(Self { client: builder.timeout(TIMEOUT).build()?, wanted_pause: Arc::default() })
     }
 
     /// The JSON at an address that needs no account, and when to ask again.

@@ -71,8 +71,7 @@ impl ApnsClient {
             }
         }
         let key = read_file("push.apns_key_file", &push.apns_key_file, TokenKey::es256_from_pem)?;
-        let http = crate::outgoing_http::builder()
-            .http2_prior_knowledge()
+        let http = crate::outgoing_http::http2_builder()
             .http2_keep_alive_interval(PING_EVERY)
             .http2_keep_alive_while_idle(true)
             .pool_idle_timeout(IDLE_MAX)

@@ -126,6 +126,7 @@ impl RuleReaders {
     fn update(&self, settings: &SettingsInForce) -> Result<(), Box<dyn Error>> {
         let (config, [service, filter, issuers], mut built) =
             (&settings.config, digests(settings), self.digests.lock());
+        crate::outgoing_http::forget_authorities();
         let [of_service, of_filter, of_issuers] = &mut *built;
         self.presence.set_to_contacts(options::presence(config).to_contacts);
         if *of_service != service {
