@@ -39,6 +39,7 @@ use crate::hold::hold;
 use crate::hot_room::{self, HotRoomArgs};
 use crate::idle::{self, IdleArgs};
 use crate::join_storm::{self, JoinStormArgs};
+use crate::life::{self, LifeScenarioArgs};
 use crate::media::{self, MediaArgs};
 use crate::mixed_day::{self, MixedDayArgs};
 use crate::presence_flap::{self, PresenceFlapArgs};
@@ -88,6 +89,9 @@ enum ScenarioArgs {
     /// Simulate a company's day: teams, direct rooms, read receipts, typing, reactions, presence and lost connections.
     /// With `--spike`, thousands of users make requests at a rate that does not wait for responses
     MixedDay(Scene<MixedDayArgs>),
+    /// The realistic workload: people write in direct rooms and groups, and four of five recipients are offline with a
+    /// phone. Exits with 1 if an acknowledged message or a notification is missing
+    Life(Scene<LifeScenarioArgs>),
     /// Upload and download many pictures and files at once, beside normal rooms. Exits with 1 if a download differs
     /// from its upload
     Media(Scene<MediaArgs>),
@@ -163,6 +167,12 @@ impl ScenarioArgs {
             Self::Idle(scene) => scene.run(knobs, idle::run).await,
             Self::ReconnectStorm(scene) => scene.run(knobs, reconnect_storm::run).await,
             Self::MixedDay(scene) => scene.run(knobs, mixed_day::run).await,
+            Self::Life(scene) => {
+                let service = scene.own.listen(scene.common.own.count()).await?;
+                let settings: Vec<_> = service.iter().flat_map(|service| service.settings()).collect();
+                let run = async |args: &_, setting: &_| life::run(args, setting, service.as_ref()).await;
+                scene.run_with(&settings, knobs, run).await
+            }
             Self::Media(scene) => scene.run(knobs, media::run).await,
             Self::Search(scene) => scene.run(knobs, search::run).await,
             Self::Age(args) => {

@@ -26,7 +26,6 @@ mod caught_up;
 mod chat_load;
 mod holder_process;
 mod populated_cluster;
-mod push_service;
 mod slack_export;
 
 pub mod aged;

@@ -8,10 +8,11 @@ mod never_reads;
 
 use std::collections::VecDeque;
 use std::io::{BufRead, Write};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, JoinSet};
@@ -187,7 +188,7 @@ impl Holder {
                 }]
             }
             Order::Tell => {
-                let places = |held: &Held| locked(&held.ledger).places().map(News::Heard).collect::<Vec<_>>();
+                let places = |held: &Held| held.ledger.lock().places().map(News::Heard).collect::<Vec<_>>();
                 let mut news: Vec<News> = self.held.iter().flat_map(places).collect();
                 news.push(News::Told);
                 news
@@ -268,15 +269,10 @@ impl WaitingClient {
 async fn listen(mut feed: PushFeed, ledger: Arc<Mutex<HeldLedger>>) {
     while let Some((_, push)) = feed.next().await {
         if let ServerPush::Events { room, seqs } = push {
-            let mut ledger = locked(&ledger);
+            let mut ledger = ledger.lock();
             seqs.for_each(|seq| ledger.heard(&room, seq));
         }
     }
-}
-
-/// Nobody panics while it is locked.
-fn locked(ledger: &Mutex<HeldLedger>) -> MutexGuard<'_, HeldLedger> {
-    ledger.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn micros(since: Instant) -> u64 {

@@ -44,6 +44,13 @@ impl Latencies {
         self.max_us = self.max_us.max(us);
     }
 
+    /// All of these together.
+    pub(crate) fn merged<'a>(parts: impl IntoIterator<Item = &'a Self>) -> Self {
+        let mut all = Self::default();
+        parts.into_iter().for_each(|part| all.merge(part));
+        all
+    }
+
     /// Adds all of another.
     pub fn merge(&mut self, other: &Self) {
         let Some(theirs) = &other.histogram_us else { return };

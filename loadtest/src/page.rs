@@ -38,9 +38,9 @@ impl Record {
                     main {
                         (wrong(&self.wrong))
                         (goals(&self.goals))
-                        (figures(&self.figures))
                         @if !self.charts.is_empty() { h2 { "Over time" } }
                         @for chart in &self.charts { (drawn(chart, &self.marks)) }
+                        (figures(&self.figures))
                         (knobs(&self.knobs))
                     }
                 }
@@ -71,59 +71,31 @@ fn wrong(wrong: &[String]) -> Markup {
     }
 }
 
-fn goals(goals: &[Goal]) -> Markup {
+/// A table under its heading; nothing if it has no rows.
+fn section<T>(title: &str, head: &Markup, rows: &[T], cells: impl Fn(&T) -> Markup) -> Markup {
     html! {
-        @if !goals.is_empty() {
-            h2 { "Goals" }
-            div class="wide" tabindex="0" role="region" aria-label="Goals" {
-                table {
-                    thead { tr { th { "" } th { "Wanted" } th { "Found" } } }
-                    tbody {
-                        @for goal in goals {
-                            tr {
-                                td class=(if goal.met { "good" } else { "bad" }) {
-                                    (if goal.met { "met" } else { "missed" })
-                                }
-                                td { (goal.wanted) }
-                                td { (goal.found) }
-                            }
-                        }
-                    }
-                }
+        @if !rows.is_empty() {
+            h2 { (title) }
+            div class="wide" tabindex="0" role="region" aria-label=(title) {
+                table { thead { tr { (head) } } tbody { @for row in rows { tr { (cells(row)) } } } }
             }
         }
     }
+}
+
+fn goals(goals: &[Goal]) -> Markup {
+    section("Goals", &html! { th { "" } th { "Wanted" } th { "Found" } }, goals, |goal| {
+        let (class, result) = if goal.met { ("good", "met") } else { ("bad", "missed") };
+        html! { td class=(class) { (result) } td { (goal.wanted) } td { (goal.found) } }
+    })
 }
 
 fn figures(figures: &[Figure]) -> Markup {
-    html! {
-        @if !figures.is_empty() {
-            h2 { "Figures" }
-            div class="wide" tabindex="0" role="region" aria-label="Figures" {
-                table {
-                    thead { tr { th { "What" } th class="number" { "How much" } th { "Unit" } th { "Better" } } }
-                    tbody {
-                        @for figure in figures {
-                            tr {
-                                td { (figure.name) }
-                                td class="number" { (shown(figure.value)) }
-                                td { (figure.unit) }
-                                td { (direction(figure.better)) }
-                            }
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn direction(better: Option<Better>) -> &'static str {
-    match better {
-        Some(Better::Lower) => "less",
-        Some(Better::Higher) => "more",
-        None => "",
-    }
+    let head = html! { th { "What" } th class="number" { "How much" } th { "Unit" } th { "Better" } };
+    section("Figures", &head, figures, |figure @ Figure { name, unit, better, .. }| {
+        let better = better.map_or("", |better| if better == Better::Lower { "less" } else { "more" });
+        html! { td { (name) } td class="number" { (figure.shown()) } td { (unit) } td { (better) } }
+    })
 }
 
 fn drawn(chart: &Chart, marks: &[Mark]) -> Markup {
@@ -160,19 +132,9 @@ fn legend(number: usize, line: &ChartLine) -> Markup {
 }
 
 fn knobs(knobs: &[Knob]) -> Markup {
-    html! {
-        @if !knobs.is_empty() {
-            h2 { "How it was set" }
-            div class="wide" tabindex="0" role="region" aria-label="How it was set" {
-                table {
-                    thead { tr { th { "Knob" } th class="number" { "Value" } } }
-                    tbody {
-                        @for knob in knobs { tr { td { (knob.name) } td class="number" { (knob.value) } } }
-                    }
-                }
-            }
-        }
-    }
+    section("How it was set", &html! { th { "Flag" } th class="number" { "Value" } }, knobs, |knob| {
+        html! { td { (knob.name) } td class="number" { (knob.value) } }
+    })
 }
 
 fn moment(at_ms: u64) -> String {

@@ -161,7 +161,7 @@ pub fn chat_text(report: &ChatReport) -> String {
     let mut text = String::new();
     let _ = writeln!(
         text,
-        "{} users in {} rooms of {}, {} senders, {} for {:.1} s",
+        "{} users in {} rooms of {}, {} senders, {} for {:.1} s; goose's tables also count the warm-up",
         report.users,
         report.rooms,
         report.room_size,

@@ -45,6 +45,6 @@ pub(crate) use resource_use::WatchedProcesses;
 pub use run_options::Setting;
 pub(crate) use run_options::{Findings, Played, chart};
 pub(crate) use speakers::Speaker;
-pub(crate) use steered_user::{Routine, SteeredUser};
+pub(crate) use steered_user::{ENDLESS, Routine, SteeredUser};
 pub(crate) use steering::Steering;
 pub(crate) use timeline::{Board, Span};

@@ -11,10 +11,7 @@ use super::shared_state::ChatHall;
 use super::usage::Usage;
 use crate::client::ClientError;
 use crate::goose_attack::Sample;
-use crate::scenario::{Routine, SteeredUser, Steering};
-
-/// Longer than any run: all that happens counts.
-const ENDLESS: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
+use crate::scenario::{ENDLESS, Routine, SteeredUser, Steering};
 
 /// Runs it. `options.plan` is the first group of users; each further one is as large, in rooms of its own.
 pub(crate) async fn run_steered(options: &ChatOptions, steering: &Steering) -> anyhow::Result<ChatReport> {

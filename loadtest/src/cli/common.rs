@@ -18,7 +18,7 @@ use crate::scenario::Record;
 #[derive(Debug, Args)]
 pub(super) struct CommonArgs {
     /// The URL of a node, or those of all nodes of a cluster, separated by commas. Users are spread over them; in
-    /// `replay` a user moves to the next node when its own fails
+    /// `replay` and `life` a user moves to the next node when its own fails
     #[arg(
         long,
         visible_alias = "nodes",

@@ -104,7 +104,7 @@ impl DrillArgs {
             DrillName::Split(command) => command.run(row, knobs, split::run).await,
             DrillName::Scale(command) => command.run(row, knobs, scale::run).await,
             DrillName::Live(command) => command.run(row, knobs, live::run).await,
-            DrillName::Life(command) if command.own.find_rate => {
+            DrillName::Life(command) if command.own.workload.find_rate => {
                 command.run(row, knobs, life::find_rate).await
             }
             DrillName::Life(command) => command.run(row, knobs, life::run).await,

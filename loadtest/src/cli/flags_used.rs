@@ -7,7 +7,8 @@ use crate::client::NodeUrls;
 use crate::scenario::{Knob, Steering, knob};
 
 /// Of what is run, not how: it differs between runs that are to be compared.
-const NOT_KNOBS: [&str; 7] = ["spike_metrics", "spike_svg", "server_pid", "keep", "ca", "help", "version"];
+const NOT_KNOBS: [&str; 8] =
+    ["spike_metrics", "spike_svg", "push_listen", "server_pid", "keep", "ca", "help", "version"];
 
 /// All knobs of the scenario or drill that was chosen, in their order.
 pub(super) fn knobs(cli: &Command, matches: &ArgMatches) -> Vec<Knob> {

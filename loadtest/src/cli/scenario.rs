@@ -17,23 +17,33 @@ const SECRET_VARIABLE: &str = "MADANG_PEER__SECRET";
 #[derive(Debug, Args)]
 pub(super) struct Scene<A: Args> {
     #[command(flatten)]
-    own: A,
+    pub(super) own: A,
     /// Process id of the server, to count its CPU time and memory; may be given more than once
     #[arg(long, value_name = "PID")]
     server_pid: Vec<u32>,
     #[command(flatten)]
-    common: CommonArgs,
+    pub(super) common: CommonArgs,
 }
 
 impl<A: Args> Scene<A> {
     /// Runs it and writes down what came of it.
     pub(super) async fn run(
+        self,
+        knobs: Vec<Knob>,
+        scenario: impl AsyncFnOnce(&A, &Setting) -> anyhow::Result<Record>,
+    ) -> anyhow::Result<RunOutcome> {
+        self.run_with(&[], knobs, scenario).await
+    }
+
+    /// The same, with further settings for the nodes of `--own-nodes`.
+    pub(super) async fn run_with(
         mut self,
+        settings: &[(&str, &str)],
         knobs: Vec<Knob>,
         scenario: impl AsyncFnOnce(&A, &Setting) -> anyhow::Result<Record>,
     ) -> anyhow::Result<RunOutcome> {
         // They end with the run.
-        let own = self.common.start_own(&SCENARIO_SETTINGS).await?;
+        let own = self.common.start_own(&[&SCENARIO_SETTINGS, settings].concat()).await?;
         self.server_pid.extend(own.iter().flat_map(LocalCluster::pids));
         let secret =
             if own.is_some() { Some(SECRET.to_owned()) } else { std::env::var(SECRET_VARIABLE).ok() };

@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 
 use super::DrillSetting;
 use super::faults::Wrong;
-use super::push_service::{PushServiceStub, StubArgs, subscribe_phone};
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use super::setting::QUICK_SETUP;
 use crate::accounts::patiently;
@@ -21,6 +20,7 @@ use crate::flag_values::{number, whole_ms, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
+use crate::push_service::{PushServiceStub, StubArgs, subscribe_phone};
 use crate::scenario::{Crowd, join_room};
 
 /// Requests at the same time during the set-up.
@@ -75,7 +75,7 @@ pub async fn run(
 ) -> anyhow::Result<DrillReport<EverybodyFigures>> {
     ensure!(2 * args.directs <= args.phones, "--phones must be at least twice --directs");
     let (service, shards) =
-        (PushServiceStub::start(StubArgs::taking(args.answer)).await?, args.shards.to_string());
+        (PushServiceStub::start(None, StubArgs::taking(args.answer)).await?, args.shards.to_string());
     let mut settings = vec![("MADANG_RAFT__SHARDS", shards.as_str())];
     settings.extend(service.settings());
     settings.extend(QUICK_SETUP);
@@ -85,7 +85,7 @@ pub async fn run(
 
     let (_, missing) = time_directs(&sender, before, &service, Instant::now() + PATIENCE).await?;
     ensure!(missing == 0, "{missing} direct messages caused no notification on a quiet node");
-    let direct_before = service.take_delays();
+    let direct_before = service.take_delays(DIRECT);
 
     let (cpu_before, begun) = (cluster.cpu_total()?, Instant::now());
     let mention = json!({ "cid": "all", "text": "Look here", "mentions": { "room": true } });

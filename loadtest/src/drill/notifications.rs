@@ -12,13 +12,13 @@ use serde_json::{Value, json};
 use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::faults::Wrong;
-use super::push_service::{PushServiceStub, StubArgs, subscribe_phone};
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::client::{HttpClient, NodeUrls};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::process::memory_bytes;
+use crate::push_service::{PushServiceStub, StubArgs, subscribe_phone};
 use crate::scenario::Crowd;
 
 /// People who are called. As many as one message may mention.
@@ -74,7 +74,7 @@ pub async fn run(
     args: &NotificationsArgs,
     setting: &DrillSetting,
 ) -> anyhow::Result<DrillReport<NotificationsFigures>> {
-    let service = PushServiceStub::start(args.push_service).await?;
+    let service = PushServiceStub::start(None, args.push_service).await?;
     let cluster = setting.start(1, &service.settings()).await?;
     let nodes = cluster.nodes(1)?;
     let node = cluster.pids().first().copied().context("a node without a process")?;

@@ -1,8 +1,10 @@
 //! The people who want to join, and the workers that send their requests in turn.
 
 use std::collections::{HashSet, VecDeque};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 use crate::client::{ClientError, HttpClient};
 use crate::scenario::PartReporter;
@@ -63,7 +65,7 @@ impl Gates {
         let mut due = begin + every.mul_f64(gate as f64 / self.gates as f64);
         while due < begin + self.length {
             tokio::time::sleep_until(due.into()).await;
-            let Some(person) = self.with(|crowd| crowd.waiting.pop_front()) else { return Ok(()) };
+            let Some(person) = self.crowd.lock().waiting.pop_front() else { return Ok(()) };
             self.knock(person, due, &tell).await;
             due += every;
         }
@@ -77,7 +79,7 @@ impl Gates {
             return self.let_in(due, tell);
         };
         // Whose join before was not answered may have entered by it.
-        if error.is("conflict") && self.with(|crowd| crowd.unsure.contains(&person)) {
+        if error.is("conflict") && self.crowd.lock().unsure.contains(&person) {
             return self.let_in(due, tell);
         }
         match &error {
@@ -88,21 +90,15 @@ impl Gates {
             ClientError::Refused(_) => tell.failed(JOIN, BROKEN, due, &error),
             _ => tell.failed(JOIN, UNANSWERED, due, &error),
         }
-        let sure = error.is("rate_limited");
-        self.with(|crowd| {
-            if !sure {
-                crowd.unsure.insert(person);
-            }
-            crowd.waiting.push_back(person);
-        });
+        let mut crowd = self.crowd.lock();
+        if !error.is("rate_limited") {
+            crowd.unsure.insert(person);
+        }
+        crowd.waiting.push_back(person);
     }
 
     fn let_in(&self, due: Instant, tell: &PartReporter) {
         tell.done(JOIN, due);
         tell.count(ADMITTED, 1);
-    }
-
-    fn with<T>(&self, act: impl FnOnce(&mut Crowded) -> T) -> T {
-        act(&mut self.crowd.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }

@@ -1,5 +1,5 @@
 //! The same load on today's nodes, on those of an earlier commit and on NATS, in turns, so that all feel the same noise
-//! of the machine. Ratios are of the medians.
+//! of the machine. Under a realistic load the two programs run at the same time. Ratios are of the medians.
 //!
 //! Work that is put off counts: CPU time is taken from the first message until the servers have stopped in order.
 //! `loads` and `figures` are pure.
@@ -20,8 +20,10 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use figures::{NATS_SYNCED, PeerFigure, PeerTurn, PeerTurns};
+use futures_util::future::try_join_all;
 use life::{LIFE_LOADS, LifePeer, LifePeerLoad};
 use loads::{LOADS, NatsMode, PeerRun};
+use tokio::sync::Barrier;
 
 use super::is_wanted;
 use crate::benchmark_page::{BenchmarkRow, write_row};
@@ -91,7 +93,10 @@ pub async fn peers(args: &PeersArgs, page: &Path) -> anyhow::Result<RunOutcome> 
         if turns.today.iter().any(|turn| turn.is_faulty) {
             outcome = RunOutcome::Faulty;
         }
-        args.write(page, load.name, load.row, turns.row_text(load.figures))?;
+        // The page has figures of a program that had the machine to itself.
+        if args.before.is_none() || load.figures.contains(&PeerFigure::SteadyRate) {
+            args.write(page, load.name, load.row, turns.row_text(load.figures))?;
+        }
     }
     Ok(outcome)
 }
@@ -162,17 +167,15 @@ async fn in_turns(
 
 async fn life_in_turns(load: &LifePeerLoad, args: &PeersArgs) -> anyhow::Result<PeerTurns> {
     let lasts = args.seconds.unwrap_or(LIFE_TURN_LASTS);
-    let mut today = LifePeer::set_up(load, lasts, &server_binary(args.madang.clone())).await?;
-    let mut before = match &args.before {
-        Some(madang) => Some(LifePeer::set_up(load, lasts, madang).await?),
-        None => None,
-    };
-    let mut turns = PeerTurns::default();
+    let programs = [Some(server_binary(args.madang.clone())), args.before.clone()];
+    let peers = programs.iter().flatten().map(|madang| LifePeer::set_up(load, lasts, madang));
+    let mut peers = try_join_all(peers).await?;
+    let (mut turns, together) = (PeerTurns::default(), Barrier::new(peers.len()));
     for number in 1..=args.turns {
-        let told = |who, turn| tell(load.name, load.figures, number, who, turn);
-        turns.today.push(told("today", today.measure().await?));
-        if let Some(before) = &mut before {
-            turns.before.push(told("before", before.measure().await?));
+        let measured = try_join_all(peers.iter_mut().map(|peer| peer.measure(&together))).await?;
+        let sides = [("today", &mut turns.today), ("before", &mut turns.before)];
+        for (turn, (who, all)) in measured.into_iter().zip(sides) {
+            all.push(tell(load.name, load.figures, number, who, turn));
         }
     }
     Ok(turns)

@@ -33,8 +33,12 @@ pub(super) fn findings(length: Duration, people: u64, messages: Option<u64>, pla
         figures.push(figure("servers for each message, all else included", each, "ms", Some(Better::Lower)));
     }
     let unsaid = messages.map(|messages| messages.saturating_sub(played.counted(SEND)));
-    let mut goals = Vec::from_iter(unsaid.map(|unsaid| Goal::none_of("messages not said", unsaid)));
-    goals.push(Goal::none_of("people who do not end level", people.saturating_sub(played.counted(LEVEL))));
+    let mut goals =
+        Vec::from_iter(unsaid.map(|unsaid| Goal::none_of("planned messages that were not sent", unsaid)));
+    goals.push(Goal::none_of(
+        "people who do not end with all messages",
+        people.saturating_sub(played.counted(LEVEL)),
+    ));
     let mut charts = vec![
         played.often("What people do", &OPERATIONS),
         played.slowest(&OPERATIONS),

@@ -117,6 +117,14 @@ pub(crate) fn times(name: &str, summary: &LatencySummary) -> Vec<Figure> {
     us.map(|(part, us)| figure(&format!("{name} {part}"), us as f64 / 1e3, "ms", Some(Better::Lower))).into()
 }
 
+impl Figure {
+    /// A count has no decimals.
+    pub(crate) fn shown(&self) -> String {
+        let is_count = self.unit.is_empty() && self.value.fract() == 0.0;
+        if is_count { self.value.to_string() } else { shown(self.value) }
+    }
+}
+
 impl Record {
     /// For people.
     pub fn text(&self) -> String {
@@ -124,7 +132,7 @@ impl Record {
         let rows: Vec<Vec<String>> = self
             .figures
             .iter()
-            .map(|figure| vec![figure.name.clone(), shown(figure.value), figure.unit.clone()])
+            .map(|figure| vec![figure.name.clone(), figure.shown(), figure.unit.clone()])
             .collect();
         let _ = writeln!(text, "{}", table(&rows));
         for goal in &self.goals {

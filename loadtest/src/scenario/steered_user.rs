@@ -16,6 +16,8 @@ use super::complaints::Complaints;
 use crate::client::ClientError;
 use crate::goose_attack::{Sample, execute, record};
 
+/// Longer than any run, which goose ends.
+pub(crate) const ENDLESS: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 /// After a deed that went wrong: goose may have no wait of its own.
 const PAUSE: Duration = Duration::from_secs(1);
 

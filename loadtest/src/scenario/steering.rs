@@ -15,7 +15,7 @@ const USERS_MAX: usize = 100_000;
 /// Who raises and lowers the users of a run. Without any of it they all stay from the start to the end.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct Steering {
-    /// Goose's test plan instead of `--users`: steps of users and the time to reach them, such as '10,5s;10,30s;0,5s'
+    /// Goose's test plan, in place of a fixed number of users: steps of users and the time to reach them, such as '10,5s;10,30s;0,5s'
     #[arg(long, value_name = "PLAN", value_parser = test_plan)]
     test_plan: Option<TestPlan>,
     /// Open goose's telnet controller, at 127.0.0.1:5116 unless given. Without a plan the run lasts until `shutdown`

@@ -61,24 +61,15 @@ impl Board {
     /// How long it took in a span. Seconds count whole, by their beginnings.
     pub(crate) fn summary(&self, name: &'static str, span: Span) -> LatencySummary {
         let seconds = self.seconds(span);
-        let mut all = Latencies::default();
-        self.with(name, |track| {
-            track
-                .times
-                .get(clip(&seconds, track.times.len()))
-                .into_iter()
-                .flatten()
-                .for_each(|one| all.merge(one));
-        });
-        all.summary()
+        let all =
+            |track: &mut Track| Latencies::merged(track.times.iter().take(seconds.end).skip(seconds.start));
+        self.with(name, all).summary()
     }
 
     /// How often it happened in a span.
     pub(crate) fn counted(&self, name: &'static str, span: Span) -> u64 {
         let seconds = self.seconds(span);
-        self.with(name, |track| {
-            track.counts.get(clip(&seconds, track.counts.len())).into_iter().flatten().sum()
-        })
+        self.with(name, |track| track.counts.iter().take(seconds.end).skip(seconds.start).sum())
     }
 
     /// What 99 of 100 did not exceed in each second, in milliseconds; seconds in which nothing was due are left out.
@@ -130,10 +121,6 @@ fn at_second<T: Default + Clone>(slots: &mut Vec<T>, second: usize, act: impl Fn
         slots.resize(second + 1, T::default());
     }
     slots.get_mut(second).map(act);
-}
-
-fn clip(seconds: &std::ops::Range<usize>, len: usize) -> std::ops::Range<usize> {
-    seconds.start.min(len)..seconds.end.min(len)
 }
 
 #[cfg(test)]

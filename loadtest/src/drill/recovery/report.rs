@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::GB;
+use crate::drill::far::median;
 use crate::drill::report::{DrillFigures, FigureRow, row};
 use crate::goal::Goal;
 
@@ -68,9 +69,7 @@ impl Return {
 impl RecoveryStep {
     /// The median of a figure over all returns.
     pub(crate) fn middle(&self, figure: impl Fn(&Return) -> f64) -> f64 {
-        let mut figures: Vec<f64> = self.returns.iter().map(figure).collect();
-        figures.sort_unstable_by(f64::total_cmp);
-        figures.get(figures.len() / 2).copied().unwrap_or_default()
+        median(self.returns.iter().map(figure)).unwrap_or_default()
     }
 
     fn worst(&self, figure: impl Fn(&Return) -> f64) -> f64 {

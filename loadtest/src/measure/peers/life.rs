@@ -7,17 +7,22 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::{Args, Command, FromArgMatches};
+use tokio::sync::{Barrier, Mutex};
 
 use super::figures::PeerFigure::{self, AckP99, IdleCores, MessageCpu, Messages, Notifications, SteadyRate};
 use super::figures::{PeerTurn, idle_cores};
 use crate::accounts::fresh_run_id;
 use crate::drill::DrillSetting;
-use crate::drill::life::{LifeArgs, LifeFigures, LifeWorld, RateSearch};
+use crate::drill::life::{LifeArgs, found};
+use crate::life::{LifeFigures, LifeWorld, RateSearch, Workload};
 use crate::process::ended_children_cpu_time;
 
 const COST: &[PeerFigure] = &[MessageCpu, Messages, Notifications, AckP99];
 /// Two in each third of a turn. Each costs the nodes a request for their metrics.
 const PERIODS: u32 = 6;
+
+/// Held during a search, which needs the whole machine, and to stop nodes, whose CPU time is only known as a sum.
+static ALONE: Mutex<()> = Mutex::const_new(());
 
 pub(super) struct LifePeerLoad {
     pub(super) name: &'static str,
@@ -27,7 +32,7 @@ pub(super) struct LifePeerLoad {
     pub(super) figures: &'static [PeerFigure],
 }
 
-pub(super) static LIFE_LOADS: [LifePeerLoad; 5] = [
+pub(super) static LIFE_LOADS: [LifePeerLoad; 6] = [
     LifePeerLoad {
         name: "life-ring-rate",
         row: "the highest steady rate of a realistic workload, three nodes",
@@ -54,6 +59,12 @@ pub(super) static LIFE_LOADS: [LifePeerLoad; 5] = [
         flags: "--groups 20000 --groups-each 10 --rate 400 --nodes 1",
         figures: COST,
     },
+    LifePeerLoad {
+        name: "life-ring-light",
+        row: "a realistic workload in 5,000 groups, three nodes",
+        flags: "--groups 5000 --groups-each 10 --rate 400",
+        figures: COST,
+    },
 ];
 
 /// One program under one load. Between its turns the nodes do not run.
@@ -67,7 +78,7 @@ impl LifePeerLoad {
     fn args(&self, duration: Duration) -> anyhow::Result<LifeArgs> {
         let command = LifeArgs::augment_args(Command::new("life").no_binary_name(true));
         let args = LifeArgs::from_arg_matches(&command.try_get_matches_from(self.flags.split(' '))?)?;
-        Ok(LifeArgs { duration, periods: PERIODS, ..args })
+        Ok(LifeArgs { workload: Workload { duration, ..args.workload }, periods: PERIODS, ..args })
     }
 }
 
@@ -76,28 +87,35 @@ impl LifePeer {
         eprintln!("{}: making the people and rooms for {}", load.name, madang.display());
         let args = load.args(lasts)?;
         let setting = DrillSetting { madang: Some(madang.to_owned()), keep: false, run_id: fresh_run_id() };
-        let mut world = LifeWorld::found(&args, &setting).await?;
+        let mut world = found(&args, &setting).await?;
         world.drain().await?;
-        world.stop().await?;
-        Ok(Self { world, search: args.find_rate.then(|| RateSearch::from_guess(args.rate)) })
+        world.nodes_alone()?.stop_all().await?;
+        let search = args.workload.find_rate.then(|| RateSearch::from_guess(args.workload.rate));
+        Ok(Self { world, search })
     }
 
-    pub(super) async fn measure(&mut self) -> anyhow::Result<PeerTurn> {
+    /// At a fixed rate, all programs begin `together`, so that the machine's noise is the same for them.
+    pub(super) async fn measure(&mut self, together: &Barrier) -> anyhow::Result<PeerTurn> {
         let world = &mut self.world;
-        world.cluster.start_all().await?;
-        world.warm_up().await?;
         if let Some(search) = &mut self.search {
+            let _alone = ALONE.lock().await;
+            world.nodes_alone()?.start_all().await?;
             let found = world.find_rate(*search).await?;
-            world.stop().await?;
+            world.nodes_alone()?.stop_all().await?;
             let Some(best) = found.best() else { return Ok(PeerTurn::default()) };
             *search = RateSearch::near(best.rate);
             return Ok(PeerTurn { steady_rate: best.rate, ..turn_of(&best.figures) });
         }
-        let (others, before) = (ended_children_cpu_time()?, world.cluster.cpu_total()?);
+        world.nodes_alone()?.start_all().await?;
+        world.warm_up().await?;
+        together.wait().await;
+        let before = world.cpu_time()?;
         let figures = world.play().await?;
         world.drain().await?;
-        let until_stop = world.cluster.cpu_total()?.saturating_sub(before);
-        world.stop().await?;
+        together.wait().await;
+        let _alone = ALONE.lock().await;
+        let (others, until_stop) = (ended_children_cpu_time()?, world.cpu_time()?.saturating_sub(before));
+        world.nodes_alone()?.stop_all().await?;
         let cpu = ended_children_cpu_time()?.saturating_sub(others + before);
         eprintln!(
             "CPU time of the nodes {:.2} s, of which {:.2} s under load and {:.2} s to stop; of the load generator {:.2} s",
@@ -130,9 +148,9 @@ mod tests {
     #[test]
     fn the_drill_takes_the_flags_of_each_load_and_they_fit_its_row() {
         for load in &LIFE_LOADS {
-            let args = load.args(Duration::ZERO).unwrap();
+            let LifeArgs { nodes, workload, .. } = load.args(Duration::ZERO).unwrap();
             let said = ["three nodes", "20,000 groups", "highest"].map(|words| load.row.contains(words));
-            assert_eq!([args.nodes == 3, args.groups == 20_000, args.find_rate], said, "{}", load.name);
+            assert_eq!([nodes == 3, workload.groups == 20_000, workload.find_rate], said, "{}", load.name);
         }
     }
 }

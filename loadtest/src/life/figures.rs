@@ -1,11 +1,10 @@
-//! The figures and goals of the drill `life`. Pure.
+//! The figures of a load, period by period, and the goals by which it is steady. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::Serialize;
 
-use crate::drill::report::{DrillFigures, FigureRow, row};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 
@@ -21,8 +20,6 @@ const MEDIAN_GROWTH_MAX_S: f64 = 0.5;
 const BEHIND_MAX_S: f64 = 2.0;
 /// Even an idle node reports up to 4 s: a notification waits 2 s for an open page, and the age is renewed every 2 s.
 const NOTIFICATIONS_BEHIND_MAX_S: f64 = 5.0;
-/// A further notification from the same room waits up to so long on purpose.
-const NOTIFICATION_PAUSE_S: f64 = 60.0;
 /// Who has just disconnected misses a message.
 const DELIVERED_MIN_PERCENT: f64 = 97.0;
 
@@ -46,6 +43,8 @@ pub struct LifePeriod {
     pub to_phones: u64,
     /// From a message to its notification at the push service.
     pub notifications: LatencySummary,
+    /// The same without those that wait on purpose.
+    pub prompt_notifications: LatencySummary,
     pub memory_bytes: u64,
     /// The part of the memory that does not hold files.
     pub heap_bytes: u64,
@@ -91,20 +90,17 @@ impl LifeFigures {
         self.periods.iter().map(figure).sum()
     }
 
-    pub(super) fn goals(&self, rate: f64) -> Vec<Goal> {
+    pub(crate) fn goals(&self, rate: f64) -> Vec<Goal> {
         let sent_per_s = self.per_second(|period| period.acks.count);
         // In a period without any notification, they may have waited since the start.
         let delay_s = |period: &LifePeriod| match period.notifications.count {
             0 => period.end_s,
-            _ => {
-                let pause_s = if period.end_s > NOTIFICATION_PAUSE_S { NOTIFICATION_PAUSE_S } else { 0.0 };
-                (period.notifications.p95_us as f64 / 1e6 - pause_s).max(0.0)
-            }
+            _ => period.prompt_notifications.p95_us as f64 / 1e6,
         };
-        let mut goals = vec![
-            Goal::about("messages", rate, 5.0, sent_per_s, "/s"),
-            Goal::below("growth of the notifications' delay p95", GROWTH_MAX_S, self.growth(delay_s), "s"),
-        ];
+        let grows =
+            Goal::below("growth of the notifications' delay p95", GROWTH_MAX_S, self.growth(delay_s), "s");
+        let mut goals = vec![Goal::about("messages", rate, 5.0, sent_per_s, "/s")];
+        goals.extend(self.has_phones().then_some(grows));
         for name in self.backlogs() {
             let growth = self.growth(|period| period.backlog_s.get(name).copied().unwrap_or_default());
             goals.push(Goal::below(&format!("growth of the backlog of {name}"), GROWTH_MAX_S, growth, "s"));
@@ -112,8 +108,8 @@ impl LifeFigures {
         goals
     }
 
-    /// The goals that a steady rate meets. Delays are medians, because some notifications wait for a minute on purpose.
-    pub(super) fn steadiness(&self) -> Vec<Goal> {
+    /// The goals that a steady rate meets.
+    pub(crate) fn steadiness(&self) -> Vec<Goal> {
         let late = 100.0 * (self.late_acks + self.unsent) as f64 / (self.acks.count + self.unsent) as f64;
         let missing = self.sum(|period| period.to_online as f64 - period.deliveries.count as f64);
         let delivered = 100.0 - 100.0 * missing / self.sum(|period| period.to_online as f64).max(1.0);
@@ -124,7 +120,14 @@ impl LifeFigures {
             Goal::above("deliveries to those who are online", DELIVERED_MIN_PERCENT, delivered, "%"),
         ];
         goals.extend(self.delay_goals("deliveries", |period| period.deliveries));
-        goals.extend(self.delay_goals("notifications", |period| period.notifications));
+        if self.has_phones() {
+            // A period in which all notifications have waited on purpose has no delay.
+            let prompt = |period: &LifePeriod| LatencySummary {
+                count: period.notifications.count,
+                ..period.prompt_notifications
+            };
+            goals.extend(self.delay_goals("notifications", prompt));
+        }
         for name in self.backlogs() {
             let age_s = self.least_late(|period| period.backlog_s.get(name).copied().unwrap_or_default());
             goals.push(Goal::below(&format!("backlog of {name} at the end"), age_max_s(name), age_s, "s"));
@@ -134,6 +137,10 @@ impl LifeFigures {
 
     pub(crate) fn failed(&self) -> u64 {
         self.periods.iter().map(|period| period.failed).sum()
+    }
+
+    fn has_phones(&self) -> bool {
+        self.periods.iter().any(|period| period.to_phones > 0)
     }
 
     fn delay_goals(&self, name: &str, delays: impl Fn(&LifePeriod) -> LatencySummary) -> [Goal; 2] {
@@ -166,43 +173,8 @@ impl LifeFigures {
         self.sum(|period| count(period) as f64) / self.sum(|period| period.seconds)
     }
 
-    fn backlogs(&self) -> BTreeSet<&str> {
+    pub(crate) fn backlogs(&self) -> BTreeSet<&str> {
         self.periods.iter().flat_map(|period| period.backlog_s.keys()).map(String::as_str).collect()
-    }
-}
-
-impl DrillFigures for LifeFigures {
-    fn rows(&self) -> Vec<FigureRow> {
-        let label = |period: &LifePeriod| row(format!("to {:.0} s", period.end_s));
-        let speed = |period: &LifePeriod| {
-            label(period)
-                .figure("messages", period.acks.count as f64 / period.seconds, "/s")
-                .figure("ack p99", period.acks.p99_us as f64 / 1e3, "ms")
-                .figure("delivery p99", period.deliveries.p99_us as f64 / 1e3, "ms")
-                .figure("notifications", period.notifications.count as f64 / period.seconds, "/s")
-                .times("delay", &period.notifications)
-                .figure("cores", period.cpu_seconds / period.seconds, "")
-        };
-        let state = |period: &LifePeriod| {
-            let memory = label(period)
-                .megabytes("memory", period.memory_bytes)
-                .megabytes("without files", period.heap_bytes)
-                .figure("stores", period.store_bytes.map(|bytes| bytes as f64 / 1e6), "MB");
-            let with_age =
-                |row: FigureRow, name: &str| row.figure(name, period.backlog_s.get(name).copied(), "s");
-            self.backlogs().into_iter().fold(memory, with_age)
-        };
-        let cpu_us =
-            self.sum(|period| period.cpu_seconds) * 1e6 / self.sum(|period| period.acks.count as f64);
-        let whole = row("whole run")
-            .figure("messages", self.per_second(|period| period.acks.count), "/s")
-            .figure("to phones", self.per_second(|period| period.to_phones), "/s")
-            .figure("notifications", self.per_second(|period| period.notifications.count), "/s")
-            .figure("CPU of a message", cpu_us, "µs")
-            .figure("of the load generator", self.own_cpu_seconds * 1e6 / self.acks.count as f64, "µs")
-            .megabytes("memory at the end", self.periods.last().map_or(0, |period| period.memory_bytes))
-            .headline(&["messages", "notifications", "CPU of a message", "memory at the end"]);
-        self.periods.iter().map(speed).chain(self.periods.iter().map(state)).chain([whole]).collect()
     }
 }
 
@@ -222,7 +194,7 @@ impl RateTrial {
     }
 
     /// "steady", or the first goal that was missed.
-    pub(super) fn verdict(&self) -> String {
+    pub(crate) fn verdict(&self) -> String {
         let missed = self.goals.iter().find(|goal| !goal.met);
         missed.map_or_else(|| "steady".to_owned(), |goal| goal.text().trim_end().to_owned())
     }
@@ -233,23 +205,10 @@ impl RateFigures {
     pub(crate) fn best(&self) -> Option<&RateTrial> {
         self.trials.iter().find(|trial| Some(trial.rate) == self.steady_rate)
     }
-}
 
-impl DrillFigures for RateFigures {
-    fn rows(&self) -> Vec<FigureRow> {
-        let tried = |trial: &RateTrial| {
-            let figures = &trial.figures;
-            let seconds = figures.sum(|period| period.seconds);
-            row(format!("{:.0}/s", trial.rate))
-                .figure("ack p99", figures.acks.p99_us as f64 / 1e3, "ms")
-                .figure("notifications", figures.per_second(|period| period.notifications.count), "/s")
-                .figure("cores", figures.sum(|period| period.cpu_seconds) / seconds, "")
-                .figure("of the load generator", figures.own_cpu_seconds / seconds, "")
-                .cell("result", trial.verdict())
-        };
-        let found =
-            row("highest steady rate").figure("messages", self.steady_rate, "/s").headline(&["messages"]);
-        self.trials.iter().map(tried).chain([found]).collect()
+    /// The goals of the highest steady rate, or else of the last one tried.
+    pub(crate) fn goals(&self) -> Vec<Goal> {
+        self.best().or(self.trials.last()).map(|trial| trial.goals.clone()).unwrap_or_default()
     }
 }
 
@@ -262,11 +221,9 @@ mod tests {
         let period = |(delay_s, age_s): (u64, f64)| LifePeriod {
             seconds: 10.0,
             acks: LatencySummary { count: 100, ..LatencySummary::default() },
-            notifications: LatencySummary {
-                count: 1,
-                p95_us: delay_s * 1_000_000,
-                ..LatencySummary::default()
-            },
+            to_phones: 1,
+            notifications: LatencySummary { count: 1, ..LatencySummary::default() },
+            prompt_notifications: LatencySummary { p95_us: delay_s * 1_000_000, ..LatencySummary::default() },
             backlog_s: BTreeMap::from([("search".to_owned(), age_s)]),
             ..LifePeriod::default()
         };
@@ -285,6 +242,7 @@ mod tests {
             end_s,
             to_online: 100,
             deliveries: quick,
+            to_phones: 100,
             notifications: quick,
             ..LifePeriod::default()
         };
@@ -316,8 +274,12 @@ mod tests {
 
         let grows = "growth of the notifications' delay p50 under 0.5 s";
         let stays = "notifications' delay p50 at the end under 2 s";
-        check(|run| run.periods[2].notifications.p50_us = 600_000, &[grows]);
-        check(|run| run.periods.iter_mut().for_each(|all| all.notifications.p50_us = 3_000_000), &[stays]);
+        check(|run| run.periods[2].prompt_notifications.p50_us = 600_000, &[grows]);
+        check(
+            |run| run.periods.iter_mut().for_each(|all| all.prompt_notifications.p50_us = 3_000_000),
+            &[stays],
+        );
+        check(|run| run.periods[2].notifications.p50_us = 60_000_000, &[]);
         check(|run| run.periods[2].notifications.count = 0, &[grows, stays]);
 
         let behind = || BTreeMap::from([("search".to_owned(), 2.0)]);
@@ -332,19 +294,13 @@ mod tests {
 
     #[test]
     fn notifications_that_wait_a_minute_on_purpose_are_no_growth() {
-        let grows = |last_end_s, last_p95_us| {
-            let period = |(end_s, p95_us)| LifePeriod {
-                end_s,
-                notifications: LatencySummary { count: 1, p95_us, ..LatencySummary::default() },
-                ..LifePeriod::default()
-            };
-            let periods = [(20.0, 80_000), (last_end_s, last_p95_us)].map(period).to_vec();
-            let goals = LifeFigures { periods, ..LifeFigures::default() }.goals(1.0);
-            goals.iter().any(|goal| goal.wanted.contains("p95") && !goal.met)
-        };
-        assert!(!grows(180.0, 60_300_000));
-        assert!(grows(180.0, 62_000_000));
-        assert!(grows(40.0, 2_000_000));
+        let mut run = LifeFigures { periods: vec![LifePeriod::default(); 2], ..LifeFigures::default() };
+        run.periods.iter_mut().for_each(|period| (period.to_phones, period.notifications.count) = (1, 1));
+        let grows = |run: &LifeFigures| run.goals(1.0).iter().any(|it| it.wanted.contains("p95") && !it.met);
+        run.periods[1].notifications.p95_us = 60_300_000;
+        assert!(!grows(&run));
+        run.periods[1].prompt_notifications.p95_us = 2_000_000;
+        assert!(grows(&run));
     }
 
     fn notifications(age_s: f64) -> BTreeMap<String, f64> {

@@ -2,12 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
-use http_body_util::{BodyExt, Empty};
+use http_body_util::{BodyExt, Empty, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::RETRY_AFTER;
 use hyper::service::service_fn;
@@ -33,11 +34,13 @@ const REFUSALS_MAX: u32 = 2;
 const SECRET: &str = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 /// A request that arrives so soon after the first 429 was already under way.
 const UNDER_WAY_FOR: Duration = Duration::from_millis(250);
+/// A longer body is no notification.
+const BODY_BYTES_MAX: usize = 1 << 20;
 /// How long a subscription is retried.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 #[derive(Debug, Clone, Copy, Args)]
-pub(super) struct StubArgs {
+pub(crate) struct StubArgs {
     /// Milliseconds that the push service takes to respond
     #[arg(long = "answer-ms", default_value = "100", value_name = "MS", value_parser = whole_ms(0..=10_000))]
     delay: Duration,
@@ -48,16 +51,16 @@ pub(super) struct StubArgs {
 
 impl StubArgs {
     /// A service that responds at once and never fails.
-    pub(super) const PROMPT: Self = Self::taking(Duration::ZERO);
+    pub(crate) const PROMPT: Self = Self::taking(Duration::ZERO);
 
     /// A service that never fails.
-    pub(super) const fn taking(delay: Duration) -> Self {
+    pub(crate) const fn taking(delay: Duration) -> Self {
         Self { delay, fails_every: 0 }
     }
 }
 
 /// The service. Dropping it ends it.
-pub(super) struct PushServiceStub {
+pub(crate) struct PushServiceStub {
     url: String,
     secret_file: NamedTempFile,
     counts: Arc<Counts>,
@@ -81,7 +84,10 @@ struct Counts {
     taken: Mutex<HashSet<String>>,
     /// From a message to its notification, by the notification's reason.
     delays: Mutex<HashMap<String, Latencies>>,
+    receiver: OnceLock<Box<StubReceiver>>,
 }
+
+type StubReceiver = dyn Fn(&StubNotification) + Send + Sync;
 
 /// What is read of a request's body.
 #[derive(Default, Deserialize)]
@@ -90,15 +96,20 @@ struct StubBody {
 }
 
 #[derive(Default, Deserialize)]
-struct StubNotification {
-    reason: Option<String>,
+#[serde(default)]
+pub(crate) struct StubNotification {
+    pub(crate) address: String,
+    pub(crate) reason: String,
+    pub(crate) room: String,
+    pub(crate) seq: u64,
+    pub(crate) at_ms: u64,
     silent: Option<IgnoredAny>,
-    at_ms: Option<u64>,
 }
 
 impl PushServiceStub {
-    pub(super) async fn start(args: StubArgs) -> anyhow::Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0").await?;
+    /// Without an address it listens at a free port.
+    pub(crate) async fn start(address: Option<SocketAddr>, args: StubArgs) -> anyhow::Result<Self> {
+        let listener = TcpListener::bind(address.unwrap_or(([127, 0, 0, 1], 0).into())).await?;
         let (address, counts) =
             (listener.local_addr()?, Arc::new(Counts { delay: Mutex::new(args.delay), ..Counts::default() }));
         let secret_file = NamedTempFile::new()?;
@@ -123,60 +134,69 @@ impl PushServiceStub {
     }
 
     /// The settings with which a node sends its notifications here.
-    pub(super) fn settings(&self) -> [(&str, &str); 2] {
+    pub(crate) fn settings(&self) -> [(&str, &str); 2] {
         let secret_file = self.secret_file.path().to_str().unwrap_or_default();
         [("MADANG_PUSH__WEBHOOK_URL", self.url.as_str()), ("MADANG_PUSH__WEBHOOK_SECRET_FILE", secret_file)]
     }
 
+    /// The same as commands for a shell, for nodes that somebody else starts.
+    pub(crate) fn shell_settings(&self) -> String {
+        let url = self.url.replace("//0.0.0.0:", "//THIS_MACHINE:").replace("//[::]:", "//THIS_MACHINE:");
+        let secret = "MADANG_PUSH__WEBHOOK_SECRET_FILE=$PWD/push-secret";
+        format!("  echo {SECRET} > push-secret\n  export MADANG_PUSH__WEBHOOK_URL={url} {secret}")
+    }
+
+    /// From now on `receiver` gets each notification that is taken, but no silent change. There is only one receiver.
+    pub(crate) fn pass_on(&self, receiver: impl Fn(&StubNotification) + Send + Sync + 'static) {
+        self.counts.receiver.get_or_init(|| Box::new(receiver));
+    }
+
     /// The delays of the notifications that have this reason. Silent changes are not counted.
-    pub(super) fn delays(&self, reason: &str) -> LatencySummary {
+    pub(crate) fn delays(&self, reason: &str) -> LatencySummary {
         self.counts.delays.lock().get(reason).map(Latencies::summary).unwrap_or_default()
     }
 
-    /// The delays of the notifications of all reasons. They are then forgotten.
-    pub(super) fn take_delays(&self) -> LatencySummary {
-        let by_reason = std::mem::take(&mut *self.counts.delays.lock());
-        let mut all = Latencies::default();
-        by_reason.values().for_each(|delays| all.merge(delays));
-        all.summary()
+    /// The same, and they are then forgotten.
+    pub(crate) fn take_delays(&self, reason: &str) -> LatencySummary {
+        self.counts.delays.lock().remove(reason).unwrap_or_default().summary()
     }
 
     /// How many different mentions were taken.
-    pub(super) fn taken(&self) -> usize {
+    pub(crate) fn taken(&self) -> usize {
         self.counts.taken.lock().len()
     }
 
     /// From now on each response takes so long.
-    pub(super) fn slow_down(&self, delay: Duration) {
+    pub(crate) fn slow_down(&self, delay: Duration) {
         *self.counts.delay.lock() = delay;
     }
 
     /// Responds with 429 for so long, from the next request on. There is only one such pause.
-    pub(super) fn pause(&self, length: Duration) {
+    pub(crate) fn pause(&self, length: Duration) {
         self.counts.pause.lock().0 = length;
     }
 
-    pub(super) fn has_paused(&self) -> bool {
+    pub(crate) fn has_paused(&self) -> bool {
         self.counts.pause.lock().1.is_some()
     }
 
     /// Requests for a notification that it had accepted before.
-    pub(super) fn repeated(&self) -> u64 {
+    pub(crate) fn repeated(&self) -> u64 {
         self.counts.repeated.load(Ordering::Relaxed)
     }
 
     /// Requests that were sent although it had asked for a pause.
-    pub(super) fn during_pause(&self) -> u64 {
+    pub(crate) fn during_pause(&self) -> u64 {
         self.counts.during_pause.load(Ordering::Relaxed)
     }
 
-    pub(super) fn refused(&self) -> u64 {
+    pub(crate) fn refused(&self) -> u64 {
         self.counts.refused.load(Ordering::Relaxed)
     }
 }
 
 /// Subscribes a user's session as a device that is notified through the service.
-pub(super) async fn subscribe_phone(crowd: &Crowd, user: usize) -> anyhow::Result<()> {
+pub(crate) async fn subscribe_phone(crowd: &Crowd, user: usize) -> anyhow::Result<()> {
     let (http, query) = (crowd.http(user)?, Value::Null);
     let device = json!({ "type": "webhook", "address": crowd.session(user)?.user });
     patiently(PATIENCE, || http.request::<Value>(Method::POST, "/v1/me/push", &query, Some(&device))).await?;
@@ -212,7 +232,8 @@ impl Counts {
 
     async fn respond(&self, request: Request<Incoming>, fails_every: u64) -> Response<Empty<Bytes>> {
         let id = request.headers().get("webhook-id").and_then(|id| id.to_str().ok()).map(str::to_owned);
-        let body = request.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
+        let body =
+            Limited::new(request.into_body(), BODY_BYTES_MAX).collect().await.unwrap_or_default().to_bytes();
         let mut response = Response::new(Empty::new());
         if let Some(left) = self.pause_left() {
             self.refused.fetch_add(1, Ordering::Relaxed);
@@ -238,15 +259,13 @@ impl Counts {
             return response;
         }
         let said = serde_json::from_slice::<StubBody>(&body).unwrap_or_default().data;
-        let reason = said.reason.unwrap_or_default();
-        if let Some(id) = id.filter(|_| matches!(reason.as_str(), "mention" | "everybody")) {
+        if let Some(id) = id.filter(|_| matches!(said.reason.as_str(), "mention" | "everybody")) {
             self.taken.lock().insert(id);
         }
-        if said.silent.is_none()
-            && let Some(at_ms) = said.at_ms
-        {
-            let delay = SystemTime::now().duration_since(UNIX_EPOCH + Duration::from_millis(at_ms));
-            self.delays.lock().entry(reason).or_default().record(delay.unwrap_or_default());
+        if said.silent.is_none() && said.at_ms > 0 {
+            self.receiver.get().inspect(|receive| receive(&said));
+            let delay = SystemTime::now().duration_since(UNIX_EPOCH + Duration::from_millis(said.at_ms));
+            self.delays.lock().entry(said.reason).or_default().record(delay.unwrap_or_default());
         }
         response
     }
