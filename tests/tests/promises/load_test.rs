@@ -20,6 +20,8 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
+mod life;
+
 #[path = "../../../loadtest/examples/own_scenario.rs"]
 #[allow(dead_code, reason = "its `main` reads the command line")]
 mod own_scenario;
@@ -39,6 +41,7 @@ const SMALLEST_RUNS: &[(&str, &str)] = &[
     ("idle --connections 10 --steps 2 --step 1 --hold 1", "connect"),
     ("reconnect-storm --connections 4 --storm 2 --normal-rooms 1 --calm 1", "level"),
     ("mixed-day --users 4 --messages 5 --day-seconds 2", "hear"),
+    ("life --without-phones --rate 10 --test-plan 2,1s;2,2s;0,1s", "send"),
     (
         "media --uploaders 1 --pictures 1 --picture-kb 100 --file-kb 20 --busy 2 --normal-rooms 1 --calm 1",
         "picture read",
@@ -251,7 +254,7 @@ async fn steer(scenario: &str) -> Value {
     report
 }
 
-/// The program `madang-loadtest` against a node of its own. Dropping it kills both.
+/// The program `madang-loadtest` and its node, if it has one of its own. Dropping it kills both.
 struct Run {
     program: Child,
     node: Option<Node>,
@@ -265,15 +268,25 @@ impl Run {
 
     async fn start_in(folder: TempDir, line: &str) -> Self {
         let node = Node::start(&folder.path().join("data"), &SCENARIO_SETTINGS).await;
+        let mut run = Self::against(&node.url, folder, line);
+        run.node = Some(node);
+        run
+    }
+
+    fn against(url: &str, folder: TempDir, line: &str) -> Self {
         let output = File::create(folder.path().join("output")).unwrap();
         let program = load_tester(line)
-            .args(["--url", &node.url, "--report-json", "report.json", "--goose-report", "goose.json"])
+            .args(["--url", url, "--report-json", "report.json", "--goose-report", "goose.json"])
             .current_dir(folder.path())
             .stdout(output.try_clone().unwrap())
             .stderr(output)
             .spawn()
             .expect("madang-loadtest is there: `make test` builds it");
-        Self { program, node: Some(node), folder }
+        Self { program, node: None, folder }
+    }
+
+    fn output(&self) -> String {
+        fs::read_to_string(self.folder.path().join("output")).unwrap_or_default()
     }
 
     async fn wait_for_connections(&self, count: u64) {
@@ -295,7 +308,7 @@ impl Drop for Run {
     fn drop(&mut self) {
         let _ = self.program.kill();
         let _ = self.program.wait();
-        println!("{}", fs::read_to_string(self.folder.path().join("output")).unwrap_or_default());
+        println!("{}", self.output());
     }
 }
 
