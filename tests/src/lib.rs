@@ -30,3 +30,8 @@ pub mod terminal;
 pub mod workload;
 
 pub use madang_loadtest::checker::{self, record};
+
+/// A client that shares its certificate authorities with the others. `Client::new` reads those of the system again.
+pub fn http_client() -> reqwest::Client {
+    madang_loadtest::client::http_builder().expect("TLS").build().expect("an HTTP client")
+}

@@ -23,8 +23,9 @@ impl Http {
         Self::with(|builder| builder)
     }
 
+    /// It trusts no certificate authority but those of `settings`, since those of the system take long to read.
     pub(crate) fn with(settings: impl FnOnce(ClientBuilder) -> ClientBuilder) -> Self {
-        Self(settings(ClientBuilder::new()).build().unwrap())
+        Self(settings(ClientBuilder::new().tls_certs_only([])).build().unwrap())
     }
 
     pub(crate) fn request(&self, method: Method, url: impl IntoUrl) -> HttpRequest {

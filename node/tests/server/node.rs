@@ -129,7 +129,7 @@ impl TestNode {
         config.auth.argon2_iterations = 1;
         // Several are the harder case. A test that needs them sets their number itself.
         if std::env::var_os("TEST_DEFAULT_SHARDS").is_none() {
-            config.raft.shards = 4;
+            config.raft.shards = 2;
         }
         // Tests search again and again until something is found.
         config.limits.searches_per_minute = 0;

@@ -207,7 +207,8 @@ async fn check_rooms_work(cluster: &TestCluster, user: &Person, found: &RoomMess
         })
         .await;
     }
-    let export = reqwest::Client::new().get(format!("{url}/v1/me/export")).bearer_auth(&user.token).send();
+    let export =
+        madang_tests::http_client().get(format!("{url}/v1/me/export")).bearer_auth(&user.token).send();
     assert!(
         export.await.unwrap().text().await.unwrap().matches("apple").count()
             >= found.values().map(Vec::len).sum()

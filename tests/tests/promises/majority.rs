@@ -116,7 +116,7 @@ fn recover_with(flags: &[&str], folder: &Path, data_dir: &Path) -> Result<String
 /// Uploads a file and sends it. Answers where it is read.
 async fn share(url: &str, person: &Person, room: &str) -> String {
     let post = |path: &str| {
-        reqwest::Client::new().post(format!("{url}/v1/rooms/{room}/{path}")).bearer_auth(&person.token)
+        madang_tests::http_client().post(format!("{url}/v1/rooms/{room}/{path}")).bearer_auth(&person.token)
     };
     let told: Value = post("files?name=a.txt").body(FILE).send().await.unwrap().json().await.unwrap();
     let message = json!({ "cid": "file", "text": "", "content": { "type": "file", "file": told["file"] } });
@@ -192,7 +192,7 @@ async fn of_three_machines_two_are_gone_and_a_new_cluster_has_every_message_of_t
         for (room, before) in rooms.iter().zip(&before) {
             assert_eq!(messages(&read_forwards(&http, room).await), *before);
         }
-        let read = reqwest::Client::new().get(url + &file).bearer_auth(&token).send().await.unwrap();
+        let read = madang_tests::http_client().get(url + &file).bearer_auth(&token).send().await.unwrap();
         assert_eq!(read.bytes().await.unwrap(), FILE);
     }
 }
@@ -213,7 +213,7 @@ async fn shards_that_no_folder_has_are_given_up_only_when_told_and_nobody_gets_t
     for number in 0..24 {
         let members: Vec<&str> = people[1..].iter().map(|person| person.user.as_str()).collect();
         let room = json!({ "kind": "group", "title": format!("room {number}"), "members": members });
-        let made = reqwest::Client::new().post(format!("{url}/v1/rooms")).bearer_auth(&people[0].token);
+        let made = madang_tests::http_client().post(format!("{url}/v1/rooms")).bearer_auth(&people[0].token);
         made.json(&room).send().await.unwrap().error_for_status().unwrap();
     }
     cluster.kill_all();

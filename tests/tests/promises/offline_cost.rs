@@ -7,6 +7,7 @@ use madang_loadtest::drill::everybody::EverybodyArgs;
 use madang_loadtest::drill::life::LifeArgs;
 use madang_loadtest::drill::proportion::{PeopleDrillArgs, PollDrillArgs};
 use madang_loadtest::drill::{DrillSetting, everybody, life, proportion};
+use madang_loadtest::life::Workload;
 use madang_tests::node::binary;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -17,9 +18,7 @@ fn setting() -> DrillSetting {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_small_realistic_workload_notifies_phones_and_reads_the_backlogs() {
-    let args = LifeArgs {
-        nodes: 1,
-        shards: None,
+    let workload = Workload {
         groups: 8,
         groups_each: 2,
         recipients: 5,
@@ -27,9 +26,10 @@ async fn a_small_realistic_workload_notifies_phones_and_reads_the_backlogs() {
         find_rate: false,
         direct_percent: 70,
         only_messages: false,
+        without_phones: false,
         duration: 4 * SECOND,
-        periods: 2,
     };
+    let args = LifeArgs { nodes: 1, shards: None, workload, periods: 2 };
     let report = life::run(&args, &setting()).await.unwrap();
     let (found, text) = (&report.figures, report.text());
     assert!(found.periods.iter().all(|period| period.failed == 0), "{text}");

@@ -112,7 +112,7 @@ type DayStep<'a> = (&'a Person, Method, &'a str, Value);
 async fn ask(url: &str, room: &str, (who, method, path, body): DayStep<'_>) -> Value {
     let address = format!("{url}{}", path.replace("/R", &format!("/{room}")));
     let request =
-        reqwest::Client::new().request(method.clone(), address).bearer_auth(&who.token).timeout(LIMIT);
+        madang_tests::http_client().request(method.clone(), address).bearer_auth(&who.token).timeout(LIMIT);
     let request = if method == Method::GET { request } else { request.json(&body) };
     let answer = request.send().await.expect("an answer");
     let status = answer.status();

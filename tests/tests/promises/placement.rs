@@ -104,7 +104,7 @@ async fn all_addresses_may_change_at_a_restart() {
 
 /// Uploads a file, and sends it. Answers where it is read.
 pub(crate) async fn share(url: &str, person: &Person, room: &str, number: u8) -> String {
-    let (http, messages) = (reqwest::Client::new(), format!("{url}/v1/rooms/{room}/messages"));
+    let (http, messages) = (madang_tests::http_client(), format!("{url}/v1/rooms/{room}/messages"));
     let upload = http.post(format!("{url}/v1/rooms/{room}/files?name={number}.bin"));
     let told = upload.bearer_auth(&person.token).body(vec![number; FILE_BYTES]).send().await.unwrap();
     let told: Value = told.error_for_status().unwrap().json().await.unwrap();
@@ -132,7 +132,7 @@ async fn a_node_leaves_only_once_others_have_its_files() {
     let leaves = cluster.report().await.nodes.iter().find(|node| url.ends_with(&node.http)).unwrap().node;
     cluster.node(1).operate(&["leave", &leaves.to_string()]);
     assert!(cluster.node_mut(0).wait_end(WHOLE_WITHIN).await.is_some_and(|status| status.success()));
-    let http = reqwest::Client::new();
+    let http = madang_tests::http_client();
     for (number, path) in (0..FILES).zip(paths) {
         let file = http.get(cluster.node(1).url() + &path).bearer_auth(&minji.token).send().await.unwrap();
         let bytes = file.error_for_status().unwrap().bytes().await.unwrap();

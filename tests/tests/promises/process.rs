@@ -249,7 +249,7 @@ async fn a_file_that_the_disk_does_not_store_ends_the_node_too() {
     // The log is synced by another call.
     let Some(failing) = Failing::start(node.pid(), "fsync", "EIO").await else { return };
     let url = format!("{}/v1/rooms/{room}/files?name=a.txt", node.url);
-    let upload = reqwest::Client::new().post(url).bearer_auth(&host.token).body("hi").send().await;
+    let upload = madang_tests::http_client().post(url).bearer_auth(&host.token).body("hi").send().await;
     assert!(!upload.is_ok_and(|answer| answer.status().is_success()), "confirmed without a disk");
     let (status, said) = node.wait(Duration::from_secs(60)).await;
     assert_eq!(status.code(), Some(DISK_FAILED), "{said}");

@@ -16,7 +16,7 @@ const NOTICED_WITHIN: Duration = Duration::from_secs(60);
 
 /// Asks for an event stream or a poll.
 async fn get(url: &str, path: &str, person: &Person) -> Response {
-    reqwest::Client::new().get(format!("{url}{path}")).bearer_auth(&person.token).send().await.unwrap()
+    madang_tests::http_client().get(format!("{url}{path}")).bearer_auth(&person.token).send().await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]

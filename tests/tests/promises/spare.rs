@@ -70,7 +70,8 @@ async fn the_first_node_may_fail_only_once_the_others_have_its_files() {
     ask_until("all other files are read", WHOLE_WITHIN, async || {
         let mut whole = 0;
         for path in &paths {
-            let file = reqwest::Client::new().get(cluster.node(1).url() + path).bearer_auth(&minji.token);
+            let file =
+                madang_tests::http_client().get(cluster.node(1).url() + path).bearer_auth(&minji.token);
             whole += u8::from(file.send().await.unwrap().bytes().await.unwrap().len() == FILE_BYTES);
         }
         whole == ROOMS - 1

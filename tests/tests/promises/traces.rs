@@ -68,7 +68,7 @@ async fn a_request_belongs_to_the_trace_of_its_caller_and_tells_nothing_that_peo
             .await;
     let person = Person::sign_up(&node.url, "haru").await;
     let room = person.open_room(&node.url, "yard").await;
-    let sent = reqwest::Client::new()
+    let sent = madang_tests::http_client()
         .post(format!("{}/v1/rooms/{room}/messages", node.url))
         .bearer_auth(&person.token)
         .header("traceparent", format!("00-{TRACE}-{CALLER}-01"))

@@ -10,7 +10,8 @@ use madang_tests::release::{FORMAT_5, Release};
 use serde_json::Value;
 
 async fn ticket(url: &str, person: &Person) -> String {
-    let asked = reqwest::Client::new().post(format!("{url}/v1/stream-tickets")).bearer_auth(&person.token);
+    let asked =
+        madang_tests::http_client().post(format!("{url}/v1/stream-tickets")).bearer_auth(&person.token);
     let answer: Value = asked.send().await.unwrap().json().await.unwrap();
     answer["ticket"].as_str().unwrap_or_else(|| panic!("{answer}")).to_owned()
 }
