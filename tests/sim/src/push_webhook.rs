@@ -6,6 +6,7 @@ use std::io;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use madang_tests::stories::PhonePosts;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
@@ -26,6 +27,8 @@ pub(crate) struct PushRequests {
     pub(crate) taken: Vec<String>,
     /// The same with their bodies.
     pub(crate) bodies: Vec<(String, Value)>,
+    /// The same by address. It also decides which addresses are refused.
+    pub(crate) phones: PhonePosts,
     /// Its URL on each machine, by the machine's own.
     pub(crate) urls: BTreeMap<String, String>,
     pub(crate) refused: usize,
@@ -65,12 +68,14 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
         stream.read_exact(&mut body).await?;
         let id = header("webhook-id: ");
         let pause = world.push_requests.lock().receive(id);
-        if pause.is_none() {
-            world.push_requests.lock().bodies.push((id.to_owned(), serde_json::from_slice(&body)?));
-        }
         let status = match pause {
             Some(pause) => format!("429 Too Many Requests\r\nretry-after: {}", pause.as_secs() + 1),
-            None => "200 OK".to_owned(),
+            None => {
+                let (body, mut requests) = (serde_json::from_slice(&body)?, world.push_requests.lock());
+                let status = requests.phones.receive(id, &body);
+                requests.bodies.push((id.to_owned(), body));
+                format!("{status} Status")
+            }
         };
         let takes = *world.push_takes.lock();
         tokio::time::sleep(takes).await;

@@ -39,6 +39,7 @@ mod lost_shard;
 mod mail;
 mod majority;
 mod new_replicas;
+mod notification_costs;
 mod phones;
 mod placement;
 mod presence;
@@ -48,10 +49,12 @@ mod readiness;
 mod resume;
 mod ring;
 mod row_cache;
+mod screens;
 mod slow_disks;
 mod slow_lines;
 mod slow_pushes;
 mod splits;
+mod stories;
 mod streamed_feeds;
 
 const FILES: &[&[NamedScript]] = &[
@@ -81,6 +84,7 @@ const FILES: &[&[NamedScript]] = &[
     mail::SCRIPTS,
     majority::SCRIPTS,
     new_replicas::SCRIPTS,
+    notification_costs::SCRIPTS,
     phones::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,
@@ -90,10 +94,12 @@ const FILES: &[&[NamedScript]] = &[
     resume::SCRIPTS,
     ring::SCRIPTS,
     row_cache::SCRIPTS,
+    screens::SCRIPTS,
     slow_disks::SCRIPTS,
     slow_lines::SCRIPTS,
     slow_pushes::SCRIPTS,
     splits::SCRIPTS,
+    stories::SCRIPTS,
     streamed_feeds::SCRIPTS,
 ];
 
