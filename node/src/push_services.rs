@@ -5,7 +5,7 @@
 //! tried. Here one attempt is made, within `push.timeout_ms`, and its answer is understood. Texts, tokens and
 //! addresses of devices are never logged.
 //!
-//! Reading order: `payload` (what is sent), `web` with `encryption`, `vapid` and `contact`, `fcm`, `apns`, `webhook`, `answer` (what
+//! Reading order: `payload` and `plain_text` (what is sent), `web` with `encryption`, `vapid` and `contact`, `fcm`, `apns`, `webhook`, `answer` (what
 //! services reply), `failure_log`, then this file.
 
 pub(crate) mod answer;
@@ -17,6 +17,7 @@ mod failure_log;
 mod fcm;
 mod metrics;
 mod payload;
+mod plain_text;
 mod token;
 mod vapid;
 mod web;
@@ -39,6 +40,8 @@ pub use error::PushError;
 use failure_log::PushFailureLog;
 use fcm::FcmClient;
 pub use metrics::PushMetrics;
+#[doc(hidden)]
+pub use plain_text::fuzz as fuzz_plain_text;
 use web::WebPush;
 pub(crate) use web::page as page_address;
 use webhook::PushWebhook;
@@ -139,7 +142,11 @@ impl PushGateway for PushServices {
         web::host(endpoint)
     }
 
-    fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
+    fn send(&self, mut push: PushMessage) -> BoxFuture<'static, PushOutcome> {
+        // In a browser, the page's worker removes the marks.
+        if !matches!(push.address, PushAddress::Web { .. }) {
+            push.text.body = plain_text::plain_text(&push.text.body);
+        }
         let ways = Arc::clone(&self.0);
         async move {
             let outcome = match tokio::time::timeout(ways.timeout, ways.deliver(&push)).await {

@@ -463,3 +463,8 @@ test('a long text is cut within its marks, and a slightly long one is not', () =
   assert.equal(shortened(parseMarkdown('가나다 '.repeat(150))), null);
   assert.equal(shortened(parseMarkdown('한 줄\n'.repeat(100)))[0].children[0].text.split('\n').length < 30, true);
 });
+
+test('the plain text is what the node sends to phones', async () => {
+  const cases = await readFile(new URL('../../../node/src/push_services/plain_text/cases.json', import.meta.url));
+  for (const [typed, shown] of JSON.parse(cases)) assert.equal(plainText(typed), shown);
+});

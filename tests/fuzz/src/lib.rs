@@ -10,7 +10,7 @@ mod target;
 pub use target::FuzzTarget;
 
 use madang_link::fuzz as link;
-use madang_node::{client, config, edge, identity, import, stomp, web_previews};
+use madang_node::{client, config, edge, identity, import, push_services, stomp, web_previews};
 use madang_protocol::mls;
 use madang_service::service::fuzz as service;
 
@@ -256,6 +256,14 @@ pub const TARGETS: &[FuzzTarget] = &[
             r#"[{"ts":"1700000001.1","user":"U000000001","text":"hi <@U000000001>","thread_ts":"1700000001.1"},
                 {"ts":"1700000002.1","user":"U2","text":"a","thread_ts":"1700000001.1","files":[{"name":"f"}]}]"#,
             r#"[{"ts":"1.5","bot_id":"B1","username":"CI","blocks":[{"type":"section","text":{"text":"b"}}]}]"#,
+        ],
+    ),
+    text(
+        "notification_text",
+        push_services::fuzz_plain_text,
+        &[
+            "## a ***b*** _c_ ~~d~~ `e` \\* [f](https://g.h)\n- [x] i\n```j\nk\n```",
+            "> a\n---\n| a | b |\n|-|:-|\n| c | d |",
         ],
     ),
     text(

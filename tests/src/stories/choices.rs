@@ -11,6 +11,7 @@ stories![
     choices_for_the_account,
     three_ways_to_be_quiet,
     what_a_locked_screen_shows,
+    a_formatted_message_shows_its_words,
     a_phone_logs_out_or_unsubscribes,
 ];
 
@@ -106,6 +107,16 @@ async fn what_a_locked_screen_shows(stage: Stage) {
         let body = format!("the thief is ▒▒▒{more_in_korean}");
         korean.rings(json!({ "title": title, "body": body, "language": "ko" })).await;
     }
+}
+
+async fn a_formatted_message_shows_its_words(stage: Stage) {
+    let [ann, bo] = stage.people().await;
+    let (phone, room) = (bo.phone().await, ann.direct(&bo).await);
+    let seq = ann.say(&room, "## Your order is **ready**").await;
+    let post = phone.rings(json!({ "body": "Your order is ready" })).await;
+    let edit = json!({ "text": "See [the receipt](https://shop.example.org/17), ||*not* this||" });
+    ann.patch(&format!("/rooms/{room}/messages/{seq}"), edit).await;
+    phone.replaces(&post, json!({ "body": "See the receipt (shop.example.org), ▒▒▒" })).await;
 }
 
 async fn a_phone_logs_out_or_unsubscribes(stage: Stage) {
