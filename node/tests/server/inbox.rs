@@ -429,3 +429,24 @@ async fn a_notification_that_waits_is_decided_when_it_is_due() {
     .await;
     assert!(service.is_quiet());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_notification_that_names_nobody_has_the_name_of_the_team() {
+    let (mut apps, secret) = (PushService::that_says(200).await, NamedTempFile::new().unwrap());
+    let node = TestNode::start_with(|config| {
+        with_webhook(config, &apps, &secret);
+        config.safety.admins = vec!["root".to_owned()];
+    })
+    .await;
+    let (mut root, mut two) = (node.newcomer("root").await, TwoPeople::meet(&node, 0).await);
+    two.open_direct().await;
+    two.user.ask("subscribe", json!({ "type": "webhook", "address": "phone" })).await;
+    two.user.ask("set_notification_settings", json!({ "show": "nothing" })).await;
+    for (name, title) in [("한마당 팀", "한마당 팀"), ("", "madang")] {
+        root.ask("set_community", json!({ "team_name": name })).await;
+        two.say(json!({})).await;
+        assert_eq!(apps.next().await.json()["data"]["title"], title, "with hidden previews");
+        two.act("sender", "delete").await;
+        assert_eq!(apps.next().await.json()["data"]["title"], title, "after a deletion");
+    }
+}

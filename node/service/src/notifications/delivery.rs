@@ -405,8 +405,8 @@ impl Drop for ShownWaiter<'_> {
 
 fn words(due: &DueNotification, change: Option<NotificationChange>, language: PushLanguage) -> PushText {
     match &due.about {
-        Some(about) => about.text(due.entry.reason, language),
-        None if change == Some(NotificationChange::Replaced) => text::taken_back(language),
+        Some(about) => about.text(due.entry.reason, language, &due.team),
+        None if change == Some(NotificationChange::Replaced) => text::taken_back(language, &due.team),
         None => PushText { title: String::new(), body: String::new(), language },
     }
 }

@@ -36,6 +36,8 @@ pub(super) struct DueNotification {
     pub(super) about: Option<NotificationAbout>,
     /// What it does to one that is shown; `None`: it rings.
     pub(super) change: Option<NotificationChange>,
+    /// The name under which its user knows this server.
+    pub(super) team: String,
     /// Who gets it.
     pub(super) devices: Vec<PushDevice>,
 }
@@ -50,13 +52,23 @@ impl NotificationsShared {
     ) -> Result<Option<DueNotification>, ClusterError> {
         let shown = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let (show, mut devices) = (callee.settings.show, callee.settings.devices.clone());
+        let team = self.parts.cluster.meta().borrow().community.team_name.clone();
+        let team = team.filter(|name| !name.is_empty()).unwrap_or_else(|| "madang".to_owned());
         if let Some(cause) = self.ringing(causes, row, (callee, shown)).await? {
             let logged_in = row.subject.login().map(|(session, _)| session);
             devices
                 .retain(|device| !row.reached.contains(&device.session) && Some(device.session) != logged_in);
             let (about, edits) = (Some(self.about(causes, &row.user, &cause, show).await?), cause.edits());
             let InboxCause { entry, .. } = cause;
-            return Ok(Some(DueNotification { id: id(&entry), entry, edits, about, change: None, devices }));
+            return Ok(Some(DueNotification {
+                id: id(&entry),
+                entry,
+                edits,
+                about,
+                change: None,
+                team,
+                devices,
+            }));
         }
         let Some(shown) = shown.filter(|shown| shown.entry.unread == Switch::On) else { return Ok(None) };
         let Some(change) = Box::pin(change_of(causes, (&row.user, inbox), shown)).await? else {
@@ -76,12 +88,12 @@ impl NotificationsShared {
                     (Some(self.about(causes, &row.user, &cause, show).await?), cause.edits());
                 let id = format!("{}-{}-{edits}", id(&shown.entry), cause.entry.seq);
                 let change = Some(NotificationChange::Replaced);
-                DueNotification { id, entry: cause.entry, edits, about, change, devices }
+                DueNotification { id, entry: cause.entry, edits, about, change, team, devices }
             }
             ShownChange::Read | ShownChange::Gone => {
                 let entry = InboxEntry { unread: Switch::Off, ..shown.entry.clone() };
                 let (id, change) = (format!("{}-ended", id(&entry)), Some(NotificationChange::Closed));
-                DueNotification { id, entry, edits: shown.edits, about: None, change, devices }
+                DueNotification { id, entry, edits: shown.edits, about: None, change, team, devices }
             }
         }))
     }

@@ -36,13 +36,13 @@ pub(super) struct NotificationAbout {
 }
 
 impl NotificationAbout {
-    /// The text for a device. It tells the whole: phones keep only the last one.
-    pub(super) fn text(&self, reason: Reason, language: PushLanguage) -> PushText {
+    /// The text for a device. It tells the whole: phones keep only the last one. `team` is the title if it names nobody.
+    pub(super) fn text(&self, reason: Reason, language: PushLanguage, team: &str) -> PushText {
         let is_korean = language == PushLanguage::Korean;
         let say = |english: &str, korean: &str| (if is_korean { korean } else { english }).to_owned();
         if self.show == ShownInNotification::Nothing {
             let body = say("Something new for you", "새 소식이 있어요");
-            return PushText { title: "madang".to_owned(), body, language };
+            return PushText { title: team.to_owned(), body, language };
         }
         let title = match self.room_title.as_deref() {
             Some(room) if !room.is_empty() => format!("{} · {room}", self.sender),
@@ -89,12 +89,12 @@ impl NotificationAbout {
 }
 
 /// What takes the place of a notification that has lost its cause, on a device that cannot close it.
-pub(super) fn taken_back(language: PushLanguage) -> PushText {
+pub(super) fn taken_back(language: PushLanguage, team: &str) -> PushText {
     let body = match language {
         PushLanguage::English => "This notification was taken back",
         PushLanguage::Korean => "취소된 알림이에요",
     };
-    PushText { title: "madang".to_owned(), body: body.to_owned(), language }
+    PushText { title: team.to_owned(), body: body.to_owned(), language }
 }
 
 /// Replaces `@id` by `@name`. Longer ids come first, since one may begin with another.
@@ -171,13 +171,13 @@ mod tests {
     #[test]
     fn it_shows_no_more_than_the_user_wants() {
         let korean = PushLanguage::Korean;
-        let text = |show| about(show).text(Reason::Mention, korean);
+        let text = |show| about(show).text(Reason::Mention, korean, "한마당");
         let all = text(ShownInNotification::All);
         assert_eq!((all.title.as_str(), all.body.as_str()), ("민지 · 점심 모임", "비밀 얘기"));
         let sender = text(ShownInNotification::Sender);
         assert_eq!((sender.title.as_str(), sender.body.as_str()), ("민지 · 점심 모임", "나를 언급했어요"));
         let nothing = text(ShownInNotification::Nothing);
-        assert_eq!((nothing.title.as_str(), nothing.body.as_str()), ("madang", "새 소식이 있어요"));
+        assert_eq!((nothing.title.as_str(), nothing.body.as_str()), ("한마당", "새 소식이 있어요"));
     }
 
     #[test]
@@ -195,7 +195,7 @@ mod tests {
         ] {
             let mut about = about(ShownInNotification::All);
             about.message = Some((text.to_owned(), Content::Text));
-            assert_eq!(about.text(Reason::Message, PushLanguage::Korean).body, shown);
+            assert_eq!(about.text(Reason::Message, PushLanguage::Korean, "").body, shown);
         }
     }
 
@@ -219,7 +219,7 @@ mod tests {
         let poll = Poll { answers: Vec::new(), choice: PollChoice::One, ballot: Ballot::Open, for_ms: None };
         let mut about = about(ShownInNotification::All);
         about.message = Some(("점심?".into(), Content::Poll(poll)));
-        assert_eq!(about.text(Reason::Message, PushLanguage::Korean).body, "투표: 점심?");
+        assert_eq!(about.text(Reason::Message, PushLanguage::Korean, "").body, "투표: 점심?");
     }
 
     #[test]
@@ -234,9 +234,9 @@ mod tests {
     fn it_tells_the_whole_and_stays_short() {
         let mut about = about(ShownInNotification::All);
         about.unread = 3;
-        assert_eq!(about.text(Reason::Message, PushLanguage::English).body, "비밀 얘기\n3 unread");
+        assert_eq!(about.text(Reason::Message, PushLanguage::English, "").body, "비밀 얘기\n3 unread");
         about.message = Some(("가".repeat(2_000), Content::Text));
-        let body = about.text(Reason::Message, PushLanguage::English).body;
+        let body = about.text(Reason::Message, PushLanguage::English, "").body;
         assert_eq!(body.chars().count(), BODY_CHARS_MAX + 1 + "\n3 unread".len());
     }
 }
