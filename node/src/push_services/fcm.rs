@@ -184,6 +184,8 @@ fn message(push: &PushMessage, device: &str) -> String {
             "tag": tag,
             "lang": lang,
             "at_ms": push.at_ms,
+            // expo-notifications ignores `silent`. It takes a channel of its own if the app lacks this one.
+            "channelId": if push.change.is_none() { "default" } else { "changes" },
         });
         json!({
             "message": {

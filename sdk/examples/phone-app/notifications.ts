@@ -14,11 +14,17 @@ const register = ({ type, data: token }: Notifications.DevicePushToken) =>
 
 async function askAndRegister(): Promise<void> {
   // Android asks the user only once there is a channel.
-  if (Platform.OS === 'android')
+  if (Platform.OS === 'android') {
     await Notifications.setNotificationChannelAsync('default', {
       name: 'Messages',
       importance: Notifications.AndroidImportance.HIGH,
     });
+    // Edits and withdrawals come on this one, and make no sound.
+    await Notifications.setNotificationChannelAsync('changes', {
+      name: 'Changed messages',
+      importance: Notifications.AndroidImportance.LOW,
+    });
+  }
   const { granted } = await Notifications.requestPermissionsAsync();
   if (granted) await register(await Notifications.getDevicePushTokenAsync());
 }

@@ -104,17 +104,22 @@ fn a_long_text_fits_under_both_of_its_names() {
 }
 
 #[test]
-fn only_what_is_shown_is_urgent() {
+fn only_what_is_shown_is_urgent_and_changes_have_a_channel_of_their_own() {
     use madang_actors::views::NotificationChange::{Closed, Replaced};
     let sent = |change| {
         let push = PushMessage { change, ..push_to(PushAddress::Page) };
         let sent: Value = serde_json::from_str(&message(&push, "phone")).unwrap();
         let sent = &sent["message"];
-        json!([sent["android"]["priority"], sent["data"]["silent"], sent["data"]["closed"]])
+        json!([
+            sent["android"]["priority"],
+            sent["data"]["silent"],
+            sent["data"]["closed"],
+            sent["data"]["channelId"]
+        ])
     };
-    assert_eq!(sent(None), json!(["HIGH", null, null]));
-    assert_eq!(sent(Some(Replaced)), json!(["HIGH", "true", null]));
-    assert_eq!(sent(Some(Closed)), json!(["NORMAL", "true", "true"]));
+    assert_eq!(sent(None), json!(["HIGH", null, null, "default"]));
+    assert_eq!(sent(Some(Replaced)), json!(["HIGH", "true", null, "changes"]));
+    assert_eq!(sent(Some(Closed)), json!(["NORMAL", "true", "true", "changes"]));
 }
 
 #[tokio::test]
