@@ -173,25 +173,30 @@ impl ServicesShared {
         match &push.address {
             PushAddress::Page => refused("an open page is reached over its connection"),
             PushAddress::Web { endpoint, p256dh, auth } => {
-                let Some(web) = self.web() else { return refused("web push is off: set push.contact") };
+                let Some(web) = self.web() else { return off("web push is off: set push.contact") };
                 web.send(push, endpoint, p256dh, auth).await
             }
             PushAddress::Fcm(token) => {
-                let Some(fcm) = &self.fcm else { return refused("FCM is off: set push.fcm_account_file") };
+                let Some(fcm) = &self.fcm else { return off("FCM is off: set push.fcm_account_file") };
                 fcm.send(push, token).await
             }
             PushAddress::Apns(token) => {
-                let Some(apns) = &self.apns else { return refused("APNs is off: set push.apns_key_file") };
+                let Some(apns) = &self.apns else { return off("APNs is off: set push.apns_key_file") };
                 apns.send(push, token).await
             }
             PushAddress::Webhook(address) => {
                 let Some(webhook) = &self.webhook else {
-                    return refused("the webhook is off: set push.webhook_url");
+                    return off("the webhook is off: set push.webhook_url");
                 };
                 webhook.send(push, address).await
             }
         }
     }
+}
+
+/// The device has subscribed at a node that had the service. This node may follow at its next start, so it is tried again.
+fn off(why: &str) -> PushOutcome {
+    PushOutcome::Denied { why: why.to_owned() }
 }
 
 /// Seconds since the epoch by this machine's clock: what push services compare with theirs.

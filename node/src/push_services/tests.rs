@@ -61,12 +61,12 @@ fn all_addresses() -> [PushAddress; 4] {
 }
 
 #[tokio::test]
-async fn without_settings_every_way_is_off() {
+async fn without_settings_every_way_is_off_and_its_notifications_are_tried_again() {
     let off = services(&Config::default());
     assert_eq!(off.ways(), PushWays::default());
     for address in all_addresses() {
         assert!(off.check(&address).is_err(), "{address:?}");
-        assert!(matches!(off.send(push_to(address)).await, PushOutcome::Refused { .. }));
+        assert!(matches!(off.send(push_to(address)).await, PushOutcome::Denied { .. }));
     }
     assert_eq!(off.check(&PushAddress::Page), Ok(()));
 }

@@ -233,6 +233,33 @@ async fn a_service_that_denies_the_key_keeps_its_device_and_is_counted_for_the_a
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_lacks_the_service_keeps_the_notification_until_it_has_it() {
+    let (mut service, secret) = (PushService::that_says(200).await, tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(secret.path(), format!("whsec_{}", "A".repeat(32))).unwrap();
+    let url = service.url("/");
+    let with_webhook = |config: &mut Config| {
+        settings(config);
+        (config.push.webhook_url, config.push.webhook_secret_file) = (url.clone(), secret.path().to_owned());
+    };
+    let node = TestNode::start_with(with_webhook).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let room = room_of(&mut minji, &mut jun).await;
+    jun.ask("subscribe", json!({ "type": "webhook", "address": "phone" })).await;
+    drop((minji, jun));
+
+    let node = TestNode::start_in(node.stop().await, settings).await;
+    let mention = json!({ "mentions": { "users": ["jun"] } });
+    let seq = say(&mut node.again("minji").await, &room, "c1", mention).await;
+    ask_until("it waits for another try", LIMIT, async || {
+        crate::http::metric(&node, "madang_notifications_retried_total").await > 0.0
+    })
+    .await;
+
+    let _node = TestNode::start_in(node.stop().await, with_webhook).await;
+    assert_eq!(service.next().await.json()["data"]["seq"], seq);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn what_waited_when_the_node_stopped_rings_once_after_its_restart() {
     let (node, browser) = (node_that_waits().await, Browser::new());
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
