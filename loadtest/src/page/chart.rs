@@ -208,7 +208,7 @@ fn short(value: f64) -> String {
         size if size >= 1e4 => (value / 1e3, "k"),
         _ => (value, ""),
     };
-    let digits = format!("{value:.2}");
+    let digits = format!("{value:.*}", if size < 0.1 { 4 } else { 2 });
     format!("{}{unit}", digits.trim_end_matches('0').trim_end_matches('.'))
 }
 
@@ -218,8 +218,8 @@ mod tests {
 
     #[test]
     fn numbers_at_an_axis_are_short() {
-        let numbers = [0.0, 0.25, 1.5, 900.0, 12_000.0, 3_400_000.0].map(short);
-        assert_eq!(numbers, ["0", "0.25", "1.5", "900", "12k", "3.4M"]);
+        let numbers = [0.0, 0.005, 0.25, 1.5, 900.0, 12_000.0, 3_400_000.0].map(short);
+        assert_eq!(numbers, ["0", "0.005", "0.25", "1.5", "900", "12k", "3.4M"]);
     }
 
     #[test]
