@@ -71,8 +71,10 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
         let status = match pause {
             Some(pause) => format!("429 Too Many Requests\r\nretry-after: {}", pause.as_secs() + 1),
             None => {
-                let (body, mut requests) = (serde_json::from_slice(&body)?, world.push_requests.lock());
-                let status = requests.phones.receive(id, &body);
+                let (body, mut requests) =
+                    (serde_json::from_slice::<Value>(&body)?, world.push_requests.lock());
+                let is_for_phone = body["type"] == "notification";
+                let status = if is_for_phone { requests.phones.receive(id, &body) } else { 200 };
                 requests.bodies.push((id.to_owned(), body));
                 format!("{status} Status")
             }
