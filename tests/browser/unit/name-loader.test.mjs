@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { chooseLanguage } from '../../../node/web/js/i18n/index.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
 import { createNameLoader } from '../../../node/web/js/sync/name-loader.js';
 import { advance } from './clock.mjs';
@@ -58,4 +59,12 @@ test('a name that failed for a moment is loaded when it is shown again', async (
   request('minji');
   await advance(0);
   assert.equal(store.state.names.get('minji'), 'Minji');
+});
+
+test('a deleted user who is still in a list of members has a name in the language of the page', async () => {
+  const { store } = visitedBefore();
+  await chooseLanguage('ko');
+  store.dispatch({ type: 'names_loaded', profiles: [{ user: 'haru', display_name: 'Deleted user' }] });
+  await chooseLanguage('en');
+  assert.equal(store.state.names.get('haru'), '탈퇴한 사용자');
 });

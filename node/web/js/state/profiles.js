@@ -10,8 +10,11 @@ const UNNAMED_SYSTEM = 'Server';
 /** The name that the product has given the system, or else one in the language of the page. */
 export const systemName = ({ productName }) => productName ?? t('server.name');
 
+/** Lists of members and contacts have no field `deleted`, and keep a deleted user for a moment under this name. */
+const DELETED_NAME = 'Deleted user';
+
 /** Deleted users have a name in the language of the page. */
-const nameOf = ({ display_name, deleted }) => (deleted ? t('delete.user') : display_name);
+const nameOf = ({ display_name }) => (display_name === DELETED_NAME ? t('delete.user') : display_name);
 
 /** A user where the page shows ids, as on the staff page. */
 export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
