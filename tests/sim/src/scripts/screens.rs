@@ -2,7 +2,7 @@
 //! of each of its rooms as it is now, and nothing else. Each inbox has the rooms with an unread direct message or mention.
 //! No phone gets a text that its user could not have read a moment before.
 //!
-//! The simulator's seed chooses the steps, so `make sim ARGS='--script model_says --count 100'` tries others.
+//! The seed chooses the steps, so `make sim ARGS='--script model_says_on_three --count 100'` tries others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
