@@ -68,7 +68,7 @@ spec:
               END
               exit $code
             - madang
-          image: madang:0.5.0
+          image: madang:0.6.0
           resources:
             limits:
               memory: 2Gi

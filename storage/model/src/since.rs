@@ -192,6 +192,11 @@ features! {
         SessionLimits,
         /// An import brings admins, pins and ways to log in, and an existing account can be given its subject.
         TeamImports;
+    15:
+        /// A notice has its text, the node of a room responds to queries for facts, and a focus goes to the user's home.
+        CompleteNotices,
+        /// The numbers that devices show are stored, and a lower badge is sent.
+        ShownCounts;
 }
 
 impl Since {

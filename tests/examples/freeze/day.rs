@@ -164,6 +164,9 @@ pub(crate) async fn evening(visit: &mut Visit, host: &FrozenHost, receiver: &str
     if visit.format >= 13 {
         office::evening(visit, host).await;
     }
+    if visit.format >= 14 {
+        steps(visit, [("dal", "POST /v1/me/session-limit", json!({ "for_ms": DAY_MS }))]).await;
+    }
     if visit.format >= 11 {
         product::evening(visit, host, receiver).await;
     }

@@ -217,6 +217,11 @@ async fn a_folder_of_format_13_shows_what_it_showed_and_goes_on() {
     opens_and_goes_on(13).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_14_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(14).await;
+}
+
 async fn is_split_and_goes_on(format: u64) {
     let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
     let data = home.path().join(KILLED);

@@ -436,19 +436,19 @@ async fn a_recovered_trial_is_one_on_every_node() {
 
 /// `make test-release` runs these, since they compile that release.
 mod older_releases {
-    use madang_tests::release::{FORMAT_12, PREVIOUS, Release};
+    use madang_tests::release::{FORMAT_12, FORMAT_13, PREVIOUS, Release};
 
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn a_trial_of_a_backup_of_the_previous_format_is_one_on_every_node() {
-        let Some(before) = Release::find(PREVIOUS) else { return };
+    async fn a_trial_of_a_backup_of_format_13_is_one_on_every_node() {
+        let Some(before) = Release::find(FORMAT_13) else { return };
         check_trial_on_every_node(Some(&before.madang), "restore").await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn a_restored_node_yields_to_a_majority_of_the_two_releases_before() {
-        for commit in [FORMAT_12, PREVIOUS] {
+    async fn a_restored_node_yields_to_a_majority_of_the_releases_before() {
+        for commit in [FORMAT_12, FORMAT_13, PREVIOUS] {
             let Some(before) = Release::find(commit) else { return };
             let (mut cluster, backup) = after_a_backup_and_a_death(Some(&before.madang)).await;
             check_restored_node_yields_later(&mut cluster, &backup).await;

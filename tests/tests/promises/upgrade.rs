@@ -138,7 +138,7 @@ mod older_releases {
         let (mut cluster, chat) = chat_on(&old).await;
         for node in 0..cluster.len() {
             // It reports the version that `deploy/release-before.sh` has built it with.
-            assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 13).await;
+            assert_versions(&cluster, node, &format!("0.0.0-of-{PREVIOUS}"), 14).await;
             restart(&mut cluster, node, None, &chat).await;
             if node == 0 {
                 share_files(&mut cluster).await;

@@ -237,13 +237,13 @@ async fn a_workspace_in_two_parts_brings_its_team_too() {
 }
 
 mod older_releases {
-    use madang_tests::release::{PREVIOUS, Release};
+    use madang_tests::release::{FORMAT_13, Release};
 
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn accounts_that_the_previous_release_imported_get_their_subjects_and_no_message_twice() {
-        let Some(old) = Release::find(PREVIOUS) else { return };
+    async fn accounts_that_a_release_of_format_13_imported_get_their_subjects_and_no_message_twice() {
+        let Some(old) = Release::find(FORMAT_13) else { return };
         let folder = TempDir::new().unwrap();
         let mut cluster = TestCluster::prepare(1, with_issuer(&folder));
         cluster.node_mut(0).run_by(Some(&old.madang));
