@@ -195,6 +195,14 @@ impl PresenceHandle {
         }
     }
 
+    /// The other nodes to which a user is connected. `None`: this node does not know, because it is not the user's home,
+    /// has only just become it, or has presence switched off.
+    pub fn other_nodes_of(&self, user: &UserId) -> Option<Vec<u64>> {
+        let core = &self.inner.as_ref()?.core;
+        let slots = core.slots();
+        core.shard(slots.of_user(user))?.home.lock().as_ref()?.other_nodes_of(user)
+    }
+
     /// Whether presence is switched on.
     pub fn is_on(&self) -> bool {
         self.inner.is_some()

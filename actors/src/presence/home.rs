@@ -189,6 +189,15 @@ impl PresenceHome {
         attention.map_or(HomeView::Nowhere, HomeView::Here)
     }
 
+    /// The other nodes that report a connection of a user. `None`: some node has not sent its list yet.
+    pub(super) fn other_nodes_of(&self, user: &UserId) -> Option<Vec<u64>> {
+        let nodes = self.seats.get(user).into_iter().flatten().filter_map(|sighting| match sighting.source {
+            SightingSource::Node(node) => Some(node),
+            SightingSource::Before | SightingSource::Here => None,
+        });
+        self.has_all_lists().then(|| nodes.collect())
+    }
+
     /// Whether every reachable node has sent a full list at least once.
     pub(super) fn has_all_lists(&self) -> bool {
         self.nodes.values().all(|node| node.ends.is_some() || node.listed == FirstList::Yes)
