@@ -14,8 +14,8 @@ set -uo pipefail
 [ $# -ge 1 ] || { sed -n 2,10p "$0" >&2; exit 2; }
 cd "$(dirname "$0")/.." || exit
 
-# Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
-release_modules=(older_releases:: with_pebble:: with_seaweedfs:: further_seeds::
+# Rust tests with these modules or words in their names belong to `release`. The load tester has unit tests in a module `replay` too.
+release_modules=(older_releases:: with_pebble:: with_seaweedfs:: further_seeds:: _eighteen_nodes
   load_test::further_runs:: replay::a_replay_ live_cost:: container::)
 skip_release=()
 for module in "${release_modules[@]}"; do skip_release+=(--skip "$module"); done

@@ -1,49 +1,41 @@
-//! Notifications: who is called, when, and how.
+//! Notifications: who is notified, when, and how. `ARCHITECTURE.md` has the way of a notification.
 //!
-//! The leader of a room's shard finds the people whom an event concerns (`concerned`, `follower`) and tells
-//! their homes, the leaders of their shards. There one function decides (`decision`), and the state machine
-//! stores what follows: an entry in the inbox, and a notification in a queue. The home works that queue off
-//! (`queue`, `delivery`): open pages are asked first, then push services. What rings at once for somebody who is offline
-//! is sent first, and stored with its result (`immediate`).
+//! The `fan_out` runs at the leader of a room's shard. It finds the people whom an event concerns (`concerned`), and sends
+//! notices to their *homes*, the leaders of their shards. There the `notifier` decides what follows (`decision`), notifies
+//! open pages and push services (`due`, `delivery`), and stores the results (`changes`).
 //!
-//! One function says whether the cause of an entry or a notification still holds (`causes`). It is asked when something
-//! may have ended one and when the user asks for the inbox (`review`), and when a notification is due (`due`).
+//! One function says whether the cause of an entry or a notification still holds (`facts`, `causes`). It is asked when
+//! something may have ended one and when the user asks for the inbox (`review`), and when a notification has waited.
 //!
 //! Both leaders store how far they are, so a new one goes on from there. It repeats what the one before did
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
-//! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
-//! `gathered`, `skipped_homes`, `crowds`, `held`, `follower`, `home_requests`, `home`, `pager`, `changes`, `focus`, `causes`,
-//! `review`, `queue_cursor`, `queue`, `due`, `expired`, `delivery`, `immediate`, `destinations`, `text`, `peers`, `still_unread`.
+//! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`, `facts`, `causes`,
+//! `text`, `fan_out`, `notifier`, `changes`, `review`, `due`, `expired`, `delivery`, `destinations`, `outages`, `focus`,
+//! `pager`, `peers`, `still_unread`.
 
 mod account_text;
 pub(crate) mod addresses;
 mod causes;
 mod changes;
 mod concerned;
-mod crowds;
 mod decision;
 mod delivery;
 mod destinations;
 mod device_limits;
 mod due;
 mod expired;
+mod facts;
+mod fan_out;
 mod focus;
-mod follower;
-mod gathered;
-mod held;
-mod home;
-mod home_requests;
-mod immediate;
 mod metrics;
+mod notifier;
+mod outages;
 mod pager;
 mod peers;
 mod push;
-mod queue;
-mod queue_cursor;
 mod quiet_hours;
 mod review;
-mod skipped_homes;
 pub(crate) mod still_unread;
 mod text;
 mod wire;
@@ -56,35 +48,37 @@ use madang_actors::connected_devices::Devices;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hot_rooms::HotRoomReporter;
 use madang_actors::hub::Hubs;
+use madang_actors::presence::PresenceHandle;
 use madang_actors::views::PageNotification;
-use madang_cluster::{Cluster, ClusterError, Freshness, GrowingTable, ServiceId};
+use madang_cluster::{Cluster, ClusterError, Freshness, ServiceId};
 use madang_model::Since;
-use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject, RoomClass};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
 use crate::unread_counts::SharedLogEnds;
 
-use causes::Causes;
-use changes::ChangePager;
 use destinations::PushDestinations;
+use facts::{FactsQuery, FactsReader, UserFacts};
 use focus::FocusTable;
-use immediate::UnstoredCalls;
 use metrics::NotificationCounters;
-use pager::Pager;
-use queue::QueueSignals;
+use notifier::{NotifierHandle, NotifierMessage};
+use pager::NodePagers;
 use review::ReviewScope;
 use wire::{NotificationRequest, UserNotice, UserReview};
 
 pub use account_text::account_change_text;
-pub use causes::InboxCause;
 pub(crate) use expired::SessionExpiry;
+pub use facts::InboxCause;
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays, WebPushHost};
 pub(crate) use review::is_too_old;
+
+/// How long a node that stops goes on with the events and read markers that it has. No log has the markers.
+const FINISHED_WITHIN: Duration = Duration::from_secs(2);
 
 /// How long things take.
 #[derive(Debug, Clone, Copy)]
@@ -111,6 +105,8 @@ pub struct NotificationParts {
     pub hubs: Hubs,
     /// Which devices are connected.
     pub devices: Devices,
+    /// To which nodes users are connected.
+    pub presence: PresenceHandle,
     /// Encodes what open pages get.
     pub encoder: Arc<dyn FrameEncoder>,
     /// Knows the hot rooms.
@@ -128,43 +124,38 @@ struct NotificationsShared {
     options: NotificationOptions,
     expiry: OnceLock<Box<dyn SessionExpiry>>,
     focus: FocusTable,
-    unstored: UnstoredCalls,
-    /// When push services were last too slow for calls that are not stored yet.
-    found_slow_at: Mutex<Option<Instant>>,
-    /// For each shard: wakes the task that works its queue off.
-    queued: GrowingTable<QueueSignals>,
-    /// For each shard: the changes that wait for a command.
-    changes: GrowingTable<ChangePager>,
-    /// The notifications that wait for a request to the other nodes. The result: the user's connected devices.
-    to_show: Pager<PageNotification, Vec<SessionId>>,
+    /// Those of the shards that this node leads.
+    notifiers: Mutex<HashMap<ShardId, NotifierHandle>>,
+    /// The notifications that wait for a request to another node. The result: the user's devices that are connected there.
+    to_show: NodePagers<PageNotification, Vec<SessionId>>,
+    /// The same for queries. The result: the facts, unless the request has failed.
+    to_judge: NodePagers<FactsQuery, Option<Option<InboxCause>>>,
     /// Who waits for the open pages of a user to show a notification, by its id.
     shown: Mutex<HashMap<(UserId, String), mpsc::UnboundedSender<SessionId>>>,
     /// For the number of unread messages that a notification shows.
     log_ends: SharedLogEnds,
     counters: NotificationCounters,
-    /// Commands for single users take turns.
-    turns: Semaphore,
+    /// Each fan-out drops its receiver when it has finished.
+    stopping: watch::Sender<bool>,
     destinations: PushDestinations,
     started: Instant,
 }
 
 impl Notifications {
-    /// Starts to call people. Must be called on a tokio runtime.
+    /// Starts to notify people. Must be called on a tokio runtime.
     pub fn start(parts: NotificationParts, options: NotificationOptions) -> Self {
         let cluster = parts.cluster.clone();
         let shared = Arc::new(NotificationsShared {
             options,
             expiry: OnceLock::new(),
             focus: FocusTable::default(),
-            unstored: UnstoredCalls::default(),
-            found_slow_at: Mutex::default(),
-            queued: GrowingTable::default(),
-            changes: GrowingTable::default(),
-            to_show: Pager::default(),
+            notifiers: Mutex::default(),
+            to_show: NodePagers::default(),
+            to_judge: NodePagers::default(),
             shown: Mutex::default(),
             log_ends: SharedLogEnds::default(),
             counters: NotificationCounters::default(),
-            turns: Semaphore::new(1),
+            stopping: watch::Sender::new(false),
             destinations: PushDestinations::new(
                 Arc::clone(&parts.gateway),
                 options.requests_max,
@@ -180,8 +171,9 @@ impl Notifications {
             let shared = weak.upgrade()?;
             Some([
                 supervisor
-                    .start_on("notification follower", &shared, move |shared| follower::run(shared, shard)),
-                supervisor.start_on("notification queue", &shared, move |shared| queue::run(shared, shard)),
+                    .start_on("notification follower", &shared, move |shared| fan_out::run(shared, shard)),
+                supervisor
+                    .start_on("notification queue", &shared, move |shared| notifier::run(shared, shard)),
             ])
         });
         Self(shared, Arc::new(Mutex::new(Some(tasks))))
@@ -192,8 +184,10 @@ impl Notifications {
         self.0.expiry.get_or_init(|| expiry);
     }
 
-    /// Calls nobody any more. What is under way stays in the queues, for the nodes that lead next.
-    pub fn stop(&self) {
+    /// Notifies nobody any more. What is under way stays in the queues, for the nodes that lead next.
+    pub async fn stop(&self) {
+        self.0.stopping.send_replace(true);
+        let _left_to_the_next_leader = tokio::time::timeout(FINISHED_WITHIN, self.0.stopping.closed()).await;
         *self.1.lock() = None;
     }
 
@@ -203,10 +197,12 @@ impl Notifications {
     }
 
     /// A device shows this room, and its user has just done something there; `None`: it shows none.
-    pub fn focus(&self, user: &UserId, session: SessionId, room: Option<RoomId>) {
-        let now_ms = self.0.parts.cluster.now_ms();
-        let lease_ms = u64::try_from(self.0.options.focus.as_millis()).unwrap_or(u64::MAX);
-        self.0.focus.set(user, session, room, (now_ms, now_ms.saturating_add(lease_ms)));
+    pub async fn focus(&self, user: &UserId, session: SessionId, room: Option<RoomId>) {
+        // The next home asks all nodes.
+        self.0.set_focus(user, session, room);
+        if self.0.parts.cluster.supports(Since::CompleteNotices) {
+            self.0.try_home(user, NotificationRequest::Focus(user.clone(), session, room)).await;
+        }
     }
 
     /// Something that is in no room's log concerns a user. If this is lost, nobody repeats it.
@@ -225,14 +221,18 @@ impl Notifications {
         let home = cluster.slots().of_user(&to);
         let notice =
             UserNotice { to, subject, reason, by, seq: 0, at_ms, is_hot: false, class: RoomClass::default() };
-        if let Err(error) = self.0.ask_home(home, NotificationRequest::Take(Vec::new(), vec![notice])).await {
+        if let Err(error) =
+            self.0.request_home(home, NotificationRequest::Take(Vec::new(), vec![notice])).await
+        {
             tracing::debug!(%error, "a user is not told what concerns them");
         }
     }
 
     /// Waits until a user's inbox has all that the user's devices were notified of, unless the home does not respond.
     pub(crate) async fn settle(&self, user: &UserId) {
-        self.0.settle_at_home(user).await;
+        if self.0.parts.cluster.supports(Since::ImmediateNotifications) {
+            self.0.try_home(user, NotificationRequest::Settle(user.clone())).await;
+        }
     }
 
     /// The entries of a user's inbox as they are today. What has ended is also taken back for good.
@@ -241,12 +241,11 @@ impl Notifications {
         user: &UserId,
         inbox: &InboxRow,
     ) -> Result<(Vec<InboxCause>, Freshness), ClusterError> {
-        let causes = Causes::new(&self.0.parts.cluster, user, &[]);
-        let (entries, corrections) = self.0.review(&causes, (user, inbox), ReviewScope::All).await?;
-        if let Err(error) = self.0.correct(user, corrections).await {
-            tracing::debug!(%error, "an inbox is corrected later");
-        }
-        Ok((entries, if causes.has_missed_shard() { Freshness::Stale } else { Freshness::Current }))
+        let source = FactsReader::new(&self.0);
+        let facts = UserFacts::new(&source, user, &[]);
+        let (entries, corrections) = self.0.review(&facts, inbox, ReviewScope::All).await?;
+        self.0.correct(user, corrections).await;
+        Ok((entries, if facts.has_failed() { Freshness::Stale } else { Freshness::Current }))
     }
 
     /// Something that is in no log may have ended causes for a user in a room.
@@ -254,7 +253,7 @@ impl Notifications {
         let home = self.0.parts.cluster.slots().of_user(user);
         let review = UserReview { user: user.clone(), room: Some(room), read: Vec::new(), by: None };
         if self.0.corrects()
-            && let Err(error) = self.0.ask_home(home, NotificationRequest::Review(vec![review])).await
+            && let Err(error) = self.0.request_home(home, NotificationRequest::Review(vec![review])).await
         {
             tracing::debug!(%error, "an inbox is corrected later");
         }
@@ -267,6 +266,43 @@ impl Notifications {
 
     /// Takes a snapshot of the counters.
     pub fn metrics(&self) -> NotificationMetrics {
-        self.0.counters.read()
+        let (mut metrics, now_ms) = (self.0.counters.read(), self.0.parts.cluster.now_ms());
+        let failed_ms = self.failing_services().into_iter().map(|(_, age_ms)| now_ms.saturating_sub(age_ms));
+        metrics.oldest_work_at_ms = failed_ms.chain(metrics.oldest_work_at_ms).min();
+        metrics
     }
+
+    /// The push services whose last requests from this node have all failed, and for how many milliseconds.
+    pub fn failing_services(&self) -> Vec<(String, u64)> {
+        let failing = self.0.destinations.failing().into_iter();
+        failing.map(|(name, age)| (name, u64::try_from(age.as_millis()).unwrap_or(u64::MAX))).collect()
+    }
+}
+
+impl NotificationsShared {
+    /// Whether this node notifies the people of a shard.
+    fn leads(&self, shard: ShardId) -> bool {
+        let cluster = &self.parts.cluster;
+        cluster.leads(shard) && cluster.supports(Since::Notifications)
+    }
+
+    fn notifier(&self, shard: ShardId) -> Option<NotifierHandle> {
+        self.notifiers.lock().get(&shard).filter(|notifier| !notifier.mailbox.is_closed()).cloned()
+    }
+
+    /// The message is dropped unless the notifier is on this node.
+    fn send_to_notifier(&self, shard: ShardId, message: NotifierMessage) {
+        let _dropped = self.notifier(shard).map(|notifier| notifier.mailbox.send(message));
+    }
+
+    fn set_focus(&self, user: &UserId, session: SessionId, room: Option<RoomId>) {
+        let now_ms = self.parts.cluster.now_ms();
+        let lease_ms = u64::try_from(self.options.focus.as_millis()).unwrap_or(u64::MAX);
+        self.focus.set(user, session, room, (now_ms, now_ms.saturating_add(lease_ms)));
+    }
+}
+
+/// The result of an actor's task. Its panic becomes that of the actor, which the supervisor starts again.
+fn finished<T>(done: Result<T, tokio::task::JoinError>) -> Option<T> {
+    done.map_err(|error| error.try_into_panic().map(std::panic::resume_unwind)).ok()
 }

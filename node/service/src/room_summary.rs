@@ -25,24 +25,42 @@ pub(crate) async fn default_title(
     (room, head): (&RoomId, &RoomRow),
     user: &UserId,
 ) -> Result<(Option<String>, Completeness), ClusterError> {
-    let mut completeness = Completeness::Current;
+    let (first, mut names, mut completeness) =
+        (named_members(reader, (room, head)).await?, Vec::new(), Completeness::Current);
+    for other in others_among(&first, user) {
+        let (row, of_row) = account_of(cluster, other).await.unwrap_or((None, Completeness::Partial));
+        names.push((other, row.map(|row| row.display_name)));
+        completeness = completeness.max(of_row);
+    }
+    Ok((joined_names(head, names), completeness))
+}
+
+/// The members of whom a default title names some; none if the room needs no such title.
+pub(crate) async fn named_members(
+    reader: &ShardReader,
+    (room, head): (&RoomId, &RoomRow),
+) -> Result<Vec<UserId>, ClusterError> {
     if head.kind != RoomKind::Group || !head.title.is_empty() {
-        return Ok((None, completeness));
+        return Ok(Vec::new());
     }
-    let mut names = Vec::new();
-    for (other, _) in reader.members(room, "", None, NAMES_MAX + 1).await? {
-        if other != *user && names.len() < NAMES_MAX {
-            let (row, of_row) = account_of(cluster, &other).await.unwrap_or((None, Completeness::Partial));
-            let name = row.map(|row| row.display_name).filter(|name| unicode::is_visible(name));
-            names.push(name.unwrap_or_else(|| other.to_string()));
-            completeness = completeness.max(of_row);
-        }
-    }
-    let title = match (head.joined + head.invited).saturating_sub(1 + names.len() as u64) {
+    Ok(reader.members(room, "", None, NAMES_MAX + 1).await?.into_iter().map(|(user, _)| user).collect())
+}
+
+/// Those of them whom the title names to `user`.
+pub(crate) fn others_among<'a>(first: &'a [UserId], user: &UserId) -> Vec<&'a UserId> {
+    first.iter().filter(|other| *other != user).take(NAMES_MAX).collect()
+}
+
+/// The title, from these members and their display names.
+pub(crate) fn joined_names(head: &RoomRow, names: Vec<(&UserId, Option<String>)>) -> Option<String> {
+    let shown = |(user, name): (&UserId, Option<String>)| {
+        name.filter(|name| unicode::is_visible(name)).unwrap_or_else(|| user.to_string())
+    };
+    let names: Vec<String> = names.into_iter().map(shown).collect();
+    (!names.is_empty()).then(|| match (head.joined + head.invited).saturating_sub(1 + names.len() as u64) {
         0 => names.join(", "),
         more => format!("{} +{more}", names.join(", ")),
-    };
-    Ok(((!names.is_empty()).then_some(title), completeness))
+    })
 }
 
 /// Asks no leader if this node has the rows, so a room is shown at once also while the shard of a member has none.

@@ -299,7 +299,7 @@ impl Service {
 
     /// Stores pending activity of devices and the search index, as the last step before the node stops.
     pub async fn stop(&self, limit: Duration) {
-        self.0.notifications.stop();
+        self.0.notifications.stop().await;
         self.0.webhooks.stop();
         self.0.live.stop();
         self.0.seen.write_all(limit).await;

@@ -1,4 +1,4 @@
-//! Follows a shard for the search index, notifications and account-wide webhooks.
+//! Follows a shard for the search index and account-wide webhooks.
 //!
 //! Each of them subscribes, reads from the logs what it has missed, and then takes events until the feed has a gap or this
 //! node is no longer responsible for the shard. After a gap it begins again. Because it subscribes first, an event may

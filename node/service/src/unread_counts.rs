@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_cluster::{CountableMessage, CountedPart, Freshness, ShardReader};
+use madang_cluster::{Cluster, ClusterError, CountableMessage, CountedPart, Freshness, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
@@ -47,6 +47,28 @@ struct SharedLogEnd {
 }
 
 impl SharedLogEnds {
+    /// What [`ShardReaders::count_unread`] has as `unread` without `unread_in_threads`. It reads no threads.
+    pub(crate) async fn count_outside_threads(
+        &self,
+        (cluster, reader): (&Cluster, &ShardReader),
+        (room, user): (&RoomId, &UserId),
+        (head, row): (&RoomRow, &MemberRow),
+        blocked: &BTreeSet<UserId>,
+    ) -> Result<u64, ServiceError> {
+        let counters = row.counters(head);
+        let by_counters = counters.unread.saturating_sub(counters.unread_in_threads);
+        if row.has_read_all(head) || !cluster.supports(Since::ThreadMarkers) {
+            return Ok(by_counters);
+        }
+        let mut row = row.clone();
+        row.markers.drop_expired(head);
+        let count =
+            RoomCount { reader, room, user, head, row: &row, blocked, events_counted: &AtomicUsize::new(0) };
+        let Some((after, events)) = count.events_to_read(&counters) else { return Ok(by_counters) };
+        let found = count.outside_threads(after, events, self).await?;
+        Ok(found.map_or(by_counters, |found| found as u64))
+    }
+
     /// One with at least the events behind `after`. A new one is up to twice as long, so that it serves other markers too.
     fn covering(&self, room: RoomId, after: u64, last_seq: u64) -> Arc<SharedLogEnd> {
         let mut ends = self.0.lock();
@@ -78,38 +100,6 @@ impl SharedLogEnd {
 }
 
 impl ShardReaders {
-    /// What [`Self::count_unread`] has as `unread` without `unread_in_threads`. It reads no threads, and shares the log.
-    pub(crate) async fn count_unread_outside_threads(
-        &self,
-        (room, user): (&RoomId, &UserId),
-        (head, row): (&RoomRow, &MemberRow),
-        shared: &SharedLogEnds,
-    ) -> Result<u64, ServiceError> {
-        if row.state == MemberState::Invited {
-            return Ok(0);
-        }
-        let counters = row.counters(head);
-        let by_counters = counters.unread.saturating_sub(counters.unread_in_threads);
-        if row.has_read_all(head) || !self.supports(Since::ThreadMarkers) {
-            return Ok(by_counters);
-        }
-        let mut row = row.clone();
-        row.markers.drop_expired(head);
-        let (reader, blocked) = (self.of_room(room).await?, self.blocked_by(user).await?);
-        let count = RoomCount {
-            reader,
-            room,
-            user,
-            head,
-            row: &row,
-            blocked: &blocked,
-            events_counted: &self.events_counted,
-        };
-        let Some((after, events)) = count.events_to_read(&counters) else { return Ok(by_counters) };
-        let found = count.outside_threads(after, events, shared).await?;
-        Ok(found.map_or(by_counters, |found| found as u64))
-    }
-
     /// What is unread for the member with this row, as of the room's row.
     pub(crate) async fn count_unread(
         &self,
@@ -167,25 +157,29 @@ impl ShardReaders {
 
     /// Whom a user blocks. Read once for the first user who is asked for.
     pub(crate) async fn blocked_by(&self, user: &UserId) -> Result<Arc<BTreeSet<UserId>>, ServiceError> {
-        let read = || async { Ok::<_, ServiceError>((user.clone(), self.read_blocked(user).await?)) };
+        let read = || async {
+            Ok::<_, ServiceError>((user.clone(), read_blocked(self.of_user(user).await?, user).await?))
+        };
         let (first, blocked) = self.blocked.get_or_try_init(read).await?;
-        if first == user { Ok(Arc::clone(blocked)) } else { self.read_blocked(user).await }
+        Ok(if first == user { Arc::clone(blocked) } else { read().await?.1 })
     }
+}
 
-    async fn read_blocked(&self, user: &UserId) -> Result<Arc<BTreeSet<UserId>>, ServiceError> {
-        let reader = self.of_user(user).await?;
-        let in_force = reader.people(user).await?.map_or(0, |people| u64::from(people.blocks));
-        let (mut blocked, mut after) = (BTreeSet::new(), None);
-        while (blocked.len() as u64) < in_force {
-            let page = reader.blocks(user, after.as_ref(), BLOCKS_AT_ONCE).await?;
-            let Some((last, _)) = page.last() else { break };
-            after = Some(last.clone());
-            blocked.extend(
-                page.into_iter().filter(|(_, row)| row.blocked == Blocked::Yes).map(|(other, _)| other),
-            );
-        }
-        Ok(Arc::new(blocked))
+/// Whom a user blocks.
+pub(crate) async fn read_blocked(
+    reader: &ShardReader,
+    user: &UserId,
+) -> Result<Arc<BTreeSet<UserId>>, ClusterError> {
+    let in_force = reader.people(user).await?.map_or(0, |people| u64::from(people.blocks));
+    let (mut blocked, mut after) = (BTreeSet::new(), None);
+    while (blocked.len() as u64) < in_force {
+        let page = reader.blocks(user, after.as_ref(), BLOCKS_AT_ONCE).await?;
+        let Some((last, _)) = page.last() else { break };
+        after = Some(last.clone());
+        blocked
+            .extend(page.into_iter().filter(|(_, row)| row.blocked == Blocked::Yes).map(|(other, _)| other));
     }
+    Ok(Arc::new(blocked))
 }
 
 fn add(counts: &mut UnreadCounts, message: &CountableMessage) {

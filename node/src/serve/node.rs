@@ -382,6 +382,7 @@ async fn operations(
         cluster: cluster.clone(),
         hubs: hubs.clone(),
         devices: actors.devices().clone(),
+        presence: actors.presence().clone(),
         encoder,
         heats: actors.heats().clone(),
         gateway: push,

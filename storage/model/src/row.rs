@@ -94,7 +94,7 @@ pub use live::{LiveEnd, LiveState, OpenLive, OpenLiveRow};
 pub use notification::{
     AccountNotifications, DeliveredNotification, InboxEntry, InboxRow, NotificationReason,
     NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushDueRow, PushLanguage,
-    QueuedPushRow, QuietHours, RoomClass, RoomNotifications, ShownInNotification, SubscriberRow,
+    QueuedPushRow, QuietHours, RoomClass, RoomNotifications, ShownCounts, ShownInNotification, SubscriberRow,
 };
 pub use outbox::{Effect, EffectTarget, OutboxRow};
 pub use own_webhook::{

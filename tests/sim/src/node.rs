@@ -78,7 +78,10 @@ impl NodeHandle {
     /// Adds what it has counted to the run's paths, and complains of failures.
     pub(crate) fn count_paths(&self) {
         let metrics = self.metrics();
-        if !metrics.is_empty() && metrics["actor_restarts_total"] > 0.0 {
+        let records =
+            self.cluster().map(|cluster| cluster.supervisor().panic_switch().records()).unwrap_or_default();
+        let asked_for: u64 = records.values().map(|record| record.panics).sum();
+        if !metrics.is_empty() && metrics["actor_restarts_total"] > asked_for as f64 {
             complain("an actor or a task has failed and was started again".to_owned());
         }
         for (path, metric) in COUNTED_PATHS.iter().filter(|_| !metrics.is_empty()) {

@@ -34,6 +34,8 @@ pub(crate) struct PushRequests {
     pub(crate) refused: usize,
     /// Until this time of the world it responds with 429.
     pub(crate) refuses_until: Duration,
+    /// While this holds, it responds with 503.
+    pub(crate) is_down: bool,
 }
 
 /// Starts the service, and names it in the machine's settings.
@@ -70,6 +72,7 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
         let pause = world.push_requests.lock().receive(id);
         let status = match pause {
             Some(pause) => format!("429 Too Many Requests\r\nretry-after: {}", pause.as_secs() + 1),
+            None if world.push_requests.lock().is_down => "503 Service Unavailable".to_owned(),
             None => {
                 let (body, mut requests) =
                     (serde_json::from_slice::<Value>(&body)?, world.push_requests.lock());

@@ -15,6 +15,7 @@ macro_rules! scripts {
 
 mod account_times;
 mod automatic_shards;
+mod badges;
 mod batching;
 mod cache_hits;
 mod careful_retention;
@@ -60,6 +61,7 @@ mod streamed_feeds;
 const FILES: &[&[NamedScript]] = &[
     account_times::SCRIPTS,
     automatic_shards::SCRIPTS,
+    badges::SCRIPTS,
     batching::SCRIPTS,
     cache_hits::SCRIPTS,
     careful_retention::SCRIPTS,

@@ -160,6 +160,7 @@ async fn a_reaction_counts_and_does_not_ring(stage: Stage) {
     cy.say(&cy.direct(&bo).await, "well done").await;
     let direct = phone.rings(json!({ "body": "well done", "badge": 2 })).await;
     ann.post(&reactions, json!({ "emoji": "🎉", "on": false })).await;
+    phone.lowers_its_badge(1).await;
     bo.has_inbox(&[(&text(&direct["tag"]), "direct", true)]).await;
 }
 

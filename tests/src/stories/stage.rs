@@ -64,6 +64,7 @@ impl PhonePosts {
 #[derive(Clone)]
 pub struct Stage {
     story: &'static str,
+    pub(super) is_upgraded: bool,
     urls: Rc<[String]>,
     posts: PhonePosts,
     numbers: Rc<Cell<usize>>,
@@ -73,7 +74,20 @@ pub struct Stage {
 impl Stage {
     /// People are spread over these nodes.
     pub fn new(urls: Vec<String>, posts: PhonePosts) -> Self {
-        Self { story: "", urls: urls.into(), posts, numbers: Rc::default(), phones: Rc::default() }
+        Self {
+            story: "",
+            is_upgraded: true,
+            urls: urls.into(),
+            posts,
+            numbers: Rc::default(),
+            phones: Rc::default(),
+        }
+    }
+
+    /// The same for a cluster that still has the format of the release before.
+    #[must_use]
+    pub fn before_upgrade(self) -> Self {
+        Self { is_upgraded: false, ..self }
     }
 
     pub(super) fn of_story(&self, story: &'static str) -> Self {
@@ -286,6 +300,16 @@ impl Phone {
 
     pub(super) async fn closes(&self, old: &Value, badge: u64) {
         self.changes(old, json!({ "closed": true, "title": "", "body": "", "badge": badge })).await;
+    }
+
+    /// Waits for a post that only sets the badge, if the cluster's format has these.
+    pub(super) async fn lowers_its_badge(&self, badge: u64) {
+        if self.user.stage.is_upgraded {
+            self.gets(
+                json!({ "tag": "badge", "silent": true, "closed": true, "room": null, "badge": badge }),
+            )
+            .await;
+        }
     }
 
     async fn changes(&self, old: &Value, wanted: Value) -> Value {

@@ -132,3 +132,78 @@ async fn exactly_those_ring_whom_it_concerns_also_when_a_home_is_killed_meanwhil
     }
     assert_eq!((shown[0].len(), shown[1].len()), (1, 0), "the open page showed it once: {shown:?}");
 }
+
+/// `make test-release` runs these, since they compile that release.
+mod older_releases {
+    use std::path::Path;
+
+    use madang_tests::cluster::WHOLE_WITHIN;
+    use madang_tests::release::{PREVIOUS, Release};
+    use madang_tests::stories::{Outage, PhonePosts, SETTINGS, Stage, play_all};
+    use tempfile::NamedTempFile;
+
+    use super::*;
+
+    /// Nodes that have not started, and their push webhook.
+    async fn prepare(nodes: usize) -> (TestCluster, PhonePosts, (PushService, NamedTempFile)) {
+        let (posts, secret) = (PhonePosts::default(), NamedTempFile::new().unwrap());
+        std::fs::write(&secret, format!("whsec_{}", "A".repeat(32))).unwrap();
+        let to = posts.clone();
+        let webhook = PushService::start(move |post| {
+            (to.receive(post.header("webhook-id"), &post.json()), Vec::new(), String::new())
+        })
+        .await;
+        let named = |(name, value): (&str, String)| {
+            (format!("MADANG_{}", name.replace('.', "__").to_uppercase()), value)
+        };
+        let push = [
+            ("push.webhook_url", webhook.url("/")),
+            ("push.webhook_secret_file", secret.path().display().to_string()),
+        ];
+        let settings = SETTINGS
+            .map(|(name, value)| (name, value.to_string()))
+            .into_iter()
+            .chain(push)
+            .map(named)
+            .collect();
+        (TestCluster::prepare(nodes, Ground { settings, ..Ground::default() }), posts, (webhook, secret))
+    }
+
+    async fn start_by(cluster: &mut TestCluster, programs: &[Option<&Path>]) {
+        for (node, program) in programs.iter().enumerate() {
+            cluster.node_mut(node).run_by(*program);
+        }
+        cluster.start_all();
+        cluster.wait_whole(WHOLE_WITHIN).await;
+    }
+
+    /// Each node leads some shards, so each release notifies for the rooms of the other.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn the_stories_hold_during_an_unfinished_upgrade() {
+        let Some(old) = Release::find(PREVIOUS) else { return };
+        let (old, (mut cluster, posts, _webhook)) = (Some(old.madang.as_path()), prepare(3).await);
+        start_by(&mut cluster, &[old; 3]).await;
+        let stage = Stage::new(cluster.urls(), posts).before_upgrade();
+        for programs in [[None, old, old], [None, None, old]] {
+            cluster.stop_all().await;
+            start_by(&mut cluster, &programs).await;
+            cluster.wait_balanced().await;
+            play_all(&stage).await;
+        }
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn what_one_release_has_queued_is_sent_by_the_other() {
+        let Some(old) = Release::find(PREVIOUS) else { return };
+        let (old, (mut cluster, posts, _webhook)) = (Some(old.madang.as_path()), prepare(1).await);
+        start_by(&mut cluster, &[old]).await;
+        let stage = Stage::new(cluster.urls(), posts).before_upgrade();
+        for program in [None, old] {
+            let outage = Outage::begin(&stage).await;
+            cluster.stop_all().await;
+            outage.mend_the_webhook();
+            start_by(&mut cluster, &[program]).await;
+            outage.end().await;
+        }
+    }
+}

@@ -8,7 +8,8 @@ use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
     AccountChange, AccountNotifications, DeliveredNotification, Effect, InboxEntry, InboxRow, MemberState,
     NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushDueRow,
-    QueuedPushRow, RoomClass, RoomNotifications, SubscriberRow, Switch, Until, UserRoomRow, UserRow, table,
+    QueuedPushRow, RoomClass, RoomNotifications, ShownCounts, SubscriberRow, Switch, Until, UserRoomRow,
+    UserRow, table,
 };
 
 use super::list_entry;
@@ -73,7 +74,7 @@ pub(super) fn decide(
         }
         NotificationOp::Correct(all) => corrections::correct(scope, user, all)?,
         NotificationOp::Delivered(delivery) => corrections::delivered(scope, user, delivery)?,
-        NotificationOp::Sent(call, devices) => apply_sent(scope, user, call, devices)?,
+        NotificationOp::Sent(call, devices, counts) => apply_sent(scope, user, call, (devices, *counts))?,
     }
     Ok(None)
 }
@@ -241,9 +242,9 @@ fn apply_sent(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
-    devices: &[SessionId],
+    (devices, counts): (&[SessionId], ShownCounts),
 ) -> Result<(), StorageError> {
-    let shown = DeliveredNotification { entry: call.entry(), edits: 0, devices: devices.to_vec() };
+    let shown = DeliveredNotification { entry: call.entry(), edits: 0, devices: devices.to_vec(), counts };
     let due = push_due(scope, user, &call.subject)?;
     if due.due_ms > 0 {
         apply_call(scope, user, call, EarlierTries::Kept)?;

@@ -218,7 +218,12 @@ fn nothing_waits_for_a_deleted_account() {
 /// The delivery of what an entry is about to the first device.
 fn delivery(entry: &InboxEntry, again_after_ms: Option<u64>) -> NotificationOp {
     let (subject, seq, at_ms, reached) = (entry.subject.clone(), entry.seq, entry.at_ms, vec![session(1)]);
-    let shown = Some(DeliveredNotification { entry: entry.clone(), edits: 0, devices: reached.clone() });
+    let shown = Some(DeliveredNotification {
+        entry: entry.clone(),
+        edits: 0,
+        devices: reached.clone(),
+        counts: Default::default(),
+    });
     NotificationOp::Delivered(Box::new(NotificationDelivery {
         subject,
         seq,
@@ -330,7 +335,7 @@ fn a_call_that_was_sent_ends_like_one_that_was_queued_and_delivered() {
                 (callee.inbox(), callee.queue(), callee.events.len())
             };
             assert_eq!(
-                after(vec![NotificationOp::Sent(Box::new(of_seq(5)), vec![session(1)])]),
+                after(vec![NotificationOp::Sent(Box::new(of_seq(5)), vec![session(1)], Default::default())]),
                 after(vec![NotificationOp::Call(of_seq(5)), delivery(&of_seq(5).entry(), None)]),
                 "{reason:?} after {queued_seq:?}"
             );

@@ -3,7 +3,8 @@
 use madang_model::id::SessionId;
 use madang_model::row::{
     AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
-    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownInNotification, Switch,
+    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownCounts, ShownInNotification,
+    Switch,
 };
 
 use super::golden_tests::{USER_HEAD, account, check, command, user};
@@ -76,7 +77,8 @@ fn pauses_and_corrections_keep_their_bytes() {
         NotificationOp::Correct(corrections),
         &format!("81a231349381a13192{bytes}c081a13292a1360781a133a136"),
     );
-    let shown = Some(DeliveredNotification { entry, edits: 3, devices: Vec::new() });
+    let shown =
+        Some(DeliveredNotification { entry, edits: 3, devices: Vec::new(), counts: ShownCounts::default() });
     let delivery = NotificationDelivery {
         subject,
         seq: 1,
@@ -104,8 +106,13 @@ fn a_call_that_was_sent_keeps_its_bytes() {
         ring: Ring::Now,
     };
     check(NotificationOp::CallAnew(call.clone()), "81a2333097a136a136a56d696e6a690204a131a132");
-    let sent = AccountOp::Notification(NotificationOp::Sent(Box::new(call), Vec::new()));
-    check(account(sent), &format!("{USER_HEAD}81a2383081a231369297a136a136a56d696e6a690204a131a13290"));
+    let sent = |counts| {
+        account(AccountOp::Notification(NotificationOp::Sent(Box::new(call.clone()), Vec::new(), counts)))
+    };
+    let bytes = "97a136a136a56d696e6a690204a131a13290";
+    check(sent(ShownCounts::default()), &format!("{USER_HEAD}81a2383081a2313692{bytes}"));
+    check(sent(ShownCounts { unread: 3, badge: 1 }), &format!("{USER_HEAD}81a2383081a2313693{bytes}920301"));
+    check(InboxCorrection::Badge(NotificationSubject::Reports), "81a134a136");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
     AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
-    PushDevice, QueuedPushRow, QuietHours, RoomNotifications, ShownInNotification, Switch,
+    PushDevice, QueuedPushRow, QuietHours, RoomNotifications, ShownCounts, ShownInNotification, Switch,
 };
 use serde::{Deserialize, Serialize};
 
@@ -56,9 +56,13 @@ pub enum NotificationOp {
     #[serde(rename = "15")]
     Delivered(Box<NotificationDelivery>),
     /// Like [`Self::Call`] followed by [`Self::Delivered`]: these devices show it already, and no other is tried. From format
-    /// 13 on.
+    /// 13 on, and with the counts from format 15 on.
     #[serde(rename = "16")]
-    Sent(Box<NotificationCall>, Vec<SessionId>),
+    Sent(
+        Box<NotificationCall>,
+        Vec<SessionId>,
+        #[serde(default, skip_serializing_if = "ShownCounts::is_zero")] ShownCounts,
+    ),
     /// Change which messages call the user in rooms without a choice of their own. From format 13 on.
     #[serde(rename = "20")]
     SetAccount(AccountNotifications),
@@ -89,6 +93,10 @@ pub enum InboxCorrection {
     /// What devices show about the subject is outdated: queue an update.
     #[serde(rename = "3")]
     Outdated(NotificationSubject),
+    /// The badge that was sent with the notification about the subject is too high: queue an update, also if that
+    /// notification has ended. From format 15 on.
+    #[serde(rename = "4")]
+    Badge(NotificationSubject),
 }
 
 /// What became of a notification in the queue.

@@ -2,7 +2,7 @@
 
 use madang_model::row::{
     AccountNotifications, DeliveredNotification, InboxEntry, NotificationReason, NotificationSubject,
-    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownInNotification,
+    PushAddress, PushDevice, PushLanguage, QuietHours, RoomNotifications, ShownCounts, ShownInNotification,
 };
 use proptest::prelude::*;
 
@@ -37,7 +37,7 @@ fn call() -> impl Strategy<Value = NotificationOp> {
         |(subject, reason, by, seq, at_ms, inbox, ring)| {
             let call = NotificationCall { subject, reason, by, seq, at_ms, inbox, ring };
             if ring == Ring::Now && at_ms < 5 {
-                NotificationOp::Sent(Box::new(call), Vec::new())
+                NotificationOp::Sent(Box::new(call), Vec::new(), ShownCounts { unread: seq, badge: 0 })
             } else if at_ms % 2 == 1 {
                 NotificationOp::CallAnew(call)
             } else {
@@ -58,6 +58,7 @@ fn correction() -> impl Strategy<Value = InboxCorrection> {
         (entry(), prop::option::of(entry())).prop_map(|(was, now)| InboxCorrection::Entry { was, now }),
         (subject(), 0..9_u64).prop_map(|(subject, seq)| InboxCorrection::Read(subject, seq)),
         subject().prop_map(InboxCorrection::Outdated),
+        subject().prop_map(InboxCorrection::Badge),
     ]
 }
 
@@ -65,7 +66,12 @@ fn delivery() -> impl Strategy<Value = NotificationOp> {
     let reached = prop::collection::vec(session(), 0..3);
     (entry(), reached, prop::option::of(0..500_u64)).prop_map(|(entry, reached, again_after_ms)| {
         let (subject, seq, at_ms) = (entry.subject.clone(), entry.seq, entry.at_ms);
-        let shown = Some(DeliveredNotification { entry, edits: 0, devices: reached.clone() });
+        let shown = Some(DeliveredNotification {
+            entry,
+            edits: 0,
+            devices: reached.clone(),
+            counts: ShownCounts::default(),
+        });
         let is_postponed = again_after_ms.is_some_and(|ms| ms < 200);
         let delivery =
             NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed };

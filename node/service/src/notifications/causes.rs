@@ -1,223 +1,162 @@
-//! Whether the cause of an entry or a notification still holds. This is the only place that says so: for the inbox, for
-//! what waits to ring, and for what devices show. It reads today's rows, whichever release stored the entry.
+//! Whether a cause in a room still holds, and what its notification says. This is the only place that says so: for the inbox,
+//! for what waits to be sent, and for what devices show. It reads today's rows, whichever release stored the entry.
 
-use std::sync::{Arc, OnceLock};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
-use madang_model::id::{RoomId, ShardId, UserId};
+use madang_cluster::{ClusterError, LogPage, ShardReader};
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    ContactRow, EventBody, Extra, InboxEntry, MemberRow, MemberState, NotificationReason as Reason,
-    NotificationSubject as Subject, Relation, RoomClass, RoomLife, RoomRow, Switch, UserRow,
+    AutomaticAuthor, EventBody, Extra, InboxEntry, MemberRow, NotificationReason as Reason,
+    NotificationSubject as Subject, RoomClass, RoomRow, Switch,
 };
-use madang_rules::command::MarkerMove;
 use madang_rules::event::RoomEvent;
-use madang_rules::slots::SlotMap;
 use tokio::sync::OnceCell;
 
 use super::concerned::{self, READ_BYTES_MAX};
-use crate::validity::current;
+use super::facts::{FactsQuery, FactsReader, InboxCause};
+use super::text::{MessagePreview, NotificationAbout, mentions_by_name, without_open_spoiler};
+use super::wire::{NoticeText, UserNotice};
+use crate::room_summary::{joined_names, named_members, others_among};
 
 /// Among so many events before a cause that has ended, another one is looked for; and among all unread mentions.
 const EVENTS_BEFORE: usize = 100;
+/// The most people whose names are looked up for one text.
+const NAMES_MAX: usize = 10;
 
-/// What an entry or a notification is about today.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct InboxCause {
-    /// The entry.
-    pub entry: InboxEntry,
-    /// Its message as it is now, if it has one.
-    pub message: Option<Arc<RoomEvent>>,
-    /// The earlier message that has the entry's reason, if its own has a weaker one.
-    pub reason_message: Option<Arc<RoomEvent>>,
-}
-
-impl InboxCause {
-    /// An entry without a message.
-    pub(super) fn bare(entry: InboxEntry) -> Self {
-        Self { entry, message: None, reason_message: None }
-    }
-
-    /// How often the message was edited.
-    pub(super) fn edits(&self) -> u64 {
-        let edited = self.message.as_ref().and_then(|message| message.overlay.as_ref()?.edited);
-        edited.map_or(0, |edited| edited.count)
-    }
-
-    pub(super) fn is_unread(&self) -> bool {
-        self.entry.unread == Switch::On
-    }
-}
-
-type RoomAndMember = Arc<(RoomRow, MemberRow)>;
-
-/// Judges what concerns one user. It shows all that was acknowledged before it was made.
-pub(super) struct Causes<'a> {
-    cluster: &'a Cluster,
-    user: &'a UserId,
-    /// What the user has just read in the room that is judged. It counts even if it is marked as unread again by now.
-    read: &'a [MarkerMove],
-    shards: SharedReaders,
-    /// The first room that was read, and the first author's display name. A notification needs both again for its text.
-    first_room: OnceLock<(RoomId, Option<RoomAndMember>)>,
-    first_name: OnceLock<(UserId, String)>,
-}
-
-/// A reader for each shard, made at its first use. So a shard that does not answer is waited for once, also for many users.
-#[derive(Clone)]
-pub(super) struct SharedReaders {
-    /// The map when they were made. Reads of one room or user follow it into a new shard.
-    slots: SlotMap,
-    readers: Arc<[OnceCell<Result<ShardReader, String>>]>,
-}
-
-impl SharedReaders {
-    pub(super) fn new(cluster: &Cluster) -> Self {
-        let slots = cluster.slots();
-        Self { slots, readers: slots.all().map(|_| OnceCell::new()).collect() }
-    }
-}
-
-/// An entry, and its room as the user has it.
-struct JudgedEntry<'a> {
-    entry: &'a InboxEntry,
+/// A room, for one entry or for all recipients of one message.
+pub(super) struct RoomFacts<'a> {
+    source: &'a FactsReader<'a>,
     reader: &'a ShardReader,
     id: &'a RoomId,
     room: &'a RoomRow,
-    member: &'a MemberRow,
-    is_in_thread: bool,
-    least: Reason,
+    preview: OnceCell<MessagePreview>,
+    named_members: OnceCell<Vec<UserId>>,
 }
 
-impl<'a> Causes<'a> {
-    pub(super) fn new(cluster: &'a Cluster, user: &'a UserId, read: &'a [MarkerMove]) -> Self {
-        Self::sharing(cluster, user, read, SharedReaders::new(cluster))
-    }
+/// An entry, and the place of its user in the room.
+struct JudgedEntry<'a> {
+    query: &'a FactsQuery,
+    member: &'a MemberRow,
+    is_in_thread: bool,
+}
 
-    /// The same with readers that others use too. It shows all that was acknowledged before these were made.
-    pub(super) fn sharing(
-        cluster: &'a Cluster,
-        user: &'a UserId,
-        read: &'a [MarkerMove],
-        shards: SharedReaders,
+impl JudgedEntry<'_> {
+    fn has_read(&self, event: &RoomEvent) -> bool {
+        self.member.has_read(concerned::news_seq(event), concerned::only_thread(event))
+            || concerned::is_read_by(&self.query.read, event)
+    }
+}
+
+impl<'a> RoomFacts<'a> {
+    pub(super) fn new(
+        source: &'a FactsReader<'a>,
+        reader: &'a ShardReader,
+        (id, room): (&'a RoomId, &'a RoomRow),
     ) -> Self {
-        Self { cluster, user, read, shards, first_room: OnceLock::new(), first_name: OnceLock::new() }
+        Self { source, reader, id, room, preview: OnceCell::new(), named_members: OnceCell::new() }
     }
 
-    /// Whether a shard could not be read, so that an entry was left as it was.
-    pub(super) fn has_missed_shard(&self) -> bool {
-        self.shards.readers.iter().any(|reader| reader.get().is_some_and(Result::is_err))
+    /// The text for a notice that has just been made. `None`: the message is not as it was sent, or something cannot be read.
+    /// The notifier then asks for the facts.
+    pub(super) async fn of_notice(
+        &self,
+        notice: &UserNotice,
+        message: &RoomEvent,
+        member: &MemberRow,
+    ) -> Option<NoticeText> {
+        let is_as_sent = matches!(message.row.body, EventBody::Message { .. })
+            && edits(message) == 0
+            && concerned::news_seq(message) == message.seq;
+        let nobody = BTreeSet::new();
+        if !is_as_sent || self.source.is_shut_out(&notice.by, &nobody).await {
+            return None;
+        }
+        let about = self
+            .about((&notice.subject, &notice.by), (Some(message), None), (&notice.to, member, &nobody))
+            .await
+            .ok()?;
+        Some(NoticeText { about, class: RoomClass::of(self.room), read_ms: self.source.made_ms })
     }
 
-    /// What an entry has become; `None`: nothing is left of it. Reasons below `least` do not count. Errors: the shard of
-    /// its room does not answer.
+    /// What a notification says. The sender is that of `with_reason`, if there is one.
+    pub(super) async fn about(
+        &self,
+        (subject, by): (&Subject, &UserId),
+        (message, with_reason): (Option<&RoomEvent>, Option<&RoomEvent>),
+        (user, member, blocked): (&UserId, &MemberRow, &BTreeSet<UserId>),
+    ) -> Result<NotificationAbout, ClusterError> {
+        let sender = match with_reason.or(message).and_then(name_of_webhook) {
+            Some(name) => name,
+            None => self.source.name(with_reason.map_or(by, |message| &message.row.user)).await?,
+        };
+        let mut about = NotificationAbout { sender, ..NotificationAbout::default() };
+        if let Some(event) = message.filter(|_| !matches!(subject, Subject::Reactions(..)))
+            && let EventBody::Message { text, extra, .. } = &event.row.body
+        {
+            about.message =
+                Some(self.preview.get_or_try_init(|| self.preview(text, extra.as_deref())).await?.clone());
+            if concerned::only_thread(event).is_none() {
+                about.unread = 1;
+            }
+            if about.unread == 1 && (member.unread(self.room) > 1 || member.is_before_live(self.room)) {
+                let (shared, rows) = (self.source.shared, (self.room, member));
+                let counted = shared.log_ends.count_outside_threads(
+                    (&shared.parts.cluster, self.reader),
+                    (self.id, user),
+                    rows,
+                    blocked,
+                );
+                about.unread = Box::pin(counted)
+                    .await
+                    .map_err(|error| ClusterError::Unavailable { why: error.to_string() })?
+                    .max(1);
+            }
+        }
+        if self.room.pair.is_none() {
+            let first = self
+                .named_members
+                .get_or_try_init(|| named_members(self.reader, (self.id, self.room)))
+                .await?;
+            let mut names = Vec::new();
+            for other in others_among(first, user) {
+                names.push((
+                    other,
+                    self.source.account(other).await.unwrap_or_default().map(|row| row.display_name.clone()),
+                ));
+            }
+            about.room_title =
+                Some(joined_names(self.room, names).unwrap_or_else(|| self.room.title.clone()));
+        }
+        Ok(about)
+    }
+
+    /// The words, with the names of the people whom they mention by id.
+    async fn preview(&self, text: &str, extra: Option<&Extra>) -> Result<MessagePreview, ClusterError> {
+        let (plain, mut names) = (Extra::default(), Vec::new());
+        let extra = extra.unwrap_or(&plain);
+        let text = without_open_spoiler(text, extra.live);
+        for user in
+            extra.mentions.users.iter().filter(|user| text.contains(&format!("@{user}"))).take(NAMES_MAX)
+        {
+            names.push((user.clone(), self.source.name(user).await?));
+        }
+        Ok(MessagePreview::of(&mentions_by_name(&text, names), &extra.content))
+    }
+
+    /// What the entry of a member has become; `None`: nothing is left of it.
     pub(super) async fn judge(
         &self,
-        entry: &InboxEntry,
-        least: Reason,
+        query: &FactsQuery,
+        member: &MemberRow,
     ) -> Result<Option<InboxCause>, ClusterError> {
-        let is_open = match &entry.subject {
-            Subject::Room(room) | Subject::Thread(room, _) | Subject::Reactions(room, _) => {
-                return self.in_room(entry, room, least).await;
-            }
-            Subject::Reports | Subject::Login(..) | Subject::Account(_) => {
-                return Ok(Some(InboxCause::bare(entry.clone())));
-            }
-            Subject::Invitation(room) => self
-                .membership(room)
-                .await?
-                .map(|found| concerned::is_open_invitation(&found.1, &entry.by, entry.seq)),
-            Subject::ContactRequest(other) => match self.relation(other).await? {
-                Relation::RequestReceived => Some(true),
-                Relation::Contact => Some(false),
-                Relation::None | Relation::RequestSent => None,
-            },
-        };
-        let Some(is_open) = is_open else { return Ok(None) };
-        let entry = InboxEntry { unread: if is_open { entry.unread } else { Switch::Off }, ..entry.clone() };
-        Ok((!self.is_shut_out(&entry.by).await?).then_some(InboxCause::bare(entry)))
-    }
-
-    /// The room and the user's place in it, if there is one.
-    pub(super) async fn membership(&self, id: &RoomId) -> Result<Option<RoomAndMember>, ClusterError> {
-        if let Some((_, known)) = self.first_room.get().filter(|(room, _)| room == id) {
-            return Ok(known.clone());
-        }
-        let reader = self.of_room(id).await?;
-        let room = reader.room(id).await?.filter(|room| room.life != RoomLife::Deleted);
-        let found = room.zip(reader.member(id, self.user).await?).map(Arc::new);
-        self.first_room.get_or_init(|| (*id, found.clone()));
-        Ok(found)
-    }
-
-    /// The class of the subject's room, if the user is in one.
-    pub(super) async fn class_of(&self, subject: &Subject) -> Result<RoomClass, ClusterError> {
-        let Some(id) = subject.room() else { return Ok(RoomClass::default()) };
-        Ok(self.membership(id).await?.map(|found| RoomClass::of(&found.0)).unwrap_or_default())
-    }
-
-    /// The display name of an author, if it was read while judging.
-    pub(super) fn known_name(&self, by: &UserId) -> Option<String> {
-        self.first_name.get().filter(|(user, _)| user == by).map(|(_, name)| name.clone())
-    }
-
-    pub(super) async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ClusterError> {
-        self.of(self.shards.slots.of_room(room)).await
-    }
-
-    pub(super) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ClusterError> {
-        self.of(self.shards.slots.of_user(user)).await
-    }
-
-    async fn of(&self, shard: ShardId) -> Result<&ShardReader, ClusterError> {
-        let unavailable = |why| ClusterError::Unavailable { why };
-        let cell = self.shards.readers.get(usize::from(shard.0));
-        let cell = cell.ok_or_else(|| unavailable(format!("there is no shard {shard}")))?;
-        let reader =
-            || async { Box::pin(current(self.cluster, shard)).await.map_err(|error| error.to_string()) };
-        cell.get_or_init(reader).await.as_ref().map_err(|why| unavailable(why.clone()))
-    }
-
-    /// Each side from its own shard: the copy in the other one may not have arrived.
-    async fn relation(&self, other: &UserId) -> Result<Relation, ClusterError> {
-        let mine = self.of_user(self.user).await?.contact(self.user, other).await?.unwrap_or_default();
-        let theirs = self.of_user(other).await?.contact(other, self.user).await?.unwrap_or_default().mine;
-        Ok(ContactRow { theirs, ..mine }.relation())
-    }
-
-    /// Whether somebody's account is deleted, or the user blocks it or the owner of this bot. If its shard does not
-    /// answer, only the user's own block counts: that must not hold up what others have said.
-    async fn is_shut_out(&self, by: &UserId) -> Result<bool, ClusterError> {
-        let account = match self.of_user(by).await {
-            Ok(reader) => reader.user(by).await.unwrap_or_default(),
-            Err(_) => None,
-        };
-        if let Some(row) = &account {
-            self.first_name.get_or_init(|| (by.clone(), row.display_name.clone()));
-        }
-        let (mine, owner) = (self.of_user(self.user).await?, account.as_ref().and_then(UserRow::bot_owner));
-        for other in std::iter::once(by).chain(owner) {
-            if mine.has_blocks(self.user).await? && mine.is_blocking(self.user, other).await? {
-                return Ok(true);
-            }
-        }
-        Ok(account.is_some_and(|row| row.is_deleted()))
-    }
-
-    async fn in_room(
-        &self,
-        entry: &InboxEntry,
-        id: &RoomId,
-        least: Reason,
-    ) -> Result<Option<InboxCause>, ClusterError> {
-        let joined = self.membership(id).await?.filter(|found| found.1.state == MemberState::Joined);
-        let Some((room, member)) = joined.as_deref() else { return Ok(None) };
-        let reader = self.of_room(id).await?;
+        let (Self { reader, id, .. }, entry) = (self, &query.entry);
         let is_in_thread = match entry.subject {
             Subject::Thread(..) if entry.reason == Reason::Thread => true,
-            Subject::Thread(_, root) => concerned::in_thread(reader, id, root).await?.contains(self.user),
+            Subject::Thread(_, root) => concerned::in_thread(reader, id, root).await?.contains(&query.user),
             _ => false,
         };
-        let judged = JudgedEntry { entry, reader, id, room, member, is_in_thread, least };
+        let judged = JudgedEntry { query, member, is_in_thread };
         let mut own = match reader.event(id, entry.seq).await? {
             Some(event) => {
                 let ended = concerned::live_message_ended_by(reader, &event).await?;
@@ -233,11 +172,7 @@ impl<'a> Causes<'a> {
             }
         }
         let is_settled = own.as_ref().is_some_and(|own| {
-            if own.is_unread() {
-                own.entry.reason >= entry.reason
-            } else {
-                judged.member.has_read_all(judged.room)
-            }
+            if own.is_unread() { own.entry.reason >= entry.reason } else { member.has_read_all(self.room) }
         });
         if is_settled || entry.unread == Switch::Off {
             return Ok(own);
@@ -260,7 +195,7 @@ impl<'a> Causes<'a> {
 
     /// The unread causes that came before the entry's own. Later ones have notices of their own, which may be on their way.
     async fn unread_before(&self, judged: &JudgedEntry<'_>) -> Result<Vec<InboxCause>, ClusterError> {
-        let JudgedEntry { entry, reader, id, room, member, .. } = judged;
+        let (Self { reader, id, room, .. }, entry, member) = (self, &judged.query.entry, judged.member);
         let page = |page| async move {
             match entry.subject {
                 Subject::Thread(_, root) => {
@@ -280,16 +215,11 @@ impl<'a> Causes<'a> {
         let mentions = reader.events_at(id, mentions, READ_BYTES_MAX).await?;
         let mut unread = Vec::new();
         for event in events.iter().chain(&mentions) {
-            if (event.seq < entry.seq || event.row.at_ms < entry.at_ms) && !self.has_read(member, event) {
+            if (event.seq < entry.seq || event.row.at_ms < entry.at_ms) && !judged.has_read(event) {
                 unread.extend(self.cause(judged, event).await?);
             }
         }
         Ok(unread)
-    }
-
-    fn has_read(&self, member: &MemberRow, event: &RoomEvent) -> bool {
-        member.has_read(concerned::news_seq(event), concerned::only_thread(event))
-            || concerned::is_read_by(self.read, event)
     }
 
     /// The entry for one event alone, if it concerns the user.
@@ -298,9 +228,10 @@ impl<'a> Causes<'a> {
         judged: &JudgedEntry<'_>,
         event: &Arc<RoomEvent>,
     ) -> Result<Option<InboxCause>, ClusterError> {
-        let JudgedEntry { entry, reader, id, room, .. } = judged;
+        let (Self { reader, id, room, .. }, FactsQuery { user, entry, choice, blocked, .. }) =
+            (self, judged.query);
         let by = &event.row.user;
-        if by == self.user || event.row.body.is_imported() || concerned::says_nothing_yet(event) {
+        if by == user || event.row.body.is_imported() || concerned::says_nothing_yet(event) {
             return Ok(None);
         }
         let (reason, message) = match (&event.row.body, &entry.subject) {
@@ -326,29 +257,46 @@ impl<'a> Causes<'a> {
             }
             _ => return Ok(None),
         };
-        let Some(reason) = reason.filter(|reason| *reason >= judged.least) else { return Ok(None) };
-        if self.is_shut_out(by).await? {
+        let counts_plain = choice.0.in_force(choice.1, RoomClass::of(room)).is_all();
+        let Some(reason) = reason.filter(|reason| counts_plain || *reason != Reason::Message) else {
+            return Ok(None);
+        };
+        if self.source.is_shut_out(by, blocked).await {
             return Ok(None);
         }
-        let unread = if self.has_read(judged.member, event) { Switch::Off } else { Switch::On };
+        let unread = if judged.has_read(event) { Switch::Off } else { Switch::On };
         let (subject, by, seq, at_ms) = (entry.subject.clone(), by.clone(), event.seq, event.row.at_ms);
+        let cause = InboxCause::bare(InboxEntry { subject, reason, by, seq, at_ms, unread });
         Ok(Some(InboxCause {
-            entry: InboxEntry { subject, reason, by, seq, at_ms, unread },
+            edits: edits(&message),
+            news_seq: concerned::news_seq(&message),
             message: Some(message),
-            reason_message: None,
+            ..cause
         }))
     }
 
     /// The strongest reason for which a message in a room of many concerns the user.
     async fn reason(&self, judged: &JudgedEntry<'_>, extra: &Extra) -> Result<Option<Reason>, ClusterError> {
-        if extra.mentions.users.contains(self.user) {
+        if extra.mentions.users.contains(&judged.query.user) {
             return Ok(Some(Reason::Mention));
         }
         if let Some(reply) = extra.reply
-            && concerned::author(judged.reader, judged.id, reply).await?.as_ref() == Some(self.user)
+            && concerned::author(self.reader, self.id, reply).await?.as_ref() == Some(&judged.query.user)
         {
             return Ok(Some(Reason::Reply));
         }
-        Ok(concerned::everybody(judged.room, extra).max(judged.is_in_thread.then_some(Reason::Thread)))
+        Ok(concerned::everybody(self.room, extra).max(judged.is_in_thread.then_some(Reason::Thread)))
     }
+}
+
+/// How often a message was edited.
+fn edits(message: &RoomEvent) -> u64 {
+    message.overlay.as_ref().and_then(|overlay| overlay.edited).map_or(0, |edited| edited.count)
+}
+
+/// The name that a webhook's message shows.
+fn name_of_webhook(event: &RoomEvent) -> Option<String> {
+    let EventBody::Message { extra: Some(extra), .. } = &event.row.body else { return None };
+    let Some(AutomaticAuthor::Webhook { name, .. }) = &extra.automatic else { return None };
+    Some(name.clone())
 }

@@ -23,11 +23,14 @@ const MEMBERS_AT_ONCE: usize = 200;
 /// The first members that are read: all of most rooms, and so few that they need no other thread.
 const FIRST_MEMBERS: usize = 16;
 
+/// A notice, and the row of the member whom it concerns.
+pub(super) type NoticeToMember = (UserNotice, MemberRow);
+
 /// Whom an event concerns.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Concerned {
     /// These users.
-    pub(super) notices: Vec<UserNotice>,
+    pub(super) notices: Vec<NoticeToMember>,
     /// All other members too.
     pub(super) everybody: Option<ToEverybody>,
     /// The live message that the event ends.
@@ -35,7 +38,7 @@ pub(super) struct Concerned {
 }
 
 /// A message that concerns all members.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct ToEverybody {
     pub(super) message: Arc<RoomEvent>,
     pub(super) subject: Subject,
@@ -58,10 +61,10 @@ pub(super) enum MemberScope {
 
 /// For whom an event may have ended a cause.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum EndedFor {
-    Users(Vec<UserId>),
-    UsersAndSubscribers(Vec<UserId>),
-    Members,
+pub(super) struct EndedFor {
+    pub(super) users: Vec<UserId>,
+    /// These members too.
+    pub(super) scope: Option<MemberScope>,
 }
 
 /// Whether [`find`] or [`ended_for`] may return anything.
@@ -84,8 +87,11 @@ pub(super) fn may_concern(body: &EventBody) -> bool {
 }
 
 /// Finds the people whom an event concerns. Members who have read it already are left out.
-pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result<Concerned, ClusterError> {
-    let Some(room) = reader.room(&event.room).await? else { return Ok(Concerned::default()) };
+pub(super) async fn find(
+    reader: &ShardReader,
+    room: &RoomRow,
+    event: &Arc<RoomEvent>,
+) -> Result<Concerned, ClusterError> {
     let mut found = Concerned::default();
     let ended = live_message_ended_by(reader, event).await?;
     let event = ended.as_ref().unwrap_or(event);
@@ -99,7 +105,7 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
                 subject,
                 reason: Reason::Direct,
                 named,
-                pair: room.pair,
+                pair: room.pair.clone(),
                 class: RoomClass::Private,
             });
         }
@@ -107,9 +113,9 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
             let plain = Extra::default();
             let extra = extra.as_deref().unwrap_or(&plain);
             let reasons = by_content(reader, &event.room, extra).await?;
-            found = of_message(reader, Arc::clone(event), reasons, everybody(&room, extra)).await?;
+            found = of_message(reader, Arc::clone(event), reasons, everybody(room, extra)).await?;
             if let Some(plain) = found.everybody.as_mut().filter(|to_all| to_all.reason == Reason::Message) {
-                plain.class = RoomClass::of(&room);
+                plain.class = RoomClass::of(room);
             }
         }
         EventBody::Edited { target, now: Some(now), .. } if room.pair.is_none() => {
@@ -122,14 +128,14 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
         }
         EventBody::Invited { target } => {
             let member = reader.member(&event.room, target).await?;
-            let is_open = member.is_some_and(|row| is_open_invitation(&row, &event.row.user, event.seq));
-            found.notices.extend(is_open.then(|| invitation(event, target)));
+            let open = member.filter(|row| is_open_invitation(row, &event.row.user, event.seq));
+            found.notices.extend(open.map(|row| (invitation(event, target), row)));
         }
         // The first members are invited with the room, without events of their own.
         EventBody::Created { .. } => {
             let members = reader.members(&event.room, "", None, MEMBERS_AT_ONCE).await?;
-            let invited = members.iter().filter(|(_, row)| row.state == MemberState::Invited);
-            found.notices = invited.map(|(user, _)| invitation(event, user)).collect();
+            let invited = members.into_iter().filter(|(_, row)| row.state == MemberState::Invited);
+            found.notices = invited.map(|(user, row)| (invitation(event, &user), row)).collect();
         }
         _ => {}
     }
@@ -163,8 +169,9 @@ pub(super) fn says_nothing_yet(event: &RoomEvent) -> bool {
 
 /// Finds the people for whom an event may have ended a cause. An edit counts: it changes the words.
 pub(super) async fn ended_for(reader: &ShardReader, event: &RoomEvent) -> Result<EndedFor, ClusterError> {
+    let all = EndedFor { users: Vec::new(), scope: Some(MemberScope::All) };
     let users = match &event.row.body {
-        EventBody::Expired { .. } => return Ok(EndedFor::Members),
+        EventBody::Expired { .. } => return Ok(all),
         EventBody::Reacted { target, to: Switch::Off, .. } => author(reader, &event.room, *target).await?,
         // A live message has called nobody before its end.
         EventBody::Edited { now: Some(now), .. } if now.live.is_some() => None,
@@ -174,21 +181,16 @@ pub(super) async fn ended_for(reader: &ShardReader, event: &RoomEvent) -> Result
             let before =
                 event.named_before.as_deref().filter(|before| before.mentions.everybody == Everybody::No);
             let Some((room, before)) = large.zip(before) else {
-                return Ok(EndedFor::Members);
+                return Ok(all);
             };
             // Its author may have been told of reactions.
             let named = by_content(reader, &event.room, before).await?.into_keys();
             let users = named.chain(author(reader, &event.room, *target).await?).collect();
-            let has_called_subscribers = everybody(&room, before).is_some();
-            return Ok(if has_called_subscribers {
-                EndedFor::UsersAndSubscribers(users)
-            } else {
-                EndedFor::Users(users)
-            });
+            return Ok(EndedFor { users, scope: everybody(&room, before).map(|_| MemberScope::Subscribers) });
         }
         _ => event.row.removed_user().cloned(),
     };
-    Ok(EndedFor::Users(users.into_iter().collect()))
+    Ok(EndedFor { users: users.into_iter().collect(), scope: None })
 }
 
 async fn of_message(
@@ -242,35 +244,45 @@ async fn to_members(
     event: &RoomEvent,
     subject: &Subject,
     mut reasons: BTreeMap<UserId, Reason>,
-) -> Result<Vec<UserNotice>, ClusterError> {
+) -> Result<Vec<NoticeToMember>, ClusterError> {
     reasons.remove(&event.row.user);
     if reasons.is_empty() {
         return Ok(Vec::new());
     }
     let members = reader.members_among(&event.room, reasons.keys().cloned().collect()).await?;
     let unread = members.into_iter().filter(|(_, row)| is_unread(row, event));
-    let told =
-        |user: UserId| reasons.get(&user).map(|reason| notice(event, user.clone(), subject.clone(), *reason));
-    Ok(unread.map(|(user, _)| user).filter_map(told).collect())
+    let of_member = |(user, row): (UserId, MemberRow)| {
+        reasons.get(&user).map(|reason| (notice(event, user.clone(), subject.clone(), *reason), row))
+    };
+    Ok(unread.filter_map(of_member).collect())
 }
 
-/// A page of a room's members, and the last one of them; `None`: there are no more.
+/// So many pages of a room's members, and the last one of them; `None`: there are no more.
 pub(super) async fn members(
     reader: &ShardReader,
     room: &RoomId,
     scope: MemberScope,
-    after: Option<&UserId>,
+    mut after: Option<UserId>,
+    pages: usize,
 ) -> Result<(Vec<(UserId, MemberRow)>, Option<UserId>), ClusterError> {
-    if scope == MemberScope::Subscribers {
-        let page = reader.subscribers(room, after, MEMBERS_AT_ONCE).await?;
-        let last = page.get(MEMBERS_AT_ONCE - 1).map(|(user, _)| user.clone());
-        let users = page.into_iter().filter_map(|(user, row)| row.is_on.then_some(user)).collect();
-        return Ok((reader.members_among(room, users).await?, last));
+    let mut members = Vec::new();
+    for _ in 0..pages {
+        if scope == MemberScope::Subscribers {
+            let page = reader.subscribers(room, after.as_ref(), MEMBERS_AT_ONCE).await?;
+            after = page.get(MEMBERS_AT_ONCE - 1).map(|(user, _)| user.clone());
+            let users = page.into_iter().filter_map(|(user, row)| row.is_on.then_some(user)).collect();
+            members.extend(reader.members_among(room, users).await?);
+        } else {
+            let limit = if after.is_none() { FIRST_MEMBERS } else { MEMBERS_AT_ONCE };
+            let page = reader.members(room, "", after.as_ref(), limit).await?;
+            after = page.get(limit - 1).map(|(user, _)| user.clone());
+            members.extend(page);
+        }
+        if after.is_none() {
+            break;
+        }
     }
-    let limit = if after.is_none() { FIRST_MEMBERS } else { MEMBERS_AT_ONCE };
-    let members = reader.members(room, "", after, limit).await?;
-    let last = members.get(limit - 1).map(|(user, _)| user.clone());
-    Ok((members, last))
+    Ok((members, after))
 }
 
 impl ToEverybody {
@@ -278,44 +290,32 @@ impl ToEverybody {
     pub(super) async fn pages(
         &self,
         reader: &ShardReader,
-        mut after: Option<UserId>,
+        after: Option<UserId>,
         pages: usize,
-    ) -> Result<(Vec<UserNotice>, Option<UserId>), ClusterError> {
-        let mut notices = Vec::new();
+    ) -> Result<(Vec<NoticeToMember>, Option<UserId>), ClusterError> {
+        let RoomEvent { room, row, .. } = &*self.message;
         if let Some((one, other)) = &self.pair {
-            let both = std::iter::once(one).chain((one != other).then_some(other));
-            for user in both {
-                if *user != self.message.row.user
-                    && let Some(row) = reader.member(&self.message.room, user).await?
-                {
-                    notices.extend(self.notices(vec![(user.clone(), row)]));
-                }
+            let mut members = Vec::new();
+            for user in BTreeSet::from([one, other]).into_iter().filter(|user| **user != row.user) {
+                members.extend(reader.member(room, user).await?.map(|member| (user.clone(), member)));
             }
-            return Ok((notices, None));
+            return Ok((self.notices(members), None));
         }
         let scope = if self.class == RoomClass::Large { MemberScope::Subscribers } else { MemberScope::All };
-        for _ in 0..pages {
-            let (page, last) = members(reader, &self.message.room, scope, after.as_ref()).await?;
-            notices.extend(self.notices(page));
-            after = last;
-            if after.is_none() {
-                break;
-            }
-        }
-        Ok((notices, after))
+        let (members, last) = members(reader, room, scope, after, pages).await?;
+        Ok((self.notices(members), last))
     }
 
     /// The notices for those of these members whom it concerns.
-    fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<UserNotice> {
+    fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<NoticeToMember> {
         let Self { message, subject, reason, named, .. } = self;
         let is_concerned = |(user, row): &(UserId, MemberRow)| {
             *user != message.row.user && !named.contains(user) && is_unread(row, message)
         };
         let concerned = members.into_iter().filter(is_concerned);
         concerned
-            .map(|(user, _)| UserNotice {
-                class: self.class,
-                ..notice(message, user, subject.clone(), *reason)
+            .map(|(user, row)| {
+                (UserNotice { class: self.class, ..notice(message, user, subject.clone(), *reason) }, row)
             })
             .collect()
     }

@@ -2,8 +2,40 @@
 
 use std::time::Duration;
 
-use madang_model::row::{NotificationReason as Reason, RoomNotifications, Switch};
+use madang_cluster::CalleeSettings;
+use madang_model::row::{NotificationReason as Reason, RoomClass, RoomNotifications, Switch};
 use madang_rules::command::Ring;
+
+use super::quiet_hours::is_quiet;
+
+/// What goes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Urgency {
+    /// What is addressed to the user, such as a direct message or a mention.
+    First,
+    /// What is said in a small room.
+    Normal,
+    /// What goes to all members of a large room.
+    Crowd,
+}
+
+impl Urgency {
+    pub(super) fn of<T>(self, [first, normal, crowd]: &[T; 3]) -> &T {
+        match self {
+            Self::First => first,
+            Self::Normal => normal,
+            Self::Crowd => crowd,
+        }
+    }
+
+    pub(super) fn of_mut<T>(self, [first, normal, crowd]: &mut [T; 3]) -> &mut T {
+        match self {
+            Self::First => first,
+            Self::Normal => normal,
+            Self::Crowd => crowd,
+        }
+    }
+}
 
 /// All that the decision depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,6 +56,25 @@ pub(super) struct CallFacts {
     pub(super) is_hot: bool,
     /// The user's devices already show a notification of a recent plain message of the room.
     pub(super) is_shown: bool,
+}
+
+impl CallFacts {
+    /// What the user's settings say at this time.
+    pub(super) fn of(callee: &CalleeSettings, reason: Reason, class: RoomClass, now_ms: u64) -> Self {
+        let CalleeSettings { settings, room, .. } = callee;
+        Self {
+            reason,
+            room: room.as_ref().map(|room| room.notify).unwrap_or_default().in_force(settings.notify, class),
+            is_blocked: false,
+            is_quiet: room.as_ref().is_some_and(|room| room.quiet.holds(now_ms))
+                || settings.quiet_hours.as_ref().is_some_and(|hours| is_quiet(hours, now_ms))
+                || settings.paused.holds(now_ms),
+            has_device: !settings.devices.is_empty(),
+            is_looking: false,
+            is_hot: false,
+            is_shown: false,
+        }
+    }
 }
 
 /// What follows.

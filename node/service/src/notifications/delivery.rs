@@ -6,28 +6,29 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_actors::views::{NotificationChange, PageNotification};
-use madang_cluster::{CalleeSettings, ClusterError};
+use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
 use madang_model::Since;
-use madang_model::id::{SessionId, UserId};
+use madang_model::id::{SessionId, ShardId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
-    PushLanguage, QueuedPushRow, Switch,
+    PushLanguage, QueuedPushRow, ShownCounts, ShownInNotification, Switch,
 };
 use madang_rules::account::notifications::add_entry;
-use madang_rules::command::{NotificationCall, NotificationDelivery, NotificationOp};
+use madang_rules::command::{NotificationDelivery, NotificationOp};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::causes::Causes;
 use super::destinations::BUSY_PAUSE;
 use super::due::DueNotification;
 use super::expired::last_push;
+use super::facts::{FactsReader, InboxCause, UserFacts};
 use super::metrics::count;
-use super::review::{ReviewScope, is_too_old};
+use super::notifier::{AttemptOutcome, NotificationAttempt, Prepared, wait_left};
+use super::review::{ReviewScope, badge_of};
 use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
-const FIRST_PAUSE: Duration = Duration::from_secs(5);
+pub(super) const FIRST_PAUSE: Duration = Duration::from_secs(5);
 /// The longest pause.
 pub(super) const PAUSE_MAX: Duration = Duration::from_secs(3600);
 /// For so long after its start a node may reach no other shard. That counts as no try, or each start would lengthen the pause.
@@ -36,8 +37,12 @@ const LINKED_WITHIN: Duration = Duration::from_secs(5);
 const REVIEWED_AFTER_MS: u64 = 3_600_000;
 /// … unless that takes longer than this.
 const REVIEWED_WITHIN: Duration = Duration::from_secs(2);
-/// After a longer wait for its turn, a notification is decided again.
-const DECISION_HOLDS: Duration = Duration::from_secs(1);
+/// Older facts are read again before a notification is sent, so that nobody gets a text after losing the right to it.
+const FACTS_HOLD_MS: u64 = 1_000;
+/// The same for the user's own settings and blocks.
+const SETTINGS_HOLD: Duration = Duration::from_millis(100);
+/// How long a notification waits whose own rows could not be read.
+const READ_AGAIN_AFTER: Duration = Duration::from_secs(2);
 /// A postponed notification has its next turn after this time at the latest: another leader may know of no pause.
 const POSTPONED_MAX: Duration = Duration::from_secs(60);
 /// An older notification is not postponed any more, but uses its tries. So a service that never returns leaves no queue.
@@ -46,6 +51,8 @@ const POSTPONED_WITHIN_MS: u64 = 24 * 3_600_000;
 const REPLACED_CHECK: Duration = Duration::from_millis(500);
 /// How many notifications that have ended a push names to a browser.
 const ENDED_MAX: usize = 8;
+/// The tag of a push that only sets the badge.
+const BADGE_TAG: &str = "badge";
 
 /// What became of the devices.
 #[derive(Debug, Default)]
@@ -65,49 +72,82 @@ impl PushedDevices {
     }
 }
 
-/// What a try has brought.
-#[derive(Debug, Default)]
-pub(super) struct PushAttempt {
-    pushed: PushedDevices,
-    /// What devices show now; `None`: the same as before.
-    shown: Option<DeliveredNotification>,
-}
+/// What became of the devices, and what they show now; `None`: the same as before.
+type PushAttempt = (PushedDevices, Option<DeliveredNotification>);
 
-impl PushAttempt {
-    /// The devices that were reached, if they show exactly this entry and nothing else is to be stored.
-    pub(super) fn devices_showing(&self, entry: &InboxEntry) -> Option<Vec<SessionId>> {
-        let PushedDevices { gone, again, postponed, .. } = &self.pushed;
-        let shown = self.shown.as_ref().filter(|shown| shown.entry == *entry && shown.edits == 0)?;
-        (gone.is_empty() && again.is_none() && postponed.is_none()).then(|| shown.devices.clone())
-    }
+/// What all devices of a user get alike.
+struct SharedWords<'a> {
+    user: &'a UserId,
+    due: &'a DueNotification,
+    show: ShownInNotification,
+    /// The name under which the user knows this server.
+    team: String,
+    badge: u32,
 }
 
 impl NotificationsShared {
-    /// Delivers a notification and stores what became of it. Errors: it stays in the queue as it is.
-    pub(super) async fn deliver(self: &Arc<Self>, row: QueuedPushRow) -> Result<(), ClusterError> {
-        let attempt =
-            self.attempt(&Causes::new(&self.parts.cluster, &row.user, &[]), &row, None, None).await?;
-        self.conclude(&row, attempt.unwrap_or_default()).await
-    }
-
-    /// Decides about a notification and sends it. `unstored`: its call, if it is not in the queue; its user has no open page
-    /// then. `None`: that call is left to the queue, as a repeat or since another one waits there. Errors: nothing was sent.
+    /// Delivers a notification of a shard that this node leads. Returns what is to be stored.
     pub(super) async fn attempt(
         self: &Arc<Self>,
-        causes: &Causes<'_>,
+        shard: ShardId,
+        mut attempt: NotificationAttempt,
+    ) -> AttemptOutcome {
+        let (cluster, (user, subject)) = (&self.parts.cluster, attempt.key.clone());
+        let again_after = |wait| AttemptOutcome { changes: Vec::new(), again_after: Some(wait) };
+        // After a split, the leader of the new shard finds it in its queue.
+        if cluster.slots().of_user(&user) != shard {
+            return AttemptOutcome::default();
+        }
+        let mut row =
+            attempt.row.take().or_else(|| Some(attempt.unstored.as_ref()?.queued(&user, Switch::Off)));
+        if row.is_none() {
+            let Ok(mut queued) =
+                async { cluster.reader_now(shard)?.queued_push(&user, &subject).await }.await
+            else {
+                return again_after(READ_AGAIN_AFTER);
+            };
+            let Some((due_ms, queued)) = queued.pop() else { return AttemptOutcome::default() };
+            match wait_left(
+                Duration::from_millis(due_ms.saturating_sub(cluster.now_ms())),
+                &queued,
+                self.options.later,
+                false,
+            ) {
+                Duration::ZERO => row = Some(queued),
+                wait => return again_after(wait),
+            }
+        }
+        let Some(row) = row else { return AttemptOutcome::default() };
+        // It is large, and each future around it would copy it.
+        let (is_early, delivery) = (attempt.is_early, Box::pin(self.deliver(&row, attempt)));
+        match cluster.supervisor().attempt("notification delivery", delivery).await {
+            Some(Ok(Some(pushed))) => self.outcome(&row, pushed, is_early),
+            Some(Ok(None)) => again_after(Duration::ZERO),
+            Some(Err(error)) => {
+                tracing::debug!(%error, "a notification stays in the queue");
+                again_after(READ_AGAIN_AFTER)
+            }
+            // A panic counts as a try, so that it is not repeated for ever.
+            None => self.outcome(&row, (PushedDevices::later(), None), false),
+        }
+    }
+
+    /// Decides about a notification and sends it. `None`: it is not stored yet, and is left to the queue, as a repeat or since
+    /// another one waits there. Errors: nothing was sent.
+    async fn deliver(
+        self: &Arc<Self>,
         row: &QueuedPushRow,
-        unstored: Option<&NotificationCall>,
-        just_read: Option<CalleeSettings>,
+        attempt: NotificationAttempt,
     ) -> Result<Option<PushAttempt>, ClusterError> {
-        let (cluster, user) = (&self.parts.cluster, &row.user);
+        let (cluster, user, source) = (&self.parts.cluster, &row.user, FactsReader::new(self));
+        let facts = UserFacts::new(&source, user, &[]);
         // Rows that are behind may lack the device or the room, and the notification would be dropped.
-        let reader = causes.of_user(user).await?;
-        let mut callee = match just_read {
-            Some(callee) => callee,
-            None => reader.callee(user, row.subject.room()).await?,
-        };
-        let (coming, mut inbox) = (self.unstored.of(user), reader.inbox(user).await?);
-        if let Some(call) = unstored {
+        let reader = facts.home().await?;
+        let (mut callee, known) = still_valid(reader, row, attempt.prepared).await?;
+        let (known, read_ms) =
+            known.filter(|(_, read_ms)| read_ms.abs_diff(source.made_ms) <= FACTS_HOLD_MS).unzip();
+        let mut inbox = reader.inbox(user).await?;
+        if let Some(call) = &attempt.unstored {
             let is_new = if call.inbox == Switch::On {
                 add_entry(&mut inbox, call)
             } else {
@@ -117,111 +157,109 @@ impl NotificationsShared {
                 return Ok(None);
             }
         }
-        for call in coming.iter().filter(|call| call.inbox == Switch::On) {
-            add_entry(&mut inbox, call);
-        }
+        attempt.coming.iter().for_each(|call| _ = add_entry(&mut inbox, call));
         let decided = async {
             let devices = std::mem::take(&mut callee.settings.devices);
             callee.settings.devices = addresses::still_own(cluster, user, devices).await?;
-            let Some(mut due) = self.decide_due(causes, row, (&callee, &inbox)).await? else {
+            let Some(mut due) = self.decide_due((&facts, known), row, (&callee, &inbox)).await? else {
                 return Ok(None);
             };
-            self.take_expired(causes, user, &mut due).await.map(|expired| Some((due, expired)))
+            let badge = self.badge(&facts, &inbox, &due).await;
+            due.add_badges(row, (&callee, &inbox), badge);
+            self.take_expired(&facts, &mut due).await.map(|expired| Some((due, badge, expired)))
         };
-        // If the shard of an address or of the room does not answer, only this notification waits.
+        // If the shard of an address or of the room does not respond, only this notification waits.
         let due = match decided.await {
             Ok(due) => due,
             Err(error) if self.started.elapsed() < LINKED_WITHIN => return Err(error),
             Err(error) => {
                 tracing::debug!(%error, tries = row.tries + 1, "a notification is tried again after a pause");
-                return Ok(Some(PushAttempt { pushed: PushedDevices::later(), shown: None }));
+                return Ok(Some((PushedDevices::later(), None)));
             }
         };
-        if !row.is_update && due.as_ref().is_none_or(|(due, _)| due.change.is_some()) {
+        if !row.is_update && due.as_ref().is_none_or(|(due, ..)| due.change.is_some()) {
             count(&self.counters.read_before);
         }
-        let Some((due, expired)) = due else { return Ok(Some(PushAttempt::default())) };
-        let badge = self.badge(causes, user, &inbox, &due.entry).await;
+        let Some((due, badge, expired)) = due else { return Ok(Some(PushAttempt::default())) };
+        let team = cluster.meta().borrow().community.team_name.clone().filter(|name| !name.is_empty());
+        let (show, team) = (callee.settings.show, team.unwrap_or_else(|| "madang".to_owned()));
+        let words = SharedWords { user, due: &due, show, team, badge };
         let language = callee.settings.devices.last().map(|device| device.language).unwrap_or_default();
-        let on_pages = match unstored {
-            Some(_) => Vec::new(),
-            None => Box::pin(self.show_on_pages(user, &due, language, badge)).await,
+        let on_pages = match due.id.as_ref().filter(|_| attempt.unstored.is_none()) {
+            Some(id) => Box::pin(self.show_on_pages(id, &words, language)).await,
+            None => Vec::new(),
         };
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
-        let pushes = others.map(|device| (device.session, push((user, &inbox), &due, device, badge)));
+        let pushes = others.map(|device| (device.session, words.push(&inbox, device)));
         let last = expired.iter().map(|device| (device.session, last_push(user, device, row.at_ms)));
-        let pushes = pushes.chain(last).collect();
-        let decided_at = Instant::now();
-        // A message that was deleted, edited or read during the wait does not go out. The next turn finds what is left of it.
+        // A message that was deleted, edited or read during the wait does not go out. The next attempt finds what is left of it.
+        let read_ms = read_ms.unwrap_or_else(|| cluster.now_ms());
         let is_still_due = || async {
-            if decided_at.elapsed() <= DECISION_HOLDS {
-                return true;
-            }
-            let now =
-                Box::pin(self.decide_due(&Causes::new(cluster, user, &[]), row, (&callee, &inbox))).await;
-            now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
+            read_ms.abs_diff(cluster.now_ms()) <= FACTS_HOLD_MS
+                || Box::pin(self.is_as_decided(&due, row, (&callee, &inbox))).await
         };
-        let device_count = callee.settings.devices.len();
-        let mut pushed = self.push_to_all(row, pushes, device_count, is_still_due).await;
+        let mut pushed = self
+            .push_to_all(row, pushes.chain(last).collect(), callee.settings.devices.len(), is_still_due)
+            .await;
         let was_last = |session: &mut SessionId| expired.iter().any(|device| device.session == *session);
         pushed.gone.extend(pushed.reached.extract_if(.., was_last));
         pushed.reached.extend(on_pages);
-        Ok(Some(self.attempted(row, &inbox, due, pushed)))
+        let shown = self.shown_after((row, &inbox), &words, (&pushed, attempt.is_early));
+        Ok(Some((pushed, shown)))
     }
 
-    /// Adds what the devices show after a try.
-    fn attempted(
-        &self,
+    async fn is_as_decided(
+        self: &Arc<Self>,
+        due: &DueNotification,
         row: &QueuedPushRow,
-        inbox: &InboxRow,
-        due: DueNotification,
-        pushed: PushedDevices,
-    ) -> PushAttempt {
-        let is_over = self.next_turn(row, &pushed).is_none();
+        rows: (&CalleeSettings, &InboxRow),
+    ) -> bool {
+        let source = FactsReader::new(self);
+        let now = self.decide_due((&UserFacts::new(&source, &row.user, &[]), None), row, rows).await;
+        now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
+    }
+
+    /// What the devices show after an attempt; `None`: the same as before.
+    fn shown_after(
+        &self,
+        (row, inbox): (&QueuedPushRow, &InboxRow),
+        SharedWords { due, show, badge, .. }: &SharedWords<'_>,
+        (pushed, is_early): (&PushedDevices, bool),
+    ) -> Option<DeliveredNotification> {
         let before = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
-        let devices = match due.change {
-            None if pushed.reached.is_empty() && pushed.postponed.is_some() => None,
-            None => Some(row.reached.iter().chain(&pushed.reached).copied().collect()),
-            Some(_) => before.filter(|_| is_over).map(|shown| shown.devices.clone()),
+        let devices: Vec<_> = match due.change {
+            None if pushed.reached.is_empty() && pushed.postponed.is_some() => return None,
+            None => row.reached.iter().chain(&pushed.reached).copied().collect(),
+            Some(_) => before.filter(|_| self.next_turn(row, pushed, is_early).is_none())?.devices.clone(),
         };
-        let shown =
-            devices.map(|devices| DeliveredNotification { entry: due.entry, edits: due.edits, devices });
-        PushAttempt { pushed, shown }
+        let unread = match &due.about {
+            Some(about) if *show != ShownInNotification::Nothing => about.unread,
+            _ => before.filter(|_| due.id.is_none()).map_or(0, |before| before.counts.unread),
+        };
+        let last_badge = inbox.delivered.last().map_or(0, |last| last.counts.badge);
+        let counts = ShownCounts {
+            unread,
+            badge: if devices.is_empty() && due.change.is_none() { last_badge } else { *badge },
+        };
+        let counts = Some(counts).filter(|_| self.parts.cluster.supports(Since::ShownCounts));
+        // Without a change, only a lower badge has been sent.
+        let is_new = due.id.is_some() || last_badge > *badge;
+        is_new.then(|| DeliveredNotification {
+            entry: due.entry.clone(),
+            edits: due.edits,
+            devices,
+            counts: counts.unwrap_or_default(),
+        })
     }
 
-    /// Stores what became of a notification in the queue.
-    pub(super) async fn conclude(
+    /// How many entries are unread. Those that older releases or lost reviews have left are found here.
+    async fn badge(
         &self,
-        row: &QueuedPushRow,
-        PushAttempt { pushed, shown }: PushAttempt,
-    ) -> Result<(), ClusterError> {
-        let stands = shown.as_ref().is_some_and(|shown| shown.entry.unread == Switch::On);
-        self.finish(row, pushed, shown).await?;
-        if stands && self.corrects() {
-            self.review_again(&row.user, ReviewScope::Shown(&row.subject)).await?;
-        }
-        Ok(())
-    }
-
-    /// Reviews what has just been stored. A review while it was under way has not found it.
-    pub(super) async fn review_again(
-        &self,
-        user: &UserId,
-        scope: ReviewScope<'_>,
-    ) -> Result<(), ClusterError> {
-        let causes = &Causes::new(&self.parts.cluster, user, &[]);
-        let inbox = causes.of_user(user).await?.inbox(user).await?;
-        let (_, corrections) = self.review(causes, (user, &inbox), scope).await?;
-        self.correct(user, corrections).await
-    }
-
-    /// How many entries are unread. Those that older releases or lost reviews have left are found here. `judged` is
-    /// known to be right.
-    async fn badge(&self, causes: &Causes<'_>, user: &UserId, inbox: &InboxRow, judged: &InboxEntry) -> u32 {
-        let now_ms = self.parts.cluster.now_ms();
-        let counts =
-            |entry: &&InboxEntry| entry.counts_as_unread() && !is_too_old(&self.parts.cluster, entry, now_ms);
-        let mut unread = inbox.entries.iter().filter(counts).count();
+        facts: &UserFacts<'_>,
+        inbox: &InboxRow,
+        DueNotification { entry: judged, .. }: &DueNotification,
+    ) -> u32 {
+        let (cluster, now_ms) = (&self.parts.cluster, self.parts.cluster.now_ms());
         let is_recent =
             |shown: &DeliveredNotification| now_ms.abs_diff(shown.entry.at_ms) < REVIEWED_AFTER_MS;
         let has_others = inbox.entries.iter().any(|entry| entry.unread == Switch::On && entry != judged)
@@ -229,27 +267,29 @@ impl NotificationsShared {
         if has_others
             && !inbox.delivered.iter().any(is_recent)
             && let Ok(Ok((now, corrections))) =
-                timeout(REVIEWED_WITHIN, Box::pin(self.review(causes, (user, inbox), ReviewScope::Unread)))
-                    .await
+                timeout(REVIEWED_WITHIN, Box::pin(self.review(facts, inbox, ReviewScope::Unread))).await
         {
-            unread = now.iter().map(|cause| &cause.entry).filter(counts).count();
-            if let Err(error) = Box::pin(self.correct(user, corrections)).await {
-                tracing::debug!(%error, "an inbox is corrected later");
-            }
+            Box::pin(self.correct(facts.user, corrections)).await;
+            return badge_of(cluster, now.iter().map(|cause| &cause.entry));
         }
-        u32::try_from(unread).unwrap_or(u32::MAX)
+        // The entry of what has ended may not be corrected yet.
+        let has_ended = |entry: &&_| {
+            judged.unread == Switch::Off && InboxEntry { unread: Switch::On, ..judged.clone() } == **entry
+        };
+        badge_of(cluster, inbox.entries.iter().filter(|entry| !has_ended(entry)))
     }
 
     /// Shows it on open pages. Returns the devices that did.
     async fn show_on_pages(
         self: &Arc<Self>,
-        user: &UserId,
-        due: &DueNotification,
+        id: &str,
+        words: &SharedWords<'_>,
         language: PushLanguage,
-        badge: u32,
     ) -> Vec<SessionId> {
-        let DueNotification { id, entry, devices, .. } = due;
-        let text = words(due, due.change, language);
+        let (SharedWords { user, due, badge, .. }, text) = (words, words.text(words.due.change, language));
+        let (id, user, badge, entry) = (id.to_owned(), *user, *badge, &due.entry);
+        let devices: Vec<_> =
+            due.devices.iter().filter(|device| !due.only_badge.contains(&device.session)).collect();
         let notification = PageNotification {
             to: user.clone(),
             id: id.clone(),
@@ -265,10 +305,10 @@ impl NotificationsShared {
             change: due.change,
         };
         let (sender, mut heard) = mpsc::unbounded_channel();
-        let waiting = (user.clone(), id.clone());
+        let waiting = (user.clone(), id);
         self.shown.lock().insert(waiting.clone(), sender);
         let _waiting = ShownWaiter { shared: self, key: waiting };
-        let connected = self.show(notification).await;
+        let connected = self.show(&notification).await;
         let mut expected = devices.iter().filter(|device| connected.contains(&device.session)).count();
         let (mut shown, until) = (Vec::new(), Instant::now() + self.options.page_answer);
         while expected > 0
@@ -341,48 +381,61 @@ impl NotificationsShared {
         pushed
     }
 
-    /// How long until the notification's next turn; `None`: it has none.
-    fn next_turn(&self, row: &QueuedPushRow, pushed: &PushedDevices) -> Option<Duration> {
+    /// How long until the notification's next attempt; `None`: it has none.
+    fn next_turn(&self, row: &QueuedPushRow, pushed: &PushedDevices, is_early: bool) -> Option<Duration> {
         let Some(after) = pushed.again else {
             // The queue takes a longer wait than `later` for the stamp of a wrong clock.
             return Some(pushed.postponed?.min(self.options.later.clamp(BUSY_PAUSE, POSTPONED_MAX)));
         };
-        let tries = row.tries + 1;
+        let tries = row.tries + u32::from(!is_early);
         (tries < self.options.tries_max || pushed.postponed.is_some())
             .then(|| pause_after(tries).max(after.min(PAUSE_MAX)))
     }
 
-    /// Counts a try that has failed or ended in a panic, so that it is not repeated for ever.
-    pub(super) async fn finish_failed(&self, row: &QueuedPushRow) -> Result<(), ClusterError> {
-        self.finish(row, PushedDevices::later(), None).await
-    }
-
-    async fn finish(
-        &self,
-        row: &QueuedPushRow,
-        pushed: PushedDevices,
-        shown: Option<DeliveredNotification>,
-    ) -> Result<(), ClusterError> {
-        let again_after_ms =
-            self.next_turn(row, &pushed).and_then(|wait| u64::try_from(wait.as_millis()).ok());
+    /// The changes that store what became of a notification in the queue.
+    fn outcome(&self, row: &QueuedPushRow, (pushed, shown): PushAttempt, is_early: bool) -> AttemptOutcome {
+        let again_after = self.next_turn(row, &pushed, is_early);
+        let again_after_ms = again_after.and_then(|wait| u64::try_from(wait.as_millis()).ok());
         let PushedDevices { reached, gone, again, postponed } = pushed;
-        if !gone.is_empty() {
-            self.change(&row.user, NotificationOp::RemoveDevices(gone)).await?;
-        }
         if again.is_some() {
-            count(if again_after_ms.is_some() { &self.counters.retried } else { &self.counters.given_up });
+            count(if again_after.is_some() { &self.counters.retried } else { &self.counters.given_up });
         }
-        let is_postponed =
-            again.is_none() && postponed.is_some() && self.parts.cluster.supports(Since::PostponedPushes);
+        let is_postponed = (if again.is_some() { is_early } else { postponed.is_some() })
+            && self.parts.cluster.supports(Since::PostponedPushes);
         let (subject, seq, at_ms) = (row.subject.clone(), row.seq, row.at_ms);
         let op = if self.corrects() {
-            let delivery =
-                NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown, is_postponed };
-            NotificationOp::Delivered(Box::new(delivery))
+            NotificationOp::Delivered(Box::new(NotificationDelivery {
+                subject,
+                seq,
+                at_ms,
+                reached,
+                again_after_ms,
+                shown,
+                is_postponed,
+            }))
         } else {
             NotificationOp::Tried { subject, seq, reached, again_after_ms }
         };
-        self.change(&row.user, op).await
+        let removed = (!gone.is_empty()).then_some(NotificationOp::RemoveDevices(gone));
+        AttemptOutcome { changes: removed.into_iter().chain([op]).collect(), again_after }
+    }
+}
+
+/// The user's settings, and the facts that have come with the notice.
+async fn still_valid(
+    reader: &ShardReader,
+    row: &QueuedPushRow,
+    prepared: Option<Box<Prepared>>,
+) -> Result<(CalleeSettings, Option<(InboxCause, u64)>), ClusterError> {
+    match prepared.map(|prepared| *prepared) {
+        Some(Prepared { callee, read_at, facts }) if read_at.elapsed() <= SETTINGS_HOLD => {
+            Ok((callee, facts))
+        }
+        old => {
+            let known = old.and_then(|old| old.facts);
+            let has_blocks = known.is_some() && reader.has_blocks(&row.user).await?;
+            Ok((reader.callee(&row.user, row.subject.room()).await?, known.filter(|_| !has_blocks)))
+        }
     }
 }
 
@@ -403,51 +456,61 @@ impl Drop for ShownWaiter<'_> {
     }
 }
 
-fn words(due: &DueNotification, change: Option<NotificationChange>, language: PushLanguage) -> PushText {
-    match &due.about {
-        Some(about) => about.text(due.entry.reason, language, &due.team),
-        None if change == Some(NotificationChange::Replaced) => text::taken_back(language, &due.team),
-        None => PushText { title: String::new(), body: String::new(), language },
+impl SharedWords<'_> {
+    fn text(&self, change: Option<NotificationChange>, language: PushLanguage) -> PushText {
+        let InboxEntry { subject, reason, .. } = &self.due.entry;
+        match &self.due.about {
+            Some(about) => about.text((subject, *reason), (self.show, language), &self.team),
+            None if change == Some(NotificationChange::Replaced) => text::taken_back(language, &self.team),
+            None => PushText { title: String::new(), body: String::new(), language },
+        }
     }
-}
 
-fn push(
-    (user, inbox): (&UserId, &InboxRow),
-    due: &DueNotification,
-    device: &PushDevice,
-    badge: u32,
-) -> PushMessage {
-    let DueNotification { id, entry, .. } = due;
-    let room = entry.subject.room().map(ToString::to_string);
-    let path = match (&entry.subject, &room) {
-        (Subject::Login(..), _) => "/#devices".to_owned(),
-        (Subject::Invitation(_) | Subject::ContactRequest(_), _) | (_, None) => "/#inbox".to_owned(),
-        // The event of a reaction is not shown; its message is.
-        (Subject::Reactions(_, seq), Some(room)) => format!("/#{room}/{seq}"),
-        (_, Some(room)) => format!("/#{room}/{}", entry.seq),
-    };
-    // What cannot be closed is replaced.
-    let change = due.change.map(|change| if device.closes { change } else { NotificationChange::Replaced });
-    let has_ended = |shown: &&DeliveredNotification| {
-        shown.entry.unread == Switch::Off
-            && shown.entry.subject != entry.subject
-            && shown.devices.contains(&device.session)
-    };
-    let ended = inbox.delivered.iter().rev().filter(has_ended).take(ENDED_MAX);
-    PushMessage {
-        address: device.address.clone(),
-        to: user.clone(),
-        id: id.clone(),
-        tag: entry.subject.tag(),
-        text: words(due, change, device.language),
-        reason: entry.reason,
-        room,
-        seq: (entry.seq > 0).then_some(entry.seq),
-        thread: entry.subject.root(),
-        path,
-        badge,
-        at_ms: entry.at_ms,
-        change,
-        ended: ended.map(|shown| (shown.entry.subject.tag(), shown.entry.seq)).collect(),
+    fn push(&self, inbox: &InboxRow, device: &PushDevice) -> PushMessage {
+        let Self { user, due: due @ DueNotification { id, entry, .. }, badge, .. } = *self;
+        let room = entry.subject.room().map(ToString::to_string);
+        let path = match (&entry.subject, &room) {
+            (Subject::Login(..), _) => "/#devices".to_owned(),
+            (Subject::Invitation(_) | Subject::ContactRequest(_), _) | (_, None) => "/#inbox".to_owned(),
+            // The event of a reaction is not shown; its message is.
+            (Subject::Reactions(_, seq), Some(room)) => format!("/#{room}/{seq}"),
+            (_, Some(room)) => format!("/#{room}/{}", entry.seq),
+        };
+        // What cannot be closed is replaced.
+        let change =
+            due.change.map(|change| if device.closes { change } else { NotificationChange::Replaced });
+        let has_ended = |shown: &&DeliveredNotification| {
+            shown.entry.unread == Switch::Off
+                && shown.entry.subject != entry.subject
+                && shown.devices.contains(&device.session)
+        };
+        let ended = inbox.delivered.iter().rev().filter(has_ended).take(ENDED_MAX);
+        let push = PushMessage {
+            address: device.address.clone(),
+            to: user.clone(),
+            id: id.clone().unwrap_or_default(),
+            tag: entry.subject.tag(),
+            text: self.text(change, device.language),
+            reason: entry.reason,
+            room,
+            seq: (entry.seq > 0).then_some(entry.seq),
+            thread: entry.subject.root(),
+            path,
+            badge,
+            at_ms: entry.at_ms,
+            change,
+            ended: ended.map(|shown| (shown.entry.subject.tag(), shown.entry.seq)).collect(),
+        };
+        if !due.only_badge.contains(&device.session) {
+            return push;
+        }
+        // It closes a notification that no device has.
+        let (id, tag) = (
+            format!("{BADGE_TAG}-{}-{badge}", inbox.delivered.last().map_or(0, |last| last.entry.at_ms)),
+            BADGE_TAG.to_owned(),
+        );
+        let text = PushText { title: String::new(), body: String::new(), ..push.text };
+        let (change, path) = (Some(NotificationChange::Closed), "/#inbox".to_owned());
+        PushMessage { id, tag, text, change, path, room: None, seq: None, thread: None, ..push }
     }
 }

@@ -9,11 +9,12 @@ use std::time::Duration;
 
 use madang_model::row::{NotificationReason, PushAddress};
 use parking_lot::Mutex;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
 
 use super::delivery::PAUSE_MAX;
 use super::device_limits::{DeviceLimits, LimitedDevice};
+use super::outages::ServiceOutages;
 use super::{PushGateway, PushMessage, PushOutcome, WebPushHost};
 use crate::destination::{Destination, RequestEnd, RequestPlace, WindowLimits};
 
@@ -38,7 +39,18 @@ enum PushServiceKey {
 
 impl PushServiceKey {
     fn is_of_users(&self) -> bool {
-        matches!(self, Self::Web(WebPushHost::Other(_)))
+        self.name().is_none()
+    }
+
+    /// Its name for operators. A host that a user runs has none, since no operator could mend it.
+    fn name(&self) -> Option<&str> {
+        match self {
+            Self::Fcm => Some("fcm"),
+            Self::Apns => Some("apns"),
+            Self::Webhook => Some("webhook"),
+            Self::Web(WebPushHost::Common(origin)) => Some(origin),
+            Self::Web(WebPushHost::Other(_)) => None,
+        }
     }
 }
 
@@ -54,6 +66,9 @@ pub(super) struct PushDestinations {
     devices: Mutex<DeviceLimits>,
     /// The time of the oldest notification that was postponed, and until when that counts.
     held: Mutex<Option<(u64, Instant)>>,
+    outages: Mutex<ServiceOutages>,
+    /// Changes when a service works again after an outage.
+    returned: watch::Sender<()>,
 }
 
 impl PushDestinations {
@@ -66,7 +81,18 @@ impl PushDestinations {
             others: Semaphore::new((max / OTHERS_SHARE).clamp(1, FIRST_IN_FLIGHT)),
             devices: Mutex::default(),
             held: Mutex::default(),
+            outages: Mutex::default(),
+            returned: watch::Sender::new(()),
         }
+    }
+
+    pub(super) fn returns(&self) -> watch::Receiver<()> {
+        self.returned.subscribe()
+    }
+
+    /// The services whose last requests have all failed, and since when.
+    pub(super) fn failing(&self) -> Vec<(String, Duration)> {
+        self.outages.lock().failing(Instant::now())
     }
 
     /// Waits for a place, and sends the notification if it then `is_still_due`. Errors: nothing was sent, and it should
@@ -105,7 +131,12 @@ impl PushDestinations {
         if !destination.paused_for().is_zero() {
             return Err(postpone());
         }
-        self.send_in(place, push).await
+        let outcome = self.send_in(place, push).await?;
+        let has_failed = matches!(outcome, PushOutcome::Later { .. } | PushOutcome::Denied { .. });
+        if key.name().is_some_and(|name| self.outages.lock().note(name, has_failed, Instant::now())) {
+            self.returned.send_replace(());
+        }
+        Ok(outcome)
     }
 
     /// Errors: the device must wait for so long. That is no backlog.

@@ -5,8 +5,8 @@ use madang_cluster::ClusterError;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{NotificationReason, PushDevice, PushLanguage, SessionRow};
 
-use super::causes::Causes;
 use super::due::DueNotification;
+use super::facts::UserFacts;
 use super::{NotificationsShared, PushMessage, PushText};
 
 const TAG: &str = "session-expired";
@@ -27,13 +27,12 @@ impl NotificationsShared {
     /// waits for something that rings.
     pub(super) async fn take_expired(
         &self,
-        causes: &Causes<'_>,
-        user: &UserId,
+        facts: &UserFacts<'_>,
         due: &mut DueNotification,
     ) -> Result<Vec<PushDevice>, ClusterError> {
         let no_rule = || ClusterError::Unavailable { why: "the node is starting or stopping".to_owned() };
         let (expiry, mut expired) = (self.expiry.get().ok_or_else(no_rule)?, Vec::new());
-        let reader = causes.of_user(user).await?;
+        let (reader, user) = (facts.home().await?, facts.user);
         for device in std::mem::take(&mut due.devices) {
             let Some(row) = reader.session(user, &device.session).await? else { continue };
             if !expiry.has_expired(user, device.session, &row).await.ok_or_else(no_rule)? {

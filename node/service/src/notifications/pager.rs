@@ -1,9 +1,10 @@
-//! Puts the items of many callers into pages, so that one command or request serves them all.
+//! Puts the items of many callers into pages, so that one request serves them all.
 //!
 //! There is no task: one of the callers sends the page. Several pages may be in flight. Each caller waits for its result, so
 //! there are no more items than callers.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -12,8 +13,38 @@ use tokio::sync::{Semaphore, oneshot};
 /// The most items of a page.
 pub(super) const PAGE_ITEMS_MAX: usize = 200;
 
+/// A pager for each other node.
+pub(super) struct NodePagers<T, R>(Mutex<BTreeMap<u64, Arc<Pager<T, R>>>>);
+
+impl<T, R> Default for NodePagers<T, R> {
+    fn default() -> Self {
+        Self(Mutex::default())
+    }
+}
+
+impl<T: Clone, R: Default + Clone> NodePagers<T, R> {
+    /// See [`Pager::submit`]. If `send` fails, each result is the default.
+    pub(super) async fn submit<F: Future<Output = Option<Vec<R>>>>(
+        &self,
+        (node, item): (u64, &T),
+        linger: Duration,
+        send: impl Fn(Vec<T>) -> F,
+    ) -> R {
+        let pager = Arc::clone(self.0.lock().entry(node).or_default());
+        let send = |page: Vec<T>| {
+            let (count, sent) = (page.len(), send(page));
+            async move { sent.await.filter(|all| all.len() == count).unwrap_or_else(|| vec![R::default(); count]) }
+        };
+        loop {
+            if let Some(result) = pager.submit(item.clone(), linger, send).await {
+                return result;
+            }
+        }
+    }
+}
+
 /// Items that wait for a page, each with the sender for its result.
-pub(super) struct Pager<T, R> {
+struct Pager<T, R> {
     waiting: Mutex<VecDeque<(T, oneshot::Sender<R>)>>,
     /// Held by the caller that fills the next page.
     turn: Semaphore,
@@ -28,7 +59,7 @@ impl<T, R> Default for Pager<T, R> {
 impl<T, R> Pager<T, R> {
     /// Returns the result for an item. A page that is not full waits `linger` for more. `send` returns one result for each
     /// item, in order. `None`: the caller that sent the page was cancelled, so the result is unknown.
-    pub(super) async fn submit<F: Future<Output = Vec<R>>>(
+    async fn submit<F: Future<Output = Vec<R>>>(
         &self,
         item: T,
         linger: Duration,

@@ -1,29 +1,34 @@
-//! Asks other nodes, and answers them.
+//! Sends requests to other nodes, and responds to theirs.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use futures_util::future::{BoxFuture, join_all};
+use futures_util::future::{BoxFuture, join_all, try_join_all};
 use madang_actors::views::PageNotification;
 use madang_actors::wire;
 use madang_cluster::{ClusterError, Leader, PeerService, ServiceId};
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 use super::NotificationsShared;
-use super::held::DelayedUsers;
+use super::facts::{FactsQuery, FactsReader, InboxCause};
 use super::metrics::count;
-use super::wire::{NotificationReply, NotificationRequest, UserAttention};
+use super::notifier::NotifierMessage;
+use super::wire::{DelayedUsers, NotificationReply, NotificationRequest, UserAttention};
 use crate::splits::is_being_split;
 
-/// How long another node may take to answer.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
-/// How long a node may take to say who looks at a room. Then it counts as nobody.
-const LOOKED_WITHIN: Duration = Duration::from_secs(1);
+/// How long another node may take to store what a request brings.
+const STORED_WITHIN: Duration = Duration::from_secs(5);
+/// How long it may take for a request whose sender goes on without the response.
+const OPTIONAL_WITHIN: Duration = Duration::from_secs(1);
+/// How long a request waits for further items.
+const LINGER: Duration = Duration::from_millis(2);
 
-/// Answers other nodes. The reference is weak, because the cluster holds this handler and the notifications hold
+/// Responds to other nodes. The reference is weak, because the cluster holds this handler and the notifications hold
 /// the cluster.
 pub(super) struct NotificationsForPeers(pub(super) Weak<NotificationsShared>);
 
@@ -32,8 +37,8 @@ impl PeerService for NotificationsForPeers {
         let shared = self.0.upgrade();
         async move {
             let shared = shared.ok_or("this node is stopping")?;
-            let asked = wire::read(&payload).map_err(|error| error.to_string())?;
-            let reply = shared.answer(asked).await.map_err(|error| error.to_string())?;
+            let request = wire::read(&payload).map_err(|error| error.to_string())?;
+            let reply = shared.respond(request).await.map_err(|error| error.to_string())?;
             wire::write(&reply).map_err(|error| error.to_string())
         }
         .boxed()
@@ -42,125 +47,175 @@ impl PeerService for NotificationsForPeers {
 
 impl NotificationsShared {
     /// Carries out a request of another node, or of this one.
-    async fn answer(self: &Arc<Self>, asked: NotificationRequest) -> Result<NotificationReply, ClusterError> {
-        match asked {
-            NotificationRequest::Take(reads, notices) => {
-                let delayed = self.take(reads, notices).await?;
-                Ok(if self.has_immediate() {
-                    NotificationReply::Delayed(delayed)
-                } else {
-                    NotificationReply::Done
-                })
-            }
-            NotificationRequest::Settle(user) => {
-                self.unstored.settle(&user).await;
-                Ok(NotificationReply::Done)
-            }
-            NotificationRequest::Review(reviews) => {
-                self.take_reviews(reviews).await?;
-                Ok(NotificationReply::Done)
-            }
-            NotificationRequest::Looking(asked) => {
-                let here = self.attention_here(&asked).into_iter();
-                Ok(NotificationReply::Looking(here.map(|one| one == UserAttention::Looking).collect()))
-            }
-            NotificationRequest::Attention(asked) => {
-                Ok(NotificationReply::Attention(self.attention_here(&asked)))
-            }
-            NotificationRequest::Show(notification) => {
-                Ok(NotificationReply::Connected(self.show_here(&notification)))
-            }
-            NotificationRequest::ShowAll(page) => {
-                Ok(NotificationReply::AllConnected(page.iter().map(|one| self.show_here(one)).collect()))
-            }
-            NotificationRequest::Shown { user, id, session } => {
-                self.confirm(user, id, session);
-                Ok(NotificationReply::Done)
-            }
-        }
-    }
-
-    /// Asks one node, which may be this one.
-    fn ask(
+    fn respond(
         self: &Arc<Self>,
-        node: u64,
         request: NotificationRequest,
     ) -> BoxFuture<'_, Result<NotificationReply, ClusterError>> {
-        if node == self.parts.cluster.node_id() {
-            return self.answer(request).boxed();
-        }
-        self.ask_other(node, request).boxed()
+        use {NotificationReply as Reply, NotificationRequest as Request};
+        Box::pin(async move {
+            match request {
+                Request::Notify(notices, reviews) => {
+                    return self.receive(notices, reviews).await.map(Reply::Delayed);
+                }
+                Request::Take(reads, notices) => {
+                    self.receive_reads(reads).await?;
+                    let delayed = self
+                        .receive(notices.into_iter().map(|notice| (notice, None)).collect(), Vec::new())
+                        .await?;
+                    if self.parts.cluster.supports(Since::ImmediateNotifications) {
+                        return Ok(Reply::Delayed(delayed));
+                    }
+                }
+                Request::Review(reviews) => self.receive_reviews(reviews).await?,
+                Request::Facts(queries) => {
+                    let source = FactsReader::new(self);
+                    return try_join_all(queries.iter().map(|query| source.facts(query)))
+                        .await
+                        .map(Reply::Facts);
+                }
+                Request::Settle(user) => {
+                    let (receipt, confirmed) = oneshot::channel();
+                    self.send_to_notifier(
+                        self.parts.cluster.slots().of_user(&user),
+                        NotifierMessage::Settle(user, receipt),
+                    );
+                    let _nothing_is_under_way = confirmed.await;
+                }
+                Request::Focus(user, session, room) => self.set_focus(&user, session, room),
+                Request::Looking(asked) => {
+                    return Ok(Reply::Looking(
+                        self.attention_here(&asked)
+                            .into_iter()
+                            .map(|one| one == UserAttention::Looking)
+                            .collect(),
+                    ));
+                }
+                Request::Attention(asked) => return Ok(Reply::Attention(self.attention_here(&asked))),
+                Request::Show(notification) => return Ok(Reply::Connected(self.show_here(&notification))),
+                Request::ShowAll(page) => {
+                    return Ok(Reply::AllConnected(page.iter().map(|one| self.show_here(one)).collect()));
+                }
+                Request::Shown { user, id, session } => {
+                    if self.shown.lock().get(&(user, id)).is_some_and(|waiting| waiting.send(session).is_ok())
+                    {
+                        count(&self.counters.shown);
+                    }
+                }
+            }
+            Ok(Reply::Done)
+        })
     }
 
-    async fn ask_other(
-        &self,
+    /// Sends a request to one node, which may be this one.
+    async fn request(
+        self: &Arc<Self>,
         node: u64,
         request: NotificationRequest,
     ) -> Result<NotificationReply, ClusterError> {
         let cluster = &self.parts.cluster;
+        if node == cluster.node_id() {
+            return self.respond(request).await;
+        }
         let odd = |error: wire::WireError| ClusterError::Unavailable { why: error.to_string() };
         let request = cluster.request(node, ServiceId::NOTIFICATIONS, wire::write(&request).map_err(odd)?);
-        let late = |_| ClusterError::Unavailable { why: format!("node {node} does not answer") };
-        let answer = timeout(ANSWERED_WITHIN, request).await.map_err(late)??;
-        wire::read(&answer).map_err(odd)
+        let late = |_| ClusterError::Unavailable { why: format!("node {node} does not respond") };
+        wire::read(&timeout(STORED_WITHIN, request).await.map_err(late)??).map_err(odd)
     }
 
-    /// Asks the home of the users of a shard.
-    pub(super) async fn ask_home(
+    async fn try_request(
+        self: &Arc<Self>,
+        node: u64,
+        request: NotificationRequest,
+    ) -> Option<NotificationReply> {
+        timeout(OPTIONAL_WITHIN, self.request(node, request)).await.ok()?.ok()
+    }
+
+    fn leader_of(&self, shard: ShardId) -> Option<u64> {
+        match *self.parts.cluster.leader(shard).ok()?.borrow() {
+            Leader::Here => Some(self.parts.cluster.node_id()),
+            Leader::Node(node) => Some(node),
+            Leader::Unknown => None,
+        }
+    }
+
+    /// Sends a request to the home of the users of a shard.
+    pub(super) async fn request_home(
         self: &Arc<Self>,
         shard: ShardId,
         request: NotificationRequest,
     ) -> Result<DelayedUsers, ClusterError> {
-        let leader = *self.parts.cluster.leader(shard)?.borrow();
-        let node = match leader {
-            Leader::Here => self.parts.cluster.node_id(),
-            Leader::Node(node) => node,
-            // Any node can store it, and waits for the first leader of a new shard.
-            Leader::Unknown if is_being_split(&self.parts.cluster, shard) => self.parts.cluster.node_id(),
-            Leader::Unknown => {
-                return Err(ClusterError::Unavailable { why: format!("shard {shard} has no leader") });
-            }
-        };
-        Ok(match self.ask(node, request).await? {
-            NotificationReply::Delayed(delayed) => delayed,
-            _ => Vec::new(),
+        let cluster = &self.parts.cluster;
+        // Any node can store it, and waits for the first leader of a new shard.
+        let node =
+            self.leader_of(shard).or_else(|| is_being_split(cluster, shard).then(|| cluster.node_id()));
+        let node =
+            node.ok_or_else(|| ClusterError::Unavailable { why: format!("shard {shard} has no leader") })?;
+        Ok(if let NotificationReply::Delayed(delayed) = self.request(node, request).await? {
+            delayed
+        } else {
+            Vec::new()
         })
     }
 
-    /// See [`super::Notifications::settle`].
-    pub(super) async fn settle_at_home(self: &Arc<Self>, user: &UserId) {
-        if self.has_immediate() {
-            let (home, request) =
-                (self.parts.cluster.slots().of_user(user), NotificationRequest::Settle(user.clone()));
-            let _without_response = timeout(LOOKED_WITHIN, self.ask_home(home, request)).await;
-        }
+    /// Sends a request to the home of a user, and waits for a limited time. Returns whether it has responded.
+    pub(super) async fn try_home(self: &Arc<Self>, user: &UserId, request: NotificationRequest) -> bool {
+        let Some(home) = self.leader_of(self.parts.cluster.slots().of_user(user)) else { return false };
+        self.try_request(home, request).await.is_some()
     }
 
-    fn all_nodes(&self) -> Vec<u64> {
-        let others = self.parts.cluster.client_nodes();
-        others.into_iter().chain([self.parts.cluster.node_id()]).collect()
-    }
-
-    /// How near these users are to the rooms, on whichever node. One request to each node, however many devices there are.
-    pub(super) async fn attention(self: &Arc<Self>, asked: Vec<(UserId, RoomId)>) -> Vec<UserAttention> {
-        let mut all = self.attention_here(&asked);
-        if asked.is_empty() {
-            return all;
-        }
-        let request = if self.has_immediate() {
-            NotificationRequest::Attention(asked)
-        } else {
-            NotificationRequest::Looking(asked)
+    /// The facts from the leader of the entry's room. `None`: they are to be read from here.
+    pub(super) async fn facts_elsewhere(self: &Arc<Self>, query: &FactsQuery) -> Option<Option<InboxCause>> {
+        let cluster = &self.parts.cluster;
+        let shard = cluster.slots().of_room(query.entry.subject.room()?);
+        let node = self
+            .leader_of(shard)
+            .filter(|_| !cluster.votes(shard) && cluster.supports(Since::CompleteNotices))?;
+        let send = async |page| match self.try_request(node, NotificationRequest::Facts(page)).await? {
+            NotificationReply::Facts(found) => Some(found.into_iter().map(Some).collect()),
+            _ => None,
         };
-        let nodes = self.parts.cluster.client_nodes().into_iter();
-        let answers = nodes.map(|node| timeout(LOOKED_WITHIN, self.ask(node, request.clone())));
-        for answer in join_all(answers).await {
-            let of_older = |looks| if looks { UserAttention::Looking } else { UserAttention::Connected };
-            let there = match answer {
-                Ok(Ok(NotificationReply::Attention(there))) => there,
-                Ok(Ok(NotificationReply::Looking(there))) => there.into_iter().map(of_older).collect(),
-                _ => vec![UserAttention::Connected; all.len()],
+        self.to_judge.submit((node, query), LINGER, send).await
+    }
+
+    /// The other nodes that may have a connection of a user whose home is here. `None`: all have to be asked, also for a focus.
+    /// One that has gone to the last leader holds for a while.
+    fn other_nodes_of(&self, user: &UserId) -> Option<Vec<u64>> {
+        let notifier = self.notifier(self.parts.cluster.slots().of_user(user))?;
+        let knows = notifier.since.elapsed() >= self.options.focus
+            && self.parts.cluster.supports(Since::CompleteNotices);
+        self.parts.presence.other_nodes_of(user).filter(|_| knows)
+    }
+
+    /// How near these users are to the rooms, on whichever node. At most one request to each node.
+    pub(super) async fn attention(self: &Arc<Self>, asked: Vec<(UserId, RoomId)>) -> Vec<UserAttention> {
+        let (cluster, mut all) = (&self.parts.cluster, self.attention_here(&asked));
+        let of_presence = |(user, _): &(UserId, RoomId)| {
+            Some(if self.other_nodes_of(user)?.is_empty() {
+                UserAttention::Offline
+            } else {
+                UserAttention::Connected
+            })
+        };
+        let mut elsewhere: Vec<Vec<_>> =
+            asked.iter().map(of_presence).collect::<Option<_>>().into_iter().collect();
+        if elsewhere.is_empty() {
+            let request = if cluster.supports(Since::ImmediateNotifications) {
+                NotificationRequest::Attention(asked)
+            } else {
+                NotificationRequest::Looking(asked)
             };
+            let responses = join_all(
+                cluster.client_nodes().into_iter().map(|node| self.try_request(node, request.clone())),
+            )
+            .await;
+            let of_older = |looks| if looks { UserAttention::Looking } else { UserAttention::Connected };
+            elsewhere.extend(responses.into_iter().map(|response| match response {
+                Some(NotificationReply::Attention(there)) => there,
+                Some(NotificationReply::Looking(there)) => there.into_iter().map(of_older).collect(),
+                _ => vec![UserAttention::Connected; all.len()],
+            }));
+        }
+        for there in elsewhere {
             all.iter_mut().zip(there).for_each(|(known, there)| *known = there.max(*known));
         }
         all
@@ -181,43 +236,23 @@ impl NotificationsShared {
     }
 
     /// Shows a notification on all open pages of the user. Returns the connected devices.
-    pub(super) async fn show(self: &Arc<Self>, notification: PageNotification) -> Vec<SessionId> {
-        if self.parts.cluster.client_nodes().is_empty() {
-            return self.show_here(&notification);
-        }
-        if self.has_pages() {
-            let paged = self.to_show.submit(notification.clone(), self.linger(), |page| self.show_all(page));
-            // Otherwise the delivery that sent the page was cancelled, perhaps with another shard's queue.
-            if let Some(connected) = paged.await {
-                return connected;
+    pub(super) async fn show(self: &Arc<Self>, notification: &PageNotification) -> Vec<SessionId> {
+        let cluster = &self.parts.cluster;
+        let at_node = async |node| {
+            let send = async |page| match self.try_request(node, NotificationRequest::ShowAll(page)).await? {
+                NotificationReply::AllConnected(there) => Some(there),
+                _ => None,
+            };
+            if cluster.supports(Since::NotificationPages) {
+                return self.to_show.submit((node, notification), LINGER, send).await;
             }
-        }
-        let answers = self.all_nodes().into_iter().map(|node| {
-            let request = NotificationRequest::Show(Box::new(notification.clone()));
-            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
-        });
-        let mut connected = Vec::new();
-        for answer in join_all(answers).await {
-            if let Ok(Ok(NotificationReply::Connected(there))) = answer {
-                connected.extend(there);
+            match self.try_request(node, NotificationRequest::Show(Box::new(notification.clone()))).await {
+                Some(NotificationReply::Connected(there)) => there,
+                _ => Vec::new(),
             }
-        }
-        connected
-    }
-
-    /// The same for a page of notifications, with one request to each node.
-    async fn show_all(self: &Arc<Self>, page: Vec<PageNotification>) -> Vec<Vec<SessionId>> {
-        let mut connected: Vec<Vec<SessionId>> = vec![Vec::new(); page.len()];
-        let answers = self.all_nodes().into_iter().map(|node| {
-            let request = NotificationRequest::ShowAll(page.clone());
-            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
-        });
-        for answer in join_all(answers).await {
-            if let Ok(Ok(NotificationReply::AllConnected(there))) = answer {
-                connected.iter_mut().zip(there).for_each(|(devices, there)| devices.extend(there));
-            }
-        }
-        connected
+        };
+        let nodes = self.other_nodes_of(&notification.to).unwrap_or_else(|| cluster.client_nodes());
+        [self.show_here(notification), join_all(nodes.into_iter().map(at_node)).await.concat()].concat()
     }
 
     fn show_here(&self, notification: &PageNotification) -> Vec<SessionId> {
@@ -229,22 +264,14 @@ impl NotificationsShared {
         connected
     }
 
-    /// Tells the node that waits for it that a page showed a notification. That is the user's home, or the node that was
-    /// it a moment ago, so all are told. If this is lost, the device gets the same notification once more, and knows it by
-    /// its id.
+    /// Tells the user's home that a page has shown a notification; all nodes, if the home is not known. If this is lost, the
+    /// device gets the same notification once more, and knows it by its id.
     pub(super) async fn page_showed(self: &Arc<Self>, user: &UserId, session: SessionId, id: String) {
-        let told = self.all_nodes().into_iter().map(|node| {
-            let request = NotificationRequest::Shown { user: user.clone(), id: id.clone(), session };
-            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
-        });
-        join_all(told).await;
-    }
-
-    fn confirm(&self, user: UserId, id: String, session: SessionId) {
-        if let Some(waiting) = self.shown.lock().get(&(user, id))
-            && waiting.send(session).is_ok()
-        {
-            count(&self.counters.shown);
+        let (cluster, request) =
+            (&self.parts.cluster, NotificationRequest::Shown { user: user.clone(), id, session });
+        if !self.try_home(user, request.clone()).await {
+            join_all(cluster.client_nodes().into_iter().map(|node| self.try_request(node, request.clone())))
+                .await;
         }
     }
 }

@@ -1,31 +1,29 @@
-//! Takes back what has lost its cause. Whatever may have ended one only asks for a review; `causes` judges, and one command
-//! corrects the entries, the count, what waits and what devices show. A review that is lost is made up for when the user
-//! asks for the inbox, or is notified.
+//! Withdraws what has lost its cause. Whatever may have ended one only asks for a review; `facts` says what is left, and one
+//! change corrects the entries, the count, what waits and what devices show. A review that is lost is made up for when the
+//! user asks for the inbox, or is notified.
 
 use std::sync::Arc;
 
-use futures_util::{StreamExt, stream};
-use madang_actors::options::shard_share;
+use futures_util::future::join_all;
 use madang_cluster::{CalleeSettings, Cluster, ClusterError};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason,
-    NotificationSubject as Subject, RoomClass, Switch,
+    NotificationSubject as Subject, ShownInNotification, Switch,
 };
 use madang_rules::command::{InboxCorrection, NotificationOp};
 
 use super::NotificationsShared;
-use super::causes::{Causes, InboxCause, SharedReaders};
+use super::changes::pages_by_shard;
+use super::facts::{
+    ALL_MESSAGES, FactsDetail, FactsReader, InboxCause, NO_PLAIN_MESSAGES, NotifyChoice, UserFacts,
+};
+use super::notifier::NotifierMessage;
 use super::wire::UserReview;
-use crate::validity::current;
 
 /// How long an entry stays in an inbox.
 const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;
-/// Users who are reviewed at the same time. Each shard has its [`shard_share`].
-const REVIEWED_AT_ONCE: usize = 200;
-/// Entries of one user that are judged at the same time.
-const JUDGED_AT_ONCE: usize = 8;
 
 /// Whether an entry has been in its inbox for too long at `now_ms`.
 pub(crate) fn is_too_old(cluster: &Cluster, entry: &InboxEntry, now_ms: u64) -> bool {
@@ -33,24 +31,30 @@ pub(crate) fn is_too_old(cluster: &Cluster, entry: &InboxEntry, now_ms: u64) -> 
     is_over(entry.at_ms) && is_over(cluster.written_ms(entry.at_ms))
 }
 
+/// The badge for these entries.
+pub(super) fn badge_of<'a>(cluster: &Cluster, entries: impl Iterator<Item = &'a InboxEntry>) -> u32 {
+    let now_ms = cluster.now_ms();
+    let unread =
+        entries.filter(|entry| entry.counts_as_unread() && !is_too_old(cluster, entry, now_ms)).count();
+    u32::try_from(unread).unwrap_or(u32::MAX)
+}
+
 /// What a review looks at.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReviewScope<'a> {
-    /// Everything.
+    /// Everything, with the messages.
     All,
     /// What is unread.
     Unread,
     /// What is unread about a room.
     Room(&'a RoomId),
-    /// What devices show about a subject.
-    Shown(&'a Subject),
 }
 
 /// What has become of a notification that devices show.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum ShownChange {
-    /// Its message was edited, or another one takes its place.
-    Replaced(InboxCause),
+    /// Its message was edited, another one takes its place, or fewer are unread.
+    Replaced(Box<InboxCause>),
     /// The user has read it.
     Read,
     /// Nothing is left of it, and its words must go.
@@ -64,79 +68,81 @@ impl ReviewScope<'_> {
             _ if entry.unread == Switch::Off => false,
             Self::Unread => true,
             Self::Room(room) => entry.subject.room() == Some(room),
-            Self::Shown(subject) => entry.subject == *subject,
         }
     }
 }
 
-/// The weakest reason that rings in a room of this class.
-pub(super) fn least_reason(callee: &CalleeSettings, class: RoomClass) -> Reason {
-    let chosen = callee.room.as_ref().map(|room| room.notify).unwrap_or_default();
-    if chosen.in_force(callee.settings.notify, class).is_all() { Reason::Message } else { Reason::Reaction }
+pub(super) fn choice_of(callee: &CalleeSettings) -> NotifyChoice {
+    (callee.room.as_ref().map(|room| room.notify).unwrap_or_default(), callee.settings.notify)
 }
 
 impl NotificationsShared {
-    /// Reviews users of one shard. Returns once all is stored.
-    pub(super) async fn take_reviews(self: &Arc<Self>, reviews: Vec<UserReview>) -> Result<(), ClusterError> {
-        let Some(first) = reviews.first() else { return Ok(()) };
-        let cluster = &self.parts.cluster;
-        reviews.iter().for_each(|asked| self.unstored.note_review(&asked.user));
-        let reader = current(cluster, cluster.slots().of_user(&first.user)).await?;
-        let mut due = Vec::new();
-        for asked in reviews {
+    /// Reviews users whose home is here. Returns once all is stored.
+    pub(super) async fn receive_reviews(
+        self: &Arc<Self>,
+        reviews: Vec<UserReview>,
+    ) -> Result<(), ClusterError> {
+        let users = reviews.iter().map(|review| review.user.clone()).collect();
+        for (shard, users) in pages_by_shard(self.parts.cluster.slots(), users, |user| user) {
+            self.send_to_notifier(shard, NotifierMessage::Reviewing(users));
+        }
+        self.review_users(&reviews).await
+    }
+
+    /// Reviews a notification that has just been stored. If that fails, it is left to the next review.
+    pub(super) async fn review_again(self: &Arc<Self>, user: UserId, room: Option<RoomId>) {
+        if let Err(error) = self.review_users(&[UserReview { user, room, read: Vec::new(), by: None }]).await
+        {
+            tracing::debug!(%error, "an inbox is corrected later");
+        }
+    }
+
+    async fn review_users(self: &Arc<Self>, reviews: &[UserReview]) -> Result<(), ClusterError> {
+        let (source, mut due) = (FactsReader::new(self), Vec::new());
+        for review in reviews.iter().filter(|_| self.corrects()) {
             // Most of them have nothing of the room, which two rows show.
-            let is_called = asked.room.and_then(|room| reader.is_called_here(&asked.user, &room));
-            if is_called.transpose()?.unwrap_or(true) {
-                due.push(asked);
+            let reader = source.of_user(&review.user).await?;
+            if review.room.and_then(|room| reader.is_called_here(&review.user, &room)).unwrap_or(Ok(true))? {
+                due.push(self.review_user(&source, review));
             }
         }
-        let shards = SharedReaders::new(cluster);
-        let done = stream::iter(due).map(|asked| self.take_review(asked, shards.clone()));
-        let done = done.buffer_unordered(shard_share(REVIEWED_AT_ONCE, cluster.slots().shards()));
         // One command for all, also if the review of some fails.
-        let (mut changes, mut updated, mut all_reviewed) = (Vec::new(), Vec::new(), Ok(()));
-        for reviewed in done.collect::<Vec<_>>().await {
+        let (mut changes, mut all_reviewed) = (Vec::new(), Ok(()));
+        for reviewed in join_all(due).await {
             match reviewed {
-                Ok((_, corrections)) if corrections.is_empty() || !self.corrects() => {}
-                Ok((user, corrections)) => {
-                    updated.extend(has_update(&corrections).then(|| user.clone()));
-                    changes.push((user, NotificationOp::Correct(corrections)));
-                }
+                Ok((_, corrections)) if corrections.is_empty() => {}
+                Ok((user, corrections)) => changes.push((user.clone(), NotificationOp::Correct(corrections))),
                 Err(error) => all_reviewed = Err(error),
             }
         }
-        self.change_all(changes).await?;
-        updated.iter().for_each(|user| self.wake_queue(user));
-        all_reviewed
+        self.store(changes).await.and(all_reviewed)
     }
 
-    async fn take_review(
+    async fn review_user<'a>(
         &self,
-        UserReview { user, room, read, by }: UserReview,
-        shards: SharedReaders,
-    ) -> Result<(UserId, Vec<InboxCorrection>), ClusterError> {
-        let causes = Causes::sharing(&self.parts.cluster, &user, &read, shards);
-        let inbox = causes.of_user(&user).await?.inbox(&user).await?;
-        if by.is_some_and(|by| !has_entry_by(&inbox, &by)) {
-            return Ok((user.clone(), Vec::new()));
+        source: &FactsReader<'_>,
+        UserReview { user, room, read, by }: &'a UserReview,
+    ) -> Result<(&'a UserId, Vec<InboxCorrection>), ClusterError> {
+        let facts = UserFacts::new(source, user, read);
+        let inbox = facts.home().await?.inbox(user).await?;
+        if by.as_ref().is_some_and(|by| !has_entry_by(&inbox, by)) {
+            return Ok((user, Vec::new()));
         }
         let scope = room.as_ref().map_or(ReviewScope::Unread, ReviewScope::Room);
-        let (_, corrections) = self.review(&causes, (&user, &inbox), scope).await?;
-        Ok((user.clone(), corrections))
+        Ok((user, self.review(&facts, &inbox, scope).await?.1))
     }
 
     /// The entries as they are today, and what is to be stored. What cannot be judged now stays as it is. Errors: only
     /// for the scope of one room.
     pub(super) async fn review(
         &self,
-        causes: &Causes<'_>,
-        (user, inbox): (&UserId, &InboxRow),
+        facts: &UserFacts<'_>,
+        inbox: &InboxRow,
         scope: ReviewScope<'_>,
     ) -> Result<(Vec<InboxCause>, Vec<InboxCorrection>), ClusterError> {
         let is_strict = matches!(scope, ReviewScope::Room(_));
-        let judged: Vec<_> = inbox.entries.iter().map(|was| self.entry_now(causes, was, scope)).collect();
-        let judged: Vec<_> = stream::iter(judged).buffered(JUDGED_AT_ONCE).collect().await;
         let (mut entries, mut corrections) = (Vec::new(), Vec::new());
+        let judged = join_all(inbox.entries.iter().map(|was| self.entry_now(facts, was, scope))).await;
         for (was, now) in inbox.entries.iter().zip(judged) {
             let now = match now {
                 Err(error) if is_strict => return Err(error),
@@ -156,61 +162,66 @@ impl NotificationsShared {
             entries.extend(now);
         }
         if let ReviewScope::Room(room) = scope {
-            corrections.extend(read_before_due(causes, user, room).await?);
+            corrections.extend(read_before_due(facts, room).await?);
         }
-        for shown in &inbox.delivered {
-            if shown.entry.unread == Switch::Off || !scope.has(&shown.entry) {
-                continue;
-            }
-            match change_of(causes, (user, inbox), shown).await {
-                Err(error) if is_strict => return Err(error),
-                Ok(Some(_)) => corrections.push(InboxCorrection::Outdated(shown.entry.subject.clone())),
-                Ok(None) | Err(_) => {}
-            }
+        // A number that falls while the user reads is not sent: the user is looking at the room.
+        let counts = (scope != ReviewScope::All && facts.read.is_empty()).then_some(ShownInNotification::All);
+        let shown = inbox
+            .delivered
+            .iter()
+            .filter(|shown| shown.entry.unread == Switch::On && scope.has(&shown.entry));
+        let changes = shown.map(async |shown| {
+            let change = change_of(facts, inbox, shown, counts.filter(|_| shown.counts.unread > 1)).await?;
+            Ok::<_, ClusterError>(change.map(|_| InboxCorrection::Outdated(shown.entry.subject.clone())))
+        });
+        let mut updates = Vec::new();
+        for change in join_all(changes).await {
+            updates.extend(if is_strict { change? } else { change.unwrap_or_default() });
         }
+        // Any update has the badge.
+        let badge = badge_of(&self.parts.cluster, entries.iter().map(|cause| &cause.entry));
+        let last = inbox.delivered.last().filter(|last| updates.is_empty() && last.counts.badge > badge);
+        corrections.extend(
+            last.map(|last| InboxCorrection::Badge(last.entry.subject.clone())).into_iter().chain(updates),
+        );
         Ok((entries, corrections))
     }
 
     async fn entry_now(
         &self,
-        causes: &Causes<'_>,
+        facts: &UserFacts<'_>,
         was: &InboxEntry,
         scope: ReviewScope<'_>,
     ) -> Result<Option<InboxCause>, ClusterError> {
         if is_too_old(&self.parts.cluster, was, self.parts.cluster.sure_ms()) {
             return Ok(None);
         }
-        if matches!(scope, ReviewScope::Shown(_)) || !scope.has(was) {
+        if !scope.has(was) {
             return Ok(Some(InboxCause::bare(was.clone())));
         }
-        causes.judge(was, Reason::Reaction).await
+        facts
+            .of(
+                was,
+                NO_PLAIN_MESSAGES,
+                if scope == ReviewScope::All { FactsDetail::Messages } else { FactsDetail::Nothing },
+            )
+            .await
     }
 
-    /// Stores corrections, once all nodes know them.
-    pub(super) async fn correct(
-        &self,
-        user: &UserId,
-        corrections: Vec<InboxCorrection>,
-    ) -> Result<(), ClusterError> {
-        if corrections.is_empty() || !self.corrects() {
-            return Ok(());
+    /// Stores the corrections of a review that nobody waits for, once all nodes know them.
+    pub(super) async fn correct(&self, user: &UserId, corrections: Vec<InboxCorrection>) {
+        if !corrections.is_empty()
+            && self.corrects()
+            && let Err(error) = self.store(vec![(user.clone(), NotificationOp::Correct(corrections))]).await
+        {
+            tracing::debug!(%error, "an inbox is corrected later");
         }
-        let has_update = has_update(&corrections);
-        self.change(user, NotificationOp::Correct(corrections)).await?;
-        if has_update {
-            self.wake_queue(user);
-        }
-        Ok(())
     }
 
     /// Whether all nodes know corrections and updates.
     pub(super) fn corrects(&self) -> bool {
         self.parts.cluster.supports(Since::WithdrawnNotifications)
     }
-}
-
-fn has_update(corrections: &[InboxCorrection]) -> bool {
-    corrections.iter().any(|correction| matches!(correction, InboxCorrection::Outdated(_)))
 }
 
 /// Whether this user has caused an entry, or a notification that devices show. What waits is judged when it is due.
@@ -221,35 +232,37 @@ fn has_entry_by(inbox: &InboxRow, by: &UserId) -> bool {
 /// Takes what waits about a room's messages out of the queue if it is read, so that it does not ring if it is marked as
 /// unread again. Such messages may be in no inbox.
 async fn read_before_due(
-    causes: &Causes<'_>,
-    user: &UserId,
+    facts: &UserFacts<'_>,
     room: &RoomId,
 ) -> Result<Option<InboxCorrection>, ClusterError> {
-    let waiting = causes.of_user(user).await?.callee(user, Some(room)).await?.push;
-    if waiting.due_ms == 0 {
+    let Some((_, waiting)) = facts.home().await?.queued_push(facts.user, &Subject::Room(*room)).await?.pop()
+    else {
         return Ok(None);
-    }
-    let (subject, reason, by, seq) = (Subject::Room(*room), Reason::Message, user.clone(), waiting.seq);
-    let entry = InboxEntry { subject, reason, by, seq, at_ms: 0, unread: Switch::On };
-    let is_read = causes.judge(&entry, reason).await?.is_some_and(|cause| !cause.is_unread());
+    };
+    let (subject, by, seq) = (waiting.subject, facts.user.clone(), waiting.seq);
+    let entry = InboxEntry { subject, reason: Reason::Message, by, seq, at_ms: 0, unread: Switch::On };
+    let is_read =
+        facts.of(&entry, ALL_MESSAGES, FactsDetail::Nothing).await?.is_some_and(|cause| !cause.is_unread());
     Ok(is_read.then_some(InboxCorrection::Read(entry.subject, seq)))
 }
 
-/// What has become of a notification that devices show; `None`: it is right.
+/// What has become of a notification that devices show; `None`: it is right. With `show`, a replacement has its text, and a
+/// lower number of unread messages is a change too.
 pub(super) async fn change_of(
-    causes: &Causes<'_>,
-    (user, inbox): (&UserId, &InboxRow),
+    facts: &UserFacts<'_>,
+    inbox: &InboxRow,
     shown: &DeliveredNotification,
+    show: Option<ShownInNotification>,
 ) -> Result<Option<ShownChange>, ClusterError> {
     let was = &shown.entry;
-    let least = match was.subject.room().filter(|_| !matches!(was.reason, Reason::Message | Reason::Direct)) {
-        Some(room) => {
-            let callee = causes.of_user(user).await?.callee(user, Some(room)).await?;
-            least_reason(&callee, causes.class_of(&was.subject).await?)
-        }
-        None => Reason::Message,
+    let choice = match was.subject.room().filter(|_| !matches!(was.reason, Reason::Message | Reason::Direct))
+    {
+        Some(room) => choice_of(&facts.home().await?.callee(facts.user, Some(room)).await?),
+        None => ALL_MESSAGES,
     };
-    let Some(now) = causes.judge(was, least).await? else { return Ok(Some(ShownChange::Gone)) };
+    let Some(now) = facts.of(was, choice, show.map_or(FactsDetail::Nothing, FactsDetail::Text)).await? else {
+        return Ok(Some(ShownChange::Gone));
+    };
     let is_read_in_inbox = |entry: &InboxEntry| {
         entry.subject == was.subject
             && entry.unread == Switch::Off
@@ -259,5 +272,7 @@ pub(super) async fn change_of(
     if !now.is_unread() || inbox.entries.iter().any(is_read_in_inbox) {
         return Ok(Some(ShownChange::Read));
     }
-    Ok((now.entry.seq != was.seq || now.edits() != shown.edits).then_some(ShownChange::Replaced(now)))
+    let are_fewer = now.about.as_ref().is_some_and(|about| about.unread < shown.counts.unread);
+    Ok((now.entry.seq != was.seq || now.edits != shown.edits || are_fewer)
+        .then(|| ShownChange::Replaced(Box::new(now))))
 }

@@ -13,7 +13,7 @@ use madang_rules::event::RoomEvent;
 
 use super::concerned;
 use super::decision::is_wanted;
-use super::home::blocks_owner;
+use super::notifier::blocks_owner;
 use super::wire::UserNotice;
 use crate::validity::{self, AccountValidity};
 
@@ -93,13 +93,12 @@ async fn notices_of(
         _ => concerned::live_message_ended_by(reader, event).await?,
     };
     let Some(message) = message else { return Ok(None) };
-    let mut found = concerned::find(reader, event).await?;
-    if let Some(everybody) = &found.everybody
-        && reader.room(&event.room).await?.is_some_and(|room| RoomClass::of(&room) != RoomClass::Large)
-    {
+    let Some(room) = reader.room(&event.room).await? else { return Ok(None) };
+    let mut found = concerned::find(reader, &room, event).await?;
+    if let Some(everybody) = found.everybody.filter(|_| RoomClass::of(&room) != RoomClass::Large) {
         found.notices.extend(everybody.pages(reader, None, usize::MAX).await?.0);
     }
-    Ok(Some((message, found.notices)))
+    Ok(Some((message, found.notices.into_iter().map(|(notice, _)| notice).collect())))
 }
 
 /// The message that a user who was added with `notify` has found unread. A later one counts by itself.
@@ -108,7 +107,8 @@ async fn waiting_for(
     added: &Arc<RoomEvent>,
     user: &UserId,
 ) -> Result<Option<(Arc<RoomEvent>, Vec<UserNotice>)>, ClusterError> {
-    let seq = reader.room(&added.room).await?.map_or(0, |room| room.last_message_seq);
+    let Some(room) = reader.room(&added.room).await? else { return Ok(None) };
+    let seq = room.last_message_seq;
     if seq > added.seq || reader.member(&added.room, user).await?.is_none_or(|member| member.read_seq >= seq)
     {
         return Ok(None);
@@ -117,8 +117,8 @@ async fn waiting_for(
         matches!(message.row.body, EventBody::Message { .. }) && !concerned::says_nothing_yet(message)
     };
     let Some(message) = reader.event(&added.room, seq).await?.filter(is_said) else { return Ok(None) };
-    let notices = concerned::find(reader, added).await?.notices.into_iter();
-    let notices = notices.map(|notice| UserNotice { by: message.row.user.clone(), ..notice }).collect();
+    let notices = concerned::find(reader, &room, added).await?.notices.into_iter();
+    let notices = notices.map(|(notice, _)| UserNotice { by: message.row.user.clone(), ..notice }).collect();
     Ok(Some((message, notices)))
 }
 

@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 
 use madang_model::id::UserId;
 use madang_model::row::{
-    AccountChange, Content, LiveState, NotificationReason as Reason, PushLanguage, ShownInNotification,
+    Content, LiveState, NotificationReason as Reason, NotificationSubject, PushLanguage, ShownInNotification,
 };
+use serde::{Deserialize, Serialize};
 
 use super::{PushText, account_change_text};
 
@@ -15,32 +16,63 @@ const BODY_CHARS_MAX: usize = 500;
 const SPOILER: &str = "||";
 const HIDDEN: &str = "▒▒▒";
 
-/// What is known about the event.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+/// What is known about the event. Sent between nodes.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct NotificationAbout {
-    /// What the user wants a notification to show.
-    pub(super) show: ShownInNotification,
     /// The display name of who caused it.
     pub(super) sender: String,
     /// The room's title; `None`: a direct room, or no room.
     pub(super) room_title: Option<String>,
     /// The message, as it is now.
-    pub(super) message: Option<(String, Content)>,
+    pub(super) message: Option<MessagePreview>,
     /// How many messages are unread in the room, without replies that stand only in threads; 0 if it is about
     /// such a reply.
     pub(super) unread: u64,
-    /// The name of the device that has logged in; may be empty.
-    pub(super) device: String,
-    /// What has happened to the account.
-    pub(super) change: Option<AccountChange>,
+}
+
+/// What a notification may show of a message. Its words are cut, and have no spoilers.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum MessagePreview {
+    #[serde(rename = "1")]
+    Words(String),
+    #[serde(rename = "2")]
+    Poll(String),
+    #[serde(rename = "3")]
+    Picture,
+    #[serde(rename = "4")]
+    Voice,
+    #[serde(rename = "5")]
+    File,
+    /// The server cannot read it.
+    #[serde(rename = "6")]
+    Opaque,
+}
+
+impl MessagePreview {
+    pub(super) fn of(text: &str, content: &Content) -> Self {
+        match content {
+            Content::Image(_) if text.is_empty() => Self::Picture,
+            Content::Voice(_) if text.is_empty() => Self::Voice,
+            Content::File(media) if text.is_empty() && media.name.is_empty() => Self::File,
+            Content::File(media) if text.is_empty() => Self::Words(media.name.clone()),
+            Content::Opaque { .. } => Self::Opaque,
+            Content::Poll(_) => Self::Poll(cut(&without_spoilers(text))),
+            _ => Self::Words(cut(&without_spoilers(text))),
+        }
+    }
 }
 
 impl NotificationAbout {
     /// The text for a device. It tells the whole: phones keep only the last one. `team` is the title if it names nobody.
-    pub(super) fn text(&self, reason: Reason, language: PushLanguage, team: &str) -> PushText {
+    pub(super) fn text(
+        &self,
+        (subject, reason): (&NotificationSubject, Reason),
+        (show, language): (ShownInNotification, PushLanguage),
+        team: &str,
+    ) -> PushText {
         let is_korean = language == PushLanguage::Korean;
         let say = |english: &str, korean: &str| (if is_korean { korean } else { english }).to_owned();
-        if self.show == ShownInNotification::Nothing {
+        if show == ShownInNotification::Nothing {
             let body = say("Something new for you", "새 소식이 있어요");
             return PushText { title: team.to_owned(), body, language };
         }
@@ -53,32 +85,28 @@ impl NotificationAbout {
             Reason::ContactRequest => say("wants to add you as a contact", "친구 요청을 보냈어요"),
             Reason::Report => say("reported something to the staff", "운영진에게 신고를 보냈어요"),
             Reason::Account => {
-                let (english, korean) = self.change.map(account_change_text).unwrap_or_default();
+                let (english, korean) = subject.account_change().map(account_change_text).unwrap_or_default();
                 say(english, korean)
             }
             Reason::Login => {
                 let said = say("New login to your account", "내 계정에 새로 로그인했어요");
-                if self.device.is_empty() { said } else { format!("{said}: {}", self.device) }
+                let device = subject.login().map(|(_, device)| device).unwrap_or_default();
+                if device.is_empty() { said } else { format!("{said}: {device}") }
             }
             Reason::Reaction => say("reacted to your message", "내 메시지에 반응했어요"),
             Reason::Mention | Reason::Everybody => say("mentioned you", "나를 언급했어요"),
             Reason::Reply | Reason::Thread => say("replied", "답글을 남겼어요"),
             Reason::Direct | Reason::Message => say("sent a message", "메시지를 보냈어요"),
         };
-        let said = self.message.as_ref().filter(|_| self.show == ShownInNotification::All);
-        let mut body = match said {
-            None => did,
-            Some((text, content)) => match content {
-                Content::Image(_) if text.is_empty() => say("Picture", "사진"),
-                Content::Voice(_) if text.is_empty() => say("Voice message", "음성 메시지"),
-                Content::File(media) if text.is_empty() && media.name.is_empty() => say("File", "파일"),
-                Content::File(media) if text.is_empty() => media.name.clone(),
-                Content::Opaque { .. } => did,
-                Content::Poll(_) => format!("{}: {}", say("Poll", "투표"), cut(&without_spoilers(text))),
-                _ => cut(&without_spoilers(text)),
-            },
+        let mut body = match self.message.as_ref().filter(|_| show == ShownInNotification::All) {
+            None | Some(MessagePreview::Opaque) => did,
+            Some(MessagePreview::Words(words)) => words.clone(),
+            Some(MessagePreview::Poll(question)) => format!("{}: {question}", say("Poll", "투표")),
+            Some(MessagePreview::Picture) => say("Picture", "사진"),
+            Some(MessagePreview::Voice) => say("Voice message", "음성 메시지"),
+            Some(MessagePreview::File) => say("File", "파일"),
         };
-        if self.unread > 1 && self.show != ShownInNotification::Nothing && self.message.is_some() {
+        if self.unread > 1 {
             let more = self.unread;
             let more =
                 if is_korean { format!("안 읽은 메시지 {more}개") } else { format!("{more} unread") };
@@ -156,22 +184,22 @@ fn cut(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn about(show: ShownInNotification) -> NotificationAbout {
-        NotificationAbout {
-            show,
-            sender: "민지".into(),
-            room_title: Some("점심 모임".into()),
-            message: Some(("비밀 얘기".into(), Content::Text)),
-            unread: 1,
-            device: String::new(),
-            change: None,
-        }
+    fn about(text: &str, content: &Content) -> NotificationAbout {
+        let (sender, room_title) = ("민지".into(), Some("점심 모임".into()));
+        NotificationAbout { sender, room_title, message: Some(MessagePreview::of(text, content)), unread: 1 }
+    }
+
+    fn body(about: &NotificationAbout, language: PushLanguage) -> String {
+        about
+            .text((&NotificationSubject::Reports, Reason::Message), (ShownInNotification::All, language), "")
+            .body
     }
 
     #[test]
     fn it_shows_no_more_than_the_user_wants() {
-        let korean = PushLanguage::Korean;
-        let text = |show| about(show).text(Reason::Mention, korean, "한마당");
+        let (about, mention) =
+            (about("비밀 얘기", &Content::Text), (&NotificationSubject::Reports, Reason::Mention));
+        let text = |show| about.text(mention, (show, PushLanguage::Korean), "한마당");
         let all = text(ShownInNotification::All);
         assert_eq!((all.title.as_str(), all.body.as_str()), ("민지 · 점심 모임", "비밀 얘기"));
         let sender = text(ShownInNotification::Sender);
@@ -193,9 +221,7 @@ mod tests {
             ("a||b", "a||b"),
             ("||||", "||||"),
         ] {
-            let mut about = about(ShownInNotification::All);
-            about.message = Some((text.to_owned(), Content::Text));
-            assert_eq!(about.text(Reason::Message, PushLanguage::Korean, "").body, shown);
+            assert_eq!(body(&about(text, &Content::Text), PushLanguage::Korean), shown);
         }
     }
 
@@ -217,9 +243,7 @@ mod tests {
     fn a_poll_is_named_with_its_question() {
         use madang_model::row::{Ballot, Poll, PollChoice};
         let poll = Poll { answers: Vec::new(), choice: PollChoice::One, ballot: Ballot::Open, for_ms: None };
-        let mut about = about(ShownInNotification::All);
-        about.message = Some(("점심?".into(), Content::Poll(poll)));
-        assert_eq!(about.text(Reason::Message, PushLanguage::Korean, "").body, "투표: 점심?");
+        assert_eq!(body(&about("점심?", &Content::Poll(poll)), PushLanguage::Korean), "투표: 점심?");
     }
 
     #[test]
@@ -232,11 +256,11 @@ mod tests {
 
     #[test]
     fn it_tells_the_whole_and_stays_short() {
-        let mut about = about(ShownInNotification::All);
-        about.unread = 3;
-        assert_eq!(about.text(Reason::Message, PushLanguage::English, "").body, "비밀 얘기\n3 unread");
-        about.message = Some(("가".repeat(2_000), Content::Text));
-        let body = about.text(Reason::Message, PushLanguage::English, "").body;
+        let of_three = |text: &str| {
+            body(&NotificationAbout { unread: 3, ..about(text, &Content::Text) }, PushLanguage::English)
+        };
+        assert_eq!(of_three("비밀 얘기"), "비밀 얘기\n3 unread");
+        let body = of_three(&"가".repeat(2_000));
         assert_eq!(body.chars().count(), BODY_CHARS_MAX + 1 + "\n3 unread".len());
     }
 }

@@ -1,11 +1,44 @@
 //! What nodes say to each other about notifications, as MessagePack. The number of a variant (its serde name)
 //! and the order of fields never change.
 
+use std::time::Duration;
+
 use madang_actors::views::PageNotification;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{NotificationReason, NotificationSubject, RoomClass};
-use madang_rules::command::MarkerMove;
+use madang_rules::command::{MarkerMove, NotificationCall};
 use serde::{Deserialize, Serialize};
+
+use super::facts::{FactsQuery, InboxCause};
+use super::text::NotificationAbout;
+
+/// A notifier names only notifications that are delayed for longer than this.
+pub(super) const DELAYED_FOR: Duration = Duration::from_secs(8);
+
+/// The users whose notification about a room is delayed for longer than [`DELAYED_FOR`].
+pub(super) type DelayedUsers = Vec<(UserId, RoomId)>;
+
+/// A notice, with its text if the fan-out has it.
+pub(super) type CompleteNotice = (UserNotice, Option<NoticeText>);
+
+/// What a notifier would otherwise ask the room about a message that is unread, and as it was sent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct NoticeText {
+    pub(super) about: NotificationAbout,
+    pub(super) class: RoomClass,
+    /// When it was read, milliseconds since the epoch.
+    pub(super) read_ms: u64,
+}
+
+impl NoticeText {
+    /// The facts of the notice's call, and when they were read.
+    pub(super) fn facts_of(self, call: &NotificationCall) -> (InboxCause, u64) {
+        (
+            InboxCause { class: self.class, about: Some(self.about), ..InboxCause::bare(call.entry()) },
+            self.read_ms,
+        )
+    }
+}
 
 /// Something that concerns a user, on its way to the user's home.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,6 +124,15 @@ pub(super) enum NotificationRequest {
     /// To the user's home: respond when what was sent to the user's devices is stored. From format 13 on.
     #[serde(rename = "13")]
     Settle(UserId),
+    /// To the home of these users: [`Self::Take`] with texts, and then [`Self::Review`]. From format 15 on.
+    #[serde(rename = "14")]
+    Notify(Vec<CompleteNotice>, Vec<UserReview>),
+    /// To a node that has the rooms of these entries. From format 15 on.
+    #[serde(rename = "15")]
+    Facts(Vec<FactsQuery>),
+    /// To the user's home: a device shows this room, or none. From format 15 on.
+    #[serde(rename = "16")]
+    Focus(UserId, SessionId, Option<RoomId>),
 }
 
 /// The answer of a node.
@@ -112,17 +154,24 @@ pub(super) enum NotificationReply {
     Attention(Vec<UserAttention>),
     /// The notices are taken, and those of further plain messages for these may be held. From format 13 on.
     #[serde(rename = "6")]
-    Delayed(Vec<(UserId, RoomId)>),
+    Delayed(DelayedUsers),
+    /// In the order of the request. From format 15 on.
+    #[serde(rename = "7")]
+    Facts(Vec<Option<InboxCause>>),
 }
 
 #[cfg(test)]
 mod tests {
-    use madang_model::row::PushLanguage;
+    use std::sync::Arc;
+
+    use madang_model::row::{InboxEntry, PushLanguage, ShownInNotification, Switch};
 
     use madang_actors::views::NotificationChange;
     use madang_actors::wire::read;
 
     use super::*;
+    use crate::notifications::facts::{ALL_MESSAGES, FactsDetail};
+    use crate::notifications::text::MessagePreview;
     use crate::test_values::check;
 
     #[test]
@@ -206,6 +255,76 @@ mod tests {
         let all = vec![UserAttention::Offline, UserAttention::Connected, UserAttention::Looking];
         check(&NotificationReply::Attention(all), "81a13593a131a132a133");
         check(&NotificationReply::Delayed(in_room), &format!("81a1369192a36a756e{id}"));
+    }
+
+    #[test]
+    fn what_nodes_say_about_facts_never_changes() {
+        let (user, id) = (UserId::parse("jun").unwrap(), format!("c410{}", "07".repeat(16)));
+        check(
+            &NotificationRequest::Focus(user.clone(), SessionId([7; 16]), None),
+            &format!("81a2313693a36a756e{id}c0"),
+        );
+        let (subject, reason, by) = (NotificationSubject::Reports, NotificationReason::Mention, user.clone());
+        let entry = InboxEntry {
+            subject: subject.clone(),
+            reason,
+            by: by.clone(),
+            seq: 1,
+            at_ms: 2,
+            unread: Switch::On,
+        };
+        let (entry_bytes, about_bytes) = ("96a136a136a36a756e0102a131", "94a173c081a131a17703");
+        let about = NotificationAbout {
+            sender: "s".into(),
+            room_title: None,
+            message: Some(MessagePreview::Words("w".into())),
+            unread: 3,
+        };
+        let notice = UserNotice {
+            to: user.clone(),
+            subject,
+            reason,
+            by,
+            seq: 1,
+            at_ms: 2,
+            is_hot: false,
+            class: RoomClass::Private,
+        };
+        let text = NoticeText { about: about.clone(), class: RoomClass::Open, read_ms: 4 };
+        check(
+            &NotificationRequest::Notify(vec![(notice, Some(text))], Vec::new()),
+            &format!("81a2313492919297a36a756ea136a136a36a756e0102c293{about_bytes}a1320490"),
+        );
+        let (blocked, detail) =
+            (Arc::new([user.clone()].into()), FactsDetail::Text(ShownInNotification::All));
+        let query = FactsQuery {
+            user,
+            entry: entry.clone(),
+            choice: ALL_MESSAGES,
+            read: Vec::new(),
+            blocked,
+            detail,
+        };
+        check(
+            &NotificationRequest::Facts(vec![query]),
+            &format!("81a231359196a36a756e{entry_bytes}92a134a1319091a36a756e81a133a131"),
+        );
+        let cause = InboxCause { about: Some(about), ..InboxCause::bare(entry) };
+        check(
+            &NotificationReply::Facts(vec![None, Some(cause)]),
+            &format!("81a13792c097{entry_bytes}c0c00001a131{about_bytes}"),
+        );
+        let previews = [
+            MessagePreview::Poll("p".into()),
+            MessagePreview::Picture,
+            MessagePreview::Voice,
+            MessagePreview::File,
+            MessagePreview::Opaque,
+        ];
+        check(
+            &(previews, FactsDetail::Nothing, FactsDetail::Messages),
+            "939581a132a170a133a134a135a136a131a132",
+        );
     }
 
     proptest::proptest! {

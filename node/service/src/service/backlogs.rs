@@ -33,6 +33,9 @@ pub const BACKLOGS: [BackgroundJob; 4] = [
     BackgroundJob { name: "sweeping", oldest_work_ms: |service| service.0.cluster.oldest_sweep_ms() },
 ];
 
+/// How the name of a backlog begins that says for how long a push service has failed. The service's name follows.
+pub const FAILING_SERVICE: &str = "push service ";
+
 /// The age of a node's oldest work in milliseconds, by the name of the job; 0: nothing waits.
 pub type BacklogAges = BTreeMap<String, u64>;
 
@@ -40,6 +43,15 @@ impl Service {
     /// The backlogs of this node.
     pub fn backlog_ages(&self) -> BacklogAges {
         BACKLOGS.iter().map(|job| (job.name.to_owned(), (job.oldest_work_ms)(self))).collect()
+    }
+
+    /// The same for `madang status`, with the push services that fail.
+    fn backlogs_for_status(&self) -> BacklogAges {
+        let failing = self.notifications().failing_services().into_iter();
+        failing
+            .map(|(name, age_ms)| (format!("{FAILING_SERVICE}{name}"), age_ms))
+            .chain(self.backlog_ages())
+            .collect()
     }
 
     /// How far the background jobs of this node are.
@@ -50,7 +62,8 @@ impl Service {
     /// From now on operators can request both.
     pub(super) fn serve_backlogs(&self) {
         let (cluster, shared) = (&self.0.cluster, Arc::downgrade(&self.0));
-        cluster.serve(ServiceId::BACKLOGS, Arc::new(BacklogRequests(shared.clone(), Self::backlog_ages)));
+        cluster
+            .serve(ServiceId::BACKLOGS, Arc::new(BacklogRequests(shared.clone(), Self::backlogs_for_status)));
         cluster.serve(ServiceId::JOBS, Arc::new(BacklogRequests(shared, Self::job_reports)));
     }
 }

@@ -59,13 +59,32 @@ impl MissedPages {
                 self.older = page_before(&page, self.pos).map(|older| (room, older));
                 return Ok(Some(page));
             }
-            let rooms = self.next_candidates().await?;
-            // Also for no rooms: it fails if the shard was split meanwhile.
-            let ends = self.reader.log_ends(rooms).await?.rooms;
-            let Some(last) = ends.last() else { return Ok(None) };
-            self.listed = Some(last.room);
-            self.rooms = ends.iter().filter(|end| end.pos > self.pos).map(|end| end.room).collect();
+            if !self.list_more().await? {
+                return Ok(None);
+            }
         }
+    }
+
+    /// The pages of the next rooms, each apart, so that they can be read at the same time. `None`: all rooms are listed.
+    pub(crate) async fn next_rooms(&mut self) -> Result<Option<Vec<Self>>, ClusterError> {
+        let has_more = self.list_more().await?;
+        let alone = |room| Self {
+            candidates: CandidateRooms::Changed(Vec::new()),
+            rooms: [room].into(),
+            ..Self::after(&self.reader, self.pos)
+        };
+        Ok(has_more.then(|| self.rooms.drain(..).map(alone).collect()))
+    }
+
+    /// Returns false if all rooms are listed.
+    async fn list_more(&mut self) -> Result<bool, ClusterError> {
+        let rooms = self.next_candidates().await?;
+        // Also for no rooms: it fails if the shard was split meanwhile.
+        let ends = self.reader.log_ends(rooms).await?.rooms;
+        let Some(last) = ends.last() else { return Ok(false) };
+        self.listed = Some(last.room);
+        self.rooms = ends.iter().filter(|end| end.pos > self.pos).map(|end| end.room).collect();
+        Ok(true)
     }
 
     /// Leaves out the older pages of the current room.

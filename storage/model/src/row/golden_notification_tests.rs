@@ -62,8 +62,9 @@ fn what_concerns_a_user_keeps_its_bytes() {
         "91989681a131c41001010101010101010101010101010101a137a56d696e6a690204a1319681a13292c4100101010101010101010101010101010107a133a56d696e6a690204a1319681a13392c4100101010101010101010101010101010107a132a56d696e6a690204a1319681a134c41001010101010101010101010101010101a138a56d696e6a690204a1319681a135a56d696e6a69a139a56d696e6a690204a1319681a131c41001010101010101010101010101010101a131a56d696e6a690204a1319681a131c41001010101010101010101010101010101a134a56d696e6a690204a1319681a131c41001010101010101010101010101010101a135a56d696e6a690204a131",
     );
     let (entry, devices) = (entry(Subject::Room(room), Reason::Mention), vec![SessionId([1; 16])]);
+    let shown = DeliveredNotification { entry, edits: 3, devices, counts: ShownCounts::default() };
     check(
-        InboxRow { entries: Vec::new(), delivered: vec![DeliveredNotification { entry, edits: 3, devices }] },
+        InboxRow { entries: Vec::new(), delivered: vec![shown] },
         "929091939681a131c41001010101010101010101010101010101a136a56d696e6a690204a1310391c41001010101010101010101010101010101",
     );
     let queued = QueuedPushRow {
@@ -113,4 +114,26 @@ fn what_concerns_a_user_keeps_its_bytes() {
     let effect = Effect::Subscriber { room: RoomId([1; 16]), user: user(), now };
     check(OutboxRow { effect }, "9181a2383493c41001010101010101010101010101010101a56d696e6a69930102c3");
     check(row, "98a1310102c0030004a132");
+}
+
+#[test]
+fn the_numbers_that_devices_show_keep_their_bytes() {
+    let entry = InboxEntry {
+        subject: Subject::Reports,
+        reason: Reason::Report,
+        by: user(),
+        seq: 2,
+        at_ms: 4,
+        unread: Switch::On,
+    };
+    let shown = DeliveredNotification {
+        entry,
+        edits: 3,
+        devices: Vec::new(),
+        counts: ShownCounts { unread: 2, badge: 1 },
+    };
+    check(
+        InboxRow { entries: Vec::new(), delivered: vec![shown] },
+        "9290919496a136a23130a56d696e6a690204a1310390920201",
+    );
 }

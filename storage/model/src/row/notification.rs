@@ -402,6 +402,26 @@ pub struct DeliveredNotification {
     pub edits: u64,
     /// The devices that have it.
     pub devices: Vec<SessionId>,
+    /// The numbers that it was sent with. From format 15 on.
+    #[serde(default, skip_serializing_if = "ShownCounts::is_zero")]
+    pub counts: ShownCounts,
+}
+
+/// The numbers in a notification. 0 also stands for a number that was not stored.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShownCounts {
+    /// The unread messages that its text names.
+    pub unread: u64,
+    /// The badge.
+    pub badge: u32,
+}
+
+impl ShownCounts {
+    /// Whether it is left out of rows and commands.
+    #[must_use]
+    pub fn is_zero(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// An entry of a user's inbox.

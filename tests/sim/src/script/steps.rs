@@ -227,6 +227,11 @@ impl SimCluster {
         self.world.push_requests.lock().refuses_until = process::current().expect("a process").now() + pause;
     }
 
+    /// The push webhook responds with 503, or works again.
+    pub(crate) fn set_push_webhook_down(self, is_down: bool) {
+        self.world.push_requests.lock().is_down = is_down;
+    }
+
     /// What the push webhook has received.
     pub(crate) fn push_requests(self) -> PushRequests {
         self.world.push_requests.lock().clone()

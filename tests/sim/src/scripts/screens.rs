@@ -1,6 +1,6 @@
 //! Promise: after any sends, reads, edits, deletions, removals and dead leaders, each phone shows the newest unread message
-//! of each of its rooms as it is now, and nothing else. Each inbox has the rooms with an unread direct message or mention.
-//! No phone gets a text that its user could not have read a moment before.
+//! of each of its rooms as it is now, and nothing else. Each inbox has the rooms with an unread direct message or mention,
+//! and no badge is higher than their number. No phone gets a text that its user could not have read a moment before.
 //!
 //! The seed chooses the steps, so `make sim ARGS='--script model_says_on_three --count 100'` tries others.
 
@@ -186,10 +186,8 @@ impl Model {
         }
     }
 
-    /// In the midst of sends, edits and deletions. The next leader repeats these from the logs, but not the moves of read
-    /// markers, so those have a moment before.
+    /// In the midst of sends, edits and deletions.
     async fn kill_a_leader(&mut self) {
-        self.wait(secs(2)).await;
         let room = rand::random_range(0..self.rooms.len());
         let leader = self.cluster.leader_of_room(&self.rooms[room].id).await;
         for room in (0..self.rooms.len()).cycle().take(9) {
@@ -218,13 +216,17 @@ impl Model {
     }
 
     fn clone_new_screens(&self) -> Vec<(usize, usize)> {
-        self.cluster.notifications()[self.received.0..].iter().map(|push| self.screen_of(push)).collect()
+        self.cluster.notifications()[self.received.0..]
+            .iter()
+            .filter(|push| push.room.is_some())
+            .map(|push| self.screen_of(push))
+            .collect()
     }
 
     /// Puts the notifications that have come on the screens.
     fn receive(&mut self) {
         let (pushes, (count, came_after)) = (self.cluster.notifications(), self.received);
-        for push in &pushes[count..] {
+        for push in pushes[count..].iter().filter(|push| push.room.is_some()) {
             let screen @ (person, room) = self.screen_of(push);
             if push.change == Some(NotificationChange::Closed) {
                 self.screens.remove(&screen);
@@ -261,6 +263,18 @@ impl Model {
                     entries.insert(format!("room-{id}"));
                 }
             }
+            let badge = self
+                .cluster
+                .notifications()
+                .iter()
+                .rfind(|push| push.to.as_str() == person.user)
+                .map_or(0, |push| push.badge);
+            let is_excused = self.unknown.iter().any(|(person, _)| *person == number);
+            assert!(
+                badge as usize <= entries.len() || is_excused,
+                "{} has the badge {badge}; the model says {entries:?}",
+                person.user
+            );
             let inbox = get(person, &self.cluster.any().url(), "/v1/me/inbox").await.expect("the inbox");
             let unread =
                 inbox["entries"].as_array().expect("entries").iter().filter(|entry| entry["unread"] == true);

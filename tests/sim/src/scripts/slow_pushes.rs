@@ -1,4 +1,5 @@
-//! Promise: a push service that is slow or asks for a pause gets each notification once, and none during the pause.
+//! Promise: a push service that is slow or asks for a pause gets each notification once, and none during the pause. When
+//! one returns from an outage, it gets what has waited.
 
 use std::collections::BTreeSet;
 
@@ -11,14 +12,18 @@ use tokio::time::sleep;
 
 use super::crowds::subscribe;
 use crate::operator::PATIENCE;
-use crate::script::{Script, SimCluster, millis, request, secs};
+use crate::script::{Script, SimCluster, metric, millis, request, secs};
 
 const MEMBERS: usize = 20;
 const ROOMS: usize = 6;
 /// With so few requests at once, the last notifications wait for longer than `push.timeout_ms` if each takes a second.
 const REQUESTS_AT_ONCE: usize = 8;
 
-scripts![a_slow_push_service_gets_each_notification_once, a_push_service_gets_nothing_during_its_pause];
+scripts![
+    a_slow_push_service_gets_each_notification_once,
+    a_push_service_gets_nothing_during_its_pause,
+    an_outage_is_a_backlog_and_its_end_wakes_what_waits
+];
 
 /// Rooms with the same members, who are offline with a phone.
 struct PhoneRooms {
@@ -52,6 +57,22 @@ fn a_push_service_gets_nothing_during_its_pause() -> Script {
         phones.mention(&phones.rooms[1..]).await;
         phones.assert_each_arrives_once(MEMBERS * ROOMS).await;
         assert_eq!(cluster.push_requests().refused, refused, "requests during the pause");
+    })
+}
+
+fn an_outage_is_a_backlog_and_its_end_wakes_what_waits() -> Script {
+    Script::nodes(1).shards(1).push_webhook().run(async |cluster| {
+        let phones = PhoneRooms::new(cluster).await;
+        let backlog_s = || metric(cluster.any(), r#"madang_backlog_age_seconds{backlog="notifications"}"#);
+        cluster.set_push_webhook_down(true);
+        phones.mention(&phones.rooms[1..]).await;
+        // The third try is over by then, and the fourth comes after 105 s.
+        sleep(secs(35)).await;
+        assert!(backlog_s().await >= 30, "the outage is no backlog");
+        cluster.set_push_webhook_down(false);
+        phones.mention(&phones.rooms[..1]).await;
+        sleep(secs(4)).await;
+        assert_eq!((cluster.push_requests().bodies.len(), backlog_s().await), (MEMBERS * ROOMS, 0));
     })
 }
 

@@ -33,9 +33,10 @@ pub(super) fn correct(
                     unqueue(scope, (due_ms, &row))?;
                 }
             }
-            InboxCorrection::Outdated(subject) => {
+            InboxCorrection::Outdated(subject) | InboxCorrection::Badge(subject) => {
+                let is_badge = matches!(correction, InboxCorrection::Badge(_));
                 let shown = inbox.delivered.iter().find(|shown| shown.entry.subject == *subject);
-                if let Some(shown) = shown.filter(|shown| shown.entry.unread == Switch::On) {
+                if let Some(shown) = shown.filter(|shown| is_badge || shown.entry.unread == Switch::On) {
                     queue_update(scope, user, &shown.entry)?;
                 }
             }

@@ -27,7 +27,7 @@ const NEW_ACCOUNT_MS: u64 = 7 * 24 * 3_600_000;
 impl Service {
     /// The caller's device shows this room, and somebody uses it; `None`: it shows none.
     pub async fn focus(&self, caller: &Caller, SetFocus { room }: SetFocus) -> Result<(), ServiceError> {
-        self.0.notifications.focus(&caller.user, caller.session, room);
+        self.0.notifications.focus(&caller.user, caller.session, room).await;
         Ok(())
     }
 
@@ -264,7 +264,7 @@ fn unread(entries: &[InboxCause]) -> u32 {
     u32::try_from(unread).unwrap_or(u32::MAX)
 }
 
-fn entry(InboxCause { entry, message, reason_message }: InboxCause) -> Entry {
+fn entry(InboxCause { entry, message, reason_message, .. }: InboxCause) -> Entry {
     let InboxEntry { subject, reason, by, seq, at_ms, unread } = entry;
     let [message, reason_message] =
         [message, reason_message].map(|event| event.as_deref().map(responses::event));

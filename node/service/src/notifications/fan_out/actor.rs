@@ -1,0 +1,268 @@
+//! Runs the fan-out of a shard: gives the machine the feed, and starts the tasks for its batches, gaps and position.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
+use madang_actors::options::shard_share;
+use madang_cluster::ClusterError;
+use madang_model::id::{RoomId, ShardId};
+use madang_rules::command::Op;
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use madang_rules::fault_switch::FaultSwitch;
+use tokio::sync::broadcast::error::{RecvError, TryRecvError};
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use super::batch;
+use super::machine::{FanOutMachine, FeedGap};
+use super::mailbox::FanOutMessage;
+use crate::notifications::metrics::NotificationStage;
+use crate::notifications::{NotificationsShared, finished};
+use crate::shard_follower::MissedPages;
+use crate::splits::is_being_split;
+use crate::validity::current;
+
+/// How long events are gathered, and how often the feed is polled meanwhile. To wake a task for each write takes longer
+/// than what it does with it.
+const GATHERED_FOR: Duration = Duration::from_millis(50);
+/// From so many events on they are gathered for so long. Each shard has its [`shard_share`].
+const GATHERED_IF_BUSY: (usize, Duration) = (40, Duration::from_millis(250));
+/// How often gaps, the position and the age of the backlog are looked after, and how long until a failed task is repeated.
+pub(super) const TICK: Duration = Duration::from_secs(1);
+/// How often the position is stored at most.
+const SAVED_EVERY: Duration = Duration::from_secs(5);
+/// Older events notify nobody any more: the shard had no leader for so long.
+const TOO_OLD_MS: u64 = 24 * 3_600_000;
+/// How far back a shard is read that has no stored position.
+const JUST_NOW_MS: u64 = 60_000;
+/// The rooms that a catch-up reads at the same time, and the pages that wait for the machine.
+const MISSED_AT_ONCE: usize = 32;
+
+struct FanOut {
+    shared: Arc<NotificationsShared>,
+    shard: ShardId,
+    machine: FanOutMachine,
+    tasks: JoinSet<FanOutMessage>,
+    /// The pages of the catch-up that is under way, and its end.
+    missed: Option<mpsc::Receiver<FanOutMessage>>,
+    /// When the first of the events came that are being gathered, and their number.
+    gathered: Option<(Instant, usize)>,
+    /// When the next tick is; `None`: there is nothing to look after.
+    tick_at: Option<Instant>,
+    /// The stored position, and when it was last proposed.
+    saved: (u64, Instant),
+}
+
+/// Runs until the notifications stop.
+pub(in crate::notifications) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
+    let Some(shared) = shared.upgrade() else { return };
+    let cluster = shared.parts.cluster.clone();
+    let (Ok(mut feed), Ok(mut leader)) = (cluster.feed(shard), cluster.leader(shard)) else { return };
+    let (mut meta, mut stopping) = (cluster.meta(), shared.stopping.subscribe());
+    let (machine, saved) = (FanOutMachine::new(cluster.slots().shards()), (0, Instant::now()));
+    let mut actor = FanOut {
+        shared,
+        shard,
+        machine,
+        tasks: JoinSet::new(),
+        missed: None,
+        gathered: None,
+        tick_at: None,
+        saved,
+    };
+    loop {
+        actor.follow_leadership();
+        loop {
+            match feed.try_recv() {
+                Ok(batch) => actor.receive_feed(Some(&batch)),
+                Err(TryRecvError::Lagged(_)) => actor.receive_feed(None),
+                Err(_) => break,
+            }
+        }
+        if *stopping.borrow() && !actor.machine.is_busy() {
+            drop(stopping);
+            return std::future::pending().await;
+        }
+        let wake_at = actor.go_on().await;
+        let missed = actor.missed.as_mut().filter(|_| actor.machine.takes_missed());
+        tokio::select! {
+            batch = feed.recv(), if actor.gathered.is_none() => match batch {
+                Err(RecvError::Closed) => return std::future::pending().await,
+                batch => actor.receive_feed(batch.as_ref().ok()),
+            },
+            Some(done) = actor.tasks.join_next() => finished(done).into_iter().for_each(|message| actor.receive(message)),
+            Some(message) = async { missed?.recv().await } => actor.receive(message),
+            () = sleep_until(wake_at.unwrap_or_else(Instant::now)), if wake_at.is_some() => {}
+            // Its term may have ended and another begun.
+            Ok(()) = leader.changed() => actor.end_term(),
+            Ok(()) = meta.changed() => {}
+            Ok(()) = stopping.changed() => {}
+        }
+    }
+}
+
+impl FanOut {
+    fn follow_leadership(&mut self) {
+        match (self.machine.is_leading(), self.shared.leads(self.shard)) {
+            (true, false) => self.end_term(),
+            (false, true) => {
+                self.machine.set_leading(Some(self.shared.parts.cluster.slots().shards()));
+                (self.tick_at, self.saved.0) = (Some(Instant::now()), 0);
+            }
+            _ => {}
+        }
+    }
+
+    fn end_term(&mut self) {
+        self.machine.set_leading(None);
+        (self.tasks, self.missed) = (JoinSet::new(), None);
+        self.shared.counters.note_oldest(self.shard, NotificationStage::Events, None);
+    }
+
+    /// `None`: the feed has skipped events.
+    fn receive_feed(&mut self, batch: Option<&FeedBatch>) {
+        let events = batch.map_or([ShardEvent::Skipped].as_slice(), |batch| batch.events.as_slice());
+        let (now, now_ms) = (Instant::now(), self.shared.parts.cluster.now_ms());
+        for event in events {
+            self.machine.add(event, now_ms, |room| is_direct(&self.shared, self.shard, room));
+        }
+        self.gathered.get_or_insert((now, 0)).1 +=
+            events.iter().filter(|event| matches!(event, ShardEvent::Room(_))).count();
+        self.tick_at.get_or_insert(now + TICK);
+    }
+
+    fn receive(&mut self, message: FanOutMessage) {
+        let now = Instant::now();
+        self.tick_at.get_or_insert(now + TICK);
+        match message {
+            FanOutMessage::Missed(events) => {
+                for event in &events {
+                    self.machine.add_missed(event, |room| is_direct(&self.shared, self.shard, room));
+                }
+                self.gathered.get_or_insert((now, 0));
+            }
+            FanOutMessage::CaughtUp(newest) => {
+                self.machine.end_catch_up(newest, self.shared.parts.cluster.now_ms());
+                self.missed = None;
+            }
+            FanOutMessage::Stored(outcome) => self.machine.end_batch(outcome, now),
+            FanOutMessage::Saved(pos) => self.saved.0 = self.saved.0.max(pos.unwrap_or_default()),
+        }
+    }
+
+    /// Starts what is due. Returns when to come again.
+    async fn go_on(&mut self) -> Option<Instant> {
+        let (now, busy_from) =
+            (Instant::now(), shard_share(GATHERED_IF_BUSY.0, self.shared.parts.cluster.slots().shards()));
+        if self.tick_at.is_some_and(|at| at <= now) {
+            self.tick(now).await;
+        }
+        let gathered_until =
+            |(begun, count)| begun + if count < busy_from { GATHERED_FOR } else { GATHERED_IF_BUSY.1 };
+        if let Some(until) = self.gathered.map(gathered_until).filter(|until| now < *until) {
+            return Some(until.min(now + GATHERED_FOR));
+        }
+        self.gathered = None;
+        if self.shared.parts.cluster.fault_switch() == FaultSwitch::HeldNoticesLost {
+            self.machine.lose_held();
+        }
+        for rooms in self.machine.next_batches(now) {
+            let batch = batch::run(Arc::clone(&self.shared), self.shard, rooms, self.machine.skipped());
+            self.tasks.spawn(batch.map(FanOutMessage::Stored));
+        }
+        self.tick_at
+    }
+
+    async fn tick(&mut self, now: Instant) {
+        let (shared, shard) = (Arc::clone(&self.shared), self.shard);
+        let cluster = &shared.parts.cluster;
+        shared.counters.note_oldest(shard, NotificationStage::Events, self.machine.oldest_ms());
+        for gap in self.machine.gaps() {
+            // It does not wait, unless a node seems to have returned.
+            let is_lost = async { cluster.lacks_majority(gap.only?.0).await.then_some(()) };
+            if self.missed.is_none() && is_lost.await.is_none() {
+                let (sender, missed) = mpsc::channel(MISSED_AT_ONCE);
+                self.machine.begin_catch_up(gap);
+                self.missed = Some(missed);
+                self.tasks.spawn(catch_up(Arc::clone(&shared), shard, gap, sender));
+            }
+        }
+        let pos = self.machine.position();
+        // Not during a split: a catch-up reads only the rooms that stay, and the new shard would take over its position.
+        if pos > self.saved.0 && now >= self.saved.1 + SAVED_EVERY && !is_being_split(cluster, shard) {
+            self.saved.1 = now;
+            self.tasks.spawn(save(Arc::clone(&shared), shard, pos).map(FanOutMessage::Saved));
+        }
+        let stored = cluster.reader_now(shard).ok().filter(|_| cluster.votes(shard));
+        let stored = stored.and_then(|reader| reader.noticed().now_or_never()?.ok());
+        let has_unlogged = self.machine.forget_before(stored.map(Option::unwrap_or_default));
+        self.tick_at = (has_unlogged || self.machine.has_work() || pos > self.saved.0).then_some(now + TICK);
+    }
+}
+
+/// The row has just been written, so this never waits.
+fn is_direct(shared: &NotificationsShared, shard: ShardId, room: &RoomId) -> bool {
+    let row = shared
+        .parts
+        .cluster
+        .reader_now(shard)
+        .ok()
+        .and_then(|reader| reader.room(room).now_or_never()?.ok()?);
+    row.is_some_and(|row| row.pair.is_some())
+}
+
+async fn save(shared: Arc<NotificationsShared>, shard: ShardId, pos: u64) -> Option<u64> {
+    shared.parts.cluster.propose(shard, Op::Noticed(pos)).await.ok().map(|_| pos)
+}
+
+/// Reads the events of a gap from the logs, many rooms at a time. Returns the position that was stored before.
+async fn catch_up(
+    shared: Arc<NotificationsShared>,
+    shard: ShardId,
+    gap: FeedGap,
+    to: mpsc::Sender<FanOutMessage>,
+) -> FanOutMessage {
+    let (cluster, mut stored) = (&shared.parts.cluster, None);
+    let read = async {
+        let reader = current(cluster, shard).await?;
+        // Later events come with the feed.
+        let newest = reader.log_ends(Vec::new()).await?.pos;
+        stored = if cluster.fault_switch() == FaultSwitch::NoticedTooEarly {
+            Some(newest)
+        } else {
+            reader.noticed().await?
+        };
+        // Nobody is notified of what was said long before there were notifications.
+        let oldest_ms =
+            cluster.now_ms().saturating_sub(if stored.is_some() { TOO_OLD_MS } else { JUST_NOW_MS });
+        let after = gap.after.max(stored.unwrap_or_default());
+        let is_new = |event: &Arc<RoomEvent>| event.row.pos > after && event.row.at_ms >= oldest_ms;
+        let read_room = async |mut pages: MissedPages| {
+            while let Some(mut page) = pages.next_page().await? {
+                let has_older = page.events.iter().all(is_new);
+                page.events.retain(|event| is_new(event) && event.row.pos <= newest);
+                if to.send(FanOutMessage::Missed(page.events)).await.is_err() || !has_older {
+                    break;
+                }
+            }
+            Ok::<_, ClusterError>(())
+        };
+        let mut missed = MissedPages::after(&reader, after);
+        while newest > after
+            && let Some(rooms) = missed.next_rooms().await?
+        {
+            stream::iter(rooms).map(Ok).try_for_each_concurrent(MISSED_AT_ONCE, read_room).await?;
+        }
+        Ok::<_, ClusterError>(newest)
+    };
+    let newest =
+        read.await.inspect_err(|error| tracing::debug!(%shard, %error, "people are notified later")).ok();
+    if newest.is_none() {
+        sleep(TICK).await;
+    }
+    // The term may have ended.
+    let _ = to.send(FanOutMessage::CaughtUp(newest)).await;
+    FanOutMessage::Saved(stored)
+}

@@ -1,0 +1,219 @@
+//! What waits for one room. The longer it waits, the more of it is merged, so late work is cheaper than timely work. Pure.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem::take;
+use std::sync::Arc;
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{EventBody, NotificationReason};
+use madang_rules::command::MarkerMove;
+use madang_rules::event::RoomEvent;
+use madang_rules::slots::SlotRange;
+
+use crate::notifications::concerned::{MemberScope, ToEverybody, is_read_by, news_seq};
+use crate::notifications::decision::Urgency;
+
+/// The newest moves of a user's read markers in a room that are kept.
+const MOVES_MAX: usize = 16;
+/// An event counts as one more item of the backlog for so many bytes.
+const BYTES_OF_ITEM: usize = 512;
+
+/// The oldest event behind some work: its position in the feed, and its time in milliseconds since the epoch.
+pub(super) type OldestEvent = (u64, u64);
+
+/// An event, and the only users who still lack it, if it is repeated for a shard that has returned.
+pub(super) type PendingEvent = (Arc<RoomEvent>, Option<SlotRange>);
+
+/// What one batch does for a room.
+#[derive(Default)]
+pub(super) struct RoomWork {
+    /// `None`: it reviews users in all their rooms.
+    pub(super) room: Option<RoomId>,
+    /// In the order of the feed.
+    pub(super) events: Vec<PendingEvent>,
+    /// Whose causes may have ended, and what they have read.
+    pub(super) reads: BTreeMap<UserId, Vec<MarkerMove>>,
+    /// These get the newest plain message later.
+    pub(super) delayed: BTreeSet<UserId>,
+    pub(super) crowd: Option<CrowdRest>,
+}
+
+/// The members of a large room who have not had their page yet.
+pub(super) struct CrowdRest {
+    pub(super) task: CrowdTask,
+    /// The member behind whom it goes on.
+    pub(super) after: UserId,
+    pub(super) oldest: OldestEvent,
+    /// Whether it has had a batch of its own. Until then a newer one can be merged into it.
+    pub(super) has_begun: bool,
+}
+
+#[derive(Clone)]
+pub(super) enum CrowdTask {
+    Notify {
+        everybody: ToEverybody,
+        only: Option<SlotRange>,
+        /// Whether older messages were left out in favour of this one. They are found from its notices, even if it is
+        /// deleted.
+        stands_for_older: bool,
+    },
+    /// With a user, only what that user has caused is reviewed.
+    Review(MemberScope, Option<UserId>),
+}
+
+#[derive(Default)]
+pub(super) struct RoomBacklog {
+    /// By seq. Plain messages say the same to everybody: they have no seq here, and only the newest stays.
+    events: BTreeMap<Option<u64>, PendingEvent>,
+    reads: BTreeMap<UserId, Vec<MarkerMove>>,
+    /// Of `events` and `reads`; `None`: there are none.
+    oldest: Option<OldestEvent>,
+    is_urgent: bool,
+    /// The size of `events` and `reads`.
+    pub(super) items: usize,
+    /// In order, so that a review never passes the notices that it may have to withdraw.
+    crowds: VecDeque<CrowdRest>,
+    /// The users whose notification waits for a summary, so that a further plain message would only take its place.
+    pub(super) delayed: BTreeSet<UserId>,
+    /// The newest plain message that `delayed` have not got, and the oldest.
+    held: Option<(PendingEvent, OldestEvent)>,
+    /// The batch in flight. A room has one at a time, so its notices and reviews are stored in order.
+    pub(super) in_flight: Option<(Urgency, OldestEvent)>,
+}
+
+impl RoomBacklog {
+    pub(super) fn add_event(&mut self, (event, only): PendingEvent, is_direct: bool) {
+        self.note((event.row.pos, event.row.at_ms));
+        let is_plain = matches!(event.row.body, EventBody::Message { extra: None, .. });
+        self.is_urgent |= is_direct || !(is_plain || matches!(event.row.body, EventBody::Reacted { .. }));
+        let key = (!is_plain).then_some(event.seq);
+        let Some((known, known_only)) = self.events.get_mut(&key) else {
+            self.items += 1 + event.approx_bytes() / BYTES_OF_ITEM;
+            self.events.insert(key, (event, only));
+            return;
+        };
+        *known_only = only.filter(|_| only == *known_only);
+        // A catch-up brings older messages too.
+        if event.seq > known.seq {
+            *known = event;
+        }
+    }
+
+    pub(super) fn add_read(&mut self, user: &UserId, moved: Option<MarkerMove>, oldest: OldestEvent) {
+        self.note(oldest);
+        self.items += usize::from(!self.reads.contains_key(user));
+        let moves = self.reads.entry(user.clone()).or_default();
+        if moves.len() >= MOVES_MAX {
+            moves.remove(0);
+        }
+        moves.extend(moved);
+        // The user may mark it as unread again before the page.
+        for crowd in &mut self.crowds {
+            if let CrowdTask::Notify { everybody, .. } = &mut crowd.task
+                && is_read_by(moves, &everybody.message)
+            {
+                everybody.named.insert(user.clone());
+            }
+        }
+    }
+
+    /// However fast plain messages or deletions come, a room has two crowds of them at most: one that goes on to its end, and
+    /// one that has not begun.
+    pub(super) fn add_crowd(&mut self, new: CrowdRest) {
+        if new.has_begun {
+            return self.crowds.push_front(new);
+        }
+        let is_plain = |to_all: &ToEverybody| to_all.reason == NotificationReason::Message;
+        for known in self.crowds.iter_mut().rev().take_while(|known| !known.has_begun) {
+            match (&mut known.task, &new.task) {
+                (CrowdTask::Review(scope, by), CrowdTask::Review(new_scope, new_by))
+                    if scope == new_scope =>
+                {
+                    by.take_if(|by| Some(&*by) != new_by.as_ref());
+                }
+                (
+                    CrowdTask::Notify { everybody, only, stands_for_older },
+                    CrowdTask::Notify { everybody: newer, only: new_only, .. },
+                ) if is_plain(everybody) && is_plain(newer) => {
+                    (*only, *stands_for_older) = (only.filter(|_| only == new_only), true);
+                    if news_seq(&newer.message) > news_seq(&everybody.message) {
+                        everybody.clone_from(newer);
+                    }
+                }
+                (CrowdTask::Notify { everybody, .. }, _) if !is_plain(everybody) => break,
+                _ => continue,
+            }
+            (known.after, known.oldest) = (new.after.min(known.after.clone()), new.oldest.min(known.oldest));
+            return;
+        }
+        self.crowds.push_back(new);
+    }
+
+    /// The users in `delayed` get the message that was held back, and the following ones.
+    pub(super) fn release(&mut self) {
+        self.delayed.clear();
+        if let Some((event, oldest)) = self.held.take() {
+            self.note(oldest);
+            self.add_event(event, false);
+        }
+    }
+
+    /// The negative control.
+    pub(super) fn lose_held(&mut self) {
+        self.held = None;
+    }
+
+    /// `None`: it has no work that could begin now.
+    pub(super) fn urgency(&self) -> Option<Urgency> {
+        match (self.in_flight, self.oldest) {
+            (Some(_), _) => None,
+            (None, Some(_)) => Some(if self.is_urgent { Urgency::First } else { Urgency::Normal }),
+            (None, None) => self.crowds.front().map(|_| Urgency::Crowd),
+        }
+    }
+
+    /// Takes all events and reads, and the first crowd.
+    pub(super) fn begin(&mut self, room: Option<RoomId>, urgency: Urgency) -> RoomWork {
+        let crowd = self.crowds.pop_front();
+        let mut oldest = crowd.as_ref().map(|crowd| crowd.oldest);
+        let mut work = RoomWork { room, crowd, ..RoomWork::default() };
+        let is_edit = |(event, _): &PendingEvent| matches!(event.row.body, EventBody::Edited { .. });
+        let edited = self.events.values().any(is_edit);
+        // An edit may be news of an older message, which a notifier compares with what it has stored.
+        if let Some((event, since)) = self.held.take_if(|_| edited) {
+            (work.events, oldest) = (vec![event], oldest.into_iter().chain([since]).min());
+        } else {
+            if self.ends_delay() {
+                self.release();
+            }
+            if let Some((plain, since)) =
+                self.events.get(&None).filter(|_| !self.delayed.is_empty()).zip(self.oldest)
+            {
+                let since = self.held.take().map_or(since, |(_, older)| older.min(since));
+                (self.held, work.delayed) = (Some((plain.clone(), since)), self.delayed.clone());
+            }
+            (work.events, work.reads) =
+                (take(&mut self.events).into_values().collect(), take(&mut self.reads));
+            work.events.sort_by_key(|(event, _)| event.row.pos);
+            oldest = oldest.into_iter().chain(self.oldest.take()).min();
+            (self.items, self.is_urgent) = (0, false);
+        }
+        self.in_flight = oldest.map(|oldest| (urgency, oldest));
+        work
+    }
+
+    /// The oldest event that is not done. A message that is held back counts only `with_held`.
+    pub(super) fn oldest(&self, with_held: bool) -> Option<OldestEvent> {
+        let held = self.held.as_ref().filter(|_| with_held).map(|(_, oldest)| *oldest);
+        let crowds = self.crowds.iter().map(|crowd| crowd.oldest);
+        crowds.chain(self.oldest).chain(held).chain(self.in_flight.map(|(_, oldest)| oldest)).min()
+    }
+
+    fn ends_delay(&self) -> bool {
+        self.events.keys().any(Option::is_some) || self.reads.keys().any(|user| self.delayed.contains(user))
+    }
+
+    fn note(&mut self, new: OldestEvent) {
+        self.oldest = Some(self.oldest.map_or(new, |known| known.min(new)));
+    }
+}

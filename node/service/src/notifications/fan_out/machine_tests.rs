@@ -1,0 +1,163 @@
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{EventBody, NotificationReason, NotificationSubject, RoomClass};
+use madang_rules::command::MarkerMove;
+use madang_rules::event::{RoomEvent, ShardEvent};
+use madang_rules::slots::SlotRange;
+use tokio::time::Instant;
+
+use super::backlog::{CrowdRest, CrowdTask, RoomWork};
+use super::machine::{FanOutMachine, FeedGap};
+use super::mailbox::BatchOutcome;
+use crate::notifications::concerned::{MemberScope, ToEverybody};
+use crate::test_values::{event, user};
+
+/// The rooms from this number on are direct rooms.
+const DIRECT: u128 = 1_000_000;
+
+fn room(number: u128) -> RoomId {
+    RoomId(number.to_be_bytes())
+}
+
+/// Its position is its seq.
+fn message(number: u128, seq: u64) -> Arc<RoomEvent> {
+    event(room(number), seq, &user("jun"), "hi")
+}
+
+fn send(machine: &mut FanOutMachine, event: Arc<RoomEvent>) {
+    machine.add(&ShardEvent::Room(event), 0, |id| *id >= room(DIRECT));
+}
+
+fn read(machine: &mut FanOutMachine, name: &str) {
+    let moved = Some(MarkerMove::Room(1));
+    machine.add(&ShardEvent::Marked { user: user(name), room: room(1), moved, counts: None }, 0, |_| false);
+}
+
+fn catch_up(machine: &mut FanOutMachine) {
+    machine.begin_catch_up(machine.gaps()[0]);
+    machine.end_catch_up(Some(0), 0);
+}
+
+/// With eight shards, 128 rooms that are not urgent may be in flight.
+fn leader() -> FanOutMachine {
+    let mut machine = FanOutMachine::new(8);
+    machine.set_leading(Some(8));
+    catch_up(&mut machine);
+    machine
+}
+
+fn next(machine: &mut FanOutMachine) -> Vec<RoomWork> {
+    machine.next_batches(Instant::now()).into_iter().flatten().collect()
+}
+
+fn seqs(works: &[RoomWork]) -> Vec<u64> {
+    works.iter().flat_map(|work| &work.events).map(|(event, _)| event.seq).collect()
+}
+
+fn stored(number: u128) -> BatchOutcome {
+    BatchOutcome { rooms: [(Some(room(number)), Vec::new())].into(), ..BatchOutcome::default() }
+}
+
+#[test]
+fn a_room_has_one_batch_at_a_time_and_of_its_plain_messages_the_newest_stays() {
+    let mut machine = leader();
+    send(&mut machine, message(1, 1));
+    assert_eq!(seqs(&next(&mut machine)), [1]);
+    let mut invitation = message(1, 3);
+    Arc::make_mut(&mut invitation).row.body = EventBody::Invited { target: user("mia") };
+    for event in [message(1, 2), invitation, message(1, 4), message(2, 5)] {
+        send(&mut machine, event);
+    }
+    assert_eq!((seqs(&next(&mut machine)), machine.position()), (vec![5], 0));
+    machine.end_batch(stored(1), Instant::now());
+    assert_eq!((seqs(&next(&mut machine)), machine.position()), (vec![3, 4], 1));
+    for number in [1, 2] {
+        machine.end_batch(stored(number), Instant::now());
+    }
+    assert_eq!((machine.position(), machine.has_work()), (5, false));
+}
+
+#[test]
+fn a_direct_message_passes_the_groups_and_what_does_not_fit_is_left_to_the_log() {
+    let mut machine = leader();
+    (1..=5_000).for_each(|seq| send(&mut machine, message(seq.into(), seq)));
+    assert_eq!(machine.gaps(), [FeedGap { after: 4_096, only: None }]);
+    assert_eq!(next(&mut machine).len(), 128);
+    send(&mut machine, message(DIRECT, 5_001));
+    assert_eq!(seqs(&next(&mut machine)), [5_001]);
+}
+
+#[test]
+fn a_message_for_a_delayed_notification_is_held_until_its_time_or_until_its_user_reads() {
+    for is_read in [false, true] {
+        let (mut machine, now) = (leader(), Instant::now());
+        send(&mut machine, message(1, 1));
+        next(&mut machine);
+        machine.end_batch(BatchOutcome { delayed: vec![(user("mia"), room(1))], ..stored(1) }, now);
+        send(&mut machine, message(1, 2));
+        assert_eq!(next(&mut machine)[0].delayed, [user("mia")].into());
+        machine.end_batch(stored(1), now);
+        assert_eq!((next(&mut machine).len(), machine.position(), machine.oldest_ms()), (0, 1, None));
+        if is_read {
+            read(&mut machine, "mia");
+        }
+        let released = machine.next_batches(now + Duration::from_secs(if is_read { 0 } else { 5 })).remove(0);
+        assert_eq!((seqs(&released), released[0].delayed.len()), (vec![2], 0));
+    }
+}
+
+#[test]
+fn the_next_leader_reviews_the_reads_that_the_stored_position_has_not_passed() {
+    let mut machine = FanOutMachine::new(1);
+    for (seq, name) in [(1, "mia"), (2, "sora")] {
+        send(&mut machine, message(1, seq));
+        read(&mut machine, name);
+    }
+    assert!(machine.forget_before(Some(1)) && !machine.forget_before(Some(2)));
+    machine.set_leading(Some(1));
+    catch_up(&mut machine);
+    assert_eq!(Vec::from_iter(next(&mut machine)[0].reads.keys()), [&user("sora")]);
+}
+
+#[test]
+fn a_shard_without_a_majority_keeps_the_position_and_alone_gets_the_repeats() {
+    let (mut machine, slots) = (leader(), SlotRange { from: 0, to: 9 });
+    send(&mut machine, message(1, 7));
+    next(&mut machine);
+    machine.end_batch(BatchOutcome { skipped: vec![(ShardId(3), slots)], ..stored(1) }, Instant::now());
+    assert_eq!((machine.position(), machine.skipped()), (6, vec![slots]));
+    machine.begin_catch_up(machine.gaps()[0]);
+    machine.add_missed(&message(1, 7), |_| false);
+    assert_eq!((next(&mut machine)[0].events[0].1, machine.skipped()), (Some(slots), Vec::new()));
+}
+
+#[test]
+fn crowds_that_have_not_begun_are_merged_but_no_review_passes_a_mention() {
+    let crowd = |task, pos| CrowdRest { task, after: user("mia"), oldest: (pos, 0), has_begun: false };
+    let review = |pos| crowd(CrowdTask::Review(MemberScope::All, None), pos);
+    let notify = |reason, pos| {
+        let (message, subject, class) =
+            (message(1, pos), NotificationSubject::Room(room(1)), RoomClass::Large);
+        let everybody = ToEverybody { message, subject, reason, named: [].into(), pair: None, class };
+        crowd(CrowdTask::Notify { everybody, only: None, stands_for_older: false }, pos)
+    };
+    let (mut machine, [plain, mention]) =
+        (leader(), [NotificationReason::Message, NotificationReason::Everybody]);
+    let crowds =
+        vec![review(1), notify(plain, 2), review(3), notify(plain, 4), notify(mention, 5), review(6)];
+    machine.end_batch(
+        BatchOutcome { rooms: [(Some(room(1)), crowds)].into(), ..BatchOutcome::default() },
+        Instant::now(),
+    );
+    let mut order = Vec::new();
+    while let Some(CrowdRest { task, oldest, .. }) = next(&mut machine).pop().and_then(|work| work.crowd) {
+        order.push((
+            oldest.0,
+            if let CrowdTask::Notify { everybody, .. } = task { everybody.message.seq } else { 0 },
+        ));
+        machine.end_batch(stored(1), Instant::now());
+    }
+    assert_eq!(order, [(1, 0), (2, 4), (5, 5), (6, 0)]);
+}
