@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::{join, join_all};
 use madang_cluster::{JobReports, NodeView, Overview};
-use madang_service::service::backlogs::{BACKLOGS, BacklogAges};
+use madang_service::service::backlogs::{BACKLOGS, BacklogAges, FAILING_SERVICE};
 use tokio::time::timeout;
 
 use super::contact::OperatorContact;
@@ -15,6 +15,8 @@ use super::status_text::{join_ids, time};
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Younger work is not shown.
 const SHOWN_FROM_MS: u64 = 1_000;
+/// A push service has its second try before this time, so one failed request is no warning.
+const FAILING_FROM_MS: u64 = 8_000;
 
 /// By node id. `None`: the node does not respond, or runs an older release.
 pub(super) type NodeBacklogs = BTreeMap<u64, Option<BacklogAges>>;
@@ -44,6 +46,20 @@ pub(super) async fn ask_each<T>(
 /// One line for each backlog, with the node that is furthest behind.
 pub(super) fn text(backlogs: &NodeBacklogs) -> String {
     BACKLOGS.iter().map(|job| line(job.name, backlogs)).collect()
+}
+
+/// A warning for each push service that fails on a node.
+pub(super) fn warnings(backlogs: &NodeBacklogs) -> Vec<String> {
+    let all = backlogs.iter().flat_map(|(node, ages)| ages.iter().flatten().map(move |age| (node, age)));
+    let failing =
+        all.filter(|(_, (name, age_ms))| name.starts_with(FAILING_SERVICE) && **age_ms >= FAILING_FROM_MS);
+    let warning = |(node, (name, age_ms)): (_, (_, &u64))| {
+        format!(
+            "the {name} has failed for {} on node {node}, so notifications wait: see that node's log",
+            time(*age_ms)
+        )
+    };
+    failing.map(warning).collect()
 }
 
 /// One line for each job that is running on a node.

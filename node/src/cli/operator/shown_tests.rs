@@ -18,6 +18,16 @@ fn well() -> Overview {
 }
 
 #[test]
+fn a_push_service_that_fails_is_named_and_not_all_is_well() {
+    let ages = [("push service webhook", 125_000), ("push service fcm", 2_000), ("search", 60_000)];
+    let backlogs = [(2, Some(ages.map(|(name, age_ms)| (name.to_owned(), age_ms)).into()))].into();
+    let text =
+        status_text::with_warnings(status_text::status(&well()), &super::backlogs::warnings(&backlogs));
+    let warning = "the push service webhook has failed for 2 min 5 s on node 2, so notifications wait: see that node's log";
+    assert!(text.ends_with(&format!("\nLook after:\n  - {warning}\n")), "{text}");
+}
+
+#[test]
 fn a_well_cluster_says_so() {
     let expected = "\
 cluster 5eed, as node 1 sees it (META version 7, 3 replicas wanted)

@@ -158,7 +158,12 @@ async fn shown(
         + backlogs::jobs_text(&jobs).as_str();
     Ok(format!(
         "{clear}{}\n{backlogs}{}{upgrade}",
-        with_refusals(status_text::status(overview), contact, overview).await,
+        with_refusals(
+            status_text::with_warnings(status_text::status(overview), &backlogs::warnings(&ages)),
+            contact,
+            overview
+        )
+        .await,
         releases::text(&releases)
     ))
 }

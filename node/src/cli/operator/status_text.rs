@@ -249,14 +249,30 @@ fn health_lines(overview: &Overview, health: &ClusterHealth) -> Vec<(&'static st
     vec![("spare", spare(overview, health)), ("disks", disks), ("clocks", clocks), ("backup", backup)]
 }
 
+const ALL_IS_WELL: &str = "All is well.\n";
+const LOOK_AFTER: &str = "Look after:\n";
+
 fn ailments(overview: &Overview) -> String {
     let mut text = String::new();
-    for (heading, found) in [("Not well:", overview.ailments()), ("Look after:", overview.warnings())] {
+    for (heading, found) in [("Not well:\n", overview.ailments()), (LOOK_AFTER, overview.warnings())] {
         if !found.is_empty() {
-            let _ = writeln!(text, "{heading}\n  - {}", found.join("\n  - "));
+            let _ = writeln!(text, "{heading}  - {}", found.join("\n  - "));
         }
     }
-    if text.is_empty() { "All is well.\n".to_owned() } else { text }
+    if text.is_empty() { ALL_IS_WELL.to_owned() } else { text }
+}
+
+/// Adds warnings that only the nodes themselves know to the text of [`status`].
+pub(super) fn with_warnings(text: String, warnings: &[String]) -> String {
+    let lines: String = warnings.iter().map(|warning| format!("  - {warning}\n")).collect();
+    match (lines.is_empty(), text.contains(LOOK_AFTER)) {
+        (true, _) => text,
+        (false, true) => text.replacen(LOOK_AFTER, &format!("{LOOK_AFTER}{lines}"), 1),
+        (false, false) if text.contains(ALL_IS_WELL) => {
+            text.replacen(ALL_IS_WELL, &format!("{LOOK_AFTER}{lines}"), 1)
+        }
+        (false, false) => format!("{text}{LOOK_AFTER}{lines}"),
+    }
 }
 
 /// The name of a kind of room.
