@@ -9,6 +9,7 @@ import { client } from './session';
 /** The chat works without notifications, as in a simulator or with a node that has no keys. */
 const warn = (error: Error) => console.warn(`no notifications: ${error.message}`);
 
+// The nodes set the badge of an iPhone, also when a message is read on another device.
 const register = ({ type, data: token }: Notifications.DevicePushToken) =>
   registerPush(client, { type: type === 'ios' ? 'apns' : 'fcm', token });
 
