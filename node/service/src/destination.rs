@@ -15,14 +15,18 @@ use tokio::time::{Instant, sleep, timeout_at};
 pub(crate) use window::DestinationWindow;
 pub use window::{RequestEnd, WindowLimits};
 
+/// So many requests are next at a destination whose window can grow. If each had to wake the one behind it, a busy node would
+/// send only a few in each round of its scheduler.
+const NEXT_MAX: usize = 64;
+
 /// A service outside the cluster.
 pub struct Destination {
     load: Mutex<DestinationLoad>,
-    /// Held by the request that is next. Never closed.
+    /// Held by the requests that are next. Never closed.
     line: Semaphore,
     /// Held by the one request of a crowd that stands in `line`. Never closed.
     crowd: Semaphore,
-    /// Wakes the request that is next.
+    /// Wakes a request that is next.
     ended: Notify,
 }
 
@@ -42,10 +46,11 @@ impl Destination {
     /// One of which nothing is known yet.
     pub fn new(limits: WindowLimits) -> Self {
         let load = Mutex::new(DestinationLoad { window: DestinationWindow::new(limits), in_flight: 0 });
-        Self { load, line: Semaphore::new(1), crowd: Semaphore::new(1), ended: Notify::new() }
+        let next = limits.max.saturating_sub(limits.first).clamp(1, NEXT_MAX);
+        Self { load, line: Semaphore::new(next), crowd: Semaphore::new(1), ended: Notify::new() }
     }
 
-    /// Waits for a place, in the order of arrival. `None`: there is none `until` then, which a longer pause shows at once.
+    /// Waits for a place, about in the order of arrival. `None`: there is none `until` then, which a longer pause shows at once.
     pub async fn place(&self, until: Instant) -> Option<RequestPlace<'_>> {
         let in_line = async {
             let _next = self.line.acquire().await;

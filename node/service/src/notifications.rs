@@ -11,8 +11,8 @@
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`, `facts`, `causes`,
-//! `text`, `fan_out`, `notifier`, `changes`, `review`, `due`, `expired`, `delivery`, `destinations`, `outages`, `focus`,
-//! `pager`, `peers`, `still_unread`.
+//! `text`, `fan_out`, `notifier`, `changes`, `review`, `due`, `expired`, `delivery`, `devices`, `destinations`,
+//! `outages`, `focus`, `pager`, `peers`, `still_unread`.
 
 mod account_text;
 pub(crate) mod addresses;
@@ -23,6 +23,7 @@ mod decision;
 mod delivery;
 mod destinations;
 mod device_limits;
+mod devices;
 mod due;
 mod expired;
 mod facts;

@@ -1,31 +1,27 @@
-//! Delivers one notification: to open pages first, and to the push service of each device that did not show it.
+//! One attempt to deliver a notification: reads the user's rows, has it decided and sent, and says what is to be stored.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use futures_util::future::join_all;
-use madang_actors::views::{NotificationChange, PageNotification};
 use madang_cluster::{CalleeSettings, ClusterError, ShardReader};
 use madang_model::Since;
-use madang_model::id::{SessionId, ShardId, UserId};
+use madang_model::id::{SessionId, ShardId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
-    PushLanguage, QueuedPushRow, ShownCounts, ShownInNotification, Switch,
+    DeliveredNotification, InboxEntry, InboxRow, QueuedPushRow, ShownCounts, ShownInNotification, Switch,
 };
 use madang_rules::account::notifications::add_entry;
 use madang_rules::command::{NotificationDelivery, NotificationOp};
-use tokio::sync::mpsc;
-use tokio::time::{Instant, timeout, timeout_at};
+use tokio::time::timeout;
 
 use super::destinations::BUSY_PAUSE;
+use super::devices::{PushedDevices, SharedWords};
 use super::due::DueNotification;
 use super::expired::last_push;
 use super::facts::{FactsReader, InboxCause, UserFacts};
 use super::metrics::count;
 use super::notifier::{AttemptOutcome, NotificationAttempt, Prepared, wait_left};
 use super::review::{ReviewScope, badge_of};
-use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
+use super::{NotificationsShared, addresses};
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
 pub(super) const FIRST_PAUSE: Duration = Duration::from_secs(5);
@@ -43,47 +39,11 @@ const FACTS_HOLD_MS: u64 = 1_000;
 const SETTINGS_HOLD: Duration = Duration::from_millis(100);
 /// How long a notification waits whose own rows could not be read.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(2);
-/// A postponed notification has its next turn after this time at the latest: another leader may know of no pause.
+/// A postponed notification has its next attempt after this time at the latest: another leader may know of no pause.
 const POSTPONED_MAX: Duration = Duration::from_secs(60);
-/// An older notification is not postponed any more, but uses its tries. So a service that never returns leaves no queue.
-const POSTPONED_WITHIN_MS: u64 = 24 * 3_600_000;
-/// How often a device that has not responded looks whether it holds up a newer notification.
-const REPLACED_CHECK: Duration = Duration::from_millis(500);
-/// How many notifications that have ended a push names to a browser.
-const ENDED_MAX: usize = 8;
-/// The tag of a push that only sets the badge.
-const BADGE_TAG: &str = "badge";
-
-/// What became of the devices.
-#[derive(Debug, Default)]
-struct PushedDevices {
-    reached: Vec<SessionId>,
-    gone: Vec<SessionId>,
-    /// Some may work later; the longest pause that a service asks for.
-    again: Option<Duration>,
-    /// To some nothing was sent; the shortest time until one of them may have a place.
-    postponed: Option<Duration>,
-}
-
-impl PushedDevices {
-    /// Nobody has it, and it is tried again.
-    fn later() -> Self {
-        Self { again: Some(Duration::ZERO), ..Self::default() }
-    }
-}
 
 /// What became of the devices, and what they show now; `None`: the same as before.
 type PushAttempt = (PushedDevices, Option<DeliveredNotification>);
-
-/// What all devices of a user get alike.
-struct SharedWords<'a> {
-    user: &'a UserId,
-    due: &'a DueNotification,
-    show: ShownInNotification,
-    /// The name under which the user knows this server.
-    team: String,
-    badge: u32,
-}
 
 impl NotificationsShared {
     /// Delivers a notification of a shard that this node leads. Returns what is to be stored.
@@ -98,26 +58,23 @@ impl NotificationsShared {
         if cluster.slots().of_user(&user) != shard {
             return AttemptOutcome::default();
         }
-        let mut row =
-            attempt.row.take().or_else(|| Some(attempt.unstored.as_ref()?.queued(&user, Switch::Off)));
-        if row.is_none() {
-            let Ok(mut queued) =
-                async { cluster.reader_now(shard)?.queued_push(&user, &subject).await }.await
-            else {
-                return again_after(READ_AGAIN_AFTER);
-            };
-            let Some((due_ms, queued)) = queued.pop() else { return AttemptOutcome::default() };
-            match wait_left(
-                Duration::from_millis(due_ms.saturating_sub(cluster.now_ms())),
-                &queued,
-                self.options.later,
-                false,
-            ) {
-                Duration::ZERO => row = Some(queued),
-                wait => return again_after(wait),
+        let row = match attempt
+            .row
+            .take()
+            .or_else(|| Some(attempt.unstored.as_ref()?.queued(&user, Switch::Off)))
+        {
+            Some(row) => row,
+            None => {
+                let queued = async { cluster.reader_now(shard)?.queued_push(&user, &subject).await };
+                let Ok(mut queued) = queued.await else { return again_after(READ_AGAIN_AFTER) };
+                let Some((due_ms, row)) = queued.pop() else { return AttemptOutcome::default() };
+                let due_in = Duration::from_millis(due_ms.saturating_sub(cluster.now_ms()));
+                match wait_left(due_in, &row, self.options.later, false) {
+                    Duration::ZERO => row,
+                    wait => return again_after(wait),
+                }
             }
-        }
-        let Some(row) = row else { return AttemptOutcome::default() };
+        };
         // It is large, and each future around it would copy it.
         let (is_early, delivery) = (attempt.is_early, Box::pin(self.deliver(&row, attempt)));
         match cluster.supervisor().attempt("notification delivery", delivery).await {
@@ -230,7 +187,7 @@ impl NotificationsShared {
         let devices: Vec<_> = match due.change {
             None if pushed.reached.is_empty() && pushed.postponed.is_some() => return None,
             None => row.reached.iter().chain(&pushed.reached).copied().collect(),
-            Some(_) => before.filter(|_| self.next_turn(row, pushed, is_early).is_none())?.devices.clone(),
+            Some(_) => before.filter(|_| self.next_attempt(row, pushed, is_early).is_none())?.devices.clone(),
         };
         let unread = match &due.about {
             Some(about) if *show != ShownInNotification::Nothing => about.unread,
@@ -279,110 +236,8 @@ impl NotificationsShared {
         badge_of(cluster, inbox.entries.iter().filter(|entry| !has_ended(entry)))
     }
 
-    /// Shows it on open pages. Returns the devices that did.
-    async fn show_on_pages(
-        self: &Arc<Self>,
-        id: &str,
-        words: &SharedWords<'_>,
-        language: PushLanguage,
-    ) -> Vec<SessionId> {
-        let (SharedWords { user, due, badge, .. }, text) = (words, words.text(words.due.change, language));
-        let (id, user, badge, entry) = (id.to_owned(), *user, *badge, &due.entry);
-        let devices: Vec<_> =
-            due.devices.iter().filter(|device| !due.only_badge.contains(&device.session)).collect();
-        let notification = PageNotification {
-            to: user.clone(),
-            id: id.clone(),
-            subject: entry.subject.clone(),
-            reason: entry.reason,
-            by: entry.by.clone(),
-            seq: entry.seq,
-            at_ms: entry.at_ms,
-            title: text.title,
-            body: text.body,
-            language,
-            badge,
-            change: due.change,
-        };
-        let (sender, mut heard) = mpsc::unbounded_channel();
-        let waiting = (user.clone(), id);
-        self.shown.lock().insert(waiting.clone(), sender);
-        let _waiting = ShownWaiter { shared: self, key: waiting };
-        let connected = self.show(&notification).await;
-        let mut expected = devices.iter().filter(|device| connected.contains(&device.session)).count();
-        let (mut shown, until) = (Vec::new(), Instant::now() + self.options.page_answer);
-        while expected > 0
-            && let Ok(Some(session)) = timeout_at(until, heard.recv()).await
-        {
-            if devices.iter().any(|device| device.session == session) && !shown.contains(&session) {
-                shown.push(session);
-                expected -= 1;
-            }
-        }
-        shown
-    }
-
-    /// Ends when a newer notification is due in the place of this one, and some device `is_ready` for it.
-    async fn replaced(&self, row: &QueuedPushRow, is_ready: impl Fn() -> bool) {
-        let cluster = &self.parts.cluster;
-        loop {
-            tokio::time::sleep(REPLACED_CHECK).await;
-            if is_ready()
-                && cluster.supports(Since::DevicePauses)
-                && let Ok(reader) = cluster.reader_now(cluster.slots().of_user(&row.user))
-                && let Ok(queued) = Box::pin(reader.queued_push(&row.user, &row.subject)).await
-                && queued.iter().any(|(due_ms, newer)| newer.seq > row.seq && *due_ms <= cluster.now_ms())
-            {
-                return;
-            }
-        }
-    }
-
-    /// `device_count`: how many devices the user has. A subject has one delivery at a time, so a slow one is not waited for
-    /// while that holds up the others.
-    async fn push_to_all<F: Future<Output = bool>>(
-        &self,
-        row: &QueuedPushRow,
-        pushes: Vec<(SessionId, PushMessage)>,
-        device_count: usize,
-        is_still_due: impl Fn() -> F,
-    ) -> PushedDevices {
-        let (is_still_due, under_way) = (&is_still_due, &AtomicUsize::new(pushes.len()));
-        let pushes = pushes.into_iter().map(|(session, push)| async move {
-            let is_page = push.address == PushAddress::Page;
-            // The device may show what rings, and may lack an update.
-            let unknown = if push.change.is_none() { Ok(PushOutcome::Taken) } else { Err(Duration::ZERO) };
-            let is_ready = move || under_way.load(Ordering::Relaxed) < device_count;
-            let outcome = tokio::select! {
-                biased;
-                outcome = self.destinations.send(push, is_still_due()) => outcome,
-                () = self.replaced(row, is_ready) => return (session, unknown),
-            };
-            under_way.fetch_sub(1, Ordering::Relaxed);
-            if outcome == Ok(PushOutcome::Taken) && !is_page {
-                count(&self.counters.pushed);
-            }
-            (session, outcome)
-        });
-        let may_wait = self.parts.cluster.now_ms().abs_diff(row.at_ms) < POSTPONED_WITHIN_MS;
-        let mut pushed = PushedDevices::default();
-        for (session, outcome) in join_all(pushes).await {
-            match outcome {
-                Ok(PushOutcome::Taken | PushOutcome::Refused { .. }) => pushed.reached.push(session),
-                Ok(PushOutcome::Gone) => pushed.gone.push(session),
-                Ok(PushOutcome::Later { after, .. }) => {
-                    pushed.again = pushed.again.max(Some(after.unwrap_or_default()));
-                }
-                Ok(PushOutcome::Denied { .. }) => pushed.again = pushed.again.max(Some(Duration::ZERO)),
-                Err(wait) if may_wait => pushed.postponed = Some(pushed.postponed.unwrap_or(wait).min(wait)),
-                Err(wait) => pushed.again = pushed.again.max(Some(wait)),
-            }
-        }
-        pushed
-    }
-
     /// How long until the notification's next attempt; `None`: it has none.
-    fn next_turn(&self, row: &QueuedPushRow, pushed: &PushedDevices, is_early: bool) -> Option<Duration> {
+    fn next_attempt(&self, row: &QueuedPushRow, pushed: &PushedDevices, is_early: bool) -> Option<Duration> {
         let Some(after) = pushed.again else {
             // The queue takes a longer wait than `later` for the stamp of a wrong clock.
             return Some(pushed.postponed?.min(self.options.later.clamp(BUSY_PAUSE, POSTPONED_MAX)));
@@ -394,7 +249,7 @@ impl NotificationsShared {
 
     /// The changes that store what became of a notification in the queue.
     fn outcome(&self, row: &QueuedPushRow, (pushed, shown): PushAttempt, is_early: bool) -> AttemptOutcome {
-        let again_after = self.next_turn(row, &pushed, is_early);
+        let again_after = self.next_attempt(row, &pushed, is_early);
         let again_after_ms = again_after.and_then(|wait| u64::try_from(wait.as_millis()).ok());
         let PushedDevices { reached, gone, again, postponed } = pushed;
         if again.is_some() {
@@ -442,75 +297,4 @@ async fn still_valid(
 /// The pause after so many tries, unless a push service asks for a longer one.
 pub(super) fn pause_after(tries: u32) -> Duration {
     FIRST_PAUSE.saturating_mul(4_u32.saturating_pow(tries.saturating_sub(1))).min(PAUSE_MAX)
-}
-
-/// Waits for open pages until it is dropped, also with its task.
-struct ShownWaiter<'a> {
-    shared: &'a NotificationsShared,
-    key: (UserId, String),
-}
-
-impl Drop for ShownWaiter<'_> {
-    fn drop(&mut self) {
-        self.shared.shown.lock().remove(&self.key);
-    }
-}
-
-impl SharedWords<'_> {
-    fn text(&self, change: Option<NotificationChange>, language: PushLanguage) -> PushText {
-        let InboxEntry { subject, reason, .. } = &self.due.entry;
-        match &self.due.about {
-            Some(about) => about.text((subject, *reason), (self.show, language), &self.team),
-            None if change == Some(NotificationChange::Replaced) => text::taken_back(language, &self.team),
-            None => PushText { title: String::new(), body: String::new(), language },
-        }
-    }
-
-    fn push(&self, inbox: &InboxRow, device: &PushDevice) -> PushMessage {
-        let Self { user, due: due @ DueNotification { id, entry, .. }, badge, .. } = *self;
-        let room = entry.subject.room().map(ToString::to_string);
-        let path = match (&entry.subject, &room) {
-            (Subject::Login(..), _) => "/#devices".to_owned(),
-            (Subject::Invitation(_) | Subject::ContactRequest(_), _) | (_, None) => "/#inbox".to_owned(),
-            // The event of a reaction is not shown; its message is.
-            (Subject::Reactions(_, seq), Some(room)) => format!("/#{room}/{seq}"),
-            (_, Some(room)) => format!("/#{room}/{}", entry.seq),
-        };
-        // What cannot be closed is replaced.
-        let change =
-            due.change.map(|change| if device.closes { change } else { NotificationChange::Replaced });
-        let has_ended = |shown: &&DeliveredNotification| {
-            shown.entry.unread == Switch::Off
-                && shown.entry.subject != entry.subject
-                && shown.devices.contains(&device.session)
-        };
-        let ended = inbox.delivered.iter().rev().filter(has_ended).take(ENDED_MAX);
-        let push = PushMessage {
-            address: device.address.clone(),
-            to: user.clone(),
-            id: id.clone().unwrap_or_default(),
-            tag: entry.subject.tag(),
-            text: self.text(change, device.language),
-            reason: entry.reason,
-            room,
-            seq: (entry.seq > 0).then_some(entry.seq),
-            thread: entry.subject.root(),
-            path,
-            badge,
-            at_ms: entry.at_ms,
-            change,
-            ended: ended.map(|shown| (shown.entry.subject.tag(), shown.entry.seq)).collect(),
-        };
-        if !due.only_badge.contains(&device.session) {
-            return push;
-        }
-        // It closes a notification that no device has.
-        let (id, tag) = (
-            format!("{BADGE_TAG}-{}-{badge}", inbox.delivered.last().map_or(0, |last| last.entry.at_ms)),
-            BADGE_TAG.to_owned(),
-        );
-        let text = PushText { title: String::new(), body: String::new(), ..push.text };
-        let (change, path) = (Some(NotificationChange::Closed), "/#inbox".to_owned());
-        PushMessage { id, tag, text, change, path, room: None, seq: None, thread: None, ..push }
-    }
 }

@@ -36,19 +36,19 @@ const BUSY_ROOMS: Limits = &[
 ];
 /// The name of a table counts its reads, also those from the row cache.
 const SILENT_ROOMS: Limits = &[
-    ("the room, by each replica, its owner, notifications and presence", &["ROOM"], 7.7),
-    ("members, by each replica, typing and notifications", &["MEMBER"], 8.0),
+    ("the room, by each replica, its owner, notifications and presence", &["ROOM"], 6.5),
+    ("members, by each replica, typing and notifications", &["MEMBER"], 6.9),
     ("the record of the send and the blocks of a pair, by each replica", &["SENT", "DIRECT_BLOCKS"], 5.7),
-    ("the log, by read markers and notifications", &["ROOM_LOG", "ANNOTATIONS"], 6.2),
+    ("the log, by read markers and notifications", &["ROOM_LOG", "ANNOTATIONS"], 5.4),
     (
         "accounts and sessions, by notifications on each replica, and by connections",
         &["USER", "SESSION"],
         7.8,
     ),
     ("lists of rooms, by notifications, connections and presence", &["USER_ROOM"], 2.9),
-    ("settings and blocks, by notifications", &["NOTIFICATION_SETTINGS", "CONTACT_SETTINGS", "BLOCK"], 6.4),
+    ("settings and blocks, by notifications", &["NOTIFICATION_SETTINGS", "CONTACT_SETTINGS", "BLOCK"], 4.1),
     ("inboxes and the queue, by notifications on each replica", &["INBOX", "PUSH_DUE", "PUSH_QUEUE"], 15.2),
-    ("rows read in all", &["rows_read_total"], 60.0),
+    ("rows read in all", &["rows_read_total"], 54.0),
     ("rows written", &["rows_written_total"], 22.5),
     ("commands", &["commands_total"], 1.37),
 ];

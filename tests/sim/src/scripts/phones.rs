@@ -157,7 +157,7 @@ fn a_notification_that_goes_out_at_once_takes_one_command() -> Script {
         let used = chat.commands() - before;
         assert!((20.0..25.0).contains(&used), "{used} commands for 10 messages and their notifications");
         // Around the time after which a notification is queued after all.
-        for takes_ms in [249, 250, 251, 900] {
+        for takes_ms in [499, 500, 501, 900] {
             cluster.delay_pushes(millis(takes_ms));
             seqs.push(chat.say().await);
             sleep(secs(4)).await;

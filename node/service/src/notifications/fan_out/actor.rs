@@ -49,6 +49,8 @@ struct FanOut {
     missed: Option<mpsc::Receiver<FanOutMessage>>,
     /// When the first of the events came that are being gathered, and their number.
     gathered: Option<(Instant, usize)>,
+    /// Whether rooms have found their window full. Then nothing is gathered: they go as soon as a batch ends.
+    is_behind: bool,
     /// When the next tick is; `None`: there is nothing to look after.
     tick_at: Option<Instant>,
     /// The stored position, and when it was last proposed.
@@ -69,6 +71,7 @@ pub(in crate::notifications) async fn run(shared: Weak<NotificationsShared>, sha
         tasks: JoinSet::new(),
         missed: None,
         gathered: None,
+        is_behind: false,
         tick_at: None,
         saved,
     };
@@ -161,10 +164,11 @@ impl FanOut {
         }
         let gathered_until =
             |(begun, count)| begun + if count < busy_from { GATHERED_FOR } else { GATHERED_IF_BUSY.1 };
-        if let Some(until) = self.gathered.map(gathered_until).filter(|until| now < *until) {
-            return Some(until.min(now + GATHERED_FOR));
+        let until = self.gathered.map(gathered_until).filter(|until| now < *until);
+        if until.is_some() && !self.is_behind {
+            return until.map(|until| until.min(now + GATHERED_FOR));
         }
-        self.gathered = None;
+        self.gathered = self.gathered.filter(|_| until.is_some());
         if self.shared.parts.cluster.fault_switch() == FaultSwitch::HeldNoticesLost {
             self.machine.lose_held();
         }
@@ -172,13 +176,19 @@ impl FanOut {
             let batch = batch::run(Arc::clone(&self.shared), self.shard, rooms, self.machine.skipped());
             self.tasks.spawn(batch.map(FanOutMessage::Stored));
         }
-        self.tick_at
+        self.is_behind = self.machine.has_ready();
+        until.map(|until| until.min(now + GATHERED_FOR)).or(self.tick_at)
     }
 
     async fn tick(&mut self, now: Instant) {
         let (shared, shard) = (Arc::clone(&self.shared), self.shard);
         let cluster = &shared.parts.cluster;
-        shared.counters.note_oldest(shard, NotificationStage::Events, self.machine.oldest_ms());
+        // What is younger is on time, and would seem to wait until the next tick.
+        let late = self
+            .machine
+            .oldest_ms()
+            .filter(|at_ms| Duration::from_millis(cluster.now_ms().saturating_sub(*at_ms)) >= TICK);
+        shared.counters.note_oldest(shard, NotificationStage::Events, late);
         for gap in self.machine.gaps() {
             // It does not wait, unless a node seems to have returned.
             let is_lost = async { cluster.lacks_majority(gap.only?.0).await.then_some(()) };

@@ -104,7 +104,7 @@ impl<'a> RoomBatch<'a> {
         let Some(id) = work.room.filter(|_| !work.events.is_empty() || work.crowd.is_some()) else {
             return Ok(batch);
         };
-        if let Some(room) = reader.room(&id).await? {
+        if let Some(room) = reader.room(&id).await?.filter(|room| room.life != RoomLife::Deleted) {
             if let Some(crowd) = &work.crowd {
                 Box::pin(batch.go_on(crowd, (&id, &room))).await?;
             }
@@ -149,7 +149,7 @@ impl<'a> RoomBatch<'a> {
                 && !moves.is_some_and(|moves| concerned::is_read_by(moves, event))
         });
         let is_message = matches!(event.row.body, EventBody::Message { .. });
-        let message = if notices.is_empty() || !is_message || room.life == RoomLife::Deleted {
+        let message = if notices.is_empty() || !is_message {
             None
         } else if room.last_seq == event.seq {
             Some(Arc::clone(event))

@@ -21,8 +21,9 @@ use crate::notifications::concerned::may_concern;
 use crate::notifications::decision::Urgency;
 
 /// The rooms in flight, and those of one batch, for each urgency. Each shard has its [`shard_share`] of the first.
+/// With more in flight, notifications would wait at a busy notifier, where they are dearer than here.
 const WINDOWS: [(Urgency, usize, usize); 3] =
-    [(Urgency::First, 2_048, 128), (Urgency::Normal, 1_024, 64), (Urgency::Crowd, 16, 1)];
+    [(Urgency::First, 768, 64), (Urgency::Normal, 128, 16), (Urgency::Crowd, 16, 1)];
 /// The events and reads that wait in memory; urgent ones may be as many again. Each shard has its [`shard_share`].
 const ITEMS_MAX: usize = 65_536;
 /// The newest changes outside the logs that are kept for a catch-up. Each shard has its [`shard_share`].
@@ -256,11 +257,14 @@ impl FanOutMachine {
         self.term.as_ref()?.rooms.values().filter_map(|backlog| Some(backlog.oldest(false)?.1)).min()
     }
 
+    /// Whether rooms wait for a batch.
+    pub(super) fn has_ready(&self) -> bool {
+        self.term.as_ref().is_some_and(|term| term.ready.iter().any(|rooms| !rooms.is_empty()))
+    }
+
     /// Whether batches are in flight, or can begin.
     pub(super) fn is_busy(&self) -> bool {
-        let is_busy =
-            |term: &FanOutTerm| term.in_flight != [0; 3] || term.ready.iter().any(|rooms| !rooms.is_empty());
-        self.term.as_ref().is_some_and(is_busy)
+        self.has_ready() || self.term.as_ref().is_some_and(|term| term.in_flight != [0; 3])
     }
 
     /// Whether anything is left to do, now or later.

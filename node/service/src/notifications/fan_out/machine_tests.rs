@@ -40,7 +40,7 @@ fn catch_up(machine: &mut FanOutMachine) {
     machine.end_catch_up(Some(0), 0);
 }
 
-/// With eight shards, 128 rooms that are not urgent may be in flight.
+/// With eight shards, 16 rooms that are not urgent may be in flight.
 fn leader() -> FanOutMachine {
     let mut machine = FanOutMachine::new(8);
     machine.set_leading(Some(8));
@@ -84,7 +84,7 @@ fn a_direct_message_passes_the_groups_and_what_does_not_fit_is_left_to_the_log()
     let mut machine = leader();
     (1..=5_000).for_each(|seq| send(&mut machine, message(seq.into(), seq)));
     assert_eq!(machine.gaps(), [FeedGap { after: 4_096, only: None }]);
-    assert_eq!(next(&mut machine).len(), 128);
+    assert_eq!(next(&mut machine).len(), 16);
     send(&mut machine, message(DIRECT, 5_001));
     assert_eq!(seqs(&next(&mut machine)), [5_001]);
 }
