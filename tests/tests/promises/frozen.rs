@@ -19,8 +19,12 @@ struct Thawed {
 }
 
 fn thaw(format: u64) -> Option<Thawed> {
-    let (home, said) = unpack(format)?;
+    let (home, mut said) = unpack(format)?;
     assert_eq!(said.format, format);
+    // From format 14 on, a start without a setting withdraws it, and the newest page of the staff's audit log says so.
+    said.reads.retain(|read| {
+        format < 14 || !["/v1/audit", "/v1/audit?by=staff"].contains(&read.question.path.as_str())
+    });
     let mut host = FrozenHost::new(&binary(), said.frozen_at_s)?;
     // Without `safety.private_hosts`: the receivers that the folder names are gone, and nobody is called in their place.
     host.allow_outsiders(home.path());
