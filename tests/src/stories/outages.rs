@@ -6,10 +6,14 @@ use madang_test_support::ask_until;
 use serde_json::json;
 use tokio::time::sleep;
 
-use super::stage::{CALM, Phone, Stage, silent, text};
+use super::stage::{CALM, Phone, REACTION, Stage, silent, text};
 use crate::people::LIMIT;
 
-stories![an_address_is_gone, a_failed_post_is_tried_again_unless_it_is_read];
+stories![
+    an_address_is_gone,
+    a_failed_post_is_tried_again_unless_it_is_read,
+    one_of_two_phones_fails_while_messages_change
+];
 
 async fn an_address_is_gone(stage: Stage) {
     let [ann, bo] = stage.people().await;
@@ -39,6 +43,27 @@ async fn a_failed_post_is_tried_again_unless_it_is_read(stage: Stage) {
     working.rings(json!({ "body": "try again" })).await;
     let first_try = &failing.posts().refused[0];
     failing.rings(json!({ "body": "try again", "badge": 1, "webhook_id": first_try["webhook_id"] })).await;
+}
+
+async fn one_of_two_phones_fails_while_messages_change(stage: Stage) {
+    // The release before leaves the old text on the one, and forgets the other.
+    if !stage.is_upgraded {
+        return;
+    }
+    let [ann, bo] = stage.people().await;
+    let ([working, failing], room) = (bo.two_phones().await, ann.direct(&bo).await);
+    failing.refuse(Some(500));
+    let first = ann.say(&room, "one").await;
+    working.rings(json!({ "body": "one" })).await;
+    let path = format!("/rooms/{room}/messages/{}", ann.say(&room, "two").await);
+    let post = working.rings(json!({ "body": "two\n2 unread" })).await;
+    ann.patch(&path, json!({ "text": "three" })).await;
+    working.replaces(&post, json!({ "body": "three\n2 unread" })).await;
+    sleep(REACTION).await;
+    failing.refuse(None);
+    ann.delete(&path).await;
+    working.replaces(&post, json!({ "body": "one", "seq": first })).await;
+    failing.rings(json!({ "body": "one", "seq": first })).await;
 }
 
 /// A story in two parts, between which the caller stops all nodes and starts them again.

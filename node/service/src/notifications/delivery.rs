@@ -24,7 +24,7 @@ use super::review::{ReviewScope, badge_of};
 use super::{NotificationsShared, addresses};
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
-pub(super) const FIRST_PAUSE: Duration = Duration::from_secs(5);
+const FIRST_PAUSE: Duration = Duration::from_secs(5);
 /// The longest pause.
 pub(super) const PAUSE_MAX: Duration = Duration::from_secs(3600);
 /// For so long after its start a node may reach no other shard. That counts as no try, or each start would lengthen the pause.
@@ -78,6 +78,15 @@ impl NotificationsShared {
         // It is large, and each future around it would copy it.
         let (is_early, delivery) = (attempt.is_early, Box::pin(self.deliver(&row, attempt)));
         match cluster.supervisor().attempt("notification delivery", delivery).await {
+            // It keeps its time and its tries.
+            Some(Ok(Some((pushed, _))))
+                if is_early
+                    && pushed.reached.is_empty()
+                    && pushed.gone.is_empty()
+                    && pushed.again.or(pushed.postponed).is_some() =>
+            {
+                AttemptOutcome::default()
+            }
             Some(Ok(Some(pushed))) => self.outcome(&row, pushed, is_early),
             Some(Ok(None)) => again_after(Duration::ZERO),
             Some(Err(error)) => {
@@ -186,7 +195,12 @@ impl NotificationsShared {
         let before = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let devices: Vec<_> = match due.change {
             None if pushed.reached.is_empty() && pushed.postponed.is_some() => return None,
-            None => row.reached.iter().chain(&pushed.reached).copied().collect(),
+            None => row
+                .reached
+                .iter()
+                .chain(pushed.reached.iter().filter(|new| !row.reached.contains(new)))
+                .copied()
+                .collect(),
             Some(_) => before.filter(|_| self.next_attempt(row, pushed, is_early).is_none())?.devices.clone(),
         };
         let unread = match &due.about {

@@ -217,6 +217,11 @@ impl SharedWords<'_> {
             change,
             ended: ended.map(|shown| (shown.entry.subject.tag(), shown.entry.seq)).collect(),
         };
+        if due.only_replaced.contains(&device.session) {
+            let id =
+                format!("{}-{}-{}", push.id, due.edits, due.about.as_ref().map_or(0, |about| about.unread));
+            return PushMessage { id, change: Some(NotificationChange::Replaced), ..push };
+        }
         if !due.only_badge.contains(&device.session) {
             return push;
         }

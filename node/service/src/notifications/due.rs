@@ -32,6 +32,8 @@ pub(super) struct DueNotification {
     pub(super) devices: Vec<PushDevice>,
     /// Those of them that get only the badge.
     pub(super) only_badge: Vec<SessionId>,
+    /// Those of them on which it has rung before, while others failed. They get today's text in silence.
+    pub(super) only_replaced: Vec<SessionId>,
 }
 
 impl DueNotification {
@@ -49,6 +51,7 @@ impl DueNotification {
             change,
             devices,
             only_badge: Vec::new(),
+            only_replaced: Vec::new(),
         }
     }
 
@@ -91,9 +94,25 @@ impl NotificationsShared {
         let mut devices = callee.settings.devices.clone();
         if let Some(cause) = self.ringing((facts, known), row, (callee, shown)).await? {
             let logged_in = row.subject.login().map(|(session, _)| session);
-            devices
-                .retain(|device| !row.reached.contains(&device.session) && Some(device.session) != logged_in);
-            return Ok(Some(DueNotification::new(Some(id(&cause.entry)), cause, None, devices)));
+            let unread = cause.about.as_ref().map_or(0, |about| about.unread);
+            let outdated = shown.filter(|shown| {
+                (shown.entry.seq, shown.edits) != (cause.entry.seq, cause.edits)
+                    || unread < shown.counts.unread
+            });
+            let only_replaced: Vec<_> = outdated
+                .iter()
+                .flat_map(|shown| &shown.devices)
+                .filter(|device| row.reached.contains(device))
+                .copied()
+                .collect();
+            devices.retain(|PushDevice { session, .. }| {
+                (!row.reached.contains(session) || only_replaced.contains(session))
+                    && Some(*session) != logged_in
+            });
+            return Ok(Some(DueNotification {
+                only_replaced,
+                ..DueNotification::new(Some(id(&cause.entry)), cause, None, devices)
+            }));
         }
         let Some(shown) = shown else { return Ok(None) };
         let (closed, was) = (
@@ -155,7 +174,9 @@ impl NotificationsShared {
         };
         Ok(cause.filter(|cause| {
             let is_queued = cause.entry.seq == seq || cause.news_seq == seq;
-            let has_rung = !is_queued && shown.is_some_and(|shown| shown.entry.seq >= cause.entry.seq);
+            // After a failure, some device has had nothing.
+            let has_rung =
+                !is_queued && row.tries == 0 && shown.is_some_and(|shown| shown.entry.seq >= cause.entry.seq);
             let now = CallFacts::of(callee, cause.entry.reason, cause.class, self.parts.cluster.now_ms());
             cause.is_unread() && !has_rung && decide(now, self.options.later).ring != Ring::No
         }))

@@ -5,17 +5,20 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::delivery::{FIRST_PAUSE, PAUSE_MAX};
+/// So long without a success is an outage, and more than the failure of one attempt.
+const OUTAGE_FROM: Duration = Duration::from_secs(8);
+/// While notifications wait for a service, it gets a request more often than this.
+const FORGOTTEN_AFTER: Duration = Duration::from_secs(30);
 
 /// By the name of the service: the first and the last of the failures since its last success.
 #[derive(Default)]
 pub(super) struct ServiceOutages(BTreeMap<String, (Instant, Instant)>);
 
 impl ServiceOutages {
-    /// Notes the end of a request. Returns whether it ends an outage, which is longer than the failure of one attempt.
+    /// Notes the end of a request. Returns whether it ends an outage.
     pub(super) fn note(&mut self, service: &str, has_failed: bool, now: Instant) -> bool {
         if !has_failed {
-            return self.0.remove(service).is_some_and(|(first, last)| last - first >= FIRST_PAUSE);
+            return self.0.remove(service).is_some_and(|(first, _)| now - first >= OUTAGE_FROM);
         }
         let first = self
             .0
@@ -33,9 +36,8 @@ impl ServiceOutages {
     }
 }
 
-/// Whether a notification that has failed may still wait for its next try. Each pause is four times the one before.
-fn is_current((first, last): (Instant, Instant), now: Instant) -> bool {
-    now - last <= (4 * (last - first)).min(PAUSE_MAX) + 2 * FIRST_PAUSE
+fn is_current((_, last): (Instant, Instant), now: Instant) -> bool {
+    now - last <= FORGOTTEN_AFTER
 }
 
 #[cfg(test)]
@@ -47,15 +49,15 @@ mod tests {
         let (mut outages, start) = (ServiceOutages::default(), Instant::now());
         let at = |seconds| start + Duration::from_secs(seconds);
         assert!(
-            !outages.note("fcm", true, at(0)) && !outages.note("fcm", false, at(9)),
+            !outages.note("fcm", true, at(0)) && !outages.note("fcm", false, at(5)),
             "one failure is no outage"
         );
         for seconds in [10, 15, 35] {
             outages.note("fcm", true, at(seconds));
         }
-        assert!(!outages.note("apns", false, at(100)));
-        assert_eq!(outages.failing(at(115)), [("fcm".to_owned(), Duration::from_secs(105))]);
-        assert_eq!(outages.failing(at(150)), [], "its next try was due long ago");
+        assert!(!outages.note("apns", false, at(40)));
+        assert_eq!(outages.failing(at(60)), [("fcm".to_owned(), Duration::from_secs(50))]);
+        assert_eq!(outages.failing(at(150)), [], "nothing waits for it");
         assert!(outages.note("fcm", false, at(150)) && !outages.note("fcm", false, at(151)));
     }
 }

@@ -22,7 +22,8 @@ const REQUESTS_AT_ONCE: usize = 8;
 scripts![
     a_slow_push_service_gets_each_notification_once,
     a_push_service_gets_nothing_during_its_pause,
-    an_outage_is_a_backlog_and_its_end_wakes_what_waits
+    an_outage_is_a_backlog_and_its_end_wakes_what_waits,
+    each_node_notices_an_outage_and_its_end_also_after_a_restart
 ];
 
 /// Rooms with the same members, who are offline with a phone.
@@ -73,6 +74,27 @@ fn an_outage_is_a_backlog_and_its_end_wakes_what_waits() -> Script {
         phones.mention(&phones.rooms[..1]).await;
         sleep(secs(4)).await;
         assert_eq!((cluster.push_requests().bodies.len(), backlog_s().await), (MEMBERS * ROOMS, 0));
+    })
+}
+
+/// No new message shows it to them.
+fn each_node_notices_an_outage_and_its_end_also_after_a_restart() -> Script {
+    Script::nodes(3).shards(3).push_webhook().run(async |cluster| {
+        let (phones, nodes) = (PhoneRooms::new(cluster).await, cluster.running());
+        cluster.set_push_webhook_down(true);
+        phones.mention(&phones.rooms[..1]).await;
+        sleep(secs(30)).await;
+        join_all(nodes.iter().map(|node| cluster.stop(node))).await;
+        nodes.iter().for_each(|node| cluster.start(node));
+        cluster.wait_until_whole().await;
+        sleep(secs(15)).await;
+        let backlog = r#"madang_backlog_age_seconds{backlog="notifications"}"#;
+        assert!(
+            join_all(nodes.iter().map(|node| metric(node, backlog))).await.iter().any(|age_s| *age_s >= 5)
+        );
+        cluster.set_push_webhook_down(false);
+        sleep(secs(14)).await;
+        assert_eq!(cluster.push_requests().bodies.len(), MEMBERS);
     })
 }
 

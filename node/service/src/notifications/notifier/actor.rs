@@ -56,6 +56,8 @@ async fn lead(shared: &Arc<NotificationsShared>, shard: ShardId) {
     let (mut machine, mut queue, mut tasks) =
         (NotifierMachine::default(), QueuePoller::new(shard), JoinSet::new());
     let (mut messages, mut returned) = (Vec::new(), shared.destinations.returns());
+    // The last leader knew whether a push service is down.
+    queue.retry_failed(cluster.now_ms());
     // The queue is read when half are done, and the other half must still fill a service's window.
     let at_once = (2 * shared.options.requests_max).clamp(AT_ONCE.0, AT_ONCE.1);
     while shared.leads(shard) {

@@ -66,7 +66,7 @@ pub(in crate::notifications) struct NotificationAttempt {
     pub(in crate::notifications) prepared: Option<Box<Prepared>>,
     /// The user's entries that the inbox may still lack.
     pub(in crate::notifications) coming: Vec<NotificationCall>,
-    /// Whether it comes before its time, because a push service has returned. It then uses no try.
+    /// Whether it comes before its time, because a push service may have returned. It then uses no try.
     pub(in crate::notifications) is_early: bool,
 }
 

@@ -18,6 +18,8 @@ use crate::notifications::metrics::NotificationStage;
 
 /// How often a queue that is not empty is read at least.
 pub(super) const POLLED_EVERY: Duration = REWOUND_EVERY;
+/// While a push service fails, one notification is tried so often before its time.
+const PROBED_EVERY: Duration = Duration::from_secs(10);
 /// The shortest wait for a notification that is not due yet, so that one read finds many.
 const WAIT_MIN: Duration = Duration::from_millis(200);
 /// From the first row, so many times as many are read as may be under way: those stay in the queue.
@@ -30,6 +32,22 @@ const CLOCKS_DIFFER_BY: Duration = Duration::from_secs(5);
 /// A row, and when it is due in milliseconds since the epoch.
 type DueRow = (u64, QueuedPushRow);
 
+/// Rows that have failed, and are tried before their time.
+struct EarlyRetry {
+    /// Those that have failed before this time, in milliseconds since the epoch.
+    before_ms: u64,
+    /// Those behind this key.
+    after: Vec<u8>,
+    /// Only the first one, to see whether its push service is back.
+    is_probe: bool,
+}
+
+impl EarlyRetry {
+    fn at(now_ms: u64, is_probe: bool) -> Option<Self> {
+        Some(Self { before_ms: now_ms, after: now_ms.to_be_bytes().to_vec(), is_probe })
+    }
+}
+
 pub(super) struct QueuePoller {
     shard: ShardId,
     cursor: QueueCursor,
@@ -41,14 +59,23 @@ pub(super) struct QueuePoller {
     pub(super) is_empty: bool,
     /// Since a clock was found to have been ahead: those that were tried again. Their times are right now.
     tried_since: Option<HashSet<NotificationKey>>,
-    /// When a push service has returned, and the key behind which the rows that had failed are still to be tried.
-    retried: Option<(u64, Vec<u8>)>,
+    retried: Option<EarlyRetry>,
+    probed_at: Instant,
 }
 
 impl QueuePoller {
     pub(super) fn new(shard: ShardId) -> Self {
         let (cursor, poll_at) = (QueueCursor::default(), Some(Instant::now()));
-        Self { shard, cursor, poll_at, left_some: false, is_empty: false, tried_since: None, retried: None }
+        Self {
+            shard,
+            cursor,
+            poll_at,
+            left_some: false,
+            is_empty: false,
+            tried_since: None,
+            retried: None,
+            probed_at: Instant::now(),
+        }
     }
 
     pub(super) fn poll_in(&mut self, wait: Duration) {
@@ -62,7 +89,7 @@ impl QueuePoller {
 
     /// Has all that failed until now tried once, without waiting for its pause.
     pub(super) fn retry_failed(&mut self, now_ms: u64) {
-        self.retried = Some((now_ms, now_ms.to_be_bytes().to_vec()));
+        self.retried = EarlyRetry::at(now_ms, false);
     }
 
     pub(super) fn poll_at(&self, machine: &NotifierMachine) -> Option<Instant> {
@@ -75,6 +102,11 @@ impl QueuePoller {
         let mut read = Ok(());
         if (self.left_some && has_capacity(machine)) || self.poll_at.is_some_and(|at| at <= Instant::now()) {
             read = self.begin_due(shared, machine).await;
+        }
+        if !self.is_empty && self.retried.is_none() && self.probed_at.elapsed() >= PROBED_EVERY {
+            self.probed_at = Instant::now();
+            self.retried = EarlyRetry::at(shared.parts.cluster.now_ms(), true)
+                .filter(|_| !shared.destinations.failing().is_empty());
         }
         if let Some(retried) = self.retried.take_if(|_| has_capacity(machine)) {
             read = read.and(self.begin_failed(shared, machine, retried).await);
@@ -152,16 +184,24 @@ impl QueuePoller {
         &mut self,
         shared: &NotificationsShared,
         machine: &mut NotifierMachine,
-        (returned_ms, after): (u64, Vec<u8>),
+        EarlyRetry { before_ms, after, is_probe }: EarlyRetry,
     ) -> Result<(), ClusterError> {
         let limit = machine.capacity();
         let rows = shared.parts.cluster.reader_now(self.shard)?.push_queue_after(after, limit).await?;
-        self.retried = rows.last().filter(|_| rows.len() == limit).map(|last| (returned_ms, key_of(last)));
+        self.retried = rows.last().filter(|_| rows.len() == limit).map(|last| EarlyRetry {
+            before_ms,
+            after: key_of(last),
+            is_probe,
+        });
         for (due_ms, row) in rows {
             if row.tries > 0
-                && Duration::from_millis(due_ms.saturating_sub(returned_ms)) < pause_after(row.tries)
+                && Duration::from_millis(due_ms.saturating_sub(before_ms)) < pause_after(row.tries)
             {
                 machine.begin_row(row, true);
+                if is_probe {
+                    self.retried = None;
+                    break;
+                }
             }
         }
         Ok(())
