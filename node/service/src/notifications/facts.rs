@@ -91,7 +91,7 @@ impl InboxCause {
 }
 
 type SharedAccount = Option<Arc<UserRow>>;
-type SharedRead<T> = OnceCell<Result<T, String>>;
+type ReadOnce<T> = OnceCell<Result<T, String>>;
 
 /// Reads facts for many users, and each shard's barrier and each author only once. It shows all that was acknowledged before
 /// it was made.
@@ -101,8 +101,8 @@ pub(super) struct FactsReader<'a> {
     pub(super) made_ms: u64,
     /// The map when it was made. Reads of one room or user follow it into a new shard.
     slots: SlotMap,
-    readers: Box<[SharedRead<ShardReader>]>,
-    accounts: Mutex<HashMap<UserId, Arc<SharedRead<SharedAccount>>>>,
+    readers: Box<[ReadOnce<ShardReader>]>,
+    accounts: Mutex<HashMap<UserId, Arc<ReadOnce<SharedAccount>>>>,
     named_within: Option<Duration>,
 }
 
