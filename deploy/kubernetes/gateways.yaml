@@ -134,4 +134,4 @@ spec:
       stabilizationWindowSeconds: 600
       policies:
         - { type: Pods, value: 1, periodSeconds: 120 }
-# Generated from deploy/chart by `make docs` (acf3cc57a7ff4f6b). Edit a copy.
+# Generated from deploy/chart by `make docs` (fa7c99f3449810c8). Edit a copy.

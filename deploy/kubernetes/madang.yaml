@@ -239,4 +239,4 @@ spec:
                   valueFrom: { secretKeyRef: { name: "madang-backup", key: access-key } }
                 - name: MADANG_FILES__S3_SECRET_KEY
                   valueFrom: { secretKeyRef: { name: "madang-backup", key: secret-key } }
-# Generated from deploy/chart by `make docs` (f332ec84e4d23b73). Edit a copy.
+# Generated from deploy/chart by `make docs` (a1d5800d4f58766e). Edit a copy.

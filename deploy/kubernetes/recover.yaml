@@ -94,4 +94,4 @@ spec:
             - { name: MADANG_HTTP__ADVERTISE, value: "https://chat.example.org" }
             - { name: MADANG_HTTP__TRUSTED_PROXIES, value: "10.0.0.0/8" }
             - { name: MADANG_HTTP__PUBLIC_URL, value: "https://chat.example.org" }
-# Generated from deploy/chart by `make docs` (7699237879349dbc). Edit a copy.
+# Generated from deploy/chart by `make docs` (9df75ad75d33c30d). Edit a copy.

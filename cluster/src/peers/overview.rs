@@ -140,7 +140,7 @@ impl Overview {
         self.health
             .iter()
             .flat_map(ClusterHealth::warnings)
-            .chain(self.too_few_shards())
+            .chain(self.too_few_shards().or_else(|| self.waiting_nodes()))
             .chain(self.led_elsewhere())
             .chain(self.round_trip.and_then(RoundTrip::warning))
             .chain(self.settings.iter().flat_map(|settings| settings.warnings.clone()))
@@ -164,6 +164,23 @@ impl Overview {
                 "these shards have no reachable voter in the region {region}, and are led elsewhere: {}{further}; start \
                  a node there, set peer.zone to each node's region, or run `madang lead-in --anywhere`",
                 named.join(",")
+            )
+        })
+    }
+
+    /// Names the nodes that carry nothing until the cluster has split its shards by itself.
+    fn waiting_nodes(&self) -> Option<String> {
+        let automatic =
+            self.automatic_shards.as_ref().filter(|it| it.needed_shards > self.slots().shards())?;
+        let is_placed = |node: &u64| self.groups.iter().skip(1).any(|shard| shard.placed.contains(node));
+        let up = self.nodes.iter().filter(|node| node.state == NodeState::Up.to_string() && node.weight > 0);
+        let waiting: Vec<&u64> = up.map(|node| &node.node).filter(|node| !is_placed(node)).collect();
+        (!waiting.is_empty() && self.splitting().is_none()).then(|| {
+            format!(
+                "there is no shard on {} yet, so the cluster carries no more than before. That changes with the split to {} \
+                 shards: see the line `splits`",
+                super::ailments::nodes_in_words(waiting),
+                automatic.needed_shards
             )
         })
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, join};
 use madang_service::service::Service;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
@@ -15,6 +15,8 @@ use super::machine::Processors;
 use super::report::{Remedy, exchange};
 
 pub(super) const TICK: Duration = Duration::from_millis(100);
+/// How often the load is read for operators while the machine is at rest.
+const MEASURE_EVERY: Duration = Duration::from_secs(1);
 /// From this load on, new work has to wait for a processor.
 const BUSY_PERCENT: u8 = 85;
 /// Below this load a node can take twice as much.
@@ -71,7 +73,13 @@ impl AdmissionControl {
                 self.tick_until_rest(&service).await;
             }
         };
-        stop.run_until_cancelled(run).await;
+        let measure = async {
+            loop {
+                sleep(MEASURE_EVERY).await;
+                self.0.board.load();
+            }
+        };
+        stop.run_until_cancelled(join(run, measure)).await;
     }
 
     async fn tick_until_rest(&self, service: &Service) {

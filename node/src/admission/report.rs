@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::future::ready;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -27,6 +28,8 @@ use super::regulator::TICK;
 
 /// For how long another node's report is passed on.
 const REPORT_VALID_FOR: Duration = Duration::from_secs(2);
+/// The time in which an earlier load loses about two thirds of its weight in the average.
+const AVERAGE_OVER: Duration = Duration::from_secs(10);
 
 /// What would help a node that refuses requests. The names are sent between nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +56,8 @@ pub(crate) type OverloadReports = BTreeMap<u64, OverloadReport>;
 pub(super) struct OverloadBoard {
     node: u64,
     meter: Mutex<(EventLoopMeter, EventLoopLoad)>,
+    /// The recent average of its readings, from 0 to 1.
+    busy: Gauge<f64, AtomicU64>,
     needs: Mutex<Option<Remedy>>,
     others: Mutex<BTreeMap<u64, (OverloadReport, Instant)>>,
     refused: Family<[(&'static str, &'static str); 1], Counter>,
@@ -62,10 +67,18 @@ pub(super) struct OverloadBoard {
 
 impl OverloadBoard {
     pub(super) fn serve(cluster: &Cluster) -> Arc<Self> {
-        let (needs, others, refused, overloaded, waiting) = Default::default();
+        let (busy, needs, others, refused, overloaded, waiting) = Default::default();
         let meter = Mutex::new((EventLoopMeter::start(), EventLoopLoad::default()));
-        let board =
-            Arc::new(Self { node: cluster.node_id(), meter, needs, others, refused, overloaded, waiting });
+        let board = Arc::new(Self {
+            node: cluster.node_id(),
+            meter,
+            busy,
+            needs,
+            others,
+            refused,
+            overloaded,
+            waiting,
+        });
         board.publish(None, 0);
         for priority in [Priority::Typing, Priority::List, Priority::Read, Priority::Write] {
             drop(board.refused.get_or_create(&label(priority)));
@@ -77,8 +90,10 @@ impl OverloadBoard {
     /// The load since the last reading. However many ask, there is about one reading in a tick.
     pub(super) fn load(&self) -> EventLoopLoad {
         let (meter, load) = &mut *self.meter.lock();
-        if meter.elapsed() >= TICK * 3 / 4 {
+        let elapsed = meter.elapsed();
+        if elapsed >= TICK * 3 / 4 {
             *load = meter.take();
+            self.busy.set(averaged(self.busy.get(), load.busy_percent, elapsed));
         }
         *load
     }
@@ -113,7 +128,15 @@ impl OverloadBoard {
         others.retain(|_, (_, at)| at.elapsed() < REPORT_VALID_FOR);
         match theirs {
             Some(theirs) => others.extend([(from, (theirs, Instant::now()))]),
-            None => reports.extend(others.iter().map(|(node, (report, _))| (*node, *report))),
+            None => {
+                // Unless it refuses just now, the last moment says little.
+                for own in reports.values_mut().filter(|own| own.needs.is_none()) {
+                    own.busy_percent = (0..=100)
+                        .rfind(|percent| f64::from(*percent) <= self.busy.get() * 100.0 + 0.5)
+                        .unwrap_or(0);
+                }
+                reports.extend(others.iter().map(|(node, (report, _))| (*node, *report)));
+            }
         }
         reports
     }
@@ -134,6 +157,9 @@ impl AdmissionControl {
         registry.register("refused_requests", help, board.refused.clone());
         let help = "1 while requests are refused, by whether a further node or a gateway would help";
         registry.register("overloaded", help, board.overloaded.clone());
+        let help =
+            "How busy the processors were in about the last 10 s; from 0.85 on, requests may be refused";
+        registry.register("busy_ratio", help, board.busy.clone());
         registry.register("waiting_requests", "Requests that wait to be admitted", board.waiting.clone());
     }
 }
@@ -157,6 +183,12 @@ pub(crate) async fn request_reports(node: &Operator) -> Result<OverloadReports, 
     wire::read(&node.request(ServiceId::OVERLOAD, request).await?).map_err(unreadable)
 }
 
+/// The average after a further reading, which covers `elapsed`.
+fn averaged(before: f64, busy_percent: u8, elapsed: Duration) -> f64 {
+    let kept = (-elapsed.div_duration_f64(AVERAGE_OVER)).exp();
+    before * kept + f64::from(busy_percent) / 100.0 * (1.0 - kept)
+}
+
 fn label(priority: Priority) -> [(&'static str, &'static str); 1] {
     let name = match priority {
         Priority::Typing => "typing",
@@ -170,6 +202,13 @@ fn label(priority: Priority) -> [(&'static str, &'static str); 1] {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_average_goes_by_time_and_not_by_the_number_of_readings() {
+        let in_ticks = (0..100).fold(0.0, |before, _| averaged(before, 80, TICK));
+        assert!((in_ticks - averaged(0.0, 80, 100 * TICK)).abs() < 1e-9);
+        assert!((0.5..0.51).contains(&in_ticks), "{in_ticks}");
+    }
 
     #[test]
     fn the_bytes_of_reports_never_change() {

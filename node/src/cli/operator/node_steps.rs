@@ -8,7 +8,7 @@ use madang_rules::meta::NodeState;
 use super::contact::{ContactFlags, OperatorContact};
 use super::{refuse_gateway, wait};
 use crate::cli::confirmation;
-use crate::cli::output::{CommandEnd, print};
+use crate::cli::output::{CommandEnd, note, print};
 use crate::cli::time_limit::TimeLimit;
 use crate::plural::counted;
 
@@ -61,8 +61,14 @@ enum StepProgress {
 }
 
 pub(in crate::cli) fn leave(LeaveArgs { step, yes }: LeaveArgs) -> anyhow::Result<CommandEnd> {
-    run_if(step, NodeStep::Leave, |node| {
-        if node.state == NodeState::Leaving.to_string() || !confirmation::is_needed(yes) {
+    run_if(step, NodeStep::Leave, |node, overview| {
+        if node.state == NodeState::Leaving.to_string() {
+            return Ok(true);
+        }
+        if let Some(warning) = too_few_stay(overview) {
+            note(&warning);
+        }
+        if !confirmation::is_needed(yes) {
             return Ok(true);
         }
         confirmation::ask(&format!(
@@ -73,14 +79,25 @@ pub(in crate::cli) fn leave(LeaveArgs { step, yes }: LeaveArgs) -> anyhow::Resul
     })
 }
 
+/// Says what the cluster loses if one more node leaves.
+fn too_few_stay(overview: &Overview) -> Option<String> {
+    let staying = overview.nodes.iter().filter(|node| node.state != NodeState::Leaving.to_string()).count();
+    let loss = match staying.checked_sub(1)? {
+        2 => "two nodes stay, and every write needs both. If either fails or restarts, the chat stops",
+        1 => "one node stays. If its disk fails, the data is lost",
+        _ => return None,
+    };
+    Some(format!("warning: {loss}. To replace a node, add the new one first.\n"))
+}
+
 pub(in crate::cli) fn run(args: StepArgs, step: NodeStep) -> anyhow::Result<CommandEnd> {
-    run_if(args, step, |_| Ok(true))
+    run_if(args, step, |_, _| Ok(true))
 }
 
 fn run_if(
     args: StepArgs,
     step: NodeStep,
-    is_confirmed: impl FnOnce(&NodeView) -> anyhow::Result<bool>,
+    is_confirmed: impl FnOnce(&NodeView, &Overview) -> anyhow::Result<bool>,
 ) -> anyhow::Result<CommandEnd> {
     let mut contact = args.contact.open()?;
     wait(async {
@@ -88,7 +105,7 @@ fn run_if(
         let id = args.id.unwrap_or(overview.node);
         refuse_gateway(id)?;
         if let Some(node) = overview.nodes.iter().find(|node| node.node == id)
-            && !is_confirmed(node)?
+            && !is_confirmed(node, &overview)?
         {
             return Ok(CommandEnd::Unhealthy);
         }
@@ -195,6 +212,16 @@ mod tests {
         overview.nodes[0].leads = 0;
         let StepProgress::Done(how) = progress(NodeStep::Drain, 1, &overview) else { panic!("not done") };
         assert!(how.contains("madang undrain 1"), "{how}");
+    }
+
+    #[test]
+    fn leaving_warns_when_no_node_can_be_spared_afterwards() {
+        let mut overview = example::three_nodes();
+        assert!(too_few_stay(&overview).unwrap().contains("two nodes stay, and every write needs both"));
+        overview.nodes.push(NodeView { node: 4, ..overview.nodes[0].clone() });
+        assert_eq!(too_few_stay(&overview), None);
+        overview.nodes[0].state = NodeState::Leaving.to_string();
+        assert!(too_few_stay(&overview).is_some());
     }
 
     #[test]

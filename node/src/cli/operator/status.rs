@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::backlogs::{self, NodeBacklogs, NodeJobs};
 use super::contact::{ContactFlags, OperatorContact};
-use super::overload;
+use super::overload::{self, NodeLoads};
 use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
 use crate::admission::OverloadReports;
@@ -63,6 +63,7 @@ struct StatusReport {
     releases: NodeReleases,
     backlog_ages_ms: NodeBacklogs,
     jobs: NodeJobs,
+    busy_percent: NodeLoads,
     overloaded: OverloadReports,
 }
 
@@ -134,7 +135,7 @@ async fn shown(
     // A node of 0.1.0 does not know this request.
     let format = contact.format().await.ok();
     let contact = &*contact;
-    let (releases, (ages, jobs), overloaded) = join3(
+    let (releases, (ages, jobs), (busy_percent, overloaded)) = join3(
         releases::of_all_nodes(contact, overview),
         backlogs::of_all_nodes(contact, overview),
         overload::of_all_nodes(contact, overview),
@@ -146,6 +147,7 @@ async fn shown(
             releases,
             backlog_ages_ms: ages,
             jobs,
+            busy_percent,
             overloaded,
         };
         return Ok(format!("{}\n", serde_json::to_string(&report)?));
@@ -153,7 +155,8 @@ async fn shown(
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
-    let backlogs = overload::text(&overloaded, overview)
+    let backlogs = overload::loads_text(&busy_percent)
+        + overload::text(&overloaded, overview).as_str()
         + backlogs::text(&ages).as_str()
         + backlogs::jobs_text(&jobs).as_str();
     Ok(format!(
