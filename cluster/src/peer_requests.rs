@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::integrity::replica_check;
-use crate::leader_tasks::expiry_count;
+use crate::leader_tasks::{expiry_count, outbox};
 use crate::membership::{leader_news, meta_puller};
 use crate::node_parts::NodeParts;
 use crate::operators::requests::{self, NOT_A_MEMBER};
@@ -25,6 +25,7 @@ use crate::peers::message::{
     decode_with_shards, encode, encode_with_shards, number,
 };
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
+use crate::peers::service::ServiceId;
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
 use crate::peers::{disks, group_statuses, holdings, quiet_heartbeats, shard_usage};
@@ -80,7 +81,12 @@ impl RequestHandler for PeerRequests {
             number::RAFT => raft(parts, payload).boxed(),
             number::CLUSTER => cluster(parts, from, payload),
             service => match parts.services.get(service) {
-                Some(handler) => handler.request(from, payload),
+                Some(handler) => {
+                    if ServiceId(service).is_work() {
+                        parts.router.groups.resources().counters.request_served();
+                    }
+                    handler.request(from, payload)
+                }
                 None => ready(Err(format!("this node has no service {service}"))).boxed(),
             },
         }
@@ -168,7 +174,11 @@ async fn raft(parts: Arc<NodeParts>, payload: Bytes) -> Result<Bytes, String> {
 /// for the answer.
 fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
     let shards = parts.router.groups.known_shards().clone();
-    let answer = match decode_with_shards(&payload, &shards) {
+    let request = decode_with_shards(&payload, &shards);
+    if request.as_ref().is_ok_and(PeerRequest::is_work) {
+        parts.router.groups.resources().counters.request_served();
+    }
+    let answer = match request {
         // An older release passes these on like any command.
         Ok(PeerRequest::Propose { command: Command { op: Op::Meta(op), .. }, .. })
             if matches!(op, MetaOp::Remove { .. } | MetaOp::Join { .. }) =>
@@ -230,6 +240,9 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
     match request {
         PeerRequest::Propose { .. } | PeerRequest::Pass { .. } | PeerRequest::ControlFeed { .. } => {
             Err(not_here(Leader::Unknown))
+        }
+        PeerRequest::ProposeEffects { group, effects } => {
+            outbox::take_effects(&parts.router, group, effects).await.map(PeerAnswer::EffectsTaken)
         }
         PeerRequest::Read { group, query } => serve_current(&parts.reads, group, query).await,
         PeerRequest::StaleRead { group, query } => serve_stale(&parts.router, group, query).await,

@@ -13,15 +13,18 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use madang_model::id::ShardId;
 use madang_model::row::{Effect, EffectTarget};
-use madang_rules::command::Op;
+use madang_rules::command::{Op, Outcome, Refusal};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use tokio::sync::Notify;
 
 use crate::error::ClusterError;
 use crate::leader_tasks::task::LeaderTask;
+use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::reads::reader::LocalReader;
+use crate::replication::known_leader::Leader;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::router::ClusterRouter;
 use round::{OutboxPort, WaitingEffect};
@@ -40,6 +43,27 @@ impl LeaderTask for Delivering {
     async fn round(router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
         round::run(&OutboxOf { router, shard }).await.map(|()| false)
     }
+}
+
+/// Serves another node's [`PeerRequest::ProposeEffects`].
+pub(crate) async fn take_effects(
+    router: &ClusterRouter,
+    group: u16,
+    effects: Vec<Effect>,
+) -> Result<Vec<bool>, ClusterError> {
+    let handle = router.groups.get(group)?;
+    if handle.leader_now() != Leader::Here {
+        return Err(ClusterError::NotLeader { leader: None });
+    }
+    let replica = handle.here()?;
+    let answers = effects
+        .into_iter()
+        .map(|effect| router.answered(group, replica.batcher.ask(router.stamped(Op::Effect(effect)))));
+    // Any other refusal is final.
+    let is_taken = |answer: Result<Outcome, ClusterError>| {
+        answer.is_ok_and(|outcome| outcome != Err(Refusal::OtherShard))
+    };
+    Ok(join_all(answers).await.into_iter().map(is_taken).collect())
 }
 
 /// The outbox of a shard that this node leads.
@@ -91,6 +115,21 @@ impl OutboxPort for OutboxOf<'_> {
     async fn deliver(&self, target: ShardId, effect: Effect) -> Result<(), ClusterError> {
         // A refusal is final: the effect counts as delivered.
         self.router.propose(target, Op::Effect(effect)).await.map(|_refused| ())
+    }
+
+    async fn deliver_together(&self, target: ShardId, effects: &[(u64, Effect)]) -> Vec<bool> {
+        let Ok(handle) = self.router.groups.shard(target) else { return Vec::new() };
+        let Leader::Node(node) = handle.leader_now() else { return Vec::new() };
+        // A single command says whether it may still be stored.
+        if self.router.check_space(target).is_err() {
+            return Vec::new();
+        }
+        let effects = effects.iter().map(|(_, effect)| effect.clone()).collect();
+        match self.router.peers.ask(node, PeerRequest::ProposeEffects { group: handle.id().0, effects }).await
+        {
+            Ok(PeerAnswer::EffectsTaken(taken)) => taken,
+            _ => Vec::new(),
+        }
     }
 
     fn delivered(&self, through: u64) {

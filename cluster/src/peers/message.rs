@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use madang_model::disk_space::DiskSpace;
 use madang_model::folder_stamp::FolderStamp;
-use madang_model::row::DefaultRetention;
+use madang_model::row::{DefaultRetention, Effect};
 use madang_rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
 use madang_rules::event::ShardEvent;
 use madang_rules::meta::MetaRow;
@@ -52,6 +52,9 @@ pub(crate) enum PeerRequest {
     /// To a group's leader: carry out this command.
     #[serde(rename = "1")]
     Propose { group: u16, command: Command },
+    /// To a shard's leader: carry out each of these effects as a command. Older releases refuse it.
+    #[serde(rename = "243")]
+    ProposeEffects { group: u16, effects: Vec<Effect> },
     /// To a node with a replica: answer this query with current data.
     #[serde(rename = "2")]
     Read { group: u16, query: Query },
@@ -137,11 +140,28 @@ pub(crate) enum PeerRequest {
     Pass { from: u64, to: u64, service: u8, payload: Bytes },
 }
 
+impl PeerRequest {
+    /// Whether operations cause it, as opposed to raft, feeds and the upkeep of the cluster.
+    pub(crate) fn is_work(&self) -> bool {
+        matches!(
+            self,
+            Self::Propose { .. }
+                | Self::ProposeEffects { .. }
+                | Self::Read { .. }
+                | Self::StaleRead { .. }
+                | Self::Settle { .. }
+        )
+    }
+}
+
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum PeerAnswer {
     #[serde(rename = "1")]
     Proposed(Outcome),
+    /// For each effect, whether the shard has taken it.
+    #[serde(rename = "243")]
+    EffectsTaken(Vec<bool>),
     #[serde(rename = "2")]
     Found(Box<QueryResponse>),
     /// The rows show nothing of the last `age_ms`.

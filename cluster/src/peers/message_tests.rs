@@ -45,6 +45,12 @@ fn the_heartbeats_of_quiet_groups_never_change() {
 }
 
 #[test]
+fn a_request_with_effects_never_changes() {
+    check(&PeerRequest::ProposeEffects { group: 1, effects: Vec::new() }, "81a3323433920190");
+    check(&PeerAnswer::EffectsTaken(vec![true, false]), "81a332343392c3c2");
+}
+
+#[test]
 fn a_request_for_a_current_feed_never_changes() {
     check(&PeerRequest::CurrentFeed { group: 1, watch: 2 }, "81a3313439920102");
 }

@@ -55,10 +55,20 @@ impl ServiceId {
     pub const SETTINGS: Self = Self(44);
     /// Whose profile has changed, for listeners.
     pub const PROFILES: Self = Self(45);
+    /// Functions that run at the rows of many rooms, users or shards.
+    pub const LOOKUPS: Self = Self(46);
+    /// Which nodes listen to the rooms and contacts of users whose presence has changed.
+    pub const PRESENCE_LISTENERS: Self = Self(47);
     /// How busy a node's processors are, and whether it refuses requests.
     pub const OVERLOAD: Self = Self(171);
     /// The record of the cluster's settings, for operators.
     pub const SETTINGS_RECORD: Self = Self(184);
+
+    /// Whether its requests are work for operations, and not files, or reports that nodes exchange anyway.
+    pub(crate) fn is_work(self) -> bool {
+        ![Self::PRESENCE, Self::FILES, Self::HEAT, Self::READINESS, Self::SETTINGS, Self::OVERLOAD]
+            .contains(&self)
+    }
 }
 
 /// Handles other nodes' requests to a service.

@@ -34,6 +34,8 @@ pub struct ClusterMetrics {
     pub feed_asks: u64,
     /// Events in their answers.
     pub feed_events: u64,
+    /// Reads, commands and other work that other nodes have requested from this one.
+    pub served_requests: u64,
     /// The format that the cluster writes now.
     pub format_version: u32,
     /// Raft groups on this node now.
@@ -82,6 +84,7 @@ impl ClusterMetrics {
             failures: read(&counters.failures),
             entries: read(&counters.entries),
             feed_asks: read(&counters.feed_asks),
+            served_requests: read(&counters.served_requests),
             feed_events: read(&counters.feed_events),
             ..Self::default()
         };
@@ -106,6 +109,7 @@ pub(crate) struct CommandCounters {
     failures: AtomicU64,
     entries: AtomicU64,
     feed_asks: AtomicU64,
+    served_requests: AtomicU64,
     feed_events: AtomicU64,
 }
 
@@ -122,6 +126,10 @@ impl CommandCounters {
             ClusterError::Overloaded { .. } => add(&self.overloads),
             _ => add(&self.failures),
         }
+    }
+
+    pub(crate) fn request_served(&self) {
+        add(&self.served_requests);
     }
 
     pub(crate) fn feed_asked(&self) {

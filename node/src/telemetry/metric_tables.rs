@@ -183,6 +183,11 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     counter("feed_asks", "Requests to other nodes for feeds of shards that are not held here", |cluster| {
         cluster.feed_asks
     }),
+    counter(
+        "served_requests",
+        "Reads, commands and other work that other nodes have requested from this one",
+        |cluster| cluster.served_requests,
+    ),
     counter("feed_events", "Events received from the feeds of shards that are not held here", |cluster| {
         cluster.feed_events
     }),

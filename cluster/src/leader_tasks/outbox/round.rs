@@ -58,6 +58,16 @@ pub(super) trait OutboxPort: Sync {
         effect: Effect,
     ) -> impl Future<Output = Result<(), ClusterError>> + Send;
 
+    /// Proposes several effects in one request to the target's leader, if that is another node. Returns which have arrived, as far
+    /// as that is known.
+    fn deliver_together(
+        &self,
+        _target: ShardId,
+        _effects: &[(u64, Effect)],
+    ) -> impl Future<Output = Vec<bool>> + Send {
+        std::future::ready(Vec::new())
+    }
+
     /// Records that every effect up to this id has been delivered.
     fn delivered(&self, through: u64);
 
@@ -130,8 +140,11 @@ pub(super) async fn run(post: &impl OutboxPort) -> Result<(), ClusterError> {
 /// Proposes effects concurrently. Two effects on the same thing may arrive in any order: the older one is
 /// dropped as a repeat. Only effects without an answer are tried again.
 async fn deliver(post: &impl OutboxPort, target: ShardId, batch: Vec<(u64, Effect)>) -> EndedBatch {
-    let answers =
-        batch.into_iter().map(|(id, effect)| async move { (id, post.deliver(target, effect).await) });
+    let taken = if batch.len() > 1 { post.deliver_together(target, &batch).await } else { Vec::new() };
+    let taken = taken.into_iter().chain(std::iter::repeat(false));
+    let answers = batch.into_iter().zip(taken).map(|((id, effect), is_taken)| async move {
+        (id, if is_taken { Ok(()) } else { post.deliver(target, effect).await })
+    });
     let (mut arrived, mut missed) = (Vec::new(), BTreeMap::new());
     for (id, answer) in join_all(answers).await {
         match answer {
