@@ -93,6 +93,11 @@ pub trait ShardLog: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(users)))
     }
 
+    /// How many have joined each of these rooms of a user, in one read. From format 13 on. It may end early.
+    fn member_counts<'a>(&'a self, _user: &'a UserId, _rooms: Vec<RoomId>) -> ReadFuture<'a, Vec<u64>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
     /// A user's presence settings.
     fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow>;
 
@@ -377,6 +382,14 @@ impl ShardLog for ShardReader {
 
     fn users_with_changed_rooms(&self, users: Vec<UserId>, after_pos: u64) -> ReadFuture<'_, Vec<UserId>> {
         Box::pin(Self::users_with_changed_rooms(self, users, after_pos))
+    }
+
+    fn member_counts<'a>(&'a self, user: &'a UserId, rooms: Vec<RoomId>) -> ReadFuture<'a, Vec<u64>> {
+        Box::pin(async move {
+            let rows = self.memberships(user, rooms).await?;
+            // Nobody is told in a room that the user has just left.
+            Ok(rows.into_iter().map(|rows| rows.map_or(u64::MAX, |(room, _)| room.joined)).collect())
+        })
     }
 
     fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow> {

@@ -4,8 +4,8 @@
 //!
 //! Nodes report their connected users to the homes, and the homes post on every node's *board* what others
 //! may see. Between two nodes this is one stream of bounded portions in each direction, for all shards
-//! (`node_exchange`). Reads are answered from the board, and its changes are pushed to listeners on the node
-//! (`announcer`). A gateway has no boards, and gets only the changes that its listeners see (`boardless`).
+//! (`node_exchange`). Reads are answered from the board. For pushes, the home looks up who sees a change, and sends
+//! it to their nodes (`announcer`). A gateway has no boards, and gets only these changes (`boardless`).
 //!
 //! Nobody goes offline because a home moves. The boards keep what the old home posted until the new one is
 //! *settled*: every reachable node has reported, and the grace period has passed. The users of an unreachable
@@ -24,7 +24,7 @@
 //! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
 //! (what a home knows), `machine` (the decisions for one user), `board` (what the homes post). Between nodes:
 //! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `boardless`. The
-//! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcer`.
+//! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcements`, `listeners`, `announcer`.
 
 pub(crate) mod handle_state;
 pub use crate::views::{Attention, Availability, VisiblePresence};
@@ -50,7 +50,9 @@ mod actor;
 mod mailbox;
 mod thread;
 
+mod announcements;
 mod announcer;
+mod listeners;
 mod pending_notices;
 pub(crate) use announcer::Announcer;
 
@@ -80,6 +82,7 @@ use crate::options::{OnOff, PresenceOptions};
 use crate::presence::handle_state::PresenceShared;
 use actor::start_registry;
 use connected_users::PresenceChanged;
+use listeners::ListenersForPeers;
 use mailbox::CheckReason;
 use peer_requests::PresenceForPeers;
 use shared_state::PresenceCore;
@@ -120,6 +123,7 @@ impl PresenceHandle {
         let inner =
             Arc::new(PresenceShared { core: core.clone(), thread, registry, tasks: Mutex::default() });
         cluster.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
+        cluster.serve(ServiceId::PRESENCE_LISTENERS, Arc::new(ListenersForPeers(Arc::downgrade(&core))));
         let supervisor = cluster.supervisor();
         let mut tasks = vec![
             homes::follow_links(&inner),
@@ -228,6 +232,7 @@ impl PresenceHandle {
     pub(crate) fn feed_continued(&self) {
         if let Some(inner) = &self.inner {
             inner.core.tell_boards();
+            inner.core.boardless.repeat_soon();
         }
     }
 
@@ -236,6 +241,7 @@ impl PresenceHandle {
     pub(crate) fn rows_may_have_changed(&self, shard: ShardId) {
         let Some(inner) = &self.inner else { return };
         inner.core.tell_boards();
+        inner.core.boardless.repeat_soon();
         let Some(shard) = inner.core.shard(shard) else { return };
         let users: Vec<UserId> = match &*shard.home.lock() {
             Some(home) => home.users().cloned().collect(),

@@ -3,12 +3,13 @@
 //!
 //! The push names only the user. So its order does not matter, and `profile` alone decides who sees what. It may be lost.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, ServiceId};
-use madang_model::id::{RoomId, UserId};
+use madang_model::Since;
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::MemberState;
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
@@ -103,19 +104,29 @@ impl ProfileChanges {
         users.push(about.clone());
         let mut joined = home.rooms_of(&about).await?;
         joined.retain(|(_, row)| row.state == Some(MemberState::Joined));
-        let (mut rooms, mut failed) = (Vec::new(), Vec::new());
+        let mut by_shard = BTreeMap::<ShardId, Vec<RoomId>>::new();
         for (room, _) in joined.into_iter().rev().take(ROOMS_MAX) {
-            let shard = slots.of_room(&room);
-            if failed.contains(&shard) {
-                continue;
-            }
+            by_shard.entry(slots.of_room(&room)).or_default().push(room);
+        }
+        let mut rooms = Vec::new();
+        for (shard, listed) in by_shard {
             let reader = self.cluster.reader_now(shard)?;
-            match reader.head(&room).await {
-                Ok(Some(head)) if head.joined > ROOM_MEMBERS_MAX => {}
-                Ok(_) => rooms.push(room),
-                Err(_) => failed.push(shard),
+            let mut sizes = Vec::new();
+            if self.cluster.supports(Since::BatchedMemberships) {
+                sizes = reader.member_counts(&about, listed.clone()).await.unwrap_or_default();
             }
-            tokio::task::coop::consume_budget().await;
+            for room in listed.iter().skip(sizes.len()) {
+                let Ok(head) = reader.head(room).await else { break };
+                sizes.push(head.map_or(0, |head| head.joined));
+                tokio::task::coop::consume_budget().await;
+            }
+            rooms.extend(
+                listed
+                    .into_iter()
+                    .zip(sizes)
+                    .filter(|(_, size)| *size <= ROOM_MEMBERS_MAX)
+                    .map(|(room, _)| room),
+            );
         }
         Ok(ProfileNotice { about, rooms, users, except })
     }

@@ -1,43 +1,43 @@
-//! Pushes presence changes from the board to listeners on this node: the user's contacts, and the members of
-//! the user's smaller rooms. For the homes on this node it also finds those listeners on nodes without boards.
+//! Finds who sees a change of presence: the user's contacts, and the members of the user's smaller rooms. A home does that once
+//! for all nodes. A node does it for itself only where no home announces the change (`announcements`). Either way the change is
+//! then pushed to the listeners on each node.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::{StreamExt, stream};
-use madang_cluster::ClusterError;
+use futures_util::{FutureExt, StreamExt, stream};
+use madang_cluster::{ClusterError, FeedTopic};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{Feature, MemberState};
+use madang_model::row::MemberState;
 
-use super::observed::ObservedChange;
+use super::observed::{ChangeKind, ObservedChange};
 use super::shared_state::PresenceCore;
-use crate::cluster_port::{Observers, RoomHead, ShardLog};
+use super::wire::{ListenerQuery, ListenerResponse};
+use crate::cluster_port::Observers;
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Hubs, Notice, NoticeTopic};
 use crate::options::OnOff;
 use crate::shed::ShedClass;
 use crate::views::{Availability, VisiblePresence};
 
-/// Users whose rooms are looked up at the same time. Rows of replicas on this node are ready at once.
+/// Users whose lists are read at the same time. Rows of replicas on this node are ready at once.
 const LOOKS_AT_ONCE: usize = 16;
+/// Users whose rooms share the requests to other nodes.
+const USERS_AT_ONCE: usize = 128;
 
 /// The delay after a failed look-up, for example while a shard has no leader. The announcer must try again
 /// itself, because nobody posts an unchanged state again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(200);
 
-/// A change that could not be announced yet.
-struct FailedNotice {
-    user: UserId,
-    shown: VisiblePresence,
-}
+type ListenerResponses = BTreeMap<ListenerQuery, ListenerResponse>;
 
 /// Where the listeners are for whom changes are announced.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum NoticeScope {
     Here,
-    /// On nodes without the user's board.
-    Boardless,
+    /// On any node, for the homes on this one.
+    Anywhere,
 }
 
 /// Pushes presence changes to listeners on this node.
@@ -56,55 +56,63 @@ impl Announcer {
     pub(super) async fn run(self, core: Arc<PresenceCore>) {
         tokio::join!(
             self.announce(&core, NoticeScope::Here),
-            self.announce(&core, NoticeScope::Boardless),
+            self.announce(&core, NoticeScope::Anywhere),
             self.push_arrived(&core),
-            core.boardless.repeat(),
+            core.repeat(),
         );
     }
 
-    /// Announces changes one user after the other, without end. Several changes of a user meanwhile are
-    /// announced as one.
+    /// Announces changes, without end. Several changes of a user meanwhile are announced as one.
     async fn announce(&self, core: &PresenceCore, scope: NoticeScope) {
         let pending = match scope {
             NoticeScope::Here => &core.pending_notices,
-            NoticeScope::Boardless => &core.boardless.pending,
+            NoticeScope::Anywhere => &core.boardless.pending,
         };
         loop {
-            let mut news: Vec<(UserId, VisiblePresence)> = pending.changes.lock().drain().collect();
+            let change = |(user, (shown, kind))| ObservedChange { kind, ..ObservedChange::new(user, shown) };
+            let mut news: Vec<ObservedChange> = pending.changes.lock().drain().map(change).collect();
             let mut partings = std::mem::take(&mut *pending.blocks.lock());
             if news.is_empty() && partings.is_empty() {
                 pending.wake.notified().await;
                 continue;
             }
-            if scope == NoticeScope::Boardless {
+            if scope == NoticeScope::Anywhere {
                 let is_needed = core.exchange.has_boardless();
-                news.retain(|(user, _)| is_needed && core.seen(user).is_some());
-                partings.retain(|(user, _)| is_needed && core.seen(user).is_some());
-            } else if core.boardless.is_used() && core.connected_users.connections() == 0 {
-                // A node behind gateways need not read everybody's rooms. Who connects later reads the board.
+                news.retain(|it| (is_needed || !it.kind.is_for_boardless()) && core.seen(&it.user).is_some());
+                partings
+                    .retain(|(user, _)| (is_needed || core.homes_announce()) && core.seen(user).is_some());
+            } else if core.connected_users.connections() == 0 {
+                // A node without clients need not read everybody's rooms. Who connects later reads the board.
                 news.clear();
             }
             let mut failed = false;
             for (user, other) in partings {
                 // A user who has just come or gone is in `news`, whose notices leave out blocked users.
-                let is_news = news.iter().any(|(who, _)| *who == user);
+                let is_news = news.iter().any(|change| change.user == user);
                 // If the user was offline anyway, a notice would only reveal the block.
                 let was_seen = is_news || core.announced(&user).state != Availability::Offline;
-                if was_seen && self.part(core, scope, &user, &other).await.is_err() {
+                if was_seen && self.part(core, scope, &user, &other).await.is_none() {
                     failed = true;
                     pending.add_block(&user, &other);
                 }
             }
-            let changes = news.into_iter().map(|(user, shown)| self.observe(core, scope, user, shown));
-            let mut changes = stream::iter(changes).buffered(LOOKS_AT_ONCE);
-            while let Some(change) = changes.next().await {
-                match change {
-                    Ok(change) => self.deliver(core, scope, change),
-                    Err(FailedNotice { user, shown }) => {
+            for news in news.chunks(USERS_AT_ONCE) {
+                let (changes, found) = self.observe(core, scope, news.to_vec()).await;
+                for (ObservedChange { user, shown, kind, .. }, change) in news.iter().zip(changes) {
+                    let Some(change) = change else {
                         failed = true;
                         // A newer change is kept.
-                        pending.changes.lock().entry(user).or_insert(shown);
+                        let mut changes = pending.changes.lock();
+                        let (_, waiting) = changes.entry(user.clone()).or_insert((shown.clone(), *kind));
+                        *waiting = (*kind).max(*waiting);
+                        continue;
+                    };
+                    if scope == NoticeScope::Anywhere {
+                        send(core, &change, &found);
+                    } else if !core.announcements.lock().is_outdated(user, shown) {
+                        self.push(core, change);
                     }
+                    tokio::task::coop::consume_budget().await;
                 }
             }
             if failed {
@@ -113,43 +121,78 @@ impl Announcer {
         }
     }
 
-    /// Pushes the changes of users whose board this node lacks, without end.
+    /// Pushes the changes that homes have sent, without end.
     async fn push_arrived(&self, core: &PresenceCore) {
         loop {
             for mut change in core.boardless.next_arrived().await {
                 change.rooms.retain(|room| self.is_told_here(room));
-                self.deliver(core, NoticeScope::Here, change);
+                self.push(core, change);
                 tokio::task::coop::consume_budget().await;
             }
         }
     }
 
-    /// Finds who is told of a changed user.
+    /// Adds to each change who is told of it. `None`: that cannot be found out now.
     async fn observe(
         &self,
         core: &PresenceCore,
         scope: NoticeScope,
-        user: UserId,
-        shown: VisiblePresence,
-    ) -> Result<ObservedChange, FailedNotice> {
-        // Reads of local rows never wait, so yield to other tasks now and then.
-        tokio::task::coop::consume_budget().await;
-        let found = self.whom_to_tell(core, scope, &user).await;
-        match found {
-            Ok((rooms, Observers { contacts, blocked })) => {
-                Ok(ObservedChange { user, shown, rooms, users: contacts, except: blocked, passed_on: false })
-            }
-            Err(error) => {
-                tracing::debug!(%error, "cannot tell yet who came or went");
-                Err(FailedNotice { user, shown })
-            }
+        changes: Vec<ObservedChange>,
+    ) -> (Vec<Option<ObservedChange>>, ListenerResponses) {
+        let listed = stream::iter(changes).map(|change| self.with_candidates(core, scope, change));
+        let listed: Vec<_> = listed.buffered(LOOKS_AT_ONCE).collect().boxed().await;
+        let mut queries = BTreeSet::new();
+        for change in listed.iter().flatten() {
+            queries.extend(change.rooms.iter().map(|room| core.query_of(room)));
+            let users = change.users.iter().filter(|_| !change.kind.is_for_boardless());
+            queries.extend(users.cloned().map(ListenerQuery::Contact));
+            queries.extend(change.except.iter().cloned().map(ListenerQuery::Bots));
         }
+        let found = core.find_listeners(queries).await;
+        let complete = |change: Result<ObservedChange, ClusterError>| {
+            let change = change.inspect_err(|error| tracing::debug!(%error, "who sees a user is not known"));
+            let (mut change, mut is_known) = (change.ok()?, true);
+            change.rooms.retain(|room| {
+                let response = found.get(&core.query_of(room));
+                is_known &= response != Some(&ListenerResponse::Unknown);
+                matches!(response, Some(ListenerResponse::Nodes(_)))
+            });
+            // A block holds for bots that are made later too.
+            for blocked in change.except.clone() {
+                if let Some(ListenerResponse::Bots(bots)) = found.get(&ListenerQuery::Bots(blocked)) {
+                    change.except.extend(bots.iter().cloned());
+                }
+            }
+            is_known.then_some(change)
+        };
+        (listed.into_iter().map(complete).collect(), found)
     }
 
-    fn deliver(&self, core: &PresenceCore, scope: NoticeScope, mut change: ObservedChange) {
-        if scope == NoticeScope::Boardless {
-            return core.send_to_holders(&change);
+    /// Adds what the user's own shard knows: contacts, blocks, and the rooms that may have listeners in the scope.
+    async fn with_candidates(
+        &self,
+        core: &PresenceCore,
+        scope: NoticeScope,
+        change: ObservedChange,
+    ) -> Result<ObservedChange, ClusterError> {
+        // Reads of local rows never wait, so yield to other tasks now and then.
+        tokio::task::coop::consume_budget().await;
+        let of_user = core.cluster.reader_now(core.shard_of(&change.user))?;
+        let Observers { mut contacts, blocked } = of_user.circle(&change.user).await?;
+        if *core.to_contacts.lock() == OnOff::Off {
+            contacts.clear();
         }
+        contacts.extend(change.users);
+        let mut rooms = of_user.rooms_of(&change.user).await?;
+        let is_only_here = scope == NoticeScope::Here || core.cluster.linked().borrow().is_empty();
+        rooms.retain(|(room, row)| {
+            row.state == Some(MemberState::Joined) && (!is_only_here || self.is_told_here(room))
+        });
+        let rooms = rooms.into_iter().rev().map(|(room, _)| room).collect();
+        Ok(ObservedChange { rooms, users: contacts, except: blocked, ..change })
+    }
+
+    fn push(&self, core: &PresenceCore, mut change: ObservedChange) {
         change.users.retain(|user| core.connected_users.is_here(user));
         if change.has_observers() {
             let ObservedChange { user, shown, rooms, users, except, .. } = change;
@@ -172,82 +215,49 @@ impl Announcer {
 
     /// After a block, tells `other` one last time about `user`: offline. After an unblock, sends the current
     /// state. Only if `other` otherwise gets the user's presence, or the notice would reveal the block.
+    /// `None`: that cannot be found out now.
     async fn part(
         &self,
         core: &PresenceCore,
         scope: NoticeScope,
         user: &UserId,
         other: &UserId,
-    ) -> Result<(), ClusterError> {
-        let shared = async {
-            let mine = core.cluster.reader_now(core.shard_of(user))?;
-            let told = self.rooms_to_tell(core, scope, &*mine, user).await?;
-            let theirs = core.cluster.reader_now(core.shard_of(other))?.rooms_of(other).await?;
-            let joined = theirs.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-            let joined: HashSet<RoomId> = joined.map(|(room, _)| room).collect();
-            let is_shared = told.iter().any(|room| joined.contains(room));
-            let is_blocked = mine.circle(user).await?.blocked.contains(other);
-            Ok::<_, ClusterError>(is_shared.then_some(is_blocked))
+    ) -> Option<()> {
+        let kind = if core.homes_announce() { ChangeKind::AfterBlock } else { ChangeKind::ForBoardless };
+        let unseen = ObservedChange::new(user.clone(), VisiblePresence::hidden());
+        let mut change = ObservedChange { users: vec![other.clone()], kind, ..unseen };
+        let (mut changes, found) = self.observe(core, scope, vec![change.clone()]).await;
+        let told = changes.pop()??;
+        let theirs = core.cluster.reader_now(core.shard_of(other)).ok()?.rooms_of(other).await.ok()?;
+        let joined = theirs.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
+        let joined: HashSet<RoomId> = joined.map(|(room, _)| room).collect();
+        if !told.except.contains(other) {
+            change.shown = core.announced(user);
+        }
+        match scope {
+            _ if !told.rooms.iter().any(|room| joined.contains(room)) => {}
+            NoticeScope::Here => self.push(core, change),
+            NoticeScope::Anywhere => send(core, &change, &found),
+        }
+        Some(())
+    }
+}
+
+/// Sends a change to the holders of its rooms and users and, unless those pass it on, to the nodes that their leaders have named.
+fn send(core: &PresenceCore, change: &ObservedChange, found: &ListenerResponses) {
+    let (slots, mut holders) = (core.cluster.slots(), BTreeMap::new());
+    core.send_to(change, |topic| {
+        let (shard, query) = match topic {
+            FeedTopic::Room(room) => (slots.of_room(room), core.query_of(room)),
+            FeedTopic::User(user) => (slots.of_user(user), ListenerQuery::Contact(user.clone())),
         };
-        let is_blocked = shared.await.inspect_err(|error| {
-            tracing::debug!(%error, "cannot tell yet somebody who is blocked, or no longer");
-        })?;
-        if let Some(is_blocked) = is_blocked {
-            let shown = if is_blocked { VisiblePresence::hidden() } else { core.announced(user) };
-            let users = vec![other.clone()];
-            self.deliver(core, scope, ObservedChange { users, ..ObservedChange::new(user.clone(), shown) });
+        let mut nodes = holders.entry(shard).or_insert_with(|| core.cluster.holders(shard)).clone();
+        if let Some(ListenerResponse::Nodes(named)) =
+            found.get(&query).filter(|_| !change.kind.is_for_boardless())
+        {
+            nodes.retain(|node| !named.contains(node));
+            nodes.extend(named);
         }
-        Ok(())
-    }
-
-    async fn whom_to_tell(
-        &self,
-        core: &PresenceCore,
-        scope: NoticeScope,
-        user: &UserId,
-    ) -> Result<(Vec<RoomId>, Observers), ClusterError> {
-        let of_user = core.cluster.reader_now(core.shard_of(user))?;
-        let mut observers = of_user.circle(user).await?;
-        if *core.to_contacts.lock() == OnOff::Off {
-            observers.contacts.clear();
-        }
-        for blocked in observers.blocked.clone() {
-            // A block holds for bots that are made later too. Nodes of the first formats do not know this read.
-            let bots = async { core.cluster.reader_now(core.shard_of(&blocked))?.bots(&blocked).await };
-            observers.blocked.extend(bots.await.unwrap_or_default());
-        }
-        Ok((self.rooms_to_tell(core, scope, &*of_user, user).await?, observers))
-    }
-
-    /// The user's rooms that may have listeners in the scope, are not too large and have presence switched on.
-    async fn rooms_to_tell(
-        &self,
-        core: &PresenceCore,
-        scope: NoticeScope,
-        of_user: &dyn ShardLog,
-        user: &UserId,
-    ) -> Result<Vec<RoomId>, ClusterError> {
-        let slots = core.cluster.slots();
-        let mut rooms = of_user.rooms_of(user).await?;
-        rooms.retain(|(_, row)| row.state == Some(MemberState::Joined));
-        let mut told = Vec::new();
-        // Most rooms of most users have listeners on other nodes only.
-        let told_of = |room: &RoomId| scope == NoticeScope::Boardless || self.is_told_here(room);
-        for (room, _) in rooms.into_iter().rev().filter(|(room, _)| told_of(room)) {
-            let shard = slots.of_room(&room);
-            let head = match core.cluster.reader_now(shard)?.head(&room).await {
-                // The user's other rooms and contacts must not wait for it.
-                Err(_) if core.cluster.lacks_majority(shard).await => None,
-                head => head?,
-            };
-            let is_told = |head: RoomHead| {
-                head.joined <= core.options.room_members_max && head.features.has(Feature::Presence)
-            };
-            if head.is_some_and(is_told) {
-                told.push(room);
-            }
-            tokio::task::coop::consume_budget().await;
-        }
-        Ok(told)
-    }
+        nodes
+    });
 }

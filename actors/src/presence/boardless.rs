@@ -1,16 +1,17 @@
 //! Presence for nodes without boards: gateways, and with `only_watched` a data node in the shards for which it has no voter.
 //!
-//! Changes follow the topics of the feeds. The home finds who sees a change, and sends it to the holders of those rooms and
-//! users. Each holder passes it to the nodes that pull one of these topics from it. Reads ask the home, or another holder.
+//! They get a home's announcements like any node with listeners. Reads ask the home, or another holder.
 //!
-//! There is no list that would repair a lost change. Instead the homes repeat their recent changes after a link, a home or
-//! the source of a feed has changed. A node that is cut off for longer sends its clients away, and they read again.
+//! They have no list that would repair a lost change. Instead the homes repeat their recent changes after a link, a home or the
+//! source of a feed has changed. A repeat goes to the holders of its rooms and users, and each holder passes it to the nodes that
+//! pull one of these topics from it. So do all changes until the upgrade to format 15 is finished. A
+//! node that is cut off for longer sends its clients away, and they read again.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_cluster::{FeedTopic, Leader};
 use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use parking_lot::Mutex;
@@ -19,7 +20,7 @@ use tokio::time::Instant;
 
 use super::board::AcceptedHome;
 use super::node_exchange::request;
-use super::observed::{ObservedChange, ObservedQueue, RecentChanges};
+use super::observed::{ChangeKind, ObservedChange, ObservedQueue};
 use super::outgoing_updates::OutgoingUpdates;
 use super::pending_notices::PendingNotices;
 use super::shared_state::PresenceCore;
@@ -30,15 +31,11 @@ use crate::views::VisiblePresence;
 /// The delay of a repeat, in which other nodes find the new source of a feed.
 const REPEAT_AFTER: Duration = Duration::from_secs(3);
 
-/// The changes on their way to nodes without boards, this one included.
+/// The changes on their way from a home to the nodes of their listeners, this one included.
 #[derive(Default)]
 pub(super) struct BoardlessChanges {
-    /// Whether such a node was ever linked. Until then nothing is recorded.
-    is_used: AtomicBool,
     /// Those whose observers are still to be found, if their home is on this node.
     pub(super) pending: PendingNotices,
-    /// Also those of homes on other nodes, which this node may succeed. Locked before `pending`.
-    recent: Mutex<RecentChanges>,
     repeat_wanted: Notify,
     /// Those for the listeners on this node.
     arrived: Mutex<ObservedQueue>,
@@ -46,47 +43,9 @@ pub(super) struct BoardlessChanges {
 }
 
 impl BoardlessChanges {
-    /// A node without boards is linked.
-    pub(super) fn begin(&self) {
-        self.is_used.store(true, Ordering::Relaxed);
-    }
-
-    /// Whether a node without boards was ever linked.
-    pub(super) fn is_used(&self) -> bool {
-        self.is_used.load(Ordering::Relaxed)
-    }
-
-    /// Takes changes of a board on this node.
-    pub(super) fn add(&self, changes: &[(UserId, VisiblePresence)]) {
-        if self.is_used() {
-            let mut recent = self.recent.lock();
-            recent.note(changes, Instant::now());
-            self.pending.add(changes.to_vec());
-        }
-    }
-
-    /// `user` blocked or unblocked `other`.
-    pub(super) fn add_block(&self, user: &UserId, other: &UserId) {
-        if self.is_used() {
-            self.pending.add_block(user, other);
-        }
-    }
-
     /// Changes may get lost just now.
     pub(super) fn repeat_soon(&self) {
-        if self.is_used() {
-            self.repeat_wanted.notify_one();
-        }
-    }
-
-    /// Repeats the recent changes whenever that is wanted, without end.
-    pub(super) async fn repeat(&self) {
-        loop {
-            self.repeat_wanted.notified().await;
-            tokio::time::sleep(REPEAT_AFTER).await;
-            let mut recent = self.recent.lock();
-            self.pending.add(recent.all(Instant::now()));
-        }
+        self.repeat_wanted.notify_one();
     }
 
     /// Waits for changes that are for the listeners on this node.
@@ -143,34 +102,69 @@ impl PresenceCore {
         self.shard(slots.of_user(user)).is_some_and(|shard| shard.board.lock().is_closed())
     }
 
-    /// Sends a change of a home on this node to the holders of its rooms and users.
-    pub(super) fn send_to_holders(&self, change: &ObservedChange) {
-        let slots = self.cluster.slots();
-        for (node, part) in change.by_node(|topic| self.cluster.holders(topic.shard(slots))) {
-            if node == self.cluster.node_id() {
+    /// Repeats the recent changes whenever that is wanted, without end: those of the homes here for nodes without boards, and
+    /// for the listeners here those that no home has announced.
+    pub(super) async fn repeat(&self) {
+        loop {
+            self.boardless.repeat_wanted.notified().await;
+            tokio::time::sleep(REPEAT_AFTER).await;
+            let mut announcements = self.announcements.lock();
+            self.boardless.pending.add(announcements.recent(Instant::now()), ChangeKind::ForBoardless);
+            self.pending_notices.add(announcements.on_fault(Instant::now()), ChangeKind::default());
+        }
+    }
+
+    /// Sends a change of a home on this node to the nodes that `nodes_of` names for its rooms and users.
+    pub(super) fn send_to(&self, change: &ObservedChange, nodes_of: impl FnMut(&FeedTopic) -> Vec<u64>) {
+        for (node, part) in change.by_node(nodes_of) {
+            if node != self.cluster.node_id() {
+                self.exchange.observed(node, part);
+            } else if part.kind.is_for_boardless() {
                 self.pass_on(&part);
             } else {
-                self.exchange.observed(node, part);
+                self.hear_observed(part);
             }
         }
     }
 
-    /// Handles a change from a home, or from a holder. A complete board has announced it already, or will.
+    /// Handles a change from a home, or from a holder. A complete board needs only the home's announcement.
     pub(super) fn hear_observed(&self, change: ObservedChange) {
         if !change.passed_on {
             self.pass_on(&change);
         }
-        let id = self.slots().of_user(&change.user);
-        if !self.shard(id).is_some_and(|shard| shard.board.lock().is_complete()) {
+        let ObservedChange { user, shown, kind, .. } = &change;
+        let is_needed = match kind {
+            ChangeKind::Announced => self.announcements.lock().on_announcement(user, shown, Instant::now()),
+            ChangeKind::AfterBlock => true,
+            ChangeKind::ForBoardless => {
+                let id = self.slots().of_user(user);
+                !self.shard(id).is_some_and(|shard| shard.board.lock().is_complete())
+            }
+        };
+        if is_needed {
             self.boardless.arrived.lock().push(change);
             self.boardless.has_arrived.notify_one();
         }
     }
 
+    /// A home announces to the holders, and to those who pull a feed from its leader. Only others are left then.
     fn pass_on(&self, change: &ObservedChange) {
-        for (node, part) in change.by_node(|topic| self.cluster.watchers_of(topic)) {
+        let slots = self.cluster.slots();
+        let watchers = |topic: &FeedTopic| {
+            let (shard, mut nodes) = (topic.shard(slots), self.cluster.watchers_of(topic));
+            if !change.kind.is_for_boardless() && !nodes.is_empty() {
+                let (leads, holders) = (self.leader_of(shard) == Leader::Here, self.cluster.holders(shard));
+                nodes.retain(|node| !leads && !holders.contains(node));
+            }
+            nodes
+        };
+        for (node, part) in change.by_node(watchers) {
             self.exchange.observed(node, ObservedChange { passed_on: true, ..part });
         }
+    }
+
+    pub(super) fn leader_of(&self, shard: ShardId) -> Leader {
+        self.cluster.leader(shard).map_or(Leader::Unknown, |leader| *leader.borrow())
     }
 
     /// Asks other nodes for those of these users whose board this node lacks. Returns the ones who are online or idle. A

@@ -10,6 +10,7 @@ use madang_model::id::{ShardId, UserId};
 use madang_supervision::TaskGuard;
 use tokio::sync::watch;
 
+use super::announcements::AnnouncedBy;
 use super::board::{AcceptedHome, NotTheHome, PresenceBoard};
 use super::connected_users::PresenceChanged;
 use super::handle_state::PresenceShared;
@@ -184,13 +185,16 @@ impl PresenceShared {
         match news {
             PresenceUpdate::Home(id, epoch) => self.hear_of_home(from, id, epoch).into_iter().collect(),
             PresenceUpdate::Posted(id, epoch, posts) => {
-                self.hear_posts(id, AcceptedHome::There(from, epoch), posts)
+                self.hear_posts(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Board), posts)
+            }
+            PresenceUpdate::Announced(id, epoch, posts) => {
+                self.hear_posts(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Home), posts)
             }
             PresenceUpdate::Known(id, epoch) => {
-                self.post(id, |board| board.known(AcceptedHome::There(from, epoch)))
+                self.post(id, AnnouncedBy::Board, |board| board.known(AcceptedHome::There(from, epoch)))
             }
             PresenceUpdate::Settled(id, epoch) => {
-                self.post(id, |board| board.settled(AcceptedHome::There(from, epoch)))
+                self.post(id, AnnouncedBy::Board, |board| board.settled(AcceptedHome::There(from, epoch)))
             }
             PresenceUpdate::Still(homes) => {
                 let believed = |(id, epoch): &(ShardId, u64)| {
@@ -244,11 +248,12 @@ impl PresenceShared {
     }
 
     fn hear_of_home(&self, from: u64, id: ShardId, epoch: u64) -> Option<Refused> {
-        let leader = self.core.cluster.leader(id).map_or(Leader::Unknown, |leader| *leader.borrow());
+        let leader = self.core.leader_of(id);
         let claimed = self.core.shard(id)?.board.lock().claim(from, epoch, leader);
         match claimed {
             Ok(()) => {
                 self.core.tell_home(from, id, epoch);
+                self.core.boardless.repeat_soon();
                 None
             }
             Err(NotTheHome) => Some(Refused::NotTheHome(id)),
@@ -260,16 +265,16 @@ impl PresenceShared {
     fn hear_posts(
         &self,
         id: ShardId,
-        by: AcceptedHome,
+        (by, announced_by): (AcceptedHome, AnnouncedBy),
         posts: Vec<(UserId, VisiblePresence)>,
     ) -> Vec<Refused> {
         let slots = self.core.slots();
         let (own, moved): (Vec<_>, Vec<_>) =
             posts.into_iter().partition(|(user, _)| slots.of_user(user) == id);
-        let refused = self.post(id, |board| board.post(by, own));
+        let refused = self.post(id, announced_by, |board| board.post(by, own));
         if refused.is_empty() {
             for (user, shown) in moved {
-                self.post(slots.of_user(&user), |board| {
+                self.post(slots.of_user(&user), AnnouncedBy::Board, |board| {
                     board.post(AcceptedHome::Nowhere, vec![(user, shown)])
                 });
             }
@@ -281,6 +286,7 @@ impl PresenceShared {
     fn post(
         &self,
         id: ShardId,
+        announced_by: AnnouncedBy,
         post: impl FnOnce(&mut PresenceBoard) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
     ) -> Vec<Refused> {
         let Some(shard) = self.core.shard(id) else { return vec![Refused::NotTheHome(id)] };
@@ -292,7 +298,7 @@ impl PresenceShared {
         let posted = post(&mut shard.board.lock());
         match posted {
             Ok(news) => {
-                self.core.queue_notices(news);
+                self.core.queue_notices(news, announced_by);
                 Vec::new()
             }
             Err(NotTheHome) => vec![Refused::NotTheHome(id)],

@@ -117,9 +117,6 @@ impl PresenceCore {
 
     /// A node says of which shards it has no board.
     pub(super) fn hear_no_posts(self: &Arc<Self>, node: u64, shards: Vec<ShardId>) {
-        if !shards.is_empty() {
-            self.boardless.begin();
-        }
         self.tell_too(node, |telling| telling.set_no_posts(shards.into_iter().collect()));
         self.boardless.repeat_soon();
     }
@@ -131,7 +128,6 @@ impl PresenceCore {
         let told = all.entry(node).or_insert_with(|| {
             let mut telling = OutgoingUpdates::default();
             if is_gateway(node) {
-                self.boardless.begin();
                 telling = OutgoingUpdates::for_gateway();
             }
             if self.may_lack_boards() {
@@ -180,17 +176,16 @@ async fn tell(side: Arc<PendingUpdates>, node: u64, core: Weak<PresenceCore>) {
                 send_updates(&core, node, vec![PresenceUpdate::Settled(shard, epoch)]).await
             }
             NextUpdate::Settled(Topic::Remembered(_) | Topic::Connected(_), _) => continue,
-            NextUpdate::Changed(changes) => {
-                let news =
-                    changes.into_iter().map(|(topic, epoch, changes)| part(&core, topic, epoch, changes));
-                send_updates(&core, node, news.collect()).await
-            }
+            NextUpdate::Changed(changes) => send_updates(&core, node, changed(&core, changes)).await,
             NextUpdate::NoPosts => {
                 let news = vec![PresenceUpdate::NoPosts(core.shards_without_board())];
                 send_updates(&core, node, news).await
             }
             NextUpdate::Observed(changes) => {
-                let news = changes.into_iter().map(PresenceUpdate::Observed).collect();
+                // Posts come first, so that a listener who reads the board after a push finds the change there.
+                let posts = side.telling.lock().take_changed();
+                let mut news = changed(&core, posts);
+                news.extend(changes.into_iter().map(PresenceUpdate::Observed));
                 send_updates(&core, node, news).await
             }
         };
@@ -274,6 +269,17 @@ fn on_board(core: &PresenceCore, shard: ShardId) -> Vec<PresenceChange> {
     let board = shard.board.lock();
     let change = |(user, shown): (&UserId, &VisiblePresence)| (user.clone(), Some(Arc::new(shown.clone())));
     board.online_users().map(change).collect()
+}
+
+/// The messages with single changes, as opposed to whole lists.
+fn changed(core: &PresenceCore, changes: Vec<(Topic, u64, Vec<PresenceChange>)>) -> Vec<PresenceUpdate> {
+    let update = |(topic, epoch, changes)| match part(core, topic, epoch, changes) {
+        PresenceUpdate::Posted(shard, epoch, posts) if core.homes_announce() => {
+            PresenceUpdate::Announced(shard, epoch, posts)
+        }
+        other => other,
+    };
+    changes.into_iter().map(update).collect()
 }
 
 /// The message with the current state of these users.

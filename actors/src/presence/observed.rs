@@ -1,12 +1,10 @@
-//! Changes of presence together with who is told of them, as they travel to nodes without boards. Pure.
+//! Changes of presence together with who is told of them, as they travel to the nodes of their listeners. Pure.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use madang_cluster::FeedTopic;
 use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
-use tokio::time::Instant;
 
 use crate::views::VisiblePresence;
 
@@ -16,8 +14,6 @@ const BASE_WEIGHT: usize = 10;
 const MESSAGE_WEIGHT: usize = 10_000;
 /// A queue of this weight, about 20 MB, drops new changes. Listeners see them with their next read.
 const QUEUE_WEIGHT_MAX: usize = 1_000_000;
-/// For how long a change is repeated.
-const RECENT_FOR: Duration = Duration::from_secs(10);
 
 /// A user's new state, and who is told.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,12 +28,37 @@ pub(super) struct ObservedChange {
     pub(super) except: Vec<UserId>,
     /// Whether a holder has passed it on, so that it goes no further.
     pub(super) passed_on: bool,
+    /// From format 15 on.
+    #[serde(default, skip_serializing_if = "ChangeKind::is_for_boardless")]
+    pub(super) kind: ChangeKind,
+}
+
+/// Which nodes need a change.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum ChangeKind {
+    /// Only those without the user's board.
+    #[default]
+    #[serde(rename = "1")]
+    ForBoardless,
+    /// All with listeners: it is the home's announcement.
+    #[serde(rename = "2")]
+    Announced,
+    /// The same for what one user sees after a block, or after its end.
+    #[serde(rename = "3")]
+    AfterBlock,
+}
+
+impl ChangeKind {
+    pub(super) fn is_for_boardless(&self) -> bool {
+        *self == Self::ForBoardless
+    }
 }
 
 impl ObservedChange {
     /// A change of which nobody is told yet.
     pub(super) fn new(user: UserId, shown: VisiblePresence) -> Self {
-        Self { user, shown, rooms: Vec::new(), users: Vec::new(), except: Vec::new(), passed_on: false }
+        let (rooms, users, except, kind) = Default::default();
+        Self { user, shown, rooms, users, except, passed_on: false, kind }
     }
 
     /// Whether it names anybody to tell.
@@ -46,9 +67,12 @@ impl ObservedChange {
     }
 
     /// For each node, the change with those rooms and users for which `nodes_of` names the node.
-    pub(super) fn by_node(&self, nodes_of: impl Fn(&FeedTopic) -> Vec<u64>) -> BTreeMap<u64, Self> {
-        let empty =
-            || Self { except: self.except.clone(), ..Self::new(self.user.clone(), self.shown.clone()) };
+    pub(super) fn by_node(&self, mut nodes_of: impl FnMut(&FeedTopic) -> Vec<u64>) -> BTreeMap<u64, Self> {
+        let empty = || Self {
+            except: self.except.clone(),
+            kind: self.kind,
+            ..Self::new(self.user.clone(), self.shown.clone())
+        };
         let mut parts = BTreeMap::<u64, Self>::new();
         for room in &self.rooms {
             for node in nodes_of(&FeedTopic::Room(*room)) {
@@ -86,7 +110,8 @@ impl ObservedQueue {
         change.users.sort_unstable();
         let waiting = self.by_user.entry(change.user.clone()).or_default();
         self.weight -= weight_of(waiting);
-        for older in waiting.iter_mut().filter(|older| older.passed_on == change.passed_on) {
+        let kind = |change: &ObservedChange| (change.passed_on, change.kind.is_for_boardless());
+        for older in waiting.iter_mut().filter(|older| kind(older) == kind(&change)) {
             older.rooms.retain(|room| change.rooms.binary_search(room).is_err());
             older.users.retain(|user| change.users.binary_search(user).is_err());
         }
@@ -116,34 +141,6 @@ impl ObservedQueue {
 
 fn weight_of(changes: &[ObservedChange]) -> usize {
     changes.iter().map(ObservedChange::weight).sum()
-}
-
-/// The newest state of the users who have changed lately. Bounded by the changes of twice [`RECENT_FOR`].
-#[derive(Debug, Default)]
-pub(super) struct RecentChanges {
-    by_user: BTreeMap<UserId, (VisiblePresence, Instant)>,
-    pruned: Option<Instant>,
-}
-
-impl RecentChanges {
-    /// Records changes.
-    pub(super) fn note(&mut self, changes: &[(UserId, VisiblePresence)], now: Instant) {
-        if self.pruned.is_none_or(|pruned| now - pruned >= RECENT_FOR) {
-            self.prune(now);
-        }
-        self.by_user.extend(changes.iter().map(|(user, shown)| (user.clone(), (shown.clone(), now))));
-    }
-
-    /// The changes of the last [`RECENT_FOR`].
-    pub(super) fn all(&mut self, now: Instant) -> Vec<(UserId, VisiblePresence)> {
-        self.prune(now);
-        self.by_user.iter().map(|(user, (shown, _))| (user.clone(), shown.clone())).collect()
-    }
-
-    fn prune(&mut self, now: Instant) {
-        self.by_user.retain(|_, (_, at)| now - *at < RECENT_FOR);
-        self.pruned = Some(now);
-    }
 }
 
 #[cfg(test)]
@@ -190,13 +187,5 @@ mod tests {
         (0..=fitting).for_each(|number| queue.push(change(&format!("user{number}"), Online, &rooms)));
         assert_eq!(queue.by_user.len(), fitting);
         assert_eq!(queue.take().len(), MESSAGE_WEIGHT / 100);
-    }
-
-    #[test]
-    fn only_the_newest_state_of_the_last_ten_seconds_is_repeated() {
-        let (mut recent, start) = (RecentChanges::default(), Instant::now());
-        recent.note(&[(user("jun"), shown(Online)), (user("minji"), shown(Online))], start);
-        recent.note(&[(user("minji"), shown(Offline))], start + RECENT_FOR / 2);
-        assert_eq!(recent.all(start + RECENT_FOR), [(user("minji"), shown(Offline))]);
     }
 }

@@ -1,6 +1,6 @@
 //! The presence updates that one other node has yet to get: connections to this node, for the homes over
-//! there, and posts of the homes on this node, for its boards. Where it has no board, only the changes
-//! that it observes. Pure.
+//! there, and posts of the homes on this node, for its boards. Also the changes that its listeners
+//! observe. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -38,7 +38,7 @@ pub(super) enum NextUpdate {
     Changed(Vec<(Topic, u64, Vec<PresenceChange>)>),
     /// Send which boards this node lacks.
     NoPosts,
-    /// Send these changes for nodes without boards.
+    /// Send these changes, for the node's listeners.
     Observed(Vec<ObservedChange>),
 }
 
@@ -134,9 +134,9 @@ impl OutgoingUpdates {
         self.knows_own_boards = Some(false);
     }
 
-    /// Queues a change. One that is passed on is only for a node that lacks boards.
+    /// Queues a change. One that is passed on is only for a node that lacks boards, unless it is the home's announcement.
     pub(super) fn observed(&mut self, change: ObservedChange) {
-        if !change.passed_on || self.lacks_boards() {
+        if !change.passed_on || !change.kind.is_for_boardless() || self.lacks_boards() {
             self.observed.push(change);
         }
     }
@@ -214,12 +214,8 @@ impl OutgoingUpdates {
         (!self.observed_sent.is_empty()).then(|| NextUpdate::Observed(self.observed_sent.clone()))
     }
 
-    fn next_of_topics(&mut self) -> Option<NextUpdate> {
-        if let Some((topic, state)) = self.topics.iter_mut().find(|(_, state)| state.listed == ListState::No)
-        {
-            state.listed = ListState::Yes;
-            return Some(NextUpdate::List(*topic, state.epoch));
-        }
+    /// Takes as many changes of the topics as fit into one message.
+    pub(super) fn take_changed(&mut self) -> Vec<(Topic, u64, Vec<PresenceChange>)> {
         let mut changed = Vec::new();
         let mut left = USERS_AT_ONCE;
         for (topic, state) in self.topics.iter_mut().filter(|(_, state)| !state.changed.is_empty()) {
@@ -229,6 +225,16 @@ impl OutgoingUpdates {
                 changed.push((*topic, state.epoch, changes));
             }
         }
+        changed
+    }
+
+    fn next_of_topics(&mut self) -> Option<NextUpdate> {
+        if let Some((topic, state)) = self.topics.iter_mut().find(|(_, state)| state.listed == ListState::No)
+        {
+            state.listed = ListState::Yes;
+            return Some(NextUpdate::List(*topic, state.epoch));
+        }
+        let changed = self.take_changed();
         if !changed.is_empty() {
             return Some(NextUpdate::Changed(changed));
         }

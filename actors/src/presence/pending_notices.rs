@@ -6,6 +6,7 @@ use madang_model::id::UserId;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use super::observed::ChangeKind;
 use crate::views::VisiblePresence;
 
 /// Pending notices about blocks at most.
@@ -14,8 +15,8 @@ const BLOCKS_MAX: usize = 1_000;
 /// What is still to be announced.
 #[derive(Default)]
 pub(super) struct PendingNotices {
-    /// The newest state of each user.
-    pub(super) changes: Mutex<HashMap<UserId, VisiblePresence>>,
+    /// The newest state of each user, and which nodes still need it.
+    pub(super) changes: Mutex<HashMap<UserId, (VisiblePresence, ChangeKind)>>,
     /// Users who were just blocked or unblocked, each behind the user who did it.
     pub(super) blocks: Mutex<Vec<(UserId, UserId)>>,
     /// Notified when there is a change or a block.
@@ -24,8 +25,12 @@ pub(super) struct PendingNotices {
 
 impl PendingNotices {
     /// Adds changes, in place of earlier ones of their users.
-    pub(super) fn add(&self, changes: Vec<(UserId, VisiblePresence)>) {
-        self.changes.lock().extend(changes);
+    pub(super) fn add(&self, changes: Vec<(UserId, VisiblePresence)>, kind: ChangeKind) {
+        let mut pending = self.changes.lock();
+        for (user, shown) in changes {
+            let waiting = pending.entry(user).or_default();
+            *waiting = (shown, kind.max(waiting.1));
+        }
         self.wake.notify_one();
     }
 

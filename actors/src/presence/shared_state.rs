@@ -9,18 +9,21 @@ use std::time::{Duration, Instant};
 
 use futures_util::FutureExt;
 use madang_cluster::GrowingTable;
+use madang_model::Since;
 use madang_model::id::{SessionId, ShardId, UserId};
 use madang_model::row::{PresenceRow, Visibility};
 use madang_rules::command::{AccountOp, Op, PresenceOp};
 use madang_rules::slots::SlotMap;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 
+use super::announcements::{AnnouncedBy, Announcements};
 use super::board::{AcceptedHome, PresenceBoard};
 use super::boardless::BoardlessChanges;
 use super::connected_users::{ConnectedUsers, PresenceChanged};
 use super::home::{PresenceHome, SightingSource};
 use super::machine::HomeView;
 use super::node_exchange::Exchange;
+use super::observed::ChangeKind;
 use super::outgoing_updates::Topic;
 use super::pending_notices::PendingNotices;
 use crate::cluster_port::ClusterPort;
@@ -43,6 +46,8 @@ pub(crate) struct PresenceCore {
     /// What the boards have for the listeners here.
     pub(super) pending_notices: PendingNotices,
     pub(super) boardless: BoardlessChanges,
+    /// Locked before the pending notices.
+    pub(super) announcements: Mutex<Announcements>,
     /// The map by which users are in `shards`. It follows the cluster's.
     slots: RwLock<SlotMap>,
     shards: GrowingTable<PresenceShard>,
@@ -77,6 +82,7 @@ impl PresenceCore {
             exchange: Exchange::default(),
             pending_notices: PendingNotices::default(),
             boardless: BoardlessChanges::default(),
+            announcements: Mutex::default(),
             slots: RwLock::new(slots),
             shards,
             began: Instant::now(),
@@ -88,12 +94,12 @@ impl PresenceCore {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// `user` blocked or unblocked `other`. On a node without the board of `user`, `other` is told by the home.
+    /// `user` blocked or unblocked `other`. `other` is told in the same way as of changes, so that neither overtakes the other.
     pub(super) fn block_changed(&self, user: &UserId, other: &UserId) {
-        if self.connected_users.is_here(other) && !self.lacks_board(user) {
+        if !self.homes_announce() && self.connected_users.is_here(other) && !self.lacks_board(user) {
             self.pending_notices.add_block(user, other);
         }
-        self.boardless.add_block(user, other);
+        self.boardless.pending.add_block(user, other);
     }
 
     /// The shard that has the user's rows.
@@ -209,7 +215,17 @@ impl PresenceCore {
         for (user, shown) in &news {
             self.exchange.changed_for_all(Topic::Posted(id), user, &Arc::new(shown.clone()));
         }
-        self.queue_notices(news);
+        if self.homes_announce() {
+            self.queue_notices(news.clone(), AnnouncedBy::Home);
+            self.boardless.pending.add(news, ChangeKind::Announced);
+        } else {
+            self.queue_notices(news, AnnouncedBy::Board);
+        }
+    }
+
+    /// Whether homes announce their changes. Nodes of older releases expect to do it from their boards.
+    pub(super) fn homes_announce(&self) -> bool {
+        self.cluster.supports(Since::AnnouncedPresence)
     }
 
     /// Stores when a user was last active, also if the shard is split or gets another leader meanwhile: the next home
@@ -225,11 +241,14 @@ impl PresenceCore {
         });
     }
 
-    /// Queues changes of a board for the listeners on this node, and on the nodes without boards.
-    pub(super) fn queue_notices(&self, news: Vec<(UserId, VisiblePresence)>) {
+    /// Takes changes of a board. Those that no home announces are queued for the listeners on this node, and on the nodes
+    /// without boards.
+    pub(super) fn queue_notices(&self, mut news: Vec<(UserId, VisiblePresence)>, by: AnnouncedBy) {
+        let mut announcements = self.announcements.lock();
+        news.retain(|(user, shown)| announcements.on_post(user, shown, by, tokio::time::Instant::now()));
         if !news.is_empty() {
-            self.boardless.add(&news);
-            self.pending_notices.add(news);
+            self.boardless.pending.add(news.clone(), ChangeKind::ForBoardless);
+            self.pending_notices.add(news, ChangeKind::default());
         }
     }
 

@@ -1,7 +1,7 @@
 //! Messages about presence between nodes, as MessagePack. The number of a variant (its serde name) and the
 //! order of fields never change.
 
-use madang_model::id::{SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::observed::ObservedChange;
@@ -54,6 +54,39 @@ pub(super) enum PresenceUpdate {
     /// From a node without their board, last in its message: what do others see of these users? From format 12 on.
     #[serde(rename = "242")]
     Shown(Vec<UserId>),
+    /// Like `Posted`, for changes that the home announces itself. From format 15 on.
+    #[serde(rename = "243")]
+    Announced(ShardId, u64, Vec<(UserId, VisiblePresence)>),
+}
+
+/// To the leader of a shard, in a list: what the announcement of a change needs from there. From format 15 on.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum ListenerQuery {
+    /// Does this room have presence switched on, and at most so many members? Who pulls its events?
+    #[serde(rename = "1")]
+    Room(RoomId, u64),
+    /// Who pulls the events of this user?
+    #[serde(rename = "2")]
+    Contact(UserId),
+    /// Which bots does this user have?
+    #[serde(rename = "3")]
+    Bots(UserId),
+}
+
+/// The response to one of these queries.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum ListenerResponse {
+    /// These nodes may have listeners, besides the holders of the shard.
+    #[serde(rename = "1")]
+    Nodes(Vec<u64>),
+    /// The room shows no presence.
+    #[serde(rename = "2")]
+    NotShown,
+    #[serde(rename = "3")]
+    Bots(Vec<UserId>),
+    /// The room cannot be read now.
+    #[serde(rename = "4")]
+    Unknown,
 }
 
 /// The answer to such a message.
@@ -79,11 +112,11 @@ pub(super) enum Refused {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::RoomId;
     use madang_model::row::Status;
 
     use super::*;
     use crate::fake_cluster::user;
+    use crate::presence::observed::ChangeKind;
     use crate::views::Availability;
     use crate::wire::{check, read};
 
@@ -130,8 +163,13 @@ mod tests {
             users: vec![user("ana")],
             except: vec![user("bob")],
             passed_on: true,
+            kind: ChangeKind::ForBoardless,
         };
         let room = "01".repeat(16);
+        check(
+            &ObservedChange { kind: ChangeKind::AfterBlock, ..change.clone() },
+            &format!("97a36a756e93a131c0c091c410{room}91a3616e6191a3626f62c3a133"),
+        );
         check(
             &PresenceUpdate::Observed(change),
             &format!("81a332343196a36a756e93a131c0c091c410{room}91a3616e6191a3626f62c3"),
@@ -141,11 +179,29 @@ mod tests {
         check(&PresenceReply { refused: Vec::new(), shown }, "929092c093a131c0c0");
     }
 
+    #[test]
+    fn announcements_never_change() {
+        let posts = vec![(user("jun"), VisiblePresence::default())];
+        check(&PresenceUpdate::Announced(ShardId(3), 7, posts), "81a33234339303079192a36a756e93a131c0c0");
+        let queries = vec![
+            ListenerQuery::Room(RoomId([1; 16]), 9),
+            ListenerQuery::Contact(user("jun")),
+            ListenerQuery::Bots(user("jun")),
+        ];
+        check(&queries, &format!("9381a13192c410{}0981a132a36a756e81a133a36a756e", "01".repeat(16)));
+        use ListenerResponse::{Bots, Nodes, NotShown, Unknown};
+        check(
+            &vec![Nodes(vec![5]), NotShown, Bots(vec![user("jun")]), Unknown],
+            "9481a1319105a13281a13391a36a756ea134",
+        );
+    }
+
     proptest::proptest! {
         #[test]
         fn arbitrary_bytes_are_refused_or_read(bytes: Vec<u8>) {
             let _ = read::<Vec<PresenceUpdate>>(&bytes);
             let _ = read::<PresenceReply>(&bytes);
+            let _ = read::<Vec<ListenerQuery>>(&bytes);
         }
     }
 }

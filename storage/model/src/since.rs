@@ -196,7 +196,9 @@ features! {
         /// A notice has its text, the node of a room responds to queries for facts, and a focus goes to the user's home.
         CompleteNotices,
         /// The numbers that devices show are stored, and a lower badge is sent.
-        ShownCounts;
+        ShownCounts,
+        /// A change of presence is announced by its home, and not by each node from its board.
+        AnnouncedPresence;
 }
 
 impl Since {

@@ -8,12 +8,13 @@ use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{PushFeed, RetryPolicy, ServerPush};
 use madang_test_support::ask_until;
 use madang_tests::people::{LIMIT, Person};
+use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::neighbours::text;
 use crate::operator::PATIENCE;
-use crate::script::{Script, SimCluster, millis, post, secs};
+use crate::script::{Script, SimCluster, millis, post, request, secs};
 
 /// Two seconds until the node is missed and its shards have leaders again, five of grace, and one until the push.
 const OFFLINE_WITHIN: Duration = secs(10);
@@ -25,6 +26,8 @@ scripts![
     a_rolling_restart_takes_nobody_offline_on_any_node,
     nodes_that_keep_only_their_own_shards_push_and_read_everybody,
     the_last_activity_is_stored_while_shards_are_split_and_their_leaders_move,
+    each_change_is_pushed_once_at_each_of_seven_nodes_and_a_gateway,
+    a_change_whose_home_dies_before_it_is_announced_is_pushed_all_the_same,
 ];
 
 fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does() -> Script {
@@ -49,6 +52,77 @@ fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does()
                 assert_eq!(state, if gone.contains(&user) { "offline" } else { "online" }, "{user} at {url}");
             }
         }
+    })
+}
+
+/// The listeners share rooms of all shards with the user, and one of them is also a contact.
+fn each_change_is_pushed_once_at_each_of_seven_nodes_and_a_gateway() -> Script {
+    Script::nodes(7).shards(8).gateways(1).run(async |cluster| {
+        let ([gateway], people) = (cluster.gateways(), cluster.crowd(9).await);
+        let urls = [cluster.urls(), vec![gateway.url()]].concat();
+        cluster.room_in_each_shard(&Vec::from_iter(&people)).await;
+        let (jun, watchers) = people.split_first().expect("people");
+        post(jun, &urls[0], &format!("/v1/me/contacts/{}", watchers[0].user), json!({})).await.unwrap();
+        post(&watchers[0], &urls[0], &format!("/v1/me/contacts/{}/accept", jun.user), json!({}))
+            .await
+            .unwrap();
+        let mut feeds = join_all(watchers.iter().zip(&urls).map(|(who, url)| who.listen(url))).await;
+        let (connection, _) = jun.listen(&urls[3]).await;
+        sleep(secs(8)).await;
+        post(jun, &urls[0], &format!("/v1/me/blocks/{}", watchers[1].user), json!({})).await.unwrap();
+        connection.close().await;
+        sleep(secs(20)).await;
+        for ((_, feed), url) in feeds.iter_mut().zip(&urls) {
+            let states: Vec<_> = pushed_of(feed, jun).map(|body| text(&body["state"])).collect();
+            assert_eq!(states, ["online", "offline"], "at {url}");
+        }
+    })
+}
+
+/// The home posts the change, but waits for the leader of the user's room.
+fn a_change_whose_home_dies_before_it_is_announced_is_pushed_all_the_same() -> Script {
+    Script::nodes(5).shards(8).set("presence.notice_after_ms", 1).run(async |cluster| {
+        let [jun, ara] = cluster.people(["jun", "ara"]).await;
+        let home = cluster.leader_of(cluster.shard_of_user(&jun.user)).await;
+        let mut leaders = Vec::new();
+        for shard in cluster.slots().all() {
+            leaders.push(cluster.leader_of(shard).await);
+        }
+        let of_ara = leaders[usize::from(cluster.shard_of_user(&ara.user).0)];
+        let room = cluster
+            .room_in(&[&jun, &ara], |shard| ![home, of_ara].contains(&leaders[usize::from(shard.0)]))
+            .await;
+        let leader = cluster.leader_of_room(&room).await;
+        let url =
+            cluster.running().into_iter().find(|node| ![home, leader].contains(node)).expect("a node").url();
+        let (_online, (_connection, mut feed)) = (jun.listen(&url).await, ara.listen(&url).await);
+        sleep(secs(15)).await;
+        pushed_of(&mut feed, &jun).for_each(drop);
+
+        cluster.pause(leader);
+        request(&jun, &url, Method::PATCH, "/v1/me/presence", json!({ "status": { "text": "lunch" } }))
+            .await
+            .expect("a status");
+        ask_until("the board has the status", millis(400), async || {
+            let shown = post(&ara, &url, "/v1/presence", json!({ "users": [jun.user] })).await;
+            shown.expect("presence")["users"][0]["status"]["text"] == "lunch"
+        })
+        .await;
+        cluster.kill(home);
+        cluster.resume(leader);
+        sleep(secs(1)).await;
+        assert_eq!(pushed_of(&mut feed, &jun).count(), 0, "the home has announced it");
+        sleep(OFFLINE_WITHIN).await;
+        let pushed: Vec<_> = pushed_of(&mut feed, &jun).map(|body| text(&body["status"]["text"])).collect();
+        assert_eq!(pushed, ["lunch"]);
+    })
+}
+
+/// The presence of a user that has been pushed so far.
+fn pushed_of(feed: &mut PushFeed, person: &Person) -> impl Iterator<Item = Value> {
+    std::iter::from_fn(|| feed.try_next()).filter_map(|(_, push)| match push {
+        ServerPush::Other(name, body) if name == "presence" && body["user"] == *person.user => Some(body),
+        _ => None,
     })
 }
 

@@ -1,0 +1,137 @@
+//! Finds out which rooms show presence and which nodes listen to them, with one request to each node that leads some of them.
+//!
+//! A leader knows the topics of the nodes that pull its feed. The holders of a shard have all its events and name no topics, so
+//! each of them counts as listening.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
+
+use bytes::Bytes;
+use futures_util::future::{BoxFuture, join_all};
+use futures_util::{FutureExt, StreamExt, stream};
+use madang_cluster::{FeedTopic, Leader, PeerService, ServiceId};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::Feature;
+
+use super::shared_state::PresenceCore;
+use super::wire::{ListenerQuery, ListenerResponse};
+use crate::wire;
+
+/// Queries in one request.
+const QUERIES_MAX: usize = 10_000;
+/// Queries that run at the same time. Rows of replicas on this node are ready at once.
+const QUERIES_AT_ONCE: usize = 16;
+
+/// Responds to other nodes. The reference is weak, because the cluster holds this handler and presence holds the cluster.
+pub(super) struct ListenersForPeers(pub(super) Weak<PresenceCore>);
+
+impl PeerService for ListenersForPeers {
+    fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
+        let core = self.0.upgrade();
+        async move {
+            let core: Arc<PresenceCore> = core.ok_or("this node is stopping")?;
+            let queries: Vec<ListenerQuery> = wire::read(&payload).map_err(|error| error.to_string())?;
+            wire::write(&core.respond_all(&queries).await).map_err(|error| error.to_string())
+        }
+        .boxed()
+    }
+}
+
+impl PresenceCore {
+    /// Asks whether a room shows presence, and who listens to it.
+    pub(super) fn query_of(&self, room: &RoomId) -> ListenerQuery {
+        ListenerQuery::Room(*room, self.options.room_members_max)
+    }
+
+    /// The responses to these queries.
+    pub(super) async fn find_listeners(
+        &self,
+        queries: BTreeSet<ListenerQuery>,
+    ) -> BTreeMap<ListenerQuery, ListenerResponse> {
+        let (mut nodes, mut by_node) = (BTreeMap::new(), BTreeMap::<Option<u64>, Vec<ListenerQuery>>::new());
+        for query in queries {
+            let shard = self.shard_of_query(&query);
+            by_node
+                .entry(*nodes.entry(shard).or_insert_with(|| self.node_to_ask(shard)))
+                .or_default()
+                .push(query);
+        }
+        let mut requests = Vec::new();
+        for (node, queries) in &by_node {
+            for queries in queries.chunks(QUERIES_MAX) {
+                requests.push(self.ask_node(*node, queries));
+            }
+        }
+        let responses = join_all(requests).await;
+        by_node.into_values().flatten().zip(responses.into_iter().flatten()).collect()
+    }
+
+    /// `None`: the queries run here. That needs no leader if all nodes hold the shard, since nobody pulls its feed then.
+    fn node_to_ask(&self, shard: ShardId) -> Option<u64> {
+        let Leader::Node(leader) = self.leader_of(shard) else { return None };
+        let holders = self.cluster.holders(shard);
+        let is_everywhere = self.cluster.votes(shard)
+            && self.cluster.client_nodes().iter().all(|node| holders.contains(node));
+        (self.homes_announce() && !is_everywhere).then_some(leader)
+    }
+
+    /// One response for each query. If the node does not respond, the rows are read from here, and any node may have listeners.
+    async fn ask_node(&self, node: Option<u64>, queries: &[ListenerQuery]) -> Vec<ListenerResponse> {
+        let Some(node) = node else { return self.respond_all(queries).await };
+        let request = async {
+            let response =
+                self.cluster.request(node, ServiceId::PRESENCE_LISTENERS, wire::write(queries).ok()?);
+            wire::read::<Vec<ListenerResponse>>(&response.await.ok()?).ok()
+        };
+        if let Some(responses) = request.await.filter(|responses| responses.len() == queries.len()) {
+            return responses;
+        }
+        let (mut responses, mut all) = (self.respond_all(queries).await, self.cluster.client_nodes());
+        all.push(self.cluster.node_id());
+        for response in &mut responses {
+            if let ListenerResponse::Nodes(nodes) = response {
+                nodes.clone_from(&all);
+            }
+        }
+        responses
+    }
+
+    fn respond_all<'a>(&'a self, queries: &'a [ListenerQuery]) -> BoxFuture<'a, Vec<ListenerResponse>> {
+        stream::iter(queries).map(|query| self.respond(query)).buffered(QUERIES_AT_ONCE).collect().boxed()
+    }
+
+    async fn respond(&self, query: &ListenerQuery) -> ListenerResponse {
+        // Reads of local rows never wait, so yield to other tasks now and then.
+        tokio::task::coop::consume_budget().await;
+        let shard = self.shard_of_query(query);
+        let topic = match query {
+            ListenerQuery::Contact(user) => FeedTopic::User(user.clone()),
+            ListenerQuery::Bots(user) => {
+                // Nodes of the first formats do not know this read.
+                let bots = async { self.cluster.reader_now(shard)?.bots(user).await };
+                return ListenerResponse::Bots(bots.await.unwrap_or_default());
+            }
+            ListenerQuery::Room(room, members_max) => {
+                match async { self.cluster.reader_now(shard)?.head(room).await }.await {
+                    Ok(Some(head)) if head.joined <= *members_max && head.features.has(Feature::Presence) => {
+                        FeedTopic::Room(*room)
+                    }
+                    // Without a majority there, the user's other rooms and contacts must not wait for it.
+                    Err(_) if !self.cluster.lacks_majority(shard).await => return ListenerResponse::Unknown,
+                    Ok(_) | Err(_) => return ListenerResponse::NotShown,
+                }
+            }
+        };
+        // Any other node passes an announcement on to those who pull from it.
+        let mut nodes = self.cluster.watchers_of(&topic);
+        nodes.retain(|_| self.leader_of(shard) == Leader::Here);
+        ListenerResponse::Nodes(nodes)
+    }
+
+    fn shard_of_query(&self, query: &ListenerQuery) -> ShardId {
+        match query {
+            ListenerQuery::Room(room, _) => self.cluster.slots().of_room(room),
+            ListenerQuery::Contact(user) | ListenerQuery::Bots(user) => self.shard_of(user),
+        }
+    }
+}
