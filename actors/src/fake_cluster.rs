@@ -419,7 +419,7 @@ impl RoomViewer for FakeViewer {
     ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
         let head = RoomRow::new(RoomKind::Group, user.to_string(), String::new(), 0);
         let row = MemberRow::new(MemberState::Joined, Role::Member, 0, 0);
-        let my = Some(OwnMembership::new(&row, row.counters(&head), None));
+        let my = Some(OwnMembership::new(&row, row.counters(&head)));
         let (last, peer, freshness) = (None, None, Freshness::Current);
         let kept = head.retention.own;
         let (room, default_title, last_in_room, key, custom) = (*room, None, None, None, None);

@@ -42,7 +42,7 @@ pub trait RoomViewer: Send + Sync + 'static {
 pub struct Unreadable(pub String);
 
 /// The public profile of a user.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProfileView {
     /// The user id, which is also the login name.
     pub user: UserId,
@@ -61,7 +61,7 @@ pub struct ProfileView {
 }
 
 /// A room as one user sees it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomView {
     /// Its id.
     pub room: RoomId,
@@ -88,7 +88,7 @@ pub struct RoomView {
 }
 
 /// A user's own state in a room.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnMembership {
     /// Joined or invited.
     pub state: MemberState,
@@ -107,12 +107,18 @@ pub struct OwnMembership {
 }
 
 impl OwnMembership {
-    /// From the member's row, and the row of the room in the user's list.
-    pub fn new(row: &MemberRow, counts: UnreadCounts, set: Option<UserRoomRow>) -> Self {
-        let set = set.map(|set| (set.quiet, set.pinned_ms, set.notify));
-        let (quiet, pinned_ms, notify) = set.unwrap_or_default();
+    /// From the member's row, with the default settings.
+    pub fn new(row: &MemberRow, counts: UnreadCounts) -> Self {
+        let (quiet, pinned_ms, notify) = Default::default();
         let MemberRow { state, role, muted, .. } = *row;
         Self { state, role, counts, muted, quiet, pinned_ms, notify }
+    }
+
+    /// Takes the settings from the row of the room in the user's list.
+    pub fn set_from(&mut self, entry: Option<UserRoomRow>) {
+        if let Some(entry) = entry {
+            (self.quiet, self.pinned_ms, self.notify) = (entry.quiet, entry.pinned_ms, entry.notify);
+        }
     }
 }
 

@@ -65,8 +65,8 @@ const ACTOR_MODULES: &str = "
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "
-    replaceable shares destination auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search
-    live notifications webhooks service lib";
+    replaceable shares destination auth error caller splits validity list_counts readers lookups unread_counts room_summary
+    shard_follower work_times files search live notifications webhooks service lib";
 
 /// The same for the node.
 const NODE_MODULES: &str = "

@@ -31,4 +31,6 @@ pub enum FaultSwitch {
     SentUnreviewed,
     /// Badges and inboxes lack the notifications that are not stored yet.
     SentUnlisted,
+    /// An operation reads the rows of other nodes one by one.
+    SingleReads,
 }

@@ -56,7 +56,7 @@ pub(crate) use query::{Query, QueryResponse};
 use scope::{QueryPlace, QueryScope};
 
 /// Whether a read shows everything that was acknowledged before it began.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Freshness {
     /// It does.
     Current,

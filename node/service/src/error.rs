@@ -153,6 +153,11 @@ impl ServiceError {
     pub(crate) fn lost() -> Self {
         Self::Timeout
     }
+
+    /// An operation cannot do without a shard that is unavailable.
+    pub(crate) fn unreadable(shard: madang_model::id::ShardId) -> Self {
+        Self::Unavailable(format!("shard {shard} cannot be read now"))
+    }
 }
 
 impl From<ClusterError> for ServiceError {

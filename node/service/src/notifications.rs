@@ -243,6 +243,7 @@ impl Notifications {
         inbox: &InboxRow,
     ) -> Result<(Vec<InboxCause>, Freshness), ClusterError> {
         let source = FactsReader::new(&self.0);
+        source.read_authors(inbox.entries.iter().collect()).await;
         let facts = UserFacts::new(&source, user, &[]);
         let (entries, corrections) = self.0.review(&facts, inbox, ReviewScope::All).await?;
         self.0.correct(user, corrections).await;

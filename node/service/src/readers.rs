@@ -4,22 +4,20 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::DefaultRetention;
 use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::sync::OnceCell;
 
 use crate::error::ServiceError;
-
-/// Shards that are read at the same time.
-const SHARDS_AT_ONCE: usize = 16;
+use crate::list_counts::ListCounts;
 
 /// How good the result of an operation is that reads many shards. The worst is the greatest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Completeness {
     /// It shows everything that was acknowledged before.
     Current,
@@ -75,12 +73,14 @@ pub(crate) struct ShardReaders {
     shards: Vec<UsedShard>,
     /// The worst that was [noted](Self::note).
     noted: Mutex<Completeness>,
-    /// A user, and whom that user blocks.
+    /// A user, and whom that user blocks. Lookups take it along to other nodes.
     pub(crate) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
     /// How many events were looked at to count unread messages.
     pub(crate) events_counted: AtomicUsize,
     /// On a closed server, the admins whom the settings name.
     pub(crate) closed_with_admins: Option<Vec<UserId>>,
+    /// What this node remembers of the lengths of room lists.
+    pub(crate) list_counts: Option<Arc<ListCounts>>,
 }
 
 impl ShardReaders {
@@ -94,6 +94,7 @@ impl ShardReaders {
             blocked: OnceCell::new(),
             events_counted: AtomicUsize::new(0),
             closed_with_admins: None,
+            list_counts: None,
         }
     }
 
@@ -211,14 +212,9 @@ impl ShardReaders {
         }
     }
 
-    /// Runs a read of each shard that is [available](Self::if_available).
-    pub(crate) async fn of_each_shard<T, F: Future<Output = Result<T, ServiceError>>>(
-        &self,
-        read: impl Fn(ShardId) -> F,
-    ) -> Result<Vec<T>, ServiceError> {
-        let reads: Vec<_> = self.shards().map(|shard| self.if_available(shard, read(shard))).collect();
-        let found: Vec<Option<T>> = stream::iter(reads).buffered(SHARDS_AT_ONCE).try_collect().await?;
-        Ok(found.into_iter().flatten().collect())
+    /// Whether the operation goes on without this shard.
+    pub(crate) fn is_unavailable(&self, shard: ShardId) -> bool {
+        self.used(shard).is_ok_and(|used| used.is_unavailable.load(Ordering::Relaxed))
     }
 
     fn used(&self, shard: ShardId) -> Result<&UsedShard, ClusterError> {

@@ -16,25 +16,6 @@ const NAMES_MAX: usize = 3;
 const PAGE: (usize, usize) = (16, 16 * 1024);
 const PAGES_MAX: usize = 8;
 
-/// The title of a group without one, for `user`, who is in it or invited: the names of the others, as in
-/// `Ara, Jun, Minji +2`. `None` for other rooms, and if nobody else is there. Also how good the names are: a user
-/// whose shard is unavailable is named by the id.
-pub(crate) async fn default_title(
-    cluster: &Cluster,
-    reader: &ShardReader,
-    (room, head): (&RoomId, &RoomRow),
-    user: &UserId,
-) -> Result<(Option<String>, Completeness), ClusterError> {
-    let (first, mut names, mut completeness) =
-        (named_members(reader, (room, head)).await?, Vec::new(), Completeness::Current);
-    for other in others_among(&first, user) {
-        let (row, of_row) = account_of(cluster, other).await.unwrap_or((None, Completeness::Partial));
-        names.push((other, row.map(|row| row.display_name)));
-        completeness = completeness.max(of_row);
-    }
-    Ok((joined_names(head, names), completeness))
-}
-
 /// The members of whom a default title names some; none if the room needs no such title.
 pub(crate) async fn named_members(
     reader: &ShardReader,
@@ -51,7 +32,8 @@ pub(crate) fn others_among<'a>(first: &'a [UserId], user: &UserId) -> Vec<&'a Us
     first.iter().filter(|other| *other != user).take(NAMES_MAX).collect()
 }
 
-/// The title, from these members and their display names.
+/// The title, from these members and their display names, as in `Ara, Jun, Minji +2`. One without a name is shown by the id.
+/// `None`: nobody else is there.
 pub(crate) fn joined_names(head: &RoomRow, names: Vec<(&UserId, Option<String>)>) -> Option<String> {
     let shown = |(user, name): (&UserId, Option<String>)| {
         name.filter(|name| unicode::is_visible(name)).unwrap_or_else(|| user.to_string())
@@ -64,7 +46,7 @@ pub(crate) fn joined_names(head: &RoomRow, names: Vec<(&UserId, Option<String>)>
 }
 
 /// Asks no leader if this node has the rows, so a room is shown at once also while the shard of a member has none.
-async fn account_of(
+pub(crate) async fn account_of(
     cluster: &Cluster,
     user: &UserId,
 ) -> Result<(Option<UserRow>, Completeness), ClusterError> {

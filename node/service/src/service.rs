@@ -5,7 +5,7 @@
 //! [`ServiceError`]. It returns `()` where the response is empty. A clone of the service is cheap.
 //!
 //! Absent on purpose: sockets, and the rules of rooms and accounts, which the cluster's state machines decide. Reading
-//! order: `views` and `responses` (how rooms, users and events are shown), then the operations in `accounts`, `rooms`,
+//! order: `views`, `room_views` and `responses` (how rooms, users and events are shown), then the operations in `accounts`, `rooms`,
 //! `messages`, `secret`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
@@ -25,6 +25,7 @@ mod own_webhooks;
 pub(crate) mod people;
 mod products;
 pub mod responses;
+mod room_views;
 pub(crate) mod rooms;
 mod secret;
 mod signing_keys;
@@ -62,7 +63,9 @@ pub use crate::caller;
 use crate::caller::Caller;
 pub use crate::error::ServiceError;
 use crate::files::{ClusterFiles, FileMetrics};
+use crate::list_counts::ListCounts;
 use crate::live::LiveMessages;
+use crate::lookups::LookupsForPeers;
 use crate::notifications::Notifications;
 pub(crate) use crate::readers;
 use crate::replaceable::Replaceable;
@@ -81,7 +84,6 @@ use gateway_cache::GatewayCache;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
-use rooms::list_counts::ListCounts;
 use rooms::list_order::RoomOrders;
 use search_names::Folding;
 
@@ -219,7 +221,7 @@ struct ServiceShared {
     _filling: DefaultRoomFilling,
     _review: ReportedFileReview,
     room_orders: RoomOrders,
-    list_counts: ListCounts,
+    list_counts: Arc<ListCounts>,
     files: ClusterFiles,
     completing: FileTurns,
     search: ClusterSearch,
@@ -272,7 +274,7 @@ impl Service {
             met_demands: MetDemands::default(),
             system_named: OnceCell::new(),
             room_orders,
-            list_counts: ListCounts::default(),
+            list_counts: Arc::default(),
             files,
             completing: FileTurns::default(),
             search,
@@ -288,6 +290,9 @@ impl Service {
         service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
         service.serve_backlogs();
+        let shared = Arc::downgrade(&service.0);
+        let readers = move || Some(Self(shared.upgrade()?).readers());
+        service.0.cluster.serve(ServiceId::LOOKUPS, Arc::new(LookupsForPeers(readers)));
         service.share_expiry();
         service
     }
@@ -348,6 +353,7 @@ impl Service {
     fn readers(&self) -> ShardReaders {
         let (mut readers, options) = (ShardReaders::new(&self.0.cluster), self.options());
         readers.closed_with_admins = options.closed.as_ref().map(|_| options.admins.clone());
+        readers.list_counts = Some(Arc::clone(&self.0.list_counts));
         readers
     }
 

@@ -155,6 +155,14 @@ impl ShardReaders {
         Ok(counts)
     }
 
+    /// Reads whom a user blocks ahead of a lookup that counts unread messages, so that no other node has to.
+    pub(crate) async fn share_blocks_of(&self, user: &UserId) {
+        if !user.is_server() && self.shards().any(|shard| self.node_for(shard).is_some()) {
+            // After an error, whoever needs them reads them.
+            drop(self.blocked_by(user).await);
+        }
+    }
+
     /// Whom a user blocks. Read once for the first user who is asked for.
     pub(crate) async fn blocked_by(&self, user: &UserId) -> Result<Arc<BTreeSet<UserId>>, ServiceError> {
         let read = || async {

@@ -228,8 +228,7 @@ impl<'a> RoomFacts<'a> {
         judged: &JudgedEntry<'_>,
         event: &Arc<RoomEvent>,
     ) -> Result<Option<InboxCause>, ClusterError> {
-        let (Self { reader, id, room, .. }, FactsQuery { user, entry, choice, blocked, .. }) =
-            (self, judged.query);
+        let (Self { reader, id, room, .. }, FactsQuery { user, entry, choice, .. }) = (self, judged.query);
         let by = &event.row.user;
         if by == user || event.row.body.is_imported() || concerned::says_nothing_yet(event) {
             return Ok(None);
@@ -261,7 +260,7 @@ impl<'a> RoomFacts<'a> {
         let Some(reason) = reason.filter(|reason| counts_plain || *reason != Reason::Message) else {
             return Ok(None);
         };
-        if self.source.is_shut_out(by, blocked).await {
+        if self.source.is_shut_out_for(judged.query, by).await {
             return Ok(None);
         }
         let unread = if judged.has_read(event) { Switch::Off } else { Switch::On };

@@ -26,6 +26,8 @@ use super::NotificationsShared;
 use super::causes::RoomFacts;
 use super::concerned::is_open_invitation;
 use super::text::NotificationAbout;
+use crate::lookups::lookup;
+use crate::readers::ShardReaders;
 use crate::unread_counts::read_blocked;
 
 /// A user who blocks more people is judged here, since each query would carry them all.
@@ -47,6 +49,9 @@ pub(super) struct FactsQuery {
     pub(super) read: Vec<MarkerMove>,
     pub(super) blocked: Arc<BTreeSet<UserId>>,
     pub(super) detail: FactsDetail,
+    /// The account that has caused the entry, if it was read with others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) author: SharedAccount,
 }
 
 /// What a response has besides the entry.
@@ -91,7 +96,12 @@ impl InboxCause {
 }
 
 type SharedAccount = Option<Arc<UserRow>>;
+
 type ReadOnce<T> = OnceCell<Result<T, String>>;
+
+lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
+    Ok(readers.of_user(user).await?.user(user).await?.map(Arc::new))
+});
 
 /// Reads facts for many users, and each shard's barrier and each author only once. It shows all that was acknowledged before
 /// it was made.
@@ -173,7 +183,7 @@ impl<'a> FactsReader<'a> {
             unread: if is_open { query.entry.unread } else { Switch::Off },
             ..query.entry.clone()
         };
-        (!self.is_shut_out(&entry.by, &query.blocked).await).then(|| InboxCause::bare(entry))
+        (!self.is_shut_out_for(query, &entry.by).await).then(|| InboxCause::bare(entry))
     }
 
     /// Each side from its own shard: the copy in the other one may not have arrived.
@@ -186,15 +196,50 @@ impl<'a> FactsReader<'a> {
     /// Whether somebody's account is deleted, or blocked, or a bot of somebody who is. If its shard does not respond, only the
     /// block counts: that must not hold up what others have said.
     pub(super) async fn is_shut_out(&self, by: &UserId, blocked: &BTreeSet<UserId>) -> bool {
-        let is_out = |row: Arc<UserRow>| {
-            row.is_deleted() || row.bot_owner().is_some_and(|owner| blocked.contains(owner))
-        };
-        blocked.contains(by) || self.account(by).await.unwrap_or_default().is_some_and(is_out)
+        blocked.contains(by)
+            || self.account(by).await.unwrap_or_default().is_some_and(|row| is_out(&row, blocked))
+    }
+
+    /// The same with the account that the query brings along. That may be too old for other queries.
+    pub(super) async fn is_shut_out_for(&self, query: &FactsQuery, by: &UserId) -> bool {
+        match query.author.as_ref().filter(|_| *by == query.entry.by) {
+            Some(author) => query.blocked.contains(by) || is_out(author, &query.blocked),
+            None => self.is_shut_out(by, &query.blocked).await,
+        }
     }
 
     /// The display name, or the id of somebody without an account.
     pub(super) async fn name(&self, user: &UserId) -> Result<String, ClusterError> {
         Ok(self.account(user).await?.map_or_else(|| user.to_string(), |row| row.display_name.clone()))
+    }
+
+    /// Reads the authors of these entries with one request to each node, unless their rooms and accounts are all here. What
+    /// fails is read again when it is needed.
+    pub(super) async fn read_authors(&self, entries: Vec<&InboxEntry>) {
+        // The author of a single entry is read as quickly at its room.
+        if entries.len() < 2 {
+            return;
+        }
+        let (cluster, slots) = (&self.shared.parts.cluster, self.slots);
+        let is_here = |entry: &&InboxEntry| {
+            let shards = entry.subject.room().map(|room| slots.of_room(room));
+            shards.into_iter().chain([slots.of_user(&entry.by)]).all(|shard| cluster.votes(shard))
+        };
+        let authors: BTreeSet<UserId> =
+            entries.into_iter().filter(|entry| !is_here(entry)).map(|entry| entry.by.clone()).collect();
+        if !authors.is_empty() {
+            let readers = ShardReaders::new(cluster);
+            for (user, account) in readers.look_up_all(&AUTHORS, &(), authors).await.unwrap_or_default() {
+                if let Some(account) = account {
+                    // One that was read meanwhile stays.
+                    drop(self.accounts.lock().entry(user).or_default().set(Ok(account)));
+                }
+            }
+        }
+    }
+
+    fn known_account(&self, user: &UserId) -> SharedAccount {
+        self.accounts.lock().get(user)?.get()?.clone().ok()?
     }
 
     /// An outdated row will do.
@@ -231,6 +276,10 @@ impl<'a> FactsReader<'a> {
             || async { self.shared.parts.cluster.reader(shard).await.map_err(|error| error.to_string()) };
         cell.get_or_init(reader).await.as_ref().map_err(|why| ClusterError::Unavailable { why: why.clone() })
     }
+}
+
+fn is_out(account: &UserRow, blocked: &BTreeSet<UserId>) -> bool {
+    account.is_deleted() || account.bot_owner().is_some_and(|owner| blocked.contains(owner))
 }
 
 /// Makes the queries of one user, and sends each to where its rows are.
@@ -270,7 +319,8 @@ impl<'a> UserFacts<'a> {
                 self.blocked.get_or_try_init(async || read_blocked(self.home().await?, self.user).await);
             let (user, entry, read, blocked) =
                 (self.user.clone(), entry.clone(), self.read.to_vec(), Arc::clone(blocked.await?));
-            let query = FactsQuery { user, entry, choice, read, blocked, detail };
+            let author = self.source.known_account(&entry.by);
+            let query = FactsQuery { user, entry, choice, read, blocked, detail, author };
             if query.blocked.len() <= BLOCKED_MAX
                 && let Some(found) = self.source.shared.facts_elsewhere(&query).await
             {

@@ -72,6 +72,10 @@ impl ReviewScope<'_> {
     }
 }
 
+fn scope_of(review: &UserReview) -> ReviewScope<'_> {
+    review.room.as_ref().map_or(ReviewScope::Unread, ReviewScope::Room)
+}
+
 pub(super) fn choice_of(callee: &CalleeSettings) -> NotifyChoice {
     (callee.room.as_ref().map(|room| room.notify).unwrap_or_default(), callee.settings.notify)
 }
@@ -103,8 +107,27 @@ impl NotificationsShared {
             // Most of them have nothing of the room, which two rows show.
             let reader = source.of_user(&review.user).await?;
             if review.room.and_then(|room| reader.is_called_here(&review.user, &room)).unwrap_or(Ok(true))? {
-                due.push(self.review_user(&source, review));
+                due.push(async move { Ok::<_, ClusterError>((review, reader.inbox(&review.user).await?)) });
             }
+        }
+        let mut inboxes = join_all(due).await;
+        inboxes.retain(|read| {
+            !read
+                .as_ref()
+                .is_ok_and(|(review, inbox)| review.by.as_ref().is_some_and(|by| !has_entry_by(inbox, by)))
+        });
+        let mut entries = Vec::new();
+        for (review, inbox) in inboxes.iter().flatten() {
+            entries.extend(inbox.entries.iter().filter(|entry| scope_of(review).has(entry)));
+        }
+        source.read_authors(entries).await;
+        let (source, mut due) = (&source, Vec::new());
+        for read in inboxes {
+            due.push(async move {
+                let (review, inbox) = read?;
+                let facts = UserFacts::new(source, &review.user, &review.read);
+                Ok((&review.user, self.review(&facts, &inbox, scope_of(review)).await?.1))
+            });
         }
         // One command for all, also if the review of some fails.
         let (mut changes, mut all_reviewed) = (Vec::new(), Ok(()));
@@ -116,20 +139,6 @@ impl NotificationsShared {
             }
         }
         self.store(changes).await.and(all_reviewed)
-    }
-
-    async fn review_user<'a>(
-        &self,
-        source: &FactsReader<'_>,
-        UserReview { user, room, read, by }: &'a UserReview,
-    ) -> Result<(&'a UserId, Vec<InboxCorrection>), ClusterError> {
-        let facts = UserFacts::new(source, user, read);
-        let inbox = facts.home().await?.inbox(user).await?;
-        if by.as_ref().is_some_and(|by| !has_entry_by(&inbox, by)) {
-            return Ok((user, Vec::new()));
-        }
-        let scope = room.as_ref().map_or(ReviewScope::Unread, ReviewScope::Room);
-        Ok((user, self.review(&facts, &inbox, scope).await?.1))
     }
 
     /// The entries as they are today, and what is to be stored. What cannot be judged now stays as it is. Errors: only

@@ -298,6 +298,7 @@ mod tests {
         let (blocked, detail) =
             (Arc::new([user.clone()].into()), FactsDetail::Text(ShownInNotification::All));
         let query = FactsQuery {
+            author: None,
             user,
             entry: entry.clone(),
             choice: ALL_MESSAGES,

@@ -3,16 +3,13 @@
 //!
 //! They succeed only with current rows of all shards concerned. Otherwise the session's own node reads what it can.
 
-use std::collections::BTreeMap;
-
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::feed_position::Positions;
 use madang_cluster::{ClusterError, Freshness, LogEnds};
 use madang_model::id::{RoomId, ShardId};
 use serde::{Deserialize, Serialize};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
-use crate::service::rooms::list_order::READS_AT_ONCE;
 use crate::service::{ResumeLimits, Resumed, RoomList, Service, ServiceError, UserRoomList};
 
 /// What a session subscribes to. It is sent between nodes.
@@ -90,35 +87,30 @@ impl Service {
 
     /// The joined rooms with their newest seqs, and the positions of their shards.
     async fn with_log_ends(&self, list: &RoomList) -> Result<(ListedRooms, Positions), ServiceError> {
-        let (slots, joined) = (self.0.cluster.slots(), list.joined());
-        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
-        for (room, _) in &joined {
-            by_shard.entry(slots.of_room(room)).or_default().push(*room);
-        }
-        let reads = by_shard.into_iter().map(|(shard, rooms)| async move {
-            Ok::<_, ServiceError>((shard, self.current_log_ends(shard, rooms).await?))
-        });
-        let found: Vec<_> = stream::iter(reads).buffer_unordered(READS_AT_ONCE).try_collect().await?;
+        let (readers, joined) = (self.readers(), list.joined());
+        let by_shard = readers.by_shard(joined.iter().map(|(room, _)| *room));
+        let (slots, found) = (readers.slots(), readers.look_up_all(&LOG_ENDS, &(), by_shard).await?);
         // Positions that were read across a split may be of either half.
         if self.0.cluster.slots() != slots {
             return Err(ClusterError::just_split().into());
         }
         let (mut heads, mut positions) = (Vec::with_capacity(joined.len()), Positions::start_of(slots));
-        for (shard, ends) in found {
+        for ((shard, _), ends) in found {
+            let ends = ends.ok_or_else(not_current)?;
             positions.advance(shard, ends.pos);
             heads.extend(ends.rooms.iter().map(|end| (end.room, end.seq)));
         }
         Ok((ListedRooms { pos: list.pos(), joined, heads }, positions))
     }
-
-    async fn current_log_ends(&self, shard: ShardId, rooms: Vec<RoomId>) -> Result<LogEnds, ServiceError> {
-        let reader = self.0.cluster.reader(shard).await?;
-        match reader.freshness() {
-            Freshness::Current => Ok(reader.log_ends(rooms).await?),
-            Freshness::Stale => Err(not_current()),
-        }
-    }
 }
+
+lookup!(LOG_ENDS(readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> LogEnds {
+    let reader = readers.of(*shard).await?;
+    match reader.freshness() {
+        Freshness::Current => Ok(reader.log_ends(rooms.clone()).await?),
+        Freshness::Stale => Err(not_current()),
+    }
+});
 
 fn not_current() -> ServiceError {
     ServiceError::Unavailable("a shard of the user's rooms has no majority within reach".to_owned())

@@ -280,8 +280,8 @@ impl PageCursor for (u64, u64) {
 }
 
 /// The sort key of a mention of everybody.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct EverybodyMentionKey {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub(crate) struct EverybodyMentionKey {
     pub(super) at_ms: u64,
     pub(super) room: RoomId,
     pub(super) seq: u64,

@@ -41,9 +41,12 @@ impl Service {
         others: &[UserId],
     ) -> Result<(), ServiceError> {
         self.check_secret_rooms_are_on()?;
-        let mut has_program = caller.scopes.is_some();
-        for user in others {
-            has_program |= user.is_server() || readers.profile(user).await?.bot_owner.is_some();
+        let mut has_program = caller.scopes.is_some() || others.iter().any(UserId::is_server);
+        for (user, profile) in readers
+            .profiles(others.iter().filter(|user| !user.is_server()).cloned().collect::<Vec<_>>())
+            .await?
+        {
+            has_program |= profile.ok_or(ServiceError::NoUser(user))?.bot_owner.is_some();
         }
         if has_program {
             let why = "a secret room is only for people: bots and server keys have no devices";

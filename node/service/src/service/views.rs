@@ -1,19 +1,16 @@
 //! What the service returns about users and rooms, built from rows.
 
-use std::sync::Arc;
-
 use futures_util::future::BoxFuture;
-use madang_actors::views::{OwnMembership, ProfileView, RoomView, RoomViewer, Unreadable};
+use madang_actors::views::{ProfileView, RoomView, RoomViewer, Unreadable};
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberRow, MemberState, RoomKind, RoomLife, RoomRow, UnreadCounts};
+use madang_model::row::{MemberRow, RoomKind, RoomLife, RoomRow, UnreadCounts, UserRow};
 use madang_rules::command::Refusal;
-use madang_rules::event::RoomEvent;
 use madang_text::unicode;
 
 use super::ServiceError;
-use super::readers::{Completeness, ShardReaders};
-use super::rooms::summary;
+use super::readers::ShardReaders;
+use crate::lookups::lookup;
 
 /// The profile for clients that know nothing of webhooks.
 pub(super) fn profile_of_webhooks() -> ProfileView {
@@ -32,6 +29,29 @@ pub(super) fn bare_profile(user: UserId, display_name: String) -> ProfileView {
         custom: None,
     }
 }
+
+/// The profile of a user whose shard is unavailable.
+pub(super) fn profile_of_id(user: &UserId) -> ProfileView {
+    bare_profile(user.clone(), user.to_string())
+}
+
+/// The public profile of an account, if it exists.
+pub(super) fn profile_from(user: &UserId, row: Option<UserRow>) -> Result<ProfileView, ServiceError> {
+    let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+    let (deleted, bot_owner) = (row.is_deleted(), row.bot_owner().cloned());
+    // An old display name may be invisible.
+    let display_name = match unicode::is_visible(&row.display_name) {
+        _ if deleted => DELETED_NAME.to_owned(),
+        true => row.display_name,
+        false => user.as_str().to_owned(),
+    };
+    let (created_ms, picture, custom) = (row.created_ms, row.picture, row.custom.map(|custom| custom.0));
+    Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner, custom })
+}
+
+lookup!(PROFILES(readers, (): (), user: UserId) -> Option<ProfileView> {
+    Ok(profile_from(user, readers.of_user(user).await?.user(user).await?).ok())
+});
 
 /// What deleted users are called.
 const DELETED_NAME: &str = "Deleted user";
@@ -72,70 +92,6 @@ impl RoomViewer for ClusterRoomViewer {
 }
 
 impl ShardReaders {
-    /// The room as `user` sees it. Errors: [`ServiceError::NoRoom`], also for a room that the user may not
-    /// see.
-    pub(crate) async fn room(&self, user: &UserId, room: &RoomId) -> Result<RoomView, ServiceError> {
-        let reader = self.of_room(room).await?;
-        let (room_row, member_row) = self.visible_room(user, room).await?;
-        if user.is_server() {
-            let last = newest_message(reader, room, &room_row).await?;
-            return Ok(RoomView { last, ..self.room_for_server(room).await? });
-        }
-        let my = match member_row {
-            Some(row) => {
-                let set = self.of_user(user).await?.user_room(user, room).await?;
-                Some(OwnMembership::new(&row, self.count_unread(user, room, &room_row, &row).await?, set))
-            }
-            None => None,
-        };
-        let inside = my.as_ref().is_some_and(|my| my.state == MemberState::Joined);
-        let last = if inside { newest_message(reader, room, &room_row).await? } else { None };
-        let last_in_room = match &last {
-            Some(last) => summary::last_in_room(reader, &room_row, last).await?,
-            None => None,
-        };
-        let (default_title, of_title) = match my {
-            Some(_) => summary::default_title(self.cluster(), reader, (room, &room_row), user).await?,
-            None => (None, Completeness::Current),
-        };
-        self.note(of_title);
-        let peer = match &room_row.pair {
-            Some((a, b)) => Some(self.profile_or_id(if a == user { b } else { a }).await?),
-            None => None,
-        };
-        let users = std::iter::once(user).chain(peer.as_ref().map(|peer| &peer.user));
-        let shards = users.map(|user| self.shard_of_user(user)).chain([self.shard_of(room)]);
-        let freshness = if of_title.is_stale() { Freshness::Stale } else { self.freshness_of(shards) };
-        let kept = self.default_retention().in_room(room_row.retention.own);
-        let (key, custom) =
-            if my.is_some() { key_and_custom(reader, room, &room_row).await? } else { (None, None) };
-        Ok(RoomView {
-            room: *room,
-            key,
-            custom,
-            head: room_row,
-            default_title,
-            kept,
-            last,
-            last_in_room,
-            my,
-            peer,
-            freshness,
-        })
-    }
-
-    /// The same for a list. `None`: the user has left it since the list was read, or its shard is unavailable.
-    pub(super) async fn listed_room(
-        &self,
-        user: &UserId,
-        room: &RoomId,
-    ) -> Result<Option<RoomView>, ServiceError> {
-        match self.if_available(self.shard_of(room), self.room(user, room)).await {
-            Err(ServiceError::NoRoom(_)) => Ok(None),
-            view => view,
-        }
-    }
-
     /// The room as a server sees it: without messages, and without a membership.
     pub(super) async fn room_for_server(&self, room: &RoomId) -> Result<RoomView, ServiceError> {
         let reader = self.of_room(room).await?;
@@ -159,23 +115,31 @@ impl ShardReaders {
 
     /// The public profile of `user`.
     pub(super) async fn profile(&self, user: &UserId) -> Result<ProfileView, ServiceError> {
-        let row = self.of_user(user).await?.user(user).await?;
-        let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
-        let (deleted, bot_owner) = (row.is_deleted(), row.bot_owner().cloned());
-        // An old display name may be invisible.
-        let display_name = match unicode::is_visible(&row.display_name) {
-            _ if deleted => DELETED_NAME.to_owned(),
-            true => row.display_name,
-            false => user.as_str().to_owned(),
-        };
-        let (created_ms, picture, custom) = (row.created_ms, row.picture, row.custom.map(|custom| custom.0));
-        Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner, custom })
+        profile_from(user, self.of_user(user).await?.user(user).await?)
     }
 
-    /// The same for a list. While the user's shard is unavailable, the id is shown as the name.
-    pub(super) async fn profile_or_id(&self, user: &UserId) -> Result<ProfileView, ServiceError> {
-        let profile = self.if_available(self.shard_of_user(user), self.profile(user)).await?;
-        Ok(profile.unwrap_or_else(|| bare_profile(user.clone(), user.to_string())))
+    /// The same for a list. While a user's shard is unavailable, the id is shown as the name.
+    pub(super) async fn profiles_or_ids(
+        &self,
+        users: impl IntoIterator<Item = UserId>,
+    ) -> Result<Vec<ProfileView>, ServiceError> {
+        let profile = |(user, found): (UserId, Option<Option<ProfileView>>)| match found {
+            Some(profile) => profile.ok_or(ServiceError::NoUser(user)),
+            None => Ok(profile_of_id(&user)),
+        };
+        self.look_up_all(&PROFILES, &(), users).await?.into_iter().map(profile).collect()
+    }
+
+    /// The same for an operation that needs all. `None`: there is no such user.
+    pub(super) async fn profiles(
+        &self,
+        users: impl IntoIterator<Item = UserId>,
+    ) -> Result<Vec<(UserId, Option<ProfileView>)>, ServiceError> {
+        let needed = |(user, found): (UserId, Option<_>)| {
+            let found = found.ok_or_else(|| ServiceError::unreadable(self.shard_of_user(&user)))?;
+            Ok((user, found))
+        };
+        self.look_up_all(&PROFILES, &(), users).await?.into_iter().map(needed).collect()
     }
 
     /// Refuses if there is no such user, or no longer.
@@ -221,22 +185,11 @@ impl ShardReaders {
 }
 
 /// The name and the data that a product has given a room.
-async fn key_and_custom(
+pub(super) async fn key_and_custom(
     reader: &ShardReader,
     room: &RoomId,
     room_row: &RoomRow,
 ) -> Result<(Option<String>, Option<String>), ServiceError> {
     let row = if room_row.has_server_row { reader.server_room(room).await? } else { None };
     Ok(row.map_or((None, None), |row| (row.key, row.custom.map(|custom| custom.0))))
-}
-
-async fn newest_message(
-    reader: &ShardReader,
-    room: &RoomId,
-    room_row: &RoomRow,
-) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
-    if room_row.last_message_seq == 0 {
-        return Ok(None);
-    }
-    Ok(reader.event(room, room_row.last_message_seq).await?)
 }

@@ -69,16 +69,11 @@ impl Service {
     pub async fn bots(&self, caller: &Caller, _: Empty) -> Result<Bots, ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
         let readers = self.readers();
-        let mut bots = Vec::new();
-        for bot in readers.of_user(&caller.user).await?.bots(&caller.user).await? {
-            match readers.profile(&bot).await {
-                Ok(profile) if profile.bot_owner.as_ref() == Some(&caller.user) => bots.push(profile),
-                // It is on the list while it is created or deleted.
-                Ok(_) | Err(ServiceError::NoUser(_)) => {}
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(Bots { bots: bots.into_iter().map(responses::profile).collect() })
+        let listed = readers.of_user(&caller.user).await?.bots(&caller.user).await?;
+        let bots = readers.profiles(listed).await?.into_iter().filter_map(|(_, profile)| profile);
+        // One that is being created or deleted is on the list too.
+        let own = bots.filter(|profile| profile.bot_owner.as_ref() == Some(&caller.user));
+        Ok(Bots { bots: own.map(responses::profile).collect() })
     }
 
     /// Deletes a bot of the caller, as if it deleted its account.

@@ -50,7 +50,7 @@ impl Service {
     pub(super) async fn deletion_needs_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
         let row = self.account_row(&caller.user).await?;
         let is_vouched =
-            caller.token_until_ms.is_some() || self.logs_in_elsewhere(&caller.user, &row).await?;
+            caller.token_until_ms.is_some() || self.readers().logs_in_elsewhere(&caller.user, &row).await?;
         Ok(!is_vouched && password_of(row).is_some())
     }
 

@@ -18,6 +18,7 @@ use super::identity_names;
 use super::readmission::{TOKEN_OF_DELETED, deleted_ms};
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, fresh_id};
 
 /// Identities whose user name is kept in memory.
@@ -239,25 +240,6 @@ impl Service {
         Err(ServiceError::Overloaded)
     }
 
-    /// Whether the user of an account has logged in at an issuer. Where that was before format 8, only a session without
-    /// a password tells it: an imported account has had none.
-    pub(in crate::service) async fn logs_in_elsewhere(
-        &self,
-        user: &UserId,
-        row: &UserRow,
-    ) -> Result<bool, ServiceError> {
-        let needs_issuer = row.password_hash == NO_PASSWORD && row.bot_owner().is_none();
-        if needs_issuer && !row.sessions.is_empty() {
-            return Ok(true);
-        }
-        if !self.0.cluster.supports(Since::IssueTimes) {
-            return Ok(false);
-        }
-        let link = self.readers().of_user(user).await?.account_identity(user).await?;
-        Ok(link
-            .is_some_and(|link| link.newest_issued_ms.is_some() || (needs_issuer && !link.ended.is_empty())))
-    }
-
     /// The first account of an identity, which is created if there is none. It may be deleted.
     pub(in crate::service) async fn account_of(
         &self,
@@ -351,4 +333,25 @@ fn is_for_former(name: &IdentityRow, issued_ms: u64) -> bool {
 /// logged out, and a session whose issuer dates back must know the newest.
 fn takes(session: &SessionRow, issued_ms: u64) -> bool {
     issued_ms >= session.created_ms && session.late.is_none_or(|late| issued_ms <= late.newest_issued_ms)
+}
+
+impl ShardReaders {
+    /// Whether the user of an account has logged in at an issuer. Where that was before format 8, only a session without
+    /// a password tells it: an imported account has had none.
+    pub(in crate::service) async fn logs_in_elsewhere(
+        &self,
+        user: &UserId,
+        row: &UserRow,
+    ) -> Result<bool, ServiceError> {
+        let needs_issuer = row.password_hash == NO_PASSWORD && row.bot_owner().is_none();
+        if needs_issuer && !row.sessions.is_empty() {
+            return Ok(true);
+        }
+        if !self.supports(Since::IssueTimes) {
+            return Ok(false);
+        }
+        let link = self.of_user(user).await?.account_identity(user).await?;
+        Ok(link
+            .is_some_and(|link| link.newest_issued_ms.is_some() || (needs_issuer && !link.ended.is_empty())))
+    }
 }

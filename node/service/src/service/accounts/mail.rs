@@ -1,13 +1,14 @@
 //! A user's mail address, and the links that go to it. The node sends the mails.
 
 use madang_model::Since;
-use madang_model::id::UserId;
+use madang_model::id::{ShardId, UserId};
 use madang_model::row::{MailRow, ResetLinkMaker};
 use madang_protocol::accounts::Empty;
 use madang_protocol::accounts::reset_links::{ByAccountLink, MyMail, SetMail};
 use madang_rules::command::{AccountLinkOp, AccountOp, Refusal};
 
 use crate::auth::AccountLinkCode;
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 use crate::validity::current;
@@ -16,6 +17,10 @@ use crate::validity::current;
 const CONFIRMATION_MS: u64 = 24 * 3_600_000;
 /// If more accounts have one address, only the first by name get a reset link.
 const ACCOUNTS_MAX: usize = 5;
+
+lookup!(USERS_WITH_MAIL(readers, address: String, shard: ShardId) -> Vec<UserId> {
+    Ok(readers.of(*shard).await?.users_with_mail(address, ACCOUNTS_MAX).await?)
+});
 
 /// A link that is to be mailed.
 pub struct MailedLink {
@@ -91,10 +96,10 @@ impl Service {
 
     async fn find_by_mail(&self, address: &str) -> Result<Vec<UserId>, ServiceError> {
         let readers = &self.readers();
-        let read = |shard| async move {
-            Ok::<_, ServiceError>(readers.of(shard).await?.users_with_mail(address, ACCOUNTS_MAX).await?)
-        };
-        let mut users: Vec<UserId> = readers.of_each_shard(read).await?.into_iter().flatten().collect();
+        let mut users = readers
+            .look_up_available(&USERS_WITH_MAIL, &address.to_owned(), readers.shards())
+            .await?
+            .concat();
         if users.is_empty() && readers.completeness().is_partial() {
             return Err(ServiceError::Unavailable("a shard with accounts cannot be read".to_owned()));
         }

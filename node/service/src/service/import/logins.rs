@@ -80,7 +80,7 @@ impl Service {
         let row = self.account_row(user).await?;
         if row.password_hash != NO_PASSWORD
             || self.linked_identity(user).await? != Some(identity)
-            || self.logs_in_elsewhere(user, &row).await?
+            || self.readers().logs_in_elsewhere(user, &row).await?
         {
             return refused(format!("{user} already has a way to log in"));
         }
@@ -99,7 +99,8 @@ impl Service {
             return refused(format!("this subject belongs to {other}; {command} takes it from that account"));
         }
         let row = self.account_row(user).await?;
-        let has_one = self.subject_of(user).await?.is_some() || self.logs_in_elsewhere(user, &row).await?;
+        let has_one =
+            self.subject_of(user).await?.is_some() || self.readers().logs_in_elsewhere(user, &row).await?;
         if has_one && self.linked_identity(user).await? != Some(identity) {
             return refused(format!("{user} has another subject; {command} replaces it"));
         }

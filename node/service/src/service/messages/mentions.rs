@@ -6,22 +6,21 @@
 
 use std::sync::Arc;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::TryStreamExt;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
 use madang_protocol::Operation;
 use madang_protocol::messages::annotations::{MentionList, MentionsPage};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
-use tokio::task::coop;
+use serde::{Deserialize, Serialize};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{EverybodyMentionKey, MentionsCursor};
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
-/// Rooms or messages that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 /// Bytes of one room's mentions of everybody in a page. The rest follows on the next page.
 const CALL_BYTES_MAX: usize = 64 * 1024;
 
@@ -29,7 +28,8 @@ const CALL_BYTES_MAX: usize = 64 * 1024;
 type Named = (u64, Option<Arc<RoomEvent>>);
 
 /// Mentions of everybody.
-struct EverybodyMentions {
+#[derive(Serialize, Deserialize)]
+pub(crate) struct EverybodyMentions {
     /// The messages, newest first.
     found: Vec<Arc<RoomEvent>>,
     /// Older mentions may exist behind this one.
@@ -51,12 +51,10 @@ impl Service {
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let rows = reader.mentions(&caller.user, after.number, limit + 1).await?;
-        let (from, user) = (&readers, &caller.user);
-        let found = rows.into_iter().map(|(number, row)| async move {
-            let event = from.if_available(from.shard_of(&row.room), from.mentioned(user, &row)).await?;
-            Ok::<_, ServiceError>((number, event.flatten()))
-        });
-        let mut named: Vec<Named> = stream::iter(found).buffered(READS_AT_ONCE).try_collect().await?;
+        let (user, keys) = (&caller.user, rows.into_iter().map(|(number, row)| (row.room, (number, row))));
+        let found = readers.look_up_all(&MENTIONS_BY_NAME, user, keys).await?;
+        let mut named: Vec<Named> =
+            found.into_iter().map(|((_, (number, _)), event)| (number, event.flatten())).collect();
         let mut calls = readers.calls_of_everybody(&caller.user, after.call, limit).await?;
         let blocked = readers.blocked_by(user).await?;
         calls.found.retain(|event| !blocked.contains(&event.row.user));
@@ -128,6 +126,28 @@ fn mentions_everybody(event: &RoomEvent, user: &UserId) -> bool {
     *everybody == Everybody::Yes && event.row.user != *user && !users.contains(user)
 }
 
+lookup!(MENTIONS_BY_NAME(
+    readers, user: UserId, (_, (_, row)): (RoomId, (u64, MentionRow))
+) -> Option<Arc<RoomEvent>> {
+    readers.mentioned(user, row).await
+});
+
+lookup! {
+    /// If a room has mentions of everybody since the user has entered it: the time of its last event, and their seqs, newest first.
+    EVERYBODY_SEQS(readers, (): (), (room, entered_seq): (RoomId, u64)) -> Option<(u64, Vec<u64>)> {
+        let row = readers.of_room(room).await?.room(room).await?;
+        let Some(row) = row.filter(|row| row.life != RoomLife::Deleted) else { return Ok(None) };
+        let seqs: Vec<u64> = row.calls.into_iter().rev().filter(|seq| seq > entered_seq).collect();
+        Ok((!seqs.is_empty()).then_some((row.last_event_ms, seqs)))
+    }
+}
+
+lookup!(EVERYBODY_MENTIONS(
+    readers, after: Option<EverybodyMentionKey>, (room, (_, seqs)): (RoomId, (u64, Vec<u64>))
+) -> EverybodyMentions {
+    readers.calls_of_room(*room, seqs.clone(), *after).await
+});
+
 impl ShardReaders {
     /// The message of a mention, if it still mentions the user and the user may read it.
     async fn mentioned(
@@ -138,7 +158,6 @@ impl ShardReaders {
         if row.state == Switch::Off {
             return Ok(None);
         }
-        coop::consume_budget().await;
         match self.joined(user, &row.room).await {
             Ok(_) => {
                 let event = self.of_room(&row.room).await?.event(&row.room, row.seq).await?;
@@ -159,27 +178,16 @@ impl ShardReaders {
     ) -> Result<EverybodyMentions, ServiceError> {
         let (rooms, _) = self.room_list(user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-        let rooms = joined.map(|(room, row)| async move {
-            coop::consume_budget().await;
-            let room_row = async { Ok(self.of_room(&room).await?.room(&room).await?) };
-            let room_row = self.if_available(self.shard_of(&room), room_row).await?.flatten();
-            let room_row = room_row.filter(|row| row.life != RoomLife::Deleted);
-            let last_ms = room_row.as_ref().map_or(0, |row| row.last_event_ms);
-            let calls = room_row.map_or_else(Vec::new, |row| row.calls);
-            let seqs: Vec<u64> = calls.into_iter().rev().filter(|seq| *seq > row.room_seq).collect();
-            Ok::<_, ServiceError>((last_ms, room, seqs))
-        });
-        let rooms: Vec<(u64, RoomId, Vec<u64>)> =
-            stream::iter(rooms).buffer_unordered(READS_AT_ONCE).try_collect().await?;
-        let mut rooms: Vec<_> = rooms.into_iter().filter(|(_, _, seqs)| !seqs.is_empty()).collect();
-        rooms.sort_unstable_by_key(|(last_ms, room, _)| std::cmp::Reverse((*last_ms, *room)));
-        let rooms = rooms.into_iter().map(|(last_ms, room, seqs)| async move {
-            self.calls_of_room(room, seqs, after).await.map(|calls| (last_ms, calls))
-        });
-        let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);
+        let rooms =
+            self.look_up_all(&EVERYBODY_SEQS, &(), joined.map(|(room, row)| (room, row.room_seq))).await?;
+        let mut rooms: Vec<_> =
+            rooms.into_iter().filter_map(|((room, _), found)| Some((room, found??))).collect();
+        rooms.sort_unstable_by_key(|(room, (last_ms, _))| std::cmp::Reverse((*last_ms, *room)));
+        let mut rooms = self.look_up(&EVERYBODY_MENTIONS, &after, rooms);
         // Down to the newest cut the mentions of all rooms are complete.
         let (mut found, mut cut) = (Vec::new(), None::<EverybodyMentionKey>);
-        while let Some((last_ms, calls)) = rooms.try_next().await? {
+        while let Some(((_, (last_ms, _)), calls)) = rooms.try_next().await? {
+            let Some(calls) = calls else { continue };
             // This room and all further ones have been silent since before the cut.
             if cut.is_some_and(|cut| last_ms < cut.at_ms) {
                 break;

@@ -1,10 +1,9 @@
 //! Moves read markers, and shows the read and delivery receipts of a room.
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{Feature, MemberRow, MemberState, ReadPrivacy, UnreadCounts};
+use madang_model::row::{Feature, MemberRow, MemberState, ReadPrivacy, UnreadCounts, UserRoomRow};
 use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::messages::reading::{MarkRead, ReadMark, ReadScope};
 use madang_protocol::people::{MarkReceived, Receipt, Receipts, ReceivedMark};
@@ -13,9 +12,8 @@ use madang_rules::command::{MarkerMove, Refusal, Reply, RoomOp};
 use madang_rules::room::RECEIPTS_MEMBERS_MAX;
 
 use super::send::unexpected;
-use super::unread::READS_AT_ONCE;
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
+use crate::service::room_views::LIST_ENTRIES;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
 
@@ -101,9 +99,12 @@ impl Service {
         }
         let (mut pages, mut receipts) = (MemberPages::all(reader, room), Vec::new());
         while let Some(members) = pages.next_page().await? {
-            let page = members.into_iter().map(|(user, row)| receipt(&readers, room, user, row));
-            let page: Vec<Receipt> = stream::iter(page).buffered(READS_AT_ONCE).try_collect().await?;
-            receipts.extend(page);
+            let listed = readers
+                .look_up_all(&LIST_ENTRIES, &(), members.iter().map(|(user, _)| (user.clone(), room)))
+                .await?;
+            receipts.extend(
+                members.into_iter().zip(listed).map(|((user, row), (_, listed))| receipt(user, &row, listed)),
+            );
         }
         Ok(Receipts { receipts })
     }
@@ -116,19 +117,12 @@ impl Service {
     }
 }
 
-/// The receipt of a member. The member's own list of rooms says since when.
-async fn receipt(
-    readers: &ShardReaders,
-    room: RoomId,
-    user: UserId,
-    row: MemberRow,
-) -> Result<Receipt, ServiceError> {
-    let listed = async { Ok(readers.of_user(&user).await?.user_room(&user, &room).await?) };
-    let listed = readers.if_available(readers.shard_of_user(&user), listed).await?;
+/// The receipt of a member. The entry in the member's own list of rooms says since when, if that could be read.
+fn receipt(user: UserId, row: &MemberRow, listed: Option<Option<UserRoomRow>>) -> Receipt {
     // If the list lacks the room, the member has come a moment ago, and the receipt began there.
     let since = listed.map(|listed| {
         let joined = listed.filter(|listed| listed.state == Some(MemberState::Joined));
         joined.map_or(row.shown_seq, |listed| listed.room_seq)
     });
-    Ok(Receipt { user, read_seq: row.shown_seq, received_seq: row.received_seq.max(row.shown_seq), since })
+    Receipt { user, read_seq: row.shown_seq, received_seq: row.received_seq.max(row.shown_seq), since }
 }

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::TryStreamExt;
 use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::views::RoomView;
 use madang_cluster::{Freshness, LogPage, ShardReader};
@@ -20,13 +20,14 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, MemberState, SectionsRow, UserRoomRow};
 use madang_rules::event::RoomEvent;
 use madang_rules::slots::SlotMap;
+use serde::{Deserialize, Serialize};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
+use crate::service::opening::LOG_ENDS;
 use crate::service::readers::ShardReaders;
 use crate::service::{RoomList, Service, ServiceError};
 
-/// Rooms or shards that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 /// Events in the first page of a room: most rooms have few new events.
 const FIRST_PAGE_EVENTS: usize = 20;
 /// Events in each page after that.
@@ -38,7 +39,7 @@ const EVENT_BYTES: usize = 128;
 const SPLIT_HEARD_WITHIN: Duration = Duration::from_secs(1);
 
 /// The most that a session may have missed. Above that the answer is [`Resumed::Limited`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResumeLimits {
     /// Events of all rooms together.
     pub events_max: usize,
@@ -123,7 +124,7 @@ impl Service {
     ) -> Resumed {
         let found = loop {
             let slots = self.0.cluster.slots();
-            let search = Search { service: self, readers: self.readers(), caller, since, limits };
+            let search = Search { readers: self.readers(), caller, since, limits };
             let found = search.run(slots, &list).await;
             // Positions that were read across a split may be of either half.
             if self.0.cluster.slots() == slots {
@@ -142,7 +143,6 @@ impl Service {
 }
 
 struct Search<'a> {
-    service: &'a Service,
     readers: ShardReaders,
     caller: &'a Caller,
     since: &'a Positions,
@@ -150,7 +150,7 @@ struct Search<'a> {
 }
 
 /// A joined room, and where the events begin that may have been missed: behind both of these.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Serialize, Deserialize)]
 struct OwedRoom {
     room: RoomId,
     entered_seq: u64,
@@ -158,12 +158,23 @@ struct OwedRoom {
 }
 
 /// A room with missed events.
-#[derive(Clone, Copy)]
-struct MissedRange {
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct MissedRange {
     owed: OwedRoom,
     through_pos: u64,
     /// The log goes at least up to here.
     last_seq: u64,
+}
+
+/// What was missed in one room.
+#[derive(Serialize, Deserialize)]
+pub(crate) enum MissedInRoom {
+    /// These events, oldest first.
+    Events(Vec<Arc<RoomEvent>>),
+    /// The stay that the user's list names has ended, whether or not the user has come back since.
+    StayEnded,
+    /// Too much, or the log does not show it.
+    Unknown,
 }
 
 impl Search<'_> {
@@ -233,14 +244,13 @@ impl Search<'_> {
         home: ShardId,
         told: &mut Positions,
     ) -> Result<Vec<MissedRange>, SearchEnd> {
-        let looks = by_shard.into_iter().map(|(shard, rooms)| async move {
-            let ends =
-                self.current(shard).await?.log_ends(rooms.iter().map(|owed| owed.room).collect()).await?;
-            Ok::<_, SearchEnd>((shard, rooms, ends))
-        });
-        let looked: Vec<_> = stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
+        let ids = |(shard, rooms): (&ShardId, &Vec<OwedRoom>)| {
+            (*shard, rooms.iter().map(|owed| owed.room).collect())
+        };
+        let looked = self.readers.look_up_all(&LOG_ENDS, &(), by_shard.iter().map(ids)).await?;
         let mut behind = Vec::new();
-        for (shard, rooms, ends) in looked {
+        for ((shard, rooms), (_, ends)) in by_shard.into_iter().zip(looked) {
+            let ends = ends.ok_or(SearchEnd::Answer(Resumed::Limited))?;
             if ends.pos < self.since.of(shard) {
                 return Err(SearchEnd::Answer(Resumed::Reset));
             }
@@ -267,14 +277,21 @@ impl Search<'_> {
         behind: Vec<MissedRange>,
         ended_stays: &mut Vec<(RoomId, u64)>,
     ) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
-        let rooms =
-            behind.into_iter().map(|behind| async move { (behind.owed, self.events_of(behind).await) });
-        let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);
+        let asked = (self.caller.user.clone(), self.limits);
+        let mut rooms = self.readers.look_up(
+            &MISSED_EVENTS,
+            &asked,
+            behind.into_iter().map(|range| (range.owed.room, range)),
+        );
         let (mut events, mut bytes) = (Vec::new(), 0);
-        while let Some((owed, found)) = rooms.next().await {
-            let Some(found) = found? else {
-                ended_stays.push((owed.room, owed.entered_seq));
-                continue;
+        while let Some(((room, range), found)) = rooms.try_next().await? {
+            let found = match found {
+                Some(MissedInRoom::Events(found)) => found,
+                Some(MissedInRoom::StayEnded) => {
+                    ended_stays.push((room, range.owed.entered_seq));
+                    continue;
+                }
+                Some(MissedInRoom::Unknown) | None => return Err(SearchEnd::Answer(Resumed::Limited)),
             };
             bytes += found.iter().map(|event| weight(event)).sum::<usize>();
             events.extend(in_turn(found));
@@ -287,61 +304,75 @@ impl Search<'_> {
         Ok(events.into_iter().map(|(_, event)| event).collect())
     }
 
-    /// The missed events of one room, oldest first. `None`: the stay that the user's list names has ended, whether or
-    /// not the user has come back since.
-    async fn events_of(&self, behind: MissedRange) -> Result<Option<Vec<Arc<RoomEvent>>>, SearchEnd> {
-        let MissedRange { owed, through_pos, last_seq } = behind;
-        let is_owed = |event: &RoomEvent| event.seq > owed.entered_seq && event.row.pos > owed.since_pos;
-        let reader = self.readers.of_room(&owed.room).await?;
-        // The cursor may cover the event by which the user has left, while the user's list does not say so yet.
-        let member = reader.member(&owed.room, &self.caller.user).await?;
-        if member.is_none_or(|row| row.state != MemberState::Joined) {
-            return Ok(None);
-        }
-        // From the newest event on: the user may have come back behind `last_seq`.
-        let (mut page, mut limit, mut reaches_seq) = (LogPage::Newest, FIRST_PAGE_EVENTS, last_seq);
-        let (mut events, mut bytes) = (Vec::new(), 0);
-        loop {
-            let found = reader.events(&owed.room, page, limit, self.limits.bytes_max).await?;
-            // The log does not have what its end has promised.
-            if found.events.last().is_none_or(|newest| newest.seq < reaches_seq) {
-                return Err(SearchEnd::Answer(Resumed::Limited));
-            }
-            let next =
-                found.events.first().filter(|oldest| found.more && is_owed(oldest)).map(|oldest| oldest.seq);
-            for event in found.events.into_iter().rev().filter(|event| is_owed(event)) {
-                if shows_end_of_stay(&event, &self.caller.user) {
-                    return Ok(None);
-                }
-                if event.row.pos <= through_pos {
-                    bytes += weight(&event);
-                    events.push(event);
-                }
-            }
-            if events.len() > self.limits.events_max || bytes > self.limits.bytes_max {
-                return Err(SearchEnd::Answer(Resumed::Limited));
-            }
-            let Some(next) = next else { break };
-            (page, limit, reaches_seq) = (LogPage::Before(next), PAGE_EVENTS, next - 1);
-        }
-        Ok(Some(events.into_iter().rev().collect()))
-    }
-
     /// The current state of those rooms that the user has joined or is invited to.
     async fn views(&self, moved: &[(RoomId, UserRoomRow)]) -> Result<Vec<RoomView>, SearchEnd> {
         let here: Vec<_> = moved.iter().filter_map(|(room, row)| Some((*room, row.state?))).collect();
-        let views = here.into_iter().map(|(room, state)| async move {
-            self.current(self.service.0.cluster.slots().of_room(&room)).await?;
-            match self.readers.room(&self.caller.user, &room).await {
-                // Otherwise the user has joined or left it meanwhile.
-                Ok(view) => Ok(view.my.as_ref().is_some_and(|my| my.state == state).then_some(view)),
-                Err(ServiceError::NoRoom(_)) => Ok(None),
-                Err(error) => Err(SearchEnd::Failed(error)),
-            }
-        });
-        let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(views.into_iter().flatten().collect())
+        let (readers, user) = (&self.readers, &self.caller.user);
+        if here.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (mut views, _) =
+            readers.listed_rooms(user, here.iter().map(|(room, _)| *room).collect(), usize::MAX).await?;
+        let shards = here.iter().map(|(room, _)| readers.shard_of(room)).chain([readers.shard_of_user(user)]);
+        if readers.freshness_of(shards) == Freshness::Stale {
+            return Err(SearchEnd::Answer(Resumed::Limited));
+        }
+        // Otherwise the user has joined or left it meanwhile.
+        views.retain(|view| view.my.as_ref().is_some_and(|my| here.contains(&(view.room, my.state))));
+        Ok(views)
     }
+}
+
+lookup!(MISSED_EVENTS(
+    readers, (user, limits): (UserId, ResumeLimits), (_, range): (RoomId, MissedRange)
+) -> MissedInRoom {
+    events_of(readers, user, *limits, *range).await
+});
+
+async fn events_of(
+    readers: &ShardReaders,
+    user: &UserId,
+    limits: ResumeLimits,
+    behind: MissedRange,
+) -> Result<MissedInRoom, ServiceError> {
+    let MissedRange { owed, through_pos, last_seq } = behind;
+    let is_owed = |event: &RoomEvent| event.seq > owed.entered_seq && event.row.pos > owed.since_pos;
+    let reader = readers.of_room(&owed.room).await?;
+    if reader.freshness() == Freshness::Stale {
+        return Ok(MissedInRoom::Unknown);
+    }
+    // The cursor may cover the event by which the user has left, while the user's list does not say so yet.
+    let member = reader.member(&owed.room, user).await?;
+    if member.is_none_or(|row| row.state != MemberState::Joined) {
+        return Ok(MissedInRoom::StayEnded);
+    }
+    // From the newest event on: the user may have come back behind `last_seq`.
+    let (mut page, mut limit, mut reaches_seq) = (LogPage::Newest, FIRST_PAGE_EVENTS, last_seq);
+    let (mut events, mut bytes) = (Vec::new(), 0);
+    loop {
+        let found = reader.events(&owed.room, page, limit, limits.bytes_max).await?;
+        // The log does not have what its end has promised.
+        if found.events.last().is_none_or(|newest| newest.seq < reaches_seq) {
+            return Ok(MissedInRoom::Unknown);
+        }
+        let next =
+            found.events.first().filter(|oldest| found.more && is_owed(oldest)).map(|oldest| oldest.seq);
+        for event in found.events.into_iter().rev().filter(|event| is_owed(event)) {
+            if shows_end_of_stay(&event, user) {
+                return Ok(MissedInRoom::StayEnded);
+            }
+            if event.row.pos <= through_pos {
+                bytes += weight(&event);
+                events.push(event);
+            }
+        }
+        if events.len() > limits.events_max || bytes > limits.bytes_max {
+            return Ok(MissedInRoom::Unknown);
+        }
+        let Some(next) = next else { break };
+        (page, limit, reaches_seq) = (LogPage::Before(next), PAGE_EVENTS, next - 1);
+    }
+    Ok(MissedInRoom::Events(events.into_iter().rev().collect()))
 }
 
 /// Whether an event shows that a stay of this user, which began before it, has ended. The user can enter or be invited only

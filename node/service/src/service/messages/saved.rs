@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::TryStreamExt;
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, SavedEntry, Switch};
@@ -16,12 +16,11 @@ use madang_rules::account::saved::SAVED_MAX;
 use madang_rules::command::{AccountOp, Refusal};
 use madang_rules::event::RoomEvent;
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size, responses};
 
-/// Messages that are read at the same time.
-const READS_AT_ONCE: usize = 16;
 const FULL: &str = "the list of saved messages is full: it has places for 500. Take one out first";
 
 impl Service {
@@ -82,18 +81,15 @@ impl Service {
         };
         older.retain(|entry| entry.number < before);
         let left = older.len();
-        let read = older.into_iter().rev().take(limit).map(|entry| async move {
-            let message = match content {
-                SavedContent::Messages => {
-                    readers
-                        .if_available(readers.shard_of(&entry.room), readers.saved_message(user, entry))
-                        .await?
-                }
-                SavedContent::References => Some(None),
-            };
-            Ok::<_, ServiceError>((entry, message))
-        });
-        let mut entries: Vec<_> = stream::iter(read).buffered(READS_AT_ONCE).try_collect().await?;
+        let page = older.into_iter().rev().take(limit);
+        let mut entries: Vec<_> = match content {
+            SavedContent::Messages => {
+                let found =
+                    readers.look_up_all(&SAVED_MESSAGES, user, page.map(|entry| (entry.room, entry))).await?;
+                found.into_iter().map(|((_, entry), message)| (entry, message)).collect()
+            }
+            SavedContent::References => page.map(|entry| (entry, Some(None))).collect(),
+        };
         let sizes = entries
             .iter()
             .map(|(_, message)| message.iter().flatten().map(|event| json_size::event(event)).sum());
@@ -109,6 +105,13 @@ impl Service {
         Ok(SavedMessages { saved, next, stale, partial })
     }
 }
+
+lookup!(SAVED_MESSAGES(readers, user: UserId, (room, entry): (RoomId, SavedEntry)) -> Option<Arc<RoomEvent>> {
+    match readers.living_message(user, room, entry.seq).await {
+        Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => Ok(None),
+        found => found.map(Some),
+    }
+});
 
 impl ShardReaders {
     /// A message that is not deleted, of a room that the user has joined.
@@ -127,28 +130,15 @@ impl ShardReaders {
         }
     }
 
-    /// The message of an entry; `None`: the user cannot read it. A shard that does not answer is an error.
-    async fn saved_message(
-        &self,
-        user: &UserId,
-        entry: SavedEntry,
-    ) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
-        match self.living_message(user, &entry.room, entry.seq).await {
-            Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => Ok(None),
-            found => found.map(Some),
-        }
-    }
-
     async fn first_unreadable(
         &self,
         user: &UserId,
         entries: Vec<SavedEntry>,
     ) -> Result<Option<SavedEntry>, ServiceError> {
-        let read =
-            entries.into_iter().map(|entry| async move { (entry, self.saved_message(user, entry).await) });
-        let mut read = stream::iter(read).buffered(READS_AT_ONCE);
-        while let Some((entry, message)) = read.next().await {
-            if message?.is_none() {
+        let mut read =
+            self.look_up(&SAVED_MESSAGES, user, entries.into_iter().map(|entry| (entry.room, entry)));
+        while let Some(((room, entry), message)) = read.try_next().await? {
+            if message.ok_or_else(|| ServiceError::unreadable(self.shard_of(&room)))?.is_none() {
                 return Ok(Some(entry));
             }
         }

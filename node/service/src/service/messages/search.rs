@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::StreamExt;
 use futures_util::future::try_join_all;
-use futures_util::{StreamExt, stream};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
@@ -15,15 +15,14 @@ use madang_protocol::search::{FoundEvent, FoundMessages, HasContent, SearchMessa
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use madang_search::{Rewording, WordMatcher, may_be_unfinished};
-use tokio::task::coop;
 
+use crate::lookups::lookup;
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, WordOptions, indexed};
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{SearchCursor, SearchForm, SearchStage};
+use crate::service::views::PROFILES;
 use crate::service::{Completeness, Service, ServiceError, page_cursor, responses};
 
-/// Names that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 /// How long a search waits for names, whose shards it does not need otherwise.
 const NAMES_WITHIN: Duration = Duration::from_secs(2);
 /// Words with so many hits are equally common.
@@ -196,22 +195,14 @@ impl Service {
     /// The names under which users are shown now, and whether some could not be read.
     async fn shown_names(&self, users: Vec<UserId>) -> (Vec<(UserId, String)>, bool) {
         let (readers, mut left) = (self.readers(), users.len());
-        let profiles = users.into_iter().map(|user| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                readers.profile(&user).await
-            }
-        });
-        let profiles = stream::iter(profiles).buffer_unordered(READS_AT_ONCE);
+        let profiles = readers.look_up(&PROFILES, &(), users);
         let profiles: Vec<_> = profiles.take_until(tokio::time::sleep(NAMES_WITHIN)).collect().await;
         let mut names = Vec::new();
         for profile in profiles {
-            match profile {
-                Ok(profile) if !profile.deleted => names.push((profile.user, profile.display_name)),
-                Ok(_) | Err(ServiceError::NoUser(_)) => {}
-                Err(_) => continue,
-            }
+            let Ok((user, Some(profile))) = profile else { continue };
+            names.extend(
+                profile.filter(|profile| !profile.deleted).map(|profile| (user, profile.display_name)),
+            );
             left -= 1;
         }
         (names, left > 0)
@@ -225,19 +216,22 @@ impl Service {
     ) -> Result<(Vec<Arc<RoomEvent>>, Completeness), ServiceError> {
         let mut seqs = BTreeMap::<RoomId, Vec<u64>>::new();
         hits.iter().for_each(|hit| seqs.entry(hit.room).or_default().push(hit.seq));
-        let (readers, mut events) = (self.readers(), BTreeMap::new());
-        for (room, seqs) in seqs {
-            let joined = readers.if_available(readers.shard_of(&room), readers.joined(&caller.user, &room));
-            if !matches!(joined.await, Ok(Some(_))) {
-                continue;
-            }
-            let read = readers.of_room(&room).await?.events_at(&room, seqs, usize::MAX).await?;
-            events.extend(read.into_iter().map(|event| ((room, event.seq), event)));
-        }
+        let readers = self.readers();
+        let found = readers.look_up_available(&FOUND_EVENTS, &caller.user, seqs).await?;
+        let mut events: BTreeMap<_, _> =
+            found.into_iter().flatten().map(|event| ((event.room, event.seq), event)).collect();
         let events = hits.iter().filter_map(|hit| events.remove(&(hit.room, hit.seq))).collect();
         Ok((events, readers.completeness()))
     }
 }
+
+lookup!(FOUND_EVENTS(readers, user: UserId, (room, seqs): (RoomId, Vec<u64>)) -> Vec<Arc<RoomEvent>> {
+    match readers.joined(user, room).await {
+        Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => return Ok(Vec::new()),
+        joined => joined?,
+    };
+    Ok(readers.of_room(room).await?.events_at(room, seqs.clone(), usize::MAX).await?)
+});
 
 /// Whether there is certainly no hit from here on.
 fn is_nothing(found: &MessageHits) -> bool {

@@ -1,9 +1,8 @@
 //! Lists the threads that a user follows, in all rooms.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
+use futures_util::TryStreamExt;
 use madang_cluster::DirectoryEntry;
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -11,14 +10,17 @@ use madang_model::row::ThreadCounts;
 use madang_protocol::Operation;
 use madang_protocol::messages::reading::{FollowedThread, FollowedThreads, FollowedThreadsPage};
 use madang_rules::event::RoomEvent;
+use serde::{Deserialize, Serialize};
 
-use super::unread::{CountedRoom, READS_AT_ONCE};
+use super::unread::CountedRoom;
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 /// A thread's place in the list, which begins with the greatest.
-struct ListedThread {
+#[derive(Serialize, Deserialize)]
+pub(crate) struct ListedThread {
     /// Whether it is unread, the time of its newest reply and that reply's seq, as a text that sorts like these; its room.
     key: (String, RoomId),
     last_seq: u64,
@@ -37,19 +39,20 @@ impl Service {
         let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         self.check_list_is_short(caller).await?;
         let readers = &self.readers();
-        let rooms = readers.rooms_with_threads(&caller.user).await?;
-        let rooms = readers.counted_rooms(&caller.user, rooms, |row| !row.markers.threads.is_empty()).await?;
-        let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
-        let listed: Vec<_> = stream::iter(listed).buffer_unordered(READS_AT_ONCE).try_collect().await?;
+        let by_shard = readers.by_shard(readers.joined_rooms(&caller.user).await?);
+        readers.share_blocks_of(&caller.user).await;
+        let listed = readers.look_up_available(&FOLLOWED_THREADS, &caller.user, by_shard).await?;
         let mut listed: Vec<ListedThread> = listed.into_iter().flatten().collect();
         listed.retain(|thread| after.as_ref().is_none_or(|after| thread.key < *after));
         listed.sort_by(|a, b| b.key.cmp(&a.key));
 
         let (mut threads, mut bytes, mut next) = (Vec::new(), 0, None);
+        let page =
+            listed.iter().take(limit).map(|thread| (thread.key.1, [thread.counts.root, thread.last_seq]));
+        let mut found = readers.look_up(&THREAD_ENDS, &(), page);
         for (taken, thread) in (1..).zip(&listed) {
-            let (room, counts) = (thread.key.1, thread.counts);
-            let seqs = vec![counts.root, thread.last_seq];
-            let events = readers.of_room(&room).await?.events_at(&room, seqs, usize::MAX).await?;
+            let (counts, events) =
+                (thread.counts, found.try_next().await?.and_then(|(_, events)| events).unwrap_or_default());
             // Retention may have removed the root meanwhile.
             if let Ok([root, last]) = <[Arc<RoomEvent>; 2]>::try_from(events) {
                 bytes += json_size::event(&root) + json_size::event(&last);
@@ -66,29 +69,23 @@ impl Service {
     }
 }
 
-impl ShardReaders {
-    /// The rooms in which a user may follow threads. It takes one read of each shard.
-    async fn rooms_with_threads(&self, user: &UserId) -> Result<Vec<RoomId>, ServiceError> {
-        let joined = self.joined_rooms(user).await?;
-        if !self.supports(Since::LongRoomLists) {
-            return Ok(joined);
-        }
-        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
-        for room in joined {
-            by_shard.entry(self.shard_of(&room)).or_default().push(room);
-        }
-        let mut reads = Vec::new();
-        for (shard, rooms) in by_shard {
-            let read = async move {
-                Ok::<_, ServiceError>(self.of(shard).await?.rooms_with_threads(user, rooms).await?)
-            };
-            reads.push(self.if_available(shard, read));
-        }
-        let found: Vec<Option<Vec<RoomId>>> =
-            stream::iter(reads).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(found.into_iter().flatten().flatten().collect())
+lookup!(FOLLOWED_THREADS(readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<ListedThread> {
+    let mut rooms = rooms.clone();
+    if readers.supports(Since::LongRoomLists) {
+        rooms = readers.of(*shard).await?.rooms_with_threads(user, rooms).await?;
     }
+    let mut listed = Vec::new();
+    for room in readers.counted_rooms(user, (*shard, &rooms), |row| !row.markers.threads.is_empty()).await? {
+        listed.extend(readers.listed_threads(room).await?);
+    }
+    Ok(listed)
+});
 
+lookup!(THREAD_ENDS(readers, (): (), (room, seqs): (RoomId, [u64; 2])) -> Vec<Arc<RoomEvent>> {
+    Ok(readers.of_room(room).await?.events_at(room, seqs.to_vec(), usize::MAX).await?)
+});
+
+impl ShardReaders {
     async fn listed_threads(&self, counted: CountedRoom) -> Result<Vec<ListedThread>, ServiceError> {
         let (room, threads) = (counted.room, counted.counts.threads);
         let roots = threads.iter().map(|thread| thread.root).collect();

@@ -1,7 +1,5 @@
 //! The unread messages of a user in all rooms. `crate::unread_counts` counts those of each room.
 
-use std::collections::BTreeMap;
-
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -10,12 +8,13 @@ use madang_protocol::accounts::Empty;
 use madang_protocol::people::Unread;
 use tokio::task::coop;
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 
-/// Rooms that are read at the same time.
-pub(super) const READS_AT_ONCE: usize = 32;
+/// Rooms of one shard that are read at the same time.
+const READS_AT_ONCE: usize = 8;
 /// Rooms of a shard whose rows one query reads.
 const ROOMS_PER_QUERY: usize = 64;
 
@@ -34,20 +33,26 @@ impl Service {
         self.check_list_is_short(caller).await?;
         let readers = self.readers();
         let rooms = readers.joined_rooms(&caller.user).await?;
-        let rooms = readers.counted_rooms(&caller.user, rooms, |_| true).await?;
-        let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
+        readers.share_blocks_of(&caller.user).await;
+        let sums = readers.look_up_available(&UNREAD_SUMS, &caller.user, readers.by_shard(rooms)).await?;
+        let [rooms, unread, mentions, unread_in_threads, threads] =
+            std::array::from_fn(|index| sums.iter().filter_map(|sums| sums.get(index)).sum());
         let (stale, partial) = readers.stale_and_partial();
-        Ok(Unread {
-            rooms: sum(|counts| u64::from(counts.unread > 0)),
-            unread: sum(|counts| counts.unread),
-            mentions: sum(|counts| counts.mentions),
-            unread_in_threads: sum(|counts| counts.unread_in_threads),
-            threads: sum(|counts| counts.threads.iter().filter(|thread| thread.unread > 0).count() as u64),
-            stale,
-            partial,
-        })
+        Ok(Unread { rooms, unread, mentions, unread_in_threads, threads, stale, partial })
     }
 }
+
+lookup!(UNREAD_SUMS(readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> [u64; 5] {
+    let rooms = readers.counted_rooms(user, (*shard, rooms), |_| true).await?;
+    let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
+    Ok([
+        sum(|counts| u64::from(counts.unread > 0)),
+        sum(|counts| counts.unread),
+        sum(|counts| counts.mentions),
+        sum(|counts| counts.unread_in_threads),
+        sum(|counts| counts.threads.iter().filter(|thread| thread.unread > 0).count() as u64),
+    ])
+});
 
 impl ShardReaders {
     /// What is unread for a user in a room. `None`: the user has not joined it.
@@ -66,43 +71,43 @@ impl ShardReaders {
         Ok(joined.map(|(room, _)| room).collect())
     }
 
-    /// What is unread for a user in those of these rooms in which the user's row is wanted.
+    /// What is unread for a user in those of these rooms of a shard in which the user's row is wanted.
     pub(super) async fn counted_rooms(
         &self,
         user: &UserId,
-        joined: Vec<RoomId>,
+        (shard, joined): (ShardId, &[RoomId]),
         is_wanted: fn(&MemberRow) -> bool,
     ) -> Result<Vec<CountedRoom>, ServiceError> {
-        let counted = self.memberships(user, joined).await.into_iter().map(|(room, rows)| async move {
-            coop::consume_budget().await;
-            self.if_available(self.shard_of(&room), self.counted_room(user, room, rows, is_wanted)).await
-        });
+        let counted =
+            self.memberships(user, shard, joined).await.into_iter().map(|(room, rows)| async move {
+                coop::consume_budget().await;
+                self.if_available(shard, self.counted_room(user, room, rows, is_wanted)).await
+            });
         let counted: Vec<_> = stream::iter(counted).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         Ok(counted.into_iter().flatten().flatten().collect())
     }
 
     /// The rooms with their rows, from a few queries. A room without them is to be read alone: that follows a split, and
     /// tells a row that does not exist from one that a stale replica lacks.
-    async fn memberships(&self, user: &UserId, rooms: Vec<RoomId>) -> Vec<(RoomId, Option<MembershipRows>)> {
+    async fn memberships(
+        &self,
+        user: &UserId,
+        shard: ShardId,
+        rooms: &[RoomId],
+    ) -> Vec<(RoomId, Option<MembershipRows>)> {
         if !self.supports(Since::BatchedMemberships) {
-            return rooms.into_iter().map(|room| (room, None)).collect();
-        }
-        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
-        for room in rooms {
-            by_shard.entry(self.shard_of(&room)).or_default().push(room);
+            return rooms.iter().map(|room| (*room, None)).collect();
         }
         let mut reads = Vec::new();
-        for (&shard, rooms) in &by_shard {
-            for rooms in rooms.chunks(ROOMS_PER_QUERY) {
-                reads.push(async move {
-                    let read = async {
-                        Ok::<_, ServiceError>(self.of(shard).await?.memberships(user, rooms.to_vec()).await?)
-                    };
-                    let found = self.if_available(shard, read).await;
-                    let mut rows = found.ok().flatten().into_iter().flatten();
-                    rooms.iter().map(|room| (*room, rows.next().flatten())).collect::<Vec<_>>()
-                });
-            }
+        for rooms in rooms.chunks(ROOMS_PER_QUERY) {
+            reads.push(async move {
+                let read = async {
+                    Ok::<_, ServiceError>(self.of(shard).await?.memberships(user, rooms.to_vec()).await?)
+                };
+                let found = self.if_available(shard, read).await;
+                let mut rows = found.ok().flatten().into_iter().flatten();
+                rooms.iter().map(|room| (*room, rows.next().flatten())).collect::<Vec<_>>()
+            });
         }
         stream::iter(reads).buffer_unordered(READS_AT_ONCE).concat().await
     }

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Name;
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
@@ -18,16 +17,32 @@ use super::wire::{
     AccountSuspension,
 };
 use crate::auth::random_password;
+use crate::lookups::lookup;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
 use crate::service::{Completeness, Expiry, Service, ServiceError, fresh_id, page_cursor};
 
 /// Accounts on a page at most.
 const PAGE_MAX: usize = 200;
-/// Rows that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 /// How often a new password is tried if another one is set at the same time.
 const LOOKS: usize = 3;
+
+/// An account, and whether its user logs in elsewhere.
+type ListedAccount = (UserId, UserRow, bool);
+
+lookup!(LISTED_ACCOUNTS(readers, (): (), user: UserId) -> Option<ListedAccount> {
+    let Some(row) = readers.of_user(user).await?.user(user).await? else { return Ok(None) };
+    readers.listed_account(user, row).await.map(Some)
+});
+
+impl ShardReaders {
+    async fn listed_account(&self, user: &UserId, row: UserRow) -> Result<ListedAccount, ServiceError> {
+        // A command line of an earlier release cannot read the field.
+        let logs_in_elsewhere =
+            self.supports(Since::IssueTimes) && self.logs_in_elsewhere(user, &row).await?;
+        Ok((user.clone(), row, logs_in_elsewhere))
+    }
+}
 
 impl Service {
     /// Accounts whose user name or display name begins with `search`, or all of them by user name.
@@ -45,15 +60,7 @@ impl Service {
             found(&readers, &search, after.clone(), limit).await.map(|found| (found, readers))
         };
         let ((users, next), readers) = self.read_across_splits(read).await?;
-        let rows = users.into_iter().map(|user| {
-            let readers = &readers;
-            async move {
-                let row = readers.of_user(&user).await?.user(&user).await?;
-                Ok::<_, ServiceError>(row.map(|row| (user, row)))
-            }
-        });
-        let rows: Vec<Option<(UserId, UserRow)>> =
-            stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
+        let rows = readers.look_up_available(&LISTED_ACCOUNTS, &(), users).await?;
         let accounts = self.summaries(rows.into_iter().flatten().collect()).await?;
         Ok((AccountPage { accounts, next: next.as_ref().map(page_cursor::text) }, readers.completeness()))
     }
@@ -106,7 +113,7 @@ impl Service {
         }
         let rooms = count(joined);
         let sessions = self.sessions_of(user, current).await?;
-        let summary = self.summaries(vec![(user.clone(), row)]).await?.pop();
+        let summary = self.summaries(vec![readers.listed_account(user, row).await?]).await?.pop();
         let summary = summary.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
         Ok((summary, rooms, sessions))
     }
@@ -118,7 +125,7 @@ impl Service {
         if row.bot_owner().is_some() {
             return Err(Refusal::NoUser.into());
         }
-        if row.password_hash == NO_PASSWORD && self.logs_in_elsewhere(user, &row).await? {
+        if row.password_hash == NO_PASSWORD && self.readers().logs_in_elsewhere(user, &row).await? {
             let what =
                 format!("{user} logs in elsewhere and gets no password here: renew it where {user} logs in");
             return Err(ServiceError::BadRequest { what });
@@ -216,27 +223,20 @@ impl Service {
         row.ok_or_else(|| ServiceError::NoUser(user.clone()))
     }
 
-    async fn summaries(&self, rows: Vec<(UserId, UserRow)>) -> Result<Vec<AccountSummary>, ServiceError> {
+    async fn summaries(&self, rows: Vec<ListedAccount>) -> Result<Vec<AccountSummary>, ServiceError> {
         let staff = self.staff_reader().await?;
         let mut roles: HashMap<UserId, StaffRole> =
             staff.all_staff().await?.into_iter().map(|(user, row)| (user, row.role)).collect();
         let named = rows
             .iter()
-            .filter(|(user, row)| row.bot_owner().is_none() && self.options().admins.contains(user));
-        roles.extend(named.map(|(user, _)| (user.clone(), StaffRole::Admin)));
-        let users = rows.iter().map(|(user, _)| user.clone()).collect();
+            .filter(|(user, row, _)| row.bot_owner().is_none() && self.options().admins.contains(user));
+        roles.extend(named.map(|(user, ..)| (user.clone(), StaffRole::Admin)));
+        let users = rows.iter().map(|(user, ..)| user.clone()).collect();
         let now_ms = self.now_ms();
         let suspended = staff.suspensions_of(users).await?.into_iter();
         let mut suspended: HashMap<UserId, SuspensionRow> =
             suspended.filter(|(_, row)| row.until.holds(now_ms)).collect();
-        // A command line of an earlier release cannot read the field.
-        let is_told = self.0.cluster.supports(Since::IssueTimes);
-        let rows = rows.into_iter().map(|(user, row)| async move {
-            let logs_in_elsewhere = is_told && self.logs_in_elsewhere(&user, &row).await?;
-            Ok::<_, ServiceError>((user, row, logs_in_elsewhere))
-        });
-        let rows: Vec<_> = stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
-        let summary = |(user, row, logs_in_elsewhere): (UserId, UserRow, bool)| AccountSummary {
+        let summary = |(user, row, logs_in_elsewhere): ListedAccount| AccountSummary {
             logs_in_elsewhere,
             display_name: row.display_name,
             created_ms: row.created_ms,

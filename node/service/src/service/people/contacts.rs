@@ -1,7 +1,7 @@
 //! Contacts, blocks, and privacy settings.
 
+use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_actors::views::ProfileView;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::UserId;
@@ -16,15 +16,12 @@ use madang_protocol::people::{
 use madang_protocol::rooms::InRoom;
 use madang_protocol::rows::picture_path;
 use madang_rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
-use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
 use crate::splits;
 
-/// Rows of one list that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 /// Rows that are read at once to find those that still hold.
 const ROWS_AT_ONCE: usize = 512;
 
@@ -42,14 +39,9 @@ impl Service {
             async move { reader.contacts(&caller.user, after.as_ref(), limit).await }.boxed()
         };
         let (rows, next) = live(limit, after, read, |row| row.relation() != Relation::None).await?;
-        let contacts = rows.into_iter().map(|(user, row)| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                Ok::<_, ServiceError>(contact(readers.profile_or_id(&user).await?, &row))
-            }
-        });
-        let contacts = stream::iter(contacts).buffered(READS_AT_ONCE).try_collect().await?;
+        let (users, rows): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
+        let profiles = readers.profiles_or_ids(users).await?;
+        let contacts = profiles.into_iter().zip(&rows).map(|(profile, row)| contact(profile, row)).collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Contacts { contacts, next, stale, partial })
     }
@@ -207,7 +199,7 @@ impl Service {
     }
 
     /// Those whose block holds for the caller: the caller, and the owner of a bot.
-    pub(super) async fn blockable(&self, caller: &Caller) -> Result<Vec<UserId>, ServiceError> {
+    pub(in crate::service) async fn blockable(&self, caller: &Caller) -> Result<Vec<UserId>, ServiceError> {
         Ok(self.owner_of_caller(caller).await?.into_iter().chain([caller.user.clone()]).collect())
     }
 
@@ -235,7 +227,7 @@ fn contact(ProfileView { user, display_name, picture, .. }: ProfileView, row: &C
 }
 
 /// Whether `user` blocks one of the others.
-pub(super) async fn blocks_any(
+pub(in crate::service) async fn blocks_any(
     reader: &ShardReader,
     user: &UserId,
     others: &[UserId],

@@ -1,6 +1,6 @@
 //! The list of all people, by display name. It has nobody whom a search for users would not find.
 
-use futures_util::{StreamExt, stream};
+use futures_util::TryStreamExt;
 use madang_cluster::Name;
 use madang_model::Since;
 use madang_model::id::UserId;
@@ -11,14 +11,12 @@ use madang_rules::command::Refusal;
 
 use super::contacts::blocks_any;
 use super::search::NameIndex;
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
 
 /// Names of the index that are looked at for each person of a page: a user has up to five.
 const NAMES_PER_PERSON: usize = 6;
-/// Names that are looked at at the same time.
-const READS_AT_ONCE: usize = 32;
 
 impl Service {
     /// The people who let themselves be found, without bots, suspended users, and those with a block between them and the
@@ -35,41 +33,39 @@ impl Service {
         let names_max = limit * NAMES_PER_PERSON;
         let names = readers.names(NameIndex::Public, "", after.as_ref(), names_max).await?;
         let mut last = names.last().filter(|_| names.len() == names_max).cloned();
-        let looks = names.into_iter().map(|name| {
-            let readers = &readers;
-            async move { (readers.listed_person(&caller.user, &name).await, name) }
-        });
-        let mut looks = stream::iter(looks).buffered(READS_AT_ONCE);
+        let own = readers.of_user(&caller.user).await?;
+        let mut found =
+            readers.look_up(&LISTED_PEOPLE, &caller.user, names.into_iter().map(|(name, user)| (user, name)));
         let (mut items, mut last_listed) = (Vec::new(), None);
-        while let Some((person, name)) = looks.next().await {
-            let Some(person) = person? else { continue };
+        while let Some(((user, name), shown)) = found.try_next().await? {
+            let Some((display_name, picture)) = shown.flatten() else { continue };
+            if blocks_any(own, &caller.user, std::slice::from_ref(&user)).await? {
+                continue;
+            }
             if items.len() == limit {
                 last = last_listed;
                 break;
             }
-            items.push(person);
-            last_listed = Some(name);
+            items.push(Person { user: user.clone(), display_name, picture, bot: false });
+            last_listed = Some((name, user));
         }
         let (stale, partial) = readers.stale_and_partial();
         Ok(People { users: items, next: last.as_ref().map(page_cursor::text), stale, partial })
     }
 }
 
-impl ShardReaders {
-    /// The person that stands in the list at this entry of the index: each at the whole display name.
-    async fn listed_person(&self, viewer: &UserId, entry: &Name) -> Result<Option<Person>, ServiceError> {
-        let (name, user) = entry;
-        let reader = self.of_user(user).await?;
+lookup! {
+    /// The display name and the picture of the person who stands in the list at this entry of the index: each at the whole name.
+    LISTED_PEOPLE(readers, viewer: UserId, (user, name): (UserId, String)) -> Option<(String, Option<String>)> {
+        let reader = readers.of_user(user).await?;
         let names = reader.people(user).await?.unwrap_or_default().names;
         if names.iter().max_by_key(|name| name.len()).map_or(user.as_str(), String::as_str) != name {
             return Ok(None);
         }
         let row = reader.user(user).await?.filter(|row| !row.is_deleted() && row.bot_owner().is_none());
         let Some(row) = row else { return Ok(None) };
-        let is_hidden = reader.bot_suspensions(user).await?.iter().any(|row| row.until.holds(self.now_ms()))
-            || blocks_any(reader, user, std::slice::from_ref(viewer)).await?
-            || blocks_any(self.of_user(viewer).await?, viewer, std::slice::from_ref(user)).await?;
-        let (display_name, picture) = (row.display_name, picture_path(user, row.picture));
-        Ok((!is_hidden).then(|| Person { user: user.clone(), display_name, picture, bot: false }))
+        let is_hidden = reader.bot_suspensions(user).await?.iter().any(|row| row.until.holds(readers.now_ms()))
+            || blocks_any(reader, user, std::slice::from_ref(viewer)).await?;
+        Ok((!is_hidden).then(|| (row.display_name, picture_path(user, row.picture))))
     }
 }

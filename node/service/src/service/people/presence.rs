@@ -1,6 +1,5 @@
 //! Presence and typing notices: what others see of a user, and what a user sets.
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::presence::{Attention, VisiblePresence};
 use madang_actors::typing::Typing;
 use madang_model::id::UserId;
@@ -9,16 +8,13 @@ use madang_protocol::people::presence::{
     GetPresence, MyPresence, Presences, SetPresence, SetTyping, StateAsked, StatusAsked,
 };
 use madang_rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};
-use tokio::task::coop;
 
 use super::contacts::blocks_any;
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::moderation::{Expiry, check_end};
 use crate::service::{Service, ServiceError, responses};
-
-/// Rows that are read at the same time for one request.
-const READS_AT_ONCE: usize = 32;
 
 impl Service {
     /// What the caller sees of these users, in their order. Users who do not exist or block the caller are
@@ -26,34 +22,15 @@ impl Service {
     pub async fn presence(&self, caller: &Caller, request: GetPresence) -> Result<Presences, ServiceError> {
         let GetPresence { users } = request;
         let there = self.0.presence.shown(&users).await;
-        let asking = &self.blockable(caller).await?;
-        let is_confined = self.is_confined(caller).await?;
-        let (readers, now_ms) = (self.readers(), self.now_ms());
-        let shown = users.into_iter().zip(there).map(|(user, there)| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                let shown = async {
-                    let reader = readers.of_user(&user).await?;
-                    Ok(match there {
-                        _ if is_confined && !readers.sees(&caller.user, &user).await? => {
-                            VisiblePresence::hidden()
-                        }
-                        _ if blocks_any(reader, &user, asking).await? => VisiblePresence::hidden(),
-                        Some(shown) => shown.at(now_ms),
-                        None => {
-                            VisiblePresence::gone(&reader.presence(&user).await?.unwrap_or_default(), now_ms)
-                        }
-                    })
-                };
-                let shown = readers.if_available(readers.shard_of_user(&user), shown).await?;
-                Ok::<_, ServiceError>(responses::presence(
-                    &user,
-                    &shown.unwrap_or_else(VisiblePresence::hidden),
-                ))
-            }
-        });
-        let users = stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await?;
+        let asking =
+            (self.blockable(caller).await?, self.is_confined(caller).await?.then(|| caller.user.clone()));
+        let (readers, keys) = (self.readers(), users.into_iter().zip(there));
+        let found = readers.look_up_all(&VISIBLE_PRESENCE, &asking, keys).await?.into_iter();
+        let users = found
+            .map(|((user, _), shown)| {
+                responses::presence(&user, &shown.unwrap_or_else(VisiblePresence::hidden))
+            })
+            .collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Presences { users, stale, partial })
     }
@@ -137,16 +114,28 @@ impl Service {
         readers: &ShardReaders,
         users: &[UserId],
     ) -> Result<Vec<VisiblePresence>, ServiceError> {
-        let now_ms = self.now_ms();
         let there = self.0.presence.shown(users).await;
-        let asking = &self.blockable(caller).await?;
-        let shown = users.iter().cloned().zip(there).map(|(user, there)| async move {
-            let Some(shown) = there else { return Ok(VisiblePresence::hidden()) };
-            coop::consume_budget().await;
-            let blocks = async { blocks_any(readers.of_user(&user).await?, &user, asking).await };
-            let hidden = readers.if_available(readers.shard_of_user(&user), blocks).await?.unwrap_or(true);
-            Ok::<_, ServiceError>(if hidden { VisiblePresence::hidden() } else { shown.at(now_ms) })
-        });
-        stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await
+        let asking = (self.blockable(caller).await?, None);
+        let online = users.iter().zip(&there).filter(|(_, there)| there.is_some());
+        let online: Vec<_> = online.map(|(user, there)| (user.clone(), there.clone())).collect();
+        let mut found = readers.look_up_all(&VISIBLE_PRESENCE, &asking, online).await?.into_iter();
+        let shown = there.into_iter().map(|there| there.and_then(|_| found.next()?.1));
+        Ok(shown.map(|shown| shown.unwrap_or_else(VisiblePresence::hidden)).collect())
+    }
+}
+
+lookup! {
+    /// What is left of a user's entry on the board for a caller whom a block of any of `asking` concerns. A caller who is
+    /// confined sees no strangers.
+    VISIBLE_PRESENCE(
+        readers, (asking, confined): (Vec<UserId>, Option<UserId>), (user, there): (UserId, Option<VisiblePresence>)
+    ) -> VisiblePresence {
+        let (reader, now_ms) = (readers.of_user(user).await?, readers.now_ms());
+        Ok(match (confined, there) {
+            (Some(caller), _) if !readers.sees(caller, user).await? => VisiblePresence::hidden(),
+            _ if blocks_any(reader, user, asking).await? => VisiblePresence::hidden(),
+            (_, Some(shown)) => shown.clone().at(now_ms),
+            (_, None) => VisiblePresence::gone(&reader.presence(user).await?.unwrap_or_default(), now_ms),
+        })
     }
 }

@@ -12,6 +12,7 @@ use madang_protocol::rooms::{Room, Rooms};
 use madang_protocol::server::ServerRoomsPage;
 use sha2::{Digest, Sha256};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, page_cursor, responses};
 
@@ -45,13 +46,14 @@ impl Service {
         let filter = request.field.zip(request.value);
         let wanted = filter.as_ref().map_or(Ok(ALL), |(field, value)| term(field, value))?;
         let readers = &self.readers();
-        let of_shard = |shard: ShardId| async move {
-            Ok::<_, ServiceError>(readers.of(shard).await?.rooms_with_term(wanted, after, limit + 1).await?)
-        };
-        let mut found: Vec<RoomId> = readers.of_each_shard(of_shard).await?.concat();
+        let mut found = readers
+            .look_up_available(&ROOMS_WITH_TERM, &(wanted, after, limit + 1), readers.shards())
+            .await?
+            .concat();
         found.sort_unstable();
         let page = found.iter().take(limit).copied().collect();
-        let (views, taken) = self.views_of(readers, &caller.user, page).await?;
+        let (views, taken) =
+            readers.listed_rooms(&caller.user, page, self.options().history_bytes_max).await?;
         let last = taken.checked_sub(1).and_then(|last| found.get(last)).filter(|_| found.len() > taken);
         let mut rooms: Vec<Room> = views.into_iter().map(responses::room).collect();
         if let Some((field, value)) = &filter {
@@ -64,6 +66,12 @@ impl Service {
         Ok(Rooms { rooms, next: last.map(page_cursor::text), stale, partial })
     }
 }
+
+lookup!(ROOMS_WITH_TERM(
+    readers, (term, after, limit): (u64, Option<RoomId>, usize), shard: ShardId
+) -> Vec<RoomId> {
+    Ok(readers.of(*shard).await?.rooms_with_term(*term, *after, *limit).await?)
+});
 
 fn term(field: &str, value: &str) -> Result<u64, ServiceError> {
     for (what, text, limit) in [

@@ -81,8 +81,7 @@ impl Service {
             self.name_system().await;
         }
         let readers = self.readers();
-        self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
-        let bot_owner = readers.profile(&user).await?.bot_owner;
+        let bot_owner = self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
         self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner, notify }).await
     }
 
@@ -118,8 +117,9 @@ impl Service {
         members.sort();
         members.dedup();
         let readers = self.readers();
-        for user in &members {
-            self.check_limits(&readers, user, &room, MemberState::Joined).await?;
+        let joining = members.iter().map(|user| (user.clone(), MemberState::Joined)).collect();
+        for (user, entrant) in self.entrants(&readers, &room, joining, Vec::new()).await? {
+            self.check_entrant(&readers, &room, &user, entrant).await?;
         }
         let is_listed = self.0.cluster.supports(Since::KeysAsMembers);
         let setup = is_listed.then(|| RoomSetup { terms: terms_of(custom.as_ref()), places_max });

@@ -3,12 +3,10 @@
 //! A room gives up its places right after it is archived. A list that reaches its limit asks its rooms again. That covers
 //! large rooms, those of older formats and of imports, and a node that stopped in between.
 
-use std::collections::BTreeMap;
-
 use futures_util::future::try_join_all;
 use madang_cluster::{Cluster, ShardReader};
 use madang_model::Since;
-use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::{ArchivedForRow, MemberState, UserRoomRow};
 use madang_rules::command::{Op, Reply, SweepOp};
 
@@ -65,14 +63,11 @@ impl Service {
         if !self.0.cluster.supports(Since::ShelvedRooms) {
             return Ok(0);
         }
-        let (readers, mut by_shard) = (self.readers(), BTreeMap::<ShardId, Vec<RoomId>>::new());
-        for (room, row) in entries {
-            if row.takes_place() && row.state == Some(MemberState::Joined) {
-                by_shard.entry(readers.shard_of(room)).or_default().push(*room);
-            }
-        }
+        let placed =
+            entries.iter().filter(|(_, row)| row.takes_place() && row.state == Some(MemberState::Joined));
+        let readers = self.readers();
         let mut archived: Vec<RoomId> = Vec::new();
-        for (shard, rooms) in by_shard {
+        for (shard, rooms) in readers.by_shard(placed.map(|(room, _)| *room)) {
             archived.extend(readers.of(shard).await?.freeable_rooms(user, rooms).await?);
         }
         for rooms in archived.chunks(ROOMS_AT_ONCE) {
@@ -83,29 +78,6 @@ impl Service {
             try_join_all(freeing).await?;
         }
         Ok(archived.len())
-    }
-
-    /// Refuses to unarchive a room for which a member has no place. A shard that is unavailable holds nothing up.
-    pub(in crate::service) async fn check_places_for(&self, room: RoomId) -> Result<(), ServiceError> {
-        if !self.0.cluster.supports(Since::ShelvedRooms) {
-            return Ok(());
-        }
-        let readers = self.readers();
-        for user in readers.of_room(&room).await?.archived_for(&room).await? {
-            let check = async {
-                let reader = readers.of_user(&user).await?;
-                let entry = reader.user_room(&user, &room).await?;
-                let returns = entry.is_some_and(|row| row.state.is_some() && !row.takes_place());
-                match reader.user(&user).await? {
-                    Some(row) if returns && !row.bot_owner().is_some_and(UserId::is_server) => {
-                        self.check_place(&readers, (&user, &row), MemberState::Joined).await
-                    }
-                    _ => Ok(()),
-                }
-            };
-            readers.if_available(readers.shard_of_user(&user), check).await?;
-        }
-        Ok(())
     }
 
     async fn free_places(&self, room: RoomId, users: Vec<UserId>) -> Result<(), ServiceError> {

@@ -10,7 +10,6 @@ use madang_rules::command::{BotEntry, ModerationOp, Refusal, RoomOp};
 use madang_rules::room::rights::{RoomAction, allows};
 
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 
 /// How long an invitation waits for a bot to join, and how often it looks.
@@ -18,15 +17,11 @@ const JOINED_WITHIN: Duration = Duration::from_secs(2);
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 
 impl Service {
-    /// Waits a while until the bots among these invited users have joined, which their own shards see to. So they hear what is
+    /// Waits a while until these invited bots have joined, which their own shards see to. So they hear what is
     /// said right after the answer to the invitation.
-    pub(super) async fn wait_for_bots(&self, readers: &ShardReaders, room: RoomId, invited: &[UserId]) {
+    pub(super) async fn wait_for_bots(&self, room: RoomId, invited: &[UserId]) {
         let joined = async {
             for user in invited {
-                let row = readers.of_user(user).await?.user(user).await?;
-                if row.is_none_or(|row| row.bot_owner().is_none()) {
-                    continue;
-                }
                 let reader = self.0.cluster.reader_of_room(&room).await?;
                 while reader.member(&room, user).await?.is_some_and(|row| row.state == MemberState::Invited) {
                     tokio::time::sleep(LOOK_EVERY).await;

@@ -1,7 +1,5 @@
 //! The `/commands` that bots name, so that clients can complete them. A command itself is an ordinary message.
 
-use std::collections::BTreeMap;
-
 use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::BotCommand;
@@ -10,6 +8,7 @@ use madang_protocol::rooms::InRoom;
 use madang_rules::command::{AccountOp, BotOp, Refusal};
 
 use super::member_pages::{MEMBERS_AT_ONCE, MemberPages};
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size};
@@ -43,7 +42,7 @@ impl Service {
         if !self.0.cluster.supports(Since::Products) {
             return Ok(OfferedCommands { commands: Vec::new(), more: false });
         }
-        let (reader, slots) = (readers.of_room(&room).await?, self.0.cluster.slots());
+        let reader = readers.of_room(&room).await?;
         let room_row = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
         let member_rows = usize::try_from(room_row.joined + room_row.invited).unwrap_or(usize::MAX);
         let mut pages = match readers.bots_if_fewer_than(member_rows).await? {
@@ -52,15 +51,11 @@ impl Service {
         };
         let (mut commands, mut is_cut, bytes_max) = (Vec::new(), false, self.0.options.history_bytes_max);
         while !is_cut && let Some(members) = pages.next_page().await? {
-            let mut by_shard: BTreeMap<ShardId, Vec<UserId>> = BTreeMap::new();
-            for (user, _) in members {
-                by_shard.entry(slots.of_user(&user)).or_default().push(user);
-            }
-            for (shard, users) in by_shard {
-                let bots = async { Ok(readers.of(shard).await?.commands_among(users).await?) };
-                for (bot, named) in readers.if_available(shard, bots).await?.into_iter().flatten() {
-                    commands.extend(named.into_iter().map(|command| (bot.clone(), command)));
-                }
+            let by_shard = readers.by_shard(members.into_iter().map(|(user, _)| user));
+            for (bot, named) in
+                readers.look_up_available(&BOT_COMMANDS, &(), by_shard).await?.into_iter().flatten()
+            {
+                commands.extend(named.into_iter().map(|command| (bot.clone(), command)));
             }
             commands.sort_by(|(one, _), (other, _)| one.cmp(other));
             let fitting =
@@ -75,6 +70,14 @@ impl Service {
     }
 }
 
+lookup!(BOT_COMMANDS(readers, (): (), (shard, users): (ShardId, Vec<UserId>)) -> Vec<(UserId, Vec<BotCommand>)> {
+    Ok(readers.of(*shard).await?.commands_among(users.clone()).await?)
+});
+
+lookup!(BOTS_WITH_COMMANDS(readers, limit: usize, shard: ShardId) -> Vec<UserId> {
+    Ok(readers.of(*shard).await?.bots_with_commands(*limit).await?)
+});
+
 impl ShardReaders {
     /// All bots of the cluster that have commands; `None`: it is about as cheap to read so many members of a room.
     async fn bots_if_fewer_than(&self, members: usize) -> Result<Option<Vec<UserId>>, ServiceError> {
@@ -83,8 +86,7 @@ impl ShardReaders {
             return Ok(None);
         }
         let limit = (members / shards).min(BOTS_OF_SHARD_MAX);
-        let of_shard = |shard| async move { Ok(self.of(shard).await?.bots_with_commands(limit).await?) };
-        let lists: Vec<Vec<UserId>> = self.of_each_shard(of_shard).await?;
+        let lists = self.look_up_available(&BOTS_WITH_COMMANDS, &limit, self.shards()).await?;
         Ok(lists.iter().all(|bots| bots.len() < limit).then(|| lists.concat()))
     }
 }

@@ -6,8 +6,8 @@ use madang_protocol::Operation;
 use madang_protocol::rooms::Rooms;
 use madang_protocol::rooms::moderation::OpenRoomsPage;
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor, responses};
 
 impl Service {
@@ -19,30 +19,24 @@ impl Service {
         let folding = self.folding();
         let prefix = request.search.map(|search| folding.sort_title(search.as_str())).unwrap_or_default();
         let readers = self.readers();
-        let found = self.listed(&readers, &prefix, after.as_ref(), limit + 1).await?;
+        // Each shard is asked for a whole page, because all may be in one.
+        let mut found = readers
+            .look_up_available(&DIRECTORY, &(prefix, after, limit + 1), readers.shards())
+            .await?
+            .concat();
+        found.sort_unstable();
         let page = found.iter().take(limit).map(|(_, room)| *room).collect();
-        let (rooms, taken) = self.views_of(&readers, &caller.user, page).await?;
+        let (rooms, taken) =
+            readers.listed_rooms(&caller.user, page, self.options().history_bytes_max).await?;
         let last = taken.checked_sub(1).and_then(|last| found.get(last)).filter(|_| found.len() > taken);
         let next = last.map(page_cursor::text);
         let (stale, partial) = readers.stale_and_partial();
         Ok(Rooms { rooms: rooms.into_iter().map(responses::room).collect(), next, stale, partial })
     }
-
-    /// The first `limit` entries of all shards together. Each shard is asked for that many, because all may
-    /// be in one shard.
-    async fn listed(
-        &self,
-        readers: &ShardReaders,
-        prefix: &str,
-        after: Option<&DirectoryEntry>,
-        limit: usize,
-    ) -> Result<Vec<DirectoryEntry>, ServiceError> {
-        let of_shard = |shard: ShardId| async move {
-            Ok::<_, ServiceError>(readers.of(shard).await?.directory(prefix, after, limit).await?)
-        };
-        let mut found: Vec<DirectoryEntry> = readers.of_each_shard(of_shard).await?.concat();
-        found.sort_unstable();
-        found.truncate(limit);
-        Ok(found)
-    }
 }
+
+lookup!(DIRECTORY(
+    readers, (prefix, after, limit): (String, Option<DirectoryEntry>, usize), shard: ShardId
+) -> Vec<DirectoryEntry> {
+    Ok(readers.of(*shard).await?.directory(prefix, after.as_ref(), *limit).await?)
+});

@@ -3,7 +3,7 @@
 
 use futures_util::future::try_join_all;
 use madang_model::Since;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{IdentityId, RoomId, UserId};
 use madang_rules::command::Refusal;
 
 use crate::service::readers::ShardReaders;
@@ -18,18 +18,10 @@ impl Service {
     pub(super) async fn check_former_bans(
         &self,
         readers: &ShardReaders,
-        person: &UserId,
+        identity: Option<IdentityId>,
         room: &RoomId,
     ) -> Result<(), ServiceError> {
-        if !readers.supports(Since::IssueTimes) {
-            return Ok(());
-        }
-        let identity_of = |user: UserId| async move {
-            Ok::<_, ServiceError>(
-                readers.of_user(&user).await?.account_identity(&user).await?.map(|row| row.identity),
-            )
-        };
-        let Some(identity) = identity_of(person.clone()).await? else { return Ok(()) };
+        let Some(identity) = identity else { return Ok(()) };
         let (reader, now_ms) = (readers.of_room(room).await?, self.now_ms());
         let mut bans = reader.bans(room, None, BANS_AT_ONCE).await?;
         if bans.is_empty() || self.identity_row(&identity).await?.is_none_or(|row| row.former.is_none()) {
@@ -37,8 +29,8 @@ impl Service {
         }
         while let Some((last, _)) = bans.last().cloned() {
             bans.retain(|(_, ban)| ban.until.holds(now_ms));
-            let names: Vec<UserId> = bans.iter().map(|(user, _)| user.clone()).collect();
-            let identities = try_join_all(names.into_iter().map(identity_of)).await?;
+            let identities: Vec<_> = bans.iter().map(|(user, _)| readers.identity_of(user)).collect();
+            let identities = try_join_all(identities).await?;
             if let Some(((_, ban), _)) =
                 bans.iter().zip(identities).find(|(_, theirs)| *theirs == Some(identity))
             {
@@ -47,5 +39,15 @@ impl Service {
             bans = reader.bans(room, Some(&last), BANS_AT_ONCE).await?;
         }
         Ok(())
+    }
+}
+
+impl ShardReaders {
+    /// The identity at another issuer to which an account belongs.
+    pub(super) async fn identity_of(&self, user: &UserId) -> Result<Option<IdentityId>, ServiceError> {
+        if !self.supports(Since::IssueTimes) {
+            return Ok(None);
+        }
+        Ok(self.of_user(user).await?.account_identity(user).await?.map(|row| row.identity))
     }
 }

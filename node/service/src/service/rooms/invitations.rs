@@ -1,6 +1,5 @@
 //! Pending invitations.
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, RoomKind, RoomLife};
 use madang_protocol::accounts::Empty;
@@ -8,14 +7,10 @@ use madang_protocol::people::{Invitation, Invitations};
 use madang_protocol::rooms::InRoom;
 use madang_rules::command::{Refusal, RoomOp};
 use madang_rules::room::rights::{RoomAction, allows};
-use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, responses};
 use crate::validity::{self, AccountValidity};
-
-/// Rows of one list that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 
 impl Service {
     /// The caller's invitations, newest first.
@@ -25,21 +20,15 @@ impl Service {
         let mut rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         rooms.retain(|(_, row)| row.state == Some(MemberState::Invited));
         rooms.sort_unstable_by_key(|(room, row)| std::cmp::Reverse((row.at_ms, *room)));
-        let views = rooms.into_iter().map(|(room, row)| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                let view = readers.listed_room(&caller.user, &room).await?;
-                Ok::<_, ServiceError>(view.map(|room| Invitation {
-                    room: responses::room(room),
-                    by: row.by,
-                    at_ms: row.at_ms,
-                }))
-            }
+        let ids = rooms.iter().map(|(room, _)| *room).collect();
+        let (views, _) = readers.listed_rooms(&caller.user, ids, usize::MAX).await?;
+        let mut rows = rooms.into_iter();
+        let invitations = views.into_iter().filter_map(|view| {
+            let (_, row) = rows.find(|(room, _)| *room == view.room)?;
+            Some(Invitation { room: responses::room(view), by: row.by, at_ms: row.at_ms })
         });
-        let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
         let (stale, partial) = readers.stale_and_partial();
-        Ok(Invitations { invitations: views.into_iter().flatten().collect(), stale, partial })
+        Ok(Invitations { invitations: invitations.collect(), stale, partial })
     }
 
     /// Declines an invitation.

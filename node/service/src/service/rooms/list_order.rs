@@ -7,12 +7,11 @@
 //! computed again for the same time. The result is the same to within the difference of the nodes' clocks.
 //! Only a room that is unpinned meanwhile may appear on two pages.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::ShardReader;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventRow, UserRoomRow};
@@ -21,6 +20,7 @@ use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
 use tokio::task::coop;
 
+use crate::lookups::lookup;
 use crate::service::ServiceError;
 use crate::service::page_cursor::RoomKey;
 use crate::service::readers::{Completeness, ShardReaders};
@@ -168,30 +168,23 @@ impl RoomOrders {
         Ok(RoomOrder { as_of_ms: as_of_ms.unwrap_or_else(now), keys, shelved, rest_before })
     }
 
-    /// The current sort keys of the user's rooms. Each shard gets one request, however many rooms there are.
+    /// The current sort keys of the user's rooms.
     async fn keys(
         &self,
         readers: &ShardReaders,
         rooms: Vec<(RoomId, UserRoomRow)>,
     ) -> Result<Vec<RoomKey>, ServiceError> {
         self.count(rooms.len());
-        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
-        let mut pinned: HashMap<RoomId, u64> = HashMap::new();
-        for (room, row) in rooms.into_iter().filter(|(_, row)| row.state.is_some()) {
-            by_shard.entry(readers.shard_of(&room)).or_default().push(room);
-            pinned.insert(room, row.pinned_ms);
-        }
+        let listed = rooms.into_iter().filter(|(_, row)| row.state.is_some());
+        let pinned: BTreeMap<RoomId, u64> = listed.map(|(room, row)| (room, row.pinned_ms)).collect();
         self.count(pinned.len());
-        let looks = by_shard.into_iter().map(|(shard, rooms)| async move {
-            readers.if_available(shard, async { Ok(readers.of(shard).await?.activity(rooms).await?) }).await
-        });
-        let looked: Vec<Option<Vec<(RoomId, u64)>>> =
-            stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
+        let looked =
+            readers.look_up_available(&ACTIVITY, &(), readers.by_shard(pinned.keys().copied())).await?;
         let key = |(room, last_message_ms)| {
             let pinned_ms = pinned.get(&room).copied().unwrap_or_default();
             RoomKey { pinned_ms, last_message_ms, room }
         };
-        Ok(looked.into_iter().flatten().flatten().map(key).collect())
+        Ok(looked.into_iter().flatten().map(key).collect())
     }
 
     /// Puts rooms back to where they were at an earlier time.
@@ -203,68 +196,17 @@ impl RoomOrders {
     ) -> Result<Vec<RoomKey>, ServiceError> {
         let (moved, mut rest): (Vec<_>, Vec<_>) =
             keys.into_iter().partition(|key| key.last_message_ms > as_of_ms);
-        let looks = moved.into_iter().enumerate().map(|(index, key)| async move {
-            let last_message_ms = if index < PUT_BACK_MAX {
-                self.last_message_until(readers, &key.room, as_of_ms).await?
-            } else {
-                0
-            };
-            Ok::<_, ServiceError>(RoomKey { last_message_ms, ..key })
-        });
-        let moved: Vec<RoomKey> = stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
-        rest.extend(moved);
+        let rooms = moved.iter().take(PUT_BACK_MAX).map(|key| key.room);
+        let mut found = readers.look_up_all(&LAST_MESSAGES, &as_of_ms, rooms).await?.into_iter();
+        for key in moved {
+            let (last_message_ms, rows) = found.next().and_then(|(_, found)| found).unwrap_or_default();
+            self.count(rows);
+            rest.push(RoomKey { last_message_ms, ..key });
+        }
         for key in rest.iter_mut().filter(|key| key.pinned_ms > as_of_ms) {
             key.pinned_ms = 0;
         }
         Ok(rest)
-    }
-
-    /// The time of a room's last message up to `as_of_ms`, or else of its creation.
-    async fn last_message_until(
-        &self,
-        readers: &ShardReaders,
-        room: &RoomId,
-        as_of_ms: u64,
-    ) -> Result<u64, ServiceError> {
-        let reader = readers.of_room(room).await?;
-        let Some(head) = reader.room(room).await? else { return Ok(0) };
-        // Retention may have removed the beginning.
-        let first = head.retention.expired.through;
-        let is_early = |row: &EventRow| row.at_ms <= as_of_ms;
-        let Some(mut last) = self.last_event(reader, room, (first, head.last_seq), is_early).await? else {
-            return Ok(0);
-        };
-        if !last.row.body.is_message() {
-            // The last message is the first event that counts as many messages.
-            let messages = last.row.messages;
-            let has_fewer = |row: &EventRow| row.messages < messages;
-            let before = self.last_event(reader, room, (first, last.seq), has_fewer).await?;
-            let seq = before.map_or(first, |event| event.seq) + 1;
-            last = reader.event(room, seq).await?.unwrap_or(last);
-        }
-        let at_ms = if last.row.body.is_message() { last.row.at_ms } else { 0 };
-        Ok(at_ms.max(head.created_ms))
-    }
-
-    /// The last event behind `after` and up to `through` that fits, if none that fits follows one that does not.
-    async fn last_event(
-        &self,
-        reader: &ShardReader,
-        room: &RoomId,
-        (after, through): (u64, u64),
-        fits: impl Fn(&EventRow) -> bool,
-    ) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
-        let (mut until, mut behind, mut found) = (after, through + 1, None);
-        while behind - until > 1 {
-            let middle = until + (behind - until) / 2;
-            coop::consume_budget().await;
-            self.count(1);
-            match reader.event(room, middle).await? {
-                Some(event) if fits(&event.row) => (until, found) = (middle, Some(event)),
-                _ => behind = middle,
-            }
-        }
-        Ok(found)
     }
 
     fn count(&self, rows: usize) {
@@ -272,6 +214,57 @@ impl RoomOrders {
     }
 }
 
-/// Rows of one list that are read at the same time. Rows on this node are ready at once, so each read first
-/// consumes task budget, and a long list does not block the thread.
-pub(crate) const READS_AT_ONCE: usize = 32;
+lookup!(ACTIVITY(readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<(RoomId, u64)> {
+    Ok(readers.of(*shard).await?.activity(rooms.clone()).await?)
+});
+
+lookup!(LAST_MESSAGES(readers, as_of_ms: u64, room: RoomId) -> (u64, usize) {
+    let mut search = LogBisection { reader: readers.of_room(room).await?, room, rows_read: 0 };
+    Ok((search.last_message_until(*as_of_ms).await?, search.rows_read))
+});
+
+struct LogBisection<'a> {
+    reader: &'a ShardReader,
+    room: &'a RoomId,
+    rows_read: usize,
+}
+
+impl LogBisection<'_> {
+    /// The time of the room's last message up to `as_of_ms`, or else of its creation.
+    async fn last_message_until(&mut self, as_of_ms: u64) -> Result<u64, ServiceError> {
+        let Some(head) = self.reader.room(self.room).await? else { return Ok(0) };
+        // Retention may have removed the beginning.
+        let first = head.retention.expired.through;
+        let is_early = |row: &EventRow| row.at_ms <= as_of_ms;
+        let Some(mut last) = self.last_event((first, head.last_seq), is_early).await? else { return Ok(0) };
+        if !last.row.body.is_message() {
+            // The last message is the first event that counts as many messages.
+            let messages = last.row.messages;
+            let has_fewer = |row: &EventRow| row.messages < messages;
+            let before = self.last_event((first, last.seq), has_fewer).await?;
+            let seq = before.map_or(first, |event| event.seq) + 1;
+            last = self.reader.event(self.room, seq).await?.unwrap_or(last);
+        }
+        let at_ms = if last.row.body.is_message() { last.row.at_ms } else { 0 };
+        Ok(at_ms.max(head.created_ms))
+    }
+
+    /// The last event behind `after` and up to `through` that fits, if none that fits follows one that does not.
+    async fn last_event(
+        &mut self,
+        (after, through): (u64, u64),
+        fits: impl Fn(&EventRow) -> bool,
+    ) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
+        let (mut until, mut behind, mut found) = (after, through + 1, None);
+        while behind - until > 1 {
+            let middle = until + (behind - until) / 2;
+            coop::consume_budget().await;
+            self.rows_read += 1;
+            match self.reader.event(self.room, middle).await? {
+                Some(event) if fits(&event.row) => (until, found) = (middle, Some(event)),
+                _ => behind = middle,
+            }
+        }
+        Ok(found)
+    }
+}

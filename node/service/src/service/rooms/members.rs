@@ -9,28 +9,25 @@ mod search_tests;
 
 use std::collections::HashMap;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_actors::presence::Availability;
+use futures_util::TryStreamExt;
+use madang_actors::presence::{Availability, VisiblePresence};
 use madang_actors::views::ProfileView;
-use madang_cluster::Name;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::MemberRow;
 use madang_protocol::Operation;
 use madang_protocol::rooms::{Member, Members, MembersPage};
 use madang_protocol::rows::{muted_until_ms, picture_path};
 use madang_rules::command::Refusal;
-use tokio::task::coop;
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
+use crate::service::people::search::{FIRST_NAMES, NameIndex};
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor, responses};
 use search::{MatchPage, Portion, Walk, WalkBounds, WalkRequest};
 
 pub(in crate::service) use search::FoundBy;
 
-/// Rows of one list that are read at the same time. Rows on this node are ready at once, so each read first
-/// consumes task budget, and a long list does not block the thread.
-const READS_AT_ONCE: usize = 32;
 /// Up to this many members, including invited users, a search reads all of them.
 const LOOKED_AT_MAX: usize = 200;
 /// In larger rooms a page asks each shard four times at most. If hardly any user with such a name is a
@@ -75,26 +72,20 @@ impl Service {
         };
         let users: Vec<UserId> = rows.iter().map(|(user, _)| user.clone()).collect();
         let shown = self.shown(caller, &readers, &users).await?;
-        let members = rows.into_iter().zip(shown).map(|((user, row), shown)| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                let ProfileView { display_name, picture, bot_owner, .. } =
-                    readers.profile_or_id(&user).await?;
-                Ok::<_, ServiceError>(Member {
-                    picture: picture_path(&user, picture),
-                    user,
-                    display_name,
-                    bot: bot_owner.is_some(),
-                    role: row.role.into(),
-                    state: row.state.into(),
-                    muted_until_ms: muted_until_ms(row.muted),
-                    online: shown.state != Availability::Offline,
-                    presence: responses::availability(shown.state),
-                })
-            }
-        });
-        let members = stream::iter(members).buffered(READS_AT_ONCE).try_collect().await?;
+        let profiles = readers.profiles_or_ids(users).await?;
+        let member =
+            |(((user, row), shown), profile): (((UserId, MemberRow), VisiblePresence), ProfileView)| Member {
+                picture: picture_path(&user, profile.picture),
+                user,
+                display_name: profile.display_name,
+                bot: profile.bot_owner.is_some(),
+                role: row.role.into(),
+                state: row.state.into(),
+                muted_until_ms: muted_until_ms(row.muted),
+                online: shown.state != Availability::Offline,
+                presence: responses::availability(shown.state),
+            };
+        let members = rows.into_iter().zip(shown).zip(profiles).map(member).collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Members { members, next, stale, partial })
     }
@@ -115,7 +106,9 @@ impl Service {
                     walk.take_ids(reader.members(room, walk.prefix(), after.as_ref(), limit).await?);
                 }
                 WalkRequest::Names { after, of_each } => {
-                    let answers = self.names(readers, walk.prefix(), after.as_ref(), of_each).await?;
+                    let asked = (NameIndex::All, walk.prefix().to_owned());
+                    let reads = readers.shards().map(|shard| (shard, (after.clone(), of_each)));
+                    let answers = readers.look_up_available(&FIRST_NAMES, &asked, reads).await?;
                     let portion = walk.take_names(answers);
                     readers.meet(room, portion, &mut walk).await?;
                 }
@@ -123,20 +116,12 @@ impl Service {
         }
         Ok(walk.page())
     }
+}
 
-    /// Up to `of_each` names from each shard that begin with `prefix`, starting behind `after`.
-    async fn names(
-        &self,
-        readers: &ShardReaders,
-        prefix: &str,
-        after: Option<&Name>,
-        of_each: usize,
-    ) -> Result<Vec<Vec<Name>>, ServiceError> {
-        let of_shard = |shard| async move {
-            coop::consume_budget().await;
-            Ok::<_, ServiceError>(readers.of(shard).await?.all_names(prefix, after, of_each).await?)
-        };
-        readers.of_each_shard(of_shard).await
+lookup! {
+    /// The normalized texts under which a search finds a user.
+    SEARCH_NAMES(readers, (): (), user: UserId) -> Vec<String> {
+        Ok(readers.of_user(user).await?.people(user).await?.map(|row| row.names).unwrap_or_default())
     }
 }
 
@@ -164,13 +149,11 @@ impl ShardReaders {
         limit: usize,
     ) -> Result<MatchPage, ServiceError> {
         let rows = self.of_room(room).await?.members(room, "", None, LOOKED_AT_MAX).await?;
-        let found = rows.into_iter().map(|(user, row)| async move {
-            coop::consume_budget().await;
-            let by = FoundBy::of(prefix, &user, &self.names_of(&user).await?);
-            Ok::<_, ServiceError>(by.map(|by| (by, row)))
+        let names = self.look_up_all(&SEARCH_NAMES, &(), rows.iter().map(|(user, _)| user.clone())).await?;
+        let found = rows.into_iter().zip(names).filter_map(|((user, row), (_, names))| {
+            Some((FoundBy::of(prefix, &user, &names.unwrap_or_default())?, row))
         });
-        let found: Vec<_> = stream::iter(found).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(search::page_of(found.into_iter().flatten().collect(), after.as_ref(), limit))
+        Ok(search::page_of(found.collect(), after.as_ref(), limit))
     }
 
     /// Finds the room's members among these names, until the page is full.
@@ -179,29 +162,17 @@ impl ShardReaders {
         let users = names.iter().map(|(_, user)| user.clone()).collect();
         let rows = self.of_room(room).await?.members_among(room, users).await?;
         let rows: HashMap<UserId, MemberRow> = rows.into_iter().collect();
-        let members = names.into_iter().filter_map(|name| Some((rows.get(&name.1)?.clone(), name)));
-        let called = members.map(|(row, name)| async move {
-            coop::consume_budget().await;
-            let names = self.names_of(&name.1).await?;
-            Ok::<_, ServiceError>((name, row, names))
-        });
-        let mut called = stream::iter(called).buffered(READS_AT_ONCE);
-        while let Some(member) = called.next().await {
-            // The rest was read ahead, and belongs to the next page.
+        let members: Vec<_> =
+            names.into_iter().filter_map(|name| Some((rows.get(&name.1)?.clone(), name))).collect();
+        let mut names = self.look_up(&SEARCH_NAMES, &(), members.iter().map(|(_, name)| name.1.clone()));
+        for (row, name) in members {
+            // The rest belongs to the next page.
             if walk.is_full() {
                 return Ok(());
             }
-            let (name, row, names) = member?;
-            walk.meet(name, row, &names);
+            walk.meet(name, row, &names.try_next().await?.and_then(|(_, names)| names).unwrap_or_default());
         }
         walk.pass(end);
         Ok(())
-    }
-
-    /// The normalized texts under which a search finds a user.
-    async fn names_of(&self, user: &UserId) -> Result<Vec<String>, ServiceError> {
-        let row = async { Ok(self.of_user(user).await?.people(user).await?) };
-        let row = self.if_available(self.shard_of_user(user), row).await?;
-        Ok(row.flatten().map(|row| row.names).unwrap_or_default())
     }
 }

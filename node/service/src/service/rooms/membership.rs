@@ -2,16 +2,15 @@
 
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberState, Right, RoomKind, UserRow};
+use madang_model::row::{MemberState, Right, RoomKind};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp, SecretOp};
 use madang_rules::direct_room::{direct_room, secret_direct_room};
 use madang_rules::room::rights::RoomAction;
 
-use super::list_counts::ListCount;
+use super::entrants::Entrant;
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, fresh_id, responses};
 
 impl Service {
@@ -40,22 +39,25 @@ impl Service {
         if is_secret {
             self.check_new_secret_room(&readers, caller, &members).await?;
         }
-        for user in &people {
-            let becomes = match kind {
-                RoomKind::Direct => MemberState::Joined,
-                _ if *user == caller.user => MemberState::Joined,
-                _ => MemberState::Invited,
-            };
-            self.check_limits(&readers, user, &room, becomes).await?;
-            // A direct room knows the blocks between its two, but not those of a bot's owner.
-            if (kind != RoomKind::Direct || caller.scopes.is_some()) && *user != caller.user {
-                self.check_not_blocked(&readers, caller, user).await?;
+        let becomes = |user: UserId| match kind {
+            RoomKind::Direct => (user, MemberState::Joined),
+            _ if user == caller.user => (user, MemberState::Joined),
+            _ => (user, MemberState::Invited),
+        };
+        // A direct room knows the blocks between its two, but not those of a bot's owner.
+        let heeds_blocks = (kind != RoomKind::Direct || caller.scopes.is_some()) && !members.is_empty();
+        let asking = if heeds_blocks { self.blockable(caller).await? } else { Vec::new() };
+        let (people, mut invited_bots) = (people.into_iter().map(becomes).collect(), Vec::new());
+        for (user, entrant) in self.entrants(&readers, &room, people, asking).await? {
+            let entrant = self.check_entrant(&readers, &room, &user, entrant).await?;
+            if user != caller.user {
+                entrant.check_not_blocking()?;
+                invited_bots.extend(entrant.bot_owner.filter(|_| kind != RoomKind::Direct).map(|_| user));
             }
         }
         let title = request.title.map_or_else(String::new, Title::into_string);
         let topic = request.topic.map_or_else(String::new, Topic::into_string);
         let sort_title = self.folding().sort_title(&title);
-        let invited = if kind == RoomKind::Direct { Vec::new() } else { members.clone() };
         let create = if is_secret {
             RoomOp::Secret(SecretOp::Create { kind, title, topic, members })
         } else {
@@ -68,7 +70,7 @@ impl Service {
         {
             self.change_room_for(caller, room, RoomOp::ReopenDirect).await?;
         }
-        self.wait_for_bots(&readers, room, &invited).await;
+        self.wait_for_bots(room, &invited_bots).await;
         self.changed_room(caller, room).await
     }
 
@@ -129,13 +131,15 @@ impl Service {
         let UserInRoom { room, user } = request;
         let readers = self.readers();
         readers.member_row(&caller.user, &room).await?;
-        self.check_not_blocked(&readers, caller, &user).await?;
-        self.check_limits(&readers, &user, &room, MemberState::Invited).await?;
+        let (invited, asking) = (vec![(user, MemberState::Invited)], self.blockable(caller).await?);
+        let (user, entrant) = self.entrants(&readers, &room, invited, asking).await?.remove(0);
+        entrant.as_ref().map_or(Ok(()), Entrant::check_not_blocking)?;
+        let is_bot = self.check_entrant(&readers, &room, &user, entrant).await?.bot_owner.is_some();
         if readers.allowed(&caller.user, &room, RoomAction::Use(Right::Invite)).await.is_ok() {
             self.drop_lapsed_invitation(room, &user).await?;
         }
         self.enter(caller, room, BotEntry::Invite(user.clone())).await?;
-        self.wait_for_bots(&readers, room, &[user]).await;
+        self.wait_for_bots(room, is_bot.then_some(user).as_slice()).await;
         Ok(())
     }
 
@@ -158,75 +162,4 @@ impl Service {
     pub async fn set_role(&self, caller: &Caller, request: SetRole) -> Result<(), ServiceError> {
         self.change_room_for(caller, request.room, RoomOp::SetRole(request.user, request.role.into())).await
     }
-}
-
-impl Service {
-    /// Refuses if there is no such user, or if the user would exceed the limit for rooms or for invitations.
-    /// Every way into a room passes here, so it also refuses for the ban of a former account.
-    /// The two limits are separate, so that invitations from strangers do not prevent a user from joining
-    /// rooms. Concurrent requests may exceed the limits a little: they only bound memory.
-    pub(crate) async fn check_limits(
-        &self,
-        readers: &ShardReaders,
-        user: &UserId,
-        room: &RoomId,
-        becomes: MemberState,
-    ) -> Result<(), ServiceError> {
-        let reader = readers.of_user(user).await?;
-        let row = reader.user(user).await?.filter(|row| !row.is_deleted());
-        let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
-        // The product's bots talk with any number of people, so their lists are not read.
-        if row.bot_owner().is_some_and(UserId::is_server) {
-            return Ok(());
-        }
-        let soon = |state| state_soon(&row, state);
-        let becomes = soon(becomes);
-        let now = reader.user_room(user, room).await?.and_then(|row| row.state).map(soon);
-        if now == Some(MemberState::Joined) || now == Some(becomes) {
-            return Ok(());
-        }
-        self.check_former_bans(readers, row.bot_owner().unwrap_or(user), room).await?;
-        self.check_place(readers, (user, &row), becomes).await
-    }
-
-    /// Refuses if the user's list has no place for one more room, or invitation.
-    pub(super) async fn check_place(
-        &self,
-        readers: &ShardReaders,
-        (user, account): (&UserId, &UserRow),
-        becomes: MemberState,
-    ) -> Result<(), ServiceError> {
-        let reader = readers.of_user(user).await?;
-        let limit = match becomes {
-            MemberState::Joined => self.0.options.rooms_per_user_max,
-            MemberState::Invited => self.0.options.invitations_per_user_max,
-        };
-        let (counts, list, slots) = (&self.0.list_counts, (user.clone(), becomes), readers.slots());
-        // Read before the list. It fails if the shard was just split.
-        let pos = reader.log_ends(Vec::new()).await.ok().map(|ends| ends.pos);
-        if pos.and_then(|pos| counts.at_most(&list, slots, pos)).is_some_and(|rooms| rooms < limit) {
-            return Ok(());
-        }
-        let mut rooms = reader.user_rooms(user).await?;
-        rooms.retain(|(_, row)| row.state.map(|state| state_soon(account, state)) == Some(becomes));
-        // With the recently archived rooms, which can come back without a position of the feed.
-        if let Some(pos) = pos {
-            counts.keep(list, ListCount { rooms: rooms.len(), slots, pos });
-        }
-        rooms.retain(|(_, row)| row.takes_place());
-        // Boxed, so that this rare path does not enlarge the future of every way into a room.
-        if rooms.len() >= limit && rooms.len() >= limit + Box::pin(self.free_places_in(user, &rooms)).await? {
-            let (user, limit) = (user.clone(), limit as u64);
-            return Err(match becomes {
-                MemberState::Joined => ServiceError::TooManyRooms { user, limit },
-                MemberState::Invited => ServiceError::TooManyInvitations { user, limit },
-            });
-        }
-        Ok(())
-    }
-}
-
-/// A bot that is invited joins at once.
-fn state_soon(account: &UserRow, state: MemberState) -> MemberState {
-    if account.bot_owner().is_some() { MemberState::Joined } else { state }
 }

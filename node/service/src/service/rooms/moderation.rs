@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Cluster;
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
@@ -15,14 +14,10 @@ use madang_protocol::rows::until_ms;
 use madang_rules::command::{ModerationOp, Refusal, RoomOp};
 use madang_rules::room::rights;
 use madang_rules::room::rights::RoomAction;
-use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor, responses};
-
-/// Profiles that are read at the same time.
-const READS_AT_ONCE: usize = 32;
 
 /// Bans that are read at once to find expired ones.
 const BANS_READ_AT_ONCE: usize = 1_000;
@@ -134,24 +129,21 @@ impl Service {
         let mut rows = readers.of_room(&room).await?.bans(&room, after.as_ref(), limit + 1).await?;
         let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         let now_ms = self.now_ms();
-        let holding = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
-        let bans = holding.map(|(user, row)| {
-            let readers = &readers;
-            async move {
-                coop::consume_budget().await;
-                let display_name = readers.profile_or_id(&user).await?.display_name;
-                let BanRow { by, at_ms, until, reason } = row;
-                Ok::<_, ServiceError>(BanInfo {
+        rows.retain(|(_, row)| row.until.holds(now_ms));
+        let profiles =
+            readers.profiles_or_ids(rows.iter().map(|(user, _)| user.clone()).collect::<Vec<_>>()).await?;
+        let bans =
+            rows.into_iter().zip(profiles).map(|((user, BanRow { by, at_ms, until, reason }), profile)| {
+                BanInfo {
                     user,
-                    display_name,
+                    display_name: profile.display_name,
                     by,
                     at_ms,
                     until_ms: until_ms(until),
                     reason,
-                })
-            }
-        });
-        let bans = stream::iter(bans).buffered(READS_AT_ONCE).try_collect().await?;
+                }
+            });
+        let bans = bans.collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Bans { bans, next, stale, partial })
     }

@@ -30,7 +30,8 @@ impl Service {
         }
         // Boxed, so that the reads of members do not carry these futures.
         Box::pin(self.check_permission(caller, Permission::FindPeople)).await?;
-        match Box::pin(self.check_former_bans(readers, &caller.user, room)).await {
+        match Box::pin(self.check_former_bans(readers, readers.identity_of(&caller.user).await?, room)).await
+        {
             Err(ServiceError::Refused(Refusal::Banned { .. })) => Err(ServiceError::NoRoom(*room)),
             other => other,
         }

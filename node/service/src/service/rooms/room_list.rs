@@ -1,8 +1,8 @@
-//! A user's room list. A page reads many rows, several at a time, because each may be on another node.
+//! A user's room list.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use futures_util::{StreamExt, stream};
+use futures_util::StreamExt;
 use madang_actors::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::Since;
@@ -10,17 +10,15 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, RoomLife, UserRoomRow};
 use madang_protocol::Operation;
 use madang_protocol::rooms::{Rooms, RoomsPage};
-use madang_rules::slots::SlotMap;
-use tokio::task::coop;
 
 use super::archive::read_list;
 use super::list_order::RoomOrderMetrics;
+use crate::lookups::lookup;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{RoomsCursor, ShelfCursor};
 use crate::service::readers::ShardReaders;
-use crate::service::rooms::list_order::READS_AT_ONCE;
-use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 
 impl Service {
     /// The caller's rooms: first the pinned ones, latest pin first, then the others, newest message first.
@@ -42,7 +40,7 @@ impl Service {
         while rooms.is_empty() && end < order.keys.len() {
             let (places, mut page) = order.rooms_from(end, limit.max(1) + 1, left_out);
             page.truncate(limit.max(1));
-            let (found, taken) = self.views_of(&readers, user, page).await?;
+            let (found, taken) = readers.listed_rooms(user, page, self.options().history_bytes_max).await?;
             // Open rooms are visible to all users, including those who have just left.
             rooms.extend(found.into_iter().filter(|room| room.my.is_some()));
             rooms.retain(|room: &RoomView| with_archived || room.head.life == RoomLife::Live);
@@ -81,7 +79,7 @@ impl Service {
         let mut ids = readers.shelved_rooms(user, Some(after), limit + 1).await?;
         ids.retain(|room| *room < before);
         let page = ids.iter().take(limit).copied().collect();
-        let (found, taken) = self.views_of(&readers, user, page).await?;
+        let (found, taken) = readers.listed_rooms(user, page, self.options().history_bytes_max).await?;
         let next = page_cursor::cut(&mut ids, taken, |room| ShelfCursor { after: *room, before });
         let rooms = found.into_iter().filter(|room| room.my.is_some()).map(responses::room).collect();
         let (stale, partial) = readers.stale_and_partial();
@@ -111,32 +109,11 @@ impl Service {
         let freshness = self.0.cluster.reader_of_user(&caller.user).await?.freshness();
         Ok(UserRoomList { cluster: self.0.cluster.clone(), freshness, caller: caller.clone() })
     }
-
-    /// The rooms as the user sees them, until the page is large enough, and the number of ids that were used.
-    pub(crate) async fn views_of(
-        &self,
-        readers: &ShardReaders,
-        user: &UserId,
-        ids: Vec<RoomId>,
-    ) -> Result<(Vec<RoomView>, usize), ServiceError> {
-        let views = ids.into_iter().map(|room| async move {
-            coop::consume_budget().await;
-            readers.listed_room(user, &room).await
-        });
-        let mut views = stream::iter(views).buffered(READS_AT_ONCE);
-        let (mut rooms, mut bytes, mut taken) = (Vec::new(), 0, 0);
-        while bytes < self.0.options.history_bytes_max
-            && let Some(view) = views.next().await
-        {
-            taken += 1;
-            if let Some(view) = view? {
-                bytes += json_size::room(&view);
-                rooms.push(view);
-            }
-        }
-        Ok((rooms, taken))
-    }
 }
+
+lookup!(LEFT_ROOMS(readers, user: UserId, (shard, joined): (ShardId, Vec<(RoomId, u64)>)) -> Vec<RoomId> {
+    Ok(readers.cluster().reader_now(*shard)?.rooms_left(user, joined.clone()).await?)
+});
 
 /// Reads a user's rooms several times while a session opens, each time at least as far as the feeds have come.
 pub struct UserRoomList {
@@ -174,7 +151,7 @@ impl UserRoomList {
         let mut joined = list.joined();
         let (left, is_complete) = loop {
             let slots = self.cluster.slots();
-            let (left, is_complete) = self.left_of(slots, &joined).await;
+            let (left, is_complete) = self.left_of(&joined).await;
             if is_complete || self.cluster.slots() == slots {
                 break (left, is_complete);
             }
@@ -185,16 +162,13 @@ impl UserRoomList {
         (joined, is_complete)
     }
 
-    async fn left_of(&self, slots: SlotMap, joined: &[(RoomId, u64)]) -> (Vec<RoomId>, bool) {
-        let mut by_shard: BTreeMap<ShardId, Vec<(RoomId, u64)>> = BTreeMap::new();
-        joined.iter().for_each(|entry| by_shard.entry(slots.of_room(&entry.0)).or_default().push(*entry));
+    async fn left_of(&self, joined: &[(RoomId, u64)]) -> (Vec<RoomId>, bool) {
+        let readers = ShardReaders::new(&self.cluster);
+        let mut by_shard = readers.by_shard(joined.iter().copied());
         by_shard.retain(|shard, _| self.cluster.supports(Since::LeftRooms) || self.cluster.votes(*shard));
-        let requests = by_shard.into_iter().map(|(shard, rooms)| async move {
-            self.cluster.reader_now(shard)?.rooms_left(&self.caller.user, rooms).await
-        });
-        let responses: Vec<_> = stream::iter(requests).buffer_unordered(READS_AT_ONCE).collect().await;
-        let is_complete = responses.iter().all(Result::is_ok);
-        (responses.into_iter().flatten().flatten().collect(), is_complete)
+        let responses: Vec<_> = readers.look_up(&LEFT_ROOMS, &self.caller.user, by_shard).collect().await;
+        let is_complete = responses.iter().all(|response| matches!(response, Ok((_, Some(_)))));
+        (responses.into_iter().flatten().filter_map(|(_, left)| left).flatten().collect(), is_complete)
     }
 
     /// Whether the session has not been ended.

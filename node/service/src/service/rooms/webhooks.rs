@@ -17,6 +17,7 @@ use madang_rules::room::links::link_id;
 use madang_rules::room::rights::RoomAction;
 use sha2::{Digest, Sha256};
 
+use crate::lookups::lookup;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::messages::send::sent_response;
@@ -43,6 +44,10 @@ const CUT: char = '…';
 const PUT_OUT: &str = "whoever made it was put out of the room, or left it while muted";
 /// Rooms that are read at the same time.
 const ROOMS_AT_ONCE: usize = 32;
+
+lookup!(HAS_WEBHOOKS(readers, maker: UserId, room: RoomId) -> bool {
+    Ok(readers.of_room(room).await?.webhooks(room).await?.webhooks.iter().any(|webhook| webhook.by == *maker))
+});
 
 impl Service {
     /// Creates a webhook. Its `url` is only the path, which is not stored anywhere: the node adds its address.
@@ -261,9 +266,14 @@ impl Service {
             let (mut rooms, next) = readers.page_of_rooms(user, from).await?;
             // In rooms that the user has left they are off anyway.
             rooms.retain(|(_, row)| row.state == Some(MemberState::Joined));
+            let rooms: Vec<RoomId> = rooms.into_iter().map(|(room, _)| room).collect();
+            let found = readers.look_up_all(&HAS_WEBHOOKS, user, rooms.clone()).await;
+            // One that could not be read is tried again.
+            let is_open = |(room, has): (RoomId, Option<bool>)| (has != Some(false)).then_some(room);
+            let rooms = found.map_or(rooms, |found| found.into_iter().filter_map(is_open).collect());
             for some in rooms.chunks(ROOMS_AT_ONCE) {
                 let mut turns = Vec::new();
-                for (room, _) in some {
+                for room in some {
                     turns.push(self.switch_receivers_off_in(&readers, *room, user, kept));
                 }
                 if let Some(error) = join_all(turns).await.into_iter().find_map(Result::err) {

@@ -4,15 +4,16 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::AuditPosition;
 use madang_model::Since;
-use madang_model::id::{RoomId, ShardId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{AuditRow, RoomKind, RoomLife};
 use madang_protocol::Operation;
 use madang_protocol::staff::audit::{AuditActor, AuditPage};
 use madang_protocol::staff::{Audit, AuditEntry};
+use serde::{Deserialize, Serialize};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::page_cursor::AuditCursor;
 use crate::service::readers::ShardReaders;
@@ -20,8 +21,6 @@ use crate::service::{Service, ServiceError, page_cursor};
 
 /// The entries of each part that a page with a filter looks at, without an index.
 const FILTERED_MAX: usize = 1_000;
-/// Rooms whose titles are read at the same time.
-const READS_AT_ONCE: usize = 16;
 
 /// Time, shard and number: the order of the whole log.
 type AuditOrder = (u64, u16, u64);
@@ -39,30 +38,15 @@ impl Service {
         let reads_keys = by != Some(AuditActor::Staff) && self.0.cluster.supports(Since::BoundedAudit);
         // In this order an entry that is moved meanwhile is read twice, and never missed.
         let parts: &[u64] = if reads_keys { &[0, AuditRow::KEYS_PART] } else { &[0] };
-        let indexed_user = user.as_ref().filter(|_| self.0.cluster.supports(Since::AuditByUser));
-        let readers = &self.readers();
-        let of_shard = |shard: ShardId| async move {
-            let (at_ms, number) = before.map_or((u64::MAX, 0), |before| before_in(shard, before));
-            let (reader, mut lists) = (readers.of(shard).await?, Vec::new());
-            for part in parts {
-                let before = (at_ms.min(!AuditRow::KEYS_PART) | part, number);
-                let indexed = match indexed_user {
-                    Some(user) => reader.audit_of(user, before, limit + 1).await?,
-                    None => None,
-                };
-                let (rows, read_max) = match indexed {
-                    // The main part of an indexed log has no entries of keys.
-                    Some(_) if by == Some(AuditActor::Keys) && *part == 0 => continue,
-                    Some(rows) => (rows, limit + 1),
-                    None => (reader.audit(Some(before), read_max).await?, read_max),
-                };
-                let ordered =
-                    rows.into_iter().map(|(at, row)| ((at.0 & !AuditRow::KEYS_PART, shard.0, at.1), row));
-                lists.push((ordered.collect::<Vec<_>>(), read_max));
-            }
-            Ok(lists)
-        };
-        let lists: Vec<_> = readers.of_each_shard(of_shard).await?.into_iter().flatten().collect();
+        let indexed_user = user.clone().filter(|_| self.0.cluster.supports(Since::AuditByUser));
+        let (readers, only_keys) = (&self.readers(), by == Some(AuditActor::Keys));
+        let query =
+            AuditQuery { parts: parts.to_vec(), indexed_user, only_keys, page_max: limit + 1, read_max };
+        let starts = readers
+            .shards()
+            .map(|shard| (shard, before.map_or((u64::MAX, 0), |before| before_in(shard, before))));
+        let lists: Vec<_> =
+            readers.look_up_available(&AUDIT_LISTS, &query, starts).await?.into_iter().flatten().collect();
         let is_wanted = |row: &AuditRow| {
             by.is_none_or(|by| row.is_of_key() == (by == AuditActor::Keys))
                 && user.as_ref().is_none_or(|user| row.names(user))
@@ -88,15 +72,50 @@ pub(super) async fn titles(
     readers: &ShardReaders,
     rooms: BTreeSet<RoomId>,
 ) -> Result<BTreeMap<RoomId, String>, ServiceError> {
-    let reads = rooms.into_iter().map(|room| async move {
-        let read = async { Ok::<_, ServiceError>(readers.of_room(&room).await?.room(&room).await?) };
-        let row = readers.if_available(readers.shard_of(&room), read).await?.flatten();
-        let row = row.filter(|row| row.kind != RoomKind::Direct && row.life != RoomLife::Deleted);
-        Ok::<_, ServiceError>(row.map(|row| (room, row.title)))
-    });
-    let found: Vec<_> = stream::iter(reads).buffered(READS_AT_ONCE).try_collect().await?;
-    Ok(found.into_iter().flatten().filter(|(_, title)| !title.is_empty()).collect())
+    let found = readers.look_up_all(&ROOM_TITLES, &(), rooms).await?.into_iter();
+    Ok(found
+        .filter_map(|(room, title)| Some((room, title??)))
+        .filter(|(_, title)| !title.is_empty())
+        .collect())
 }
+
+lookup!(ROOM_TITLES(readers, (): (), room: RoomId) -> Option<String> {
+    let row = readers.of_room(room).await?.room(room).await?;
+    Ok(row.filter(|row| row.kind != RoomKind::Direct && row.life != RoomLife::Deleted).map(|row| row.title))
+});
+
+/// What each shard reads of its audit log.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct AuditQuery {
+    parts: Vec<u64>,
+    indexed_user: Option<UserId>,
+    only_keys: bool,
+    /// Entries from the user's index, and entries without it.
+    page_max: usize,
+    read_max: usize,
+}
+
+lookup!(AUDIT_LISTS(
+    readers, query: AuditQuery, (shard, (at_ms, number)): (ShardId, AuditPosition)
+) -> Vec<AuditList<AuditRow>> {
+    let (reader, mut lists) = (readers.of(*shard).await?, Vec::new());
+    for part in &query.parts {
+        let before = (*at_ms.min(&!AuditRow::KEYS_PART) | part, *number);
+        let indexed = match &query.indexed_user {
+            Some(user) => reader.audit_of(user, before, query.page_max).await?,
+            None => None,
+        };
+        let (rows, read_max) = match indexed {
+            // The main part of an indexed log has no entries of keys.
+            Some(_) if query.only_keys && *part == 0 => continue,
+            Some(rows) => (rows, query.page_max),
+            None => (reader.audit(Some(before), query.read_max).await?, query.read_max),
+        };
+        let ordered = rows.into_iter().map(|(at, row)| ((at.0 & !AuditRow::KEYS_PART, shard.0, at.1), row));
+        lists.push((ordered.collect(), read_max));
+    }
+    Ok(lists)
+});
 
 /// A page from these lists, and the position before which the next one begins. A full list may go on, so the page ends with
 /// it at the latest.

@@ -4,10 +4,9 @@
 //! The id of a room begins with the time when it was made, so the newest come first. Imported rooms have other ids, and
 //! follow at the end.
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::SharedRooms;
 use madang_model::Since;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Role, RoomKind, RoomLife, RoomRow};
 use madang_protocol::Operation;
 use madang_protocol::rooms::InRoom;
@@ -16,6 +15,7 @@ use madang_protocol::staff::rooms::{
 };
 use madang_rules::command::{Refusal, RoomOp, StaffRoomOp};
 
+use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
@@ -24,8 +24,6 @@ use crate::service::{Service, ServiceError, page_cursor};
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
 const OF_EACH_MIN: usize = 50;
-/// Rooms whose owners are looked up at the same time.
-const OWNERS_AT_ONCE: usize = 16;
 /// How often all shards are read for one page. If few rooms fit the search, the page has fewer.
 const STEPS_MAX: usize = 8;
 
@@ -45,15 +43,12 @@ impl Service {
         let mut found = Vec::new();
         for _ in 0..STEPS_MAX {
             let Some(place) = walk.place.filter(|_| found.len() < limit) else { break };
-            let (readers, of_each) = (&readers, limit.max(OF_EACH_MIN));
-            let of_shard = |shard| async move {
-                Ok(readers.of(shard).await?.shared_rooms(place.before, of_each).await?)
-            };
-            let answers = readers.of_each_shard(of_shard).await?;
+            let asked = (place.before, limit.max(OF_EACH_MIN));
+            let answers = readers.look_up_available(&SHARED_ROOMS, &asked, readers.shards()).await?;
             found.extend(walk.take(answers, limit - found.len(), fits));
         }
-        let rooms = found.into_iter().map(|(room, row)| readers.with_owner(room, row));
-        let rooms = stream::iter(rooms).buffered(OWNERS_AT_ONCE).try_collect().await?;
+        let rooms = readers.look_up_all(&ROOM_OWNERS, &(), found).await?.into_iter();
+        let rooms = rooms.filter_map(|((room, row), owner)| Some(shared_room(room, row, owner?))).collect();
         let (stale, partial) = readers.stale_and_partial();
         Ok(AllRooms { rooms, next: walk.place.as_ref().map(page_cursor::text), stale, partial })
     }
@@ -75,7 +70,8 @@ impl Service {
             .into_iter()
             .map(|(user, row)| SharedRoomMember { user, role: row.role.into(), state: row.state.into() })
             .collect();
-        Ok(InspectedRoom { room: readers.with_owner(room, row).await?, members, next })
+        let owner = readers.owner_of(&room, &row).await?;
+        Ok(InspectedRoom { room: shared_room(room, row, owner), members, next })
     }
 
     pub async fn archive_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
@@ -114,24 +110,31 @@ impl Service {
     }
 }
 
-impl ShardReaders {
-    async fn with_owner(&self, room: RoomId, row: RoomRow) -> Result<SharedRoom, ServiceError> {
-        let owner = self.owner_of(&room, &row).await?;
-        Ok(SharedRoom {
-            room,
-            kind: row.kind.into(),
-            title: row.title,
-            owner,
-            created_ms: row.created_ms,
-            last_event_ms: row.last_event_ms,
-            seq: row.last_seq,
-            members: row.joined,
-            invited: row.invited,
-            archived: row.life == RoomLife::Archived,
-            secret: row.is_secret,
-        })
-    }
+lookup!(SHARED_ROOMS(readers, (before, limit): (RoomId, usize), shard: ShardId) -> SharedRooms {
+    Ok(readers.of(*shard).await?.shared_rooms(*before, *limit).await?)
+});
 
+lookup!(ROOM_OWNERS(readers, (): (), (room, row): (RoomId, RoomRow)) -> Option<UserId> {
+    readers.owner_of(room, row).await
+});
+
+fn shared_room(room: RoomId, row: RoomRow, owner: Option<UserId>) -> SharedRoom {
+    SharedRoom {
+        room,
+        kind: row.kind.into(),
+        title: row.title,
+        owner,
+        created_ms: row.created_ms,
+        last_event_ms: row.last_event_ms,
+        seq: row.last_seq,
+        members: row.joined,
+        invited: row.invited,
+        archived: row.life == RoomLife::Archived,
+        secret: row.is_secret,
+    }
+}
+
+impl ShardReaders {
     /// Usually whoever made the room. Otherwise the members are read until the owner is found.
     async fn owner_of(&self, room: &RoomId, room_row: &RoomRow) -> Result<Option<UserId>, ServiceError> {
         let reader = self.of_room(room).await?;

@@ -1,0 +1,300 @@
+//! Runs a function for many rooms, users or shards where their rows are: with one request to each node, and all nodes at once.
+//!
+//! An operation declares the function with [`lookup!`] and calls [`ShardReaders::look_up`]. For a shard in which this node votes,
+//! the function runs here. For any other it runs at the shard's leader, which responds only from current rows and by the same
+//! map of shards. What it leaves out runs here too, over remote reads. So a dead node, a shard without a majority and a split
+//! have the same result as for a single read.
+//!
+//! Invariants: a node refuses the lookups of another release, so their types and meanings may change without a new format. The
+//! function of a lookup starts no other lookup.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures_util::future::{BoxFuture, join_all};
+use futures_util::stream::{self, BoxStream};
+use futures_util::{FutureExt, StreamExt, TryStreamExt};
+use madang_actors::wire;
+use madang_cluster::{Leader, PeerService, ServiceId};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::slots::SlotMap;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use tokio::sync::OnceCell;
+use tokio::task::coop;
+
+use crate::error::ServiceError;
+use crate::readers::ShardReaders;
+
+const RELEASE: &str = env!("CARGO_PKG_VERSION");
+/// Keys for which the function runs at the same time. Rows on this node are ready at once, so each first consumes task budget,
+/// and a long list does not block the thread.
+const KEYS_AT_ONCE: usize = 32;
+/// Keys in one request. The rest follows in the next.
+const KEYS_MAX: usize = 10_000;
+/// A response of this size takes no further result. The rest is requested if the operation gets that far.
+const RESPONSE_BYTES: usize = 1024 * 1024;
+
+/// Declares a [`Lookup`], which this node then also runs for others. Its function gets the arguments and the key by reference.
+macro_rules! lookup {
+    ($(#[$doc:meta])* $name:ident($readers:ident, $args:tt: $Args:ty, $key:tt: $Key:ty) -> $Found:ty $read:block) => {
+        $(#[$doc])*
+        pub(crate) const $name: crate::lookups::Lookup<$Args, $Key, $Found> = crate::lookups::Lookup {
+            name: concat!(module_path!(), "::", stringify!($name)),
+            read: |$readers, $args, $key| Box::pin(async move $read),
+        };
+        inventory::submit!(crate::lookups::ServedLookup($name.name, |readers, input| $name.serve(readers, input)));
+    };
+}
+pub(crate) use lookup;
+
+type ReadOne<A, K, F> = for<'a> fn(&'a ShardReaders, &'a A, &'a K) -> BoxFuture<'a, Result<F, ServiceError>>;
+
+/// A function of arguments `A`, which all keys share, and of one key `K`. It should read only the rows of the key's shard.
+pub(crate) struct Lookup<A, K, F> {
+    pub(crate) name: &'static str,
+    pub(crate) read: ReadOne<A, K, F>,
+}
+
+/// A key with its result. `None`: its shard is not [available](ShardReaders::if_available).
+type LookedUp<K, F> = (K, Option<F>);
+
+/// What can be sent to another node.
+pub(crate) trait Portable: Serialize + DeserializeOwned + Send + Sync + 'static {}
+impl<T: Serialize + DeserializeOwned + Send + Sync + 'static> Portable for T {}
+
+/// A room, a user or a shard, alone or with a value of its own.
+pub(crate) trait LookupKey: Portable {
+    fn shard(&self, slots: SlotMap) -> ShardId;
+}
+
+impl LookupKey for RoomId {
+    fn shard(&self, slots: SlotMap) -> ShardId {
+        slots.of_room(self)
+    }
+}
+
+impl LookupKey for UserId {
+    fn shard(&self, slots: SlotMap) -> ShardId {
+        slots.of_user(self)
+    }
+}
+
+impl LookupKey for ShardId {
+    fn shard(&self, _: SlotMap) -> ShardId {
+        *self
+    }
+}
+
+impl<K: LookupKey, T: Portable> LookupKey for (K, T) {
+    fn shard(&self, slots: SlotMap) -> ShardId {
+        self.0.shard(slots)
+    }
+}
+
+/// The request to another node. Its response is [`EncodedResults`].
+#[derive(Serialize, Deserialize)]
+struct LookupRequest {
+    release: String,
+    name: String,
+    shards: u16,
+    /// See [`ShardReaders::blocked`].
+    blocked: Option<(UserId, Arc<BTreeSet<UserId>>)>,
+    /// See [`ShardReaders::closed_with_admins`].
+    closed_with_admins: Option<Vec<UserId>>,
+    /// The arguments and the keys.
+    input: Bytes,
+}
+
+/// Where the result for a key comes from.
+enum LookupSource<F> {
+    Here,
+    Node(u64),
+    Received(F),
+}
+
+impl ShardReaders {
+    /// The results for these keys, in their order, as far as they are taken. Until the stream is dropped, use no reader that
+    /// is not open yet: the stream may be opening it, and goes on only when it is polled.
+    pub(crate) fn look_up<'a, A: Portable, K: LookupKey, F: Portable>(
+        &'a self,
+        lookup: &'a Lookup<A, K, F>,
+        args: &'a A,
+        keys: impl IntoIterator<Item = K>,
+    ) -> BoxStream<'a, Result<LookedUp<K, F>, ServiceError>> {
+        let mut nodes = BTreeMap::new();
+        let with_source = |key: K| {
+            let shard = key.shard(self.slots());
+            let node = *nodes.entry(shard).or_insert_with(|| self.node_for(shard));
+            (key, node.map_or(LookupSource::Here, LookupSource::Node))
+        };
+        let waiting: VecDeque<_> = keys.into_iter().map(with_source).collect();
+        let next = stream::unfold(waiting, move |mut waiting| async move {
+            if let (_, LookupSource::Node(_)) = waiting.front()? {
+                self.ask_nodes(lookup, args, &mut waiting).boxed().await;
+            }
+            Some((waiting.pop_front()?, waiting))
+        });
+        let result = move |(key, source): (K, LookupSource<F>)| async move {
+            coop::consume_budget().await;
+            let found = match source {
+                LookupSource::Received(found) => Some(found),
+                _ => self.if_available(key.shard(self.slots()), (lookup.read)(self, args, &key)).await?,
+            };
+            Ok((key, found))
+        };
+        next.map(result).buffered(KEYS_AT_ONCE).boxed()
+    }
+
+    /// The same for all keys.
+    pub(crate) fn look_up_all<'a, A: Portable, K: LookupKey, F: Portable>(
+        &'a self,
+        lookup: &'a Lookup<A, K, F>,
+        args: &'a A,
+        keys: impl IntoIterator<Item = K>,
+    ) -> BoxFuture<'a, Result<Vec<LookedUp<K, F>>, ServiceError>> {
+        self.look_up(lookup, args, keys).try_collect().boxed()
+    }
+
+    /// Only the results, and only those of available shards.
+    pub(crate) fn look_up_available<'a, A: Portable, K: LookupKey, F: Portable>(
+        &'a self,
+        lookup: &'a Lookup<A, K, F>,
+        args: &'a A,
+        keys: impl IntoIterator<Item = K>,
+    ) -> BoxFuture<'a, Result<Vec<F>, ServiceError>> {
+        let found = self.look_up(lookup, args, keys);
+        found.try_filter_map(|(_, found)| std::future::ready(Ok(found))).try_collect().boxed()
+    }
+
+    /// Makes one key of all those in a shard, for a function that reads them together.
+    pub(crate) fn by_shard<K: LookupKey>(
+        &self,
+        keys: impl IntoIterator<Item = K>,
+    ) -> BTreeMap<ShardId, Vec<K>> {
+        let mut by_shard = BTreeMap::<ShardId, Vec<K>>::new();
+        keys.into_iter().for_each(|key| by_shard.entry(key.shard(self.slots())).or_default().push(key));
+        by_shard
+    }
+
+    /// The node that runs lookups for a shard. `None`: this one.
+    pub(crate) fn node_for(&self, shard: ShardId) -> Option<u64> {
+        let cluster = self.cluster();
+        if cluster.votes(shard)
+            || self.is_unavailable(shard)
+            || cluster.fault_switch() == FaultSwitch::SingleReads
+        {
+            return None;
+        }
+        match *cluster.leader(shard).ok()?.borrow() {
+            Leader::Node(node) => Some(node),
+            Leader::Here | Leader::Unknown => None,
+        }
+    }
+
+    /// Sends each node its next keys. Afterwards at least the first of them waits for no node.
+    async fn ask_nodes<A: Portable, K: LookupKey, F: Portable>(
+        &self,
+        lookup: &Lookup<A, K, F>,
+        args: &A,
+        waiting: &mut VecDeque<(K, LookupSource<F>)>,
+    ) {
+        let mut by_node = BTreeMap::<u64, (Vec<&K>, Vec<&mut LookupSource<F>>)>::new();
+        for (key, source) in waiting {
+            let LookupSource::Node(node) = *source else { continue };
+            let (keys, sources) = by_node.entry(node).or_default();
+            if keys.len() < KEYS_MAX {
+                keys.push(key);
+                sources.push(source);
+            }
+        }
+        let mut requests = Vec::new();
+        for (node, (keys, sources)) in by_node {
+            requests.push(async move {
+                let response = self.request(node, lookup.name, wire::write(&(args, keys)).ok()).await;
+                let results = response.filter(|all| !all.is_empty()).unwrap_or(vec![None; sources.len()]);
+                for (result, source) in results.into_iter().zip(sources) {
+                    let found = result.and_then(|bytes| wire::read(&bytes).ok());
+                    *source = found.map_or(LookupSource::Here, LookupSource::Received);
+                    coop::consume_budget().await;
+                }
+            });
+        }
+        join_all(requests).await;
+    }
+
+    async fn request(&self, node: u64, name: &str, input: Option<Bytes>) -> Option<EncodedResults> {
+        let request = LookupRequest {
+            release: RELEASE.to_owned(),
+            name: name.to_owned(),
+            shards: self.slots().shards(),
+            blocked: self.blocked.get().cloned(),
+            closed_with_admins: self.closed_with_admins.clone(),
+            input: input?,
+        };
+        let response = self.cluster().request(node, ServiceId::LOOKUPS, wire::write(&request).ok()?).await;
+        let response =
+            response.inspect_err(|error| tracing::debug!(node, name, %error, "a lookup runs here instead"));
+        let results = wire::read(&response.ok()?).ok()?;
+        self.cluster().note_forwarded();
+        Some(results)
+    }
+}
+
+/// The encoded results for the first keys of a request; `None`: the function has failed for that key.
+type EncodedResults = Vec<Option<Bytes>>;
+
+/// The name of a [`Lookup`], and its [`serve`](Lookup::serve).
+pub(crate) struct ServedLookup(
+    pub(crate) &'static str,
+    pub(crate) for<'a> fn(&'a ShardReaders, Bytes) -> BoxFuture<'a, Option<EncodedResults>>,
+);
+inventory::collect!(ServedLookup);
+
+impl<A: Portable, K: LookupKey, F: Portable> Lookup<A, K, F> {
+    /// Runs it for another node. `None`: the input cannot be read.
+    pub(crate) fn serve(self, readers: &ShardReaders, input: Bytes) -> BoxFuture<'_, Option<EncodedResults>> {
+        Box::pin(async move {
+            let (args, keys) = wire::read::<(A, Vec<K>)>(&input).ok()?;
+            let (args, mut results, mut bytes) = (&args, Vec::new(), 0);
+            let encoded = move |key: K| async move {
+                coop::consume_budget().await;
+                wire::write(&(self.read)(readers, args, &key).await.ok()?).ok()
+            };
+            let mut found = stream::iter(keys).map(encoded).buffered(KEYS_AT_ONCE);
+            while bytes < RESPONSE_BYTES
+                && let Some(result) = found.next().await
+            {
+                bytes += result.as_ref().map_or(0, Bytes::len);
+                results.push(result);
+            }
+            Some(results)
+        })
+    }
+}
+
+/// Responds to other nodes, with new readers each time. `None`: this node is stopping. After an error they run the function.
+pub(crate) struct LookupsForPeers<R>(pub(crate) R);
+
+impl<R: Fn() -> Option<ShardReaders> + Send + Sync + 'static> PeerService for LookupsForPeers<R> {
+    fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
+        let readers = self.0();
+        Box::pin(async move {
+            let mut readers = readers.ok_or("this node is stopping")?;
+            let request: LookupRequest = wire::read(&payload).map_err(|error| error.to_string())?;
+            let lookup = inventory::iter::<ServedLookup>().find(|lookup| lookup.0 == request.name);
+            let lookup =
+                lookup.filter(|_| request.release == RELEASE).ok_or("this node runs another release")?;
+            readers.blocked = OnceCell::new_with(request.blocked);
+            readers.closed_with_admins = request.closed_with_admins;
+            let results = lookup.1(&readers, request.input).await.ok_or("the lookup cannot be read")?;
+            let maps = [readers.slots(), readers.cluster().slots()];
+            if maps.iter().any(|map| map.shards() != request.shards) || readers.completeness().is_stale() {
+                return Err("a shard has been split, or cannot be read as it is now".to_owned());
+            }
+            wire::write(&results).map_err(|error| error.to_string())
+        })
+    }
+}
