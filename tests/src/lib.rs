@@ -4,7 +4,8 @@
 //! cut. [`disk`] loses its power or runs full, [`syscall`] makes system calls fail, [`damage`] damages files,
 //! [`clock`] gives a node a wrong time, [`authority`] signs certificates, [`release`] has the programs of older
 //! releases, [`frozen`] their data folders. [`people`] are clients, and a [`community`] is several of them in all shards.
-//! [`terminal`] types into a command, and [`stories`] say what phones get. A [`workload`] lets many people chat while a
+//! [`terminal`] types into a command, [`stories`] say what phones get, and [`lists`] read many shards.
+//! A [`workload`] lets many people chat while a
 //! [`schedule`] of faults runs; the [`checker`] compares the [`record`] of what they were told with the logs. The
 //! promises themselves are in `tests/promises/`, one file each.
 
@@ -19,6 +20,7 @@ pub mod device;
 pub mod disk;
 pub mod frozen;
 pub mod leftover;
+pub mod lists;
 mod logs;
 pub mod network;
 pub mod node;

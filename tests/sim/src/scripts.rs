@@ -32,6 +32,7 @@ mod far_gateway;
 mod forwarding;
 mod gateway_cache;
 mod gateways;
+mod growth;
 mod late_split;
 mod lead_region;
 mod leaving_in_resume;
@@ -51,6 +52,7 @@ mod resume;
 mod ring;
 mod row_cache;
 mod screens;
+mod session_costs;
 mod slow_disks;
 mod slow_lines;
 mod slow_pushes;
@@ -78,6 +80,7 @@ const FILES: &[&[NamedScript]] = &[
     forwarding::SCRIPTS,
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
+    growth::SCRIPTS,
     late_split::SCRIPTS,
     lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,
@@ -97,6 +100,7 @@ const FILES: &[&[NamedScript]] = &[
     ring::SCRIPTS,
     row_cache::SCRIPTS,
     screens::SCRIPTS,
+    session_costs::SCRIPTS,
     slow_disks::SCRIPTS,
     slow_lines::SCRIPTS,
     slow_pushes::SCRIPTS,

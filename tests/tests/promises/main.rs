@@ -42,6 +42,7 @@ mod replay;
 mod resume;
 mod retention;
 mod ring;
+mod scale;
 mod single_thread;
 mod spare;
 mod tls;

@@ -247,6 +247,13 @@ impl SimCluster {
         self.world.pushes.lock().clone()
     }
 
+    /// For scripts that count requests between nodes: the running nodes probe their shards no more.
+    pub(crate) fn stop_canaries(self) {
+        for cluster in self.running().into_iter().filter_map(Machine::cluster) {
+            cluster.supervisor().panic_switch().set(Some("canary"));
+        }
+    }
+
     /// What `madang` sends its commands with, to the first node that runs.
     pub(crate) fn operator(self) -> Operator {
         operator_at(self.any())

@@ -6,6 +6,7 @@
 
 mod caller;
 mod repeats;
+mod requests;
 mod table;
 
 use std::net::TcpListener;
@@ -22,14 +23,20 @@ use tokio::time::sleep;
 use self::caller::{Caller, filled};
 use self::table::{Growth, Line, Step, Table};
 use crate::node::MAILED;
-use crate::script::{Script, SimCluster, millis};
+use crate::script::{Script, ScriptSetup, SimCluster, millis};
 use crate::timeline::{complain, note_measured};
 
-scripts![no_operation_costs_more_rows_than_its_line_allows, a_repeat_of_what_is_safe_to_retry_changes_no_row];
+scripts![
+    no_operation_costs_more_rows_than_its_line_allows,
+    no_operation_asks_a_node_more_often_than_its_line_allows,
+    a_repeat_of_what_is_safe_to_retry_changes_no_row
+];
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/costs.txt");
 /// In the folder of the run. The table names it in a setting.
 const JWT_SECRET_FILE: &str = "jwt-secret";
+/// Under this name the last response is saved.
+const LAST_RESPONSE: &str = "last response";
 /// How many times larger the second world is.
 const TIMES: usize = 10;
 /// So many requests of an `each` line are in flight together.
@@ -60,19 +67,23 @@ struct Round<'a> {
 }
 
 fn no_operation_costs_more_rows_than_its_line_allows() -> Script {
-    with_table(check_costs)
+    with_table(Script::nodes(1).shards(1), check_costs)
 }
 
 fn a_repeat_of_what_is_safe_to_retry_changes_no_row() -> Script {
-    with_table(repeats::check)
+    with_table(Script::nodes(1).shards(1), repeats::check)
 }
 
-fn with_table(check: impl AsyncFn(SimCluster, &Table) + Send + Sync + 'static) -> Script {
+fn no_operation_asks_a_node_more_often_than_its_line_allows() -> Script {
+    with_table(requests::setup(), requests::check)
+}
+
+fn with_table(setup: ScriptSetup, check: impl AsyncFn(SimCluster, &Table) + Send + Sync + 'static) -> Script {
     let table = Table::parse(std::fs::read_to_string(TABLE).expect(TABLE).leak());
     let write_secret = |_: SimCluster| {
         std::fs::write(JWT_SECRET_FILE, "the secret of the tokens of a product").expect("a file");
     };
-    let mut setup = Script::nodes(1).before_start(write_secret);
+    let mut setup = setup.before_start(write_secret);
     for &(key, value) in &table.settings {
         setup = setup.set(key, value);
     }
@@ -126,7 +137,7 @@ impl<'a> Round<'a> {
             .chain([BotScope::Read, BotScope::Accounts, BotScope::Bots])
             .collect();
         let key = create_key(&cluster.operator(), format!("shop-{world}"), scopes).await.unwrap().unwrap();
-        let saved = json!({ "w": world, "site": site, "shop": { "token": key.token } });
+        let saved = json!({ "w": world, "page": 5, "site": site, "shop": { "token": key.token } });
         Self { cluster, caller, size, saved, _receiver: receiver }
     }
 
@@ -168,8 +179,12 @@ impl<'a> Round<'a> {
             let responses = join_all(numbers.iter().map(|number| caller.call(request, *number, saved))).await;
             for (number, response) in numbers.iter().zip(responses) {
                 match (response, request.saved_as) {
-                    (Ok(response), Some(name)) => self.saved[table::numbered(name, *number)] = response,
-                    (Ok(_), None) => {}
+                    (Ok(response), name) => {
+                        self.saved[LAST_RESPONSE] = response.clone();
+                        if let Some(name) = name {
+                            self.saved[table::numbered(name, *number)] = response;
+                        }
+                    }
                     (Err(why), _) => return complain(format!("{line} fails at size {}: {why}", self.size)),
                 }
             }

@@ -130,7 +130,7 @@ async fn rooms_of(cluster: SimCluster, sender: &Person, offline: &[Person], phon
 }
 
 /// Without those of raft.
-fn messages(cluster: SimCluster) -> f64 {
+pub(super) fn messages(cluster: SimCluster) -> f64 {
     let of_node = cluster.running().into_iter().map(|node| node.node().expect("a node").metrics());
     of_node.map(|metrics| metrics["link_bulk_messages_total"]).sum()
 }

@@ -19,6 +19,15 @@ pub(super) struct Line {
     pub(super) step: Step,
     /// `None`: the line only prepares something.
     pub(super) growth: Option<Growth>,
+    /// `None`: it concerns only the nodes of the users and rooms that it names.
+    pub(super) reach: Option<Reach>,
+}
+
+/// A request concerns further nodes.
+#[derive(Clone, Copy)]
+pub(super) struct Reach {
+    /// The most requests to one node, if the line is an exception to the rule.
+    pub(super) requests_max: Option<u64>,
 }
 
 pub(super) enum Step {
@@ -63,7 +72,15 @@ impl Table {
 
 impl Line {
     fn parse(number: usize, line: &'static str) -> Self {
-        let (step, growth) = cut(line, " => ");
+        let (rest, reach) = cut(line, " ~> ");
+        let reach = reach.map(|reach| {
+            let requests_max = cut(reach, ", up to ").1.map(|exception| match cut(exception, " times: ") {
+                (times, Some(_why)) => times.parse().expect(line),
+                _ => panic!("the exception in line {number} must read `, up to N times: WHY`"),
+            });
+            Reach { requests_max }
+        });
+        let (step, growth) = cut(rest, " => ");
         let growth = growth.map(|growth| match growth.strip_prefix("grows with ") {
             Some(what) if what.contains(": ") => Growth::With(what),
             _ if growth == "flat" => Growth::Flat,
@@ -77,7 +94,7 @@ impl Line {
             }
             _ => Step::Request(TableRequest::parse(step)),
         };
-        Self { number, step, growth }
+        Self { number, step, growth, reach }
     }
 
     /// Whether it counts the rows of this operation.
