@@ -175,7 +175,11 @@ fn a_log_of_a_newer_format_is_refused() {
     db.put(super::key::FORMAT_KEY, madang_model::record::encode(1, &[200])).unwrap();
     drop(db);
     let error = LogStore::open(&path, &LogOptions::default()).unwrap_err();
-    let expected = StorageError::Unsupported { what: "log".to_owned(), found: 200, supported: super::store::FORMAT_VERSION };
+    let expected = StorageError::Unsupported {
+        what: "log".to_owned(),
+        found: 200,
+        supported: super::store::FORMAT_VERSION,
+    };
     assert_eq!(error, expected);
 }
 
