@@ -235,11 +235,11 @@ fn without_gateways_and_by_default_nothing_is_sent_for_nodes_without_boards() {
         hears(&mut jun, &["minji online", "minji offline"]).await;
         let nodes = [home, second, third];
         for update in nodes.iter().flat_map(|from| nodes.iter().flat_map(move |to| sent(from, to))) {
-            let is_new = matches!(
-                update,
-                PresenceUpdate::NoPosts(_) | PresenceUpdate::Observed(_) | PresenceUpdate::Shown(_)
-            );
-            assert!(!is_new, "{update:?}");
+            let is_for_boardless = match &update {
+                PresenceUpdate::Observed(change) => change.kind.is_for_boardless(),
+                other => matches!(other, PresenceUpdate::NoPosts(_) | PresenceUpdate::Shown(_)),
+            };
+            assert!(!is_for_boardless, "{update:?}");
         }
         stop(nodes).await;
     });

@@ -20,12 +20,17 @@ const LAPTOP: SessionId = SessionId([2; 16]);
 
 /// Jun listens to a room in which minji is a member.
 pub(super) fn watch(yard: &TestNode, cluster: &FakeCluster, minji: &UserId) -> Listener {
-    cluster.log(ROOM, minji, "hello");
-    let list = [(ROOM, Some(MemberState::Joined))];
-    cluster.lists.lock().insert(minji.clone(), list.into_iter().collect());
+    enter_room(cluster, minji);
     let jun = yard.listener(&user("jun"), SessionId([9; 16]));
     jun.join(ROOM);
     jun
+}
+
+/// The fakes copy no rows, so each node that may become the user's home needs this.
+fn enter_room(cluster: &FakeCluster, user: &UserId) {
+    cluster.log(ROOM, user, "hello");
+    let list = [(ROOM, Some(MemberState::Joined))];
+    cluster.lists.lock().insert(user.clone(), list.into_iter().collect());
 }
 
 /// What others see of the user on this node.
@@ -206,6 +211,7 @@ async fn two_nodes() -> (Node, Node, Listener) {
     one.link(&two);
     let (first, second) =
         (TestNode::start(one.clone(), options()).await, TestNode::start(two.clone(), options()).await);
+    enter_room(&one, &user("minji"));
     let jun = watch(&second, &two, &user("minji"));
     ((first, one), (second, two), jun)
 }
@@ -349,6 +355,7 @@ fn a_home_on_a_node_that_has_just_started_learns_from_the_others_who_was_there()
         // The home's node dies with minji's connection before the third node has heard anything.
         one.unlink(&two);
         let three = FakeCluster::of_node(3, 1);
+        enter_room(&three, &minji);
         three.link(&two);
         two.leader.send_replace(Leader::Node(3));
         let third = TestNode::start(three.clone(), options()).await;
