@@ -98,6 +98,13 @@ async function sdk(contents, options = {}) {
   return Buffer.from(`// \`make page\` writes this file from sdk/typescript.\n${outputFiles[0].text}`);
 }
 
+/**
+ * ts-mls builds an encoder and a decoder for each of its types when it loads, and making keys needs few of them. The functions
+ * that build them have no effects, and with this mark the page's bundle drops the unused calls.
+ */
+const withPureCodecs = (code) =>
+  Buffer.from(`${code}`.replace(/(?<=[=(,[])(?:encode|contramapBufferEncoders?|mapDecoders?)\(/g, '/*@__PURE__*/$&'));
+
 /** Preact as one module, with its licence. Browsers find no package by its name. */
 async function preact() {
   const { version } = JSON.parse(await readFile(path.join(PREACT, 'package.json'), 'utf8'));
@@ -312,7 +319,7 @@ const secret = { plugins: [sharedErrors, correctedMls], banner: { js: await mlsL
 for (const [name, bytes] of [
   ['js/sdk.js', await sdk(SDK_EXPORTS)],
   ['js/sdk-secret.js', await sdk(SECRET_EXPORTS, secret)],
-  ['js/sdk-keys.js', await sdk(KEYS_EXPORTS, secret)],
+  ['js/sdk-keys.js', withPureCodecs(await sdk(KEYS_EXPORTS, secret))],
   ['js/preact.js', await preact()],
 ]) {
   if (!isCheck) await writeFile(path.join(SOURCES, name), bytes);
