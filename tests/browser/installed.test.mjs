@@ -61,7 +61,7 @@ const openTabs = (person) =>
   person.page.evaluate(
     async () => (await navigator.locks.query()).held.filter(({ name }) => name.startsWith('madang.tab.')).length,
   );
-/** What the browser stores, apart from the key that makes it a known device. */
+/** What the browser stores, apart from the key that makes it a known device, and the person key for secret rooms. */
 const stored = (person) =>
   person.page.evaluate(async () => {
     const values = [...Object.entries(localStorage), ...Object.entries(sessionStorage)].filter(
@@ -73,11 +73,12 @@ const stored = (person) =>
         request.onsuccess = () => done(request.result);
       });
       for (const table of database.objectStoreNames) {
-        const all = database.transaction(table).objectStore(table).getAll();
+        const store = database.transaction(table).objectStore(table);
+        const [keys, all] = [store.getAllKeys(), store.getAll()];
         await new Promise((done) => {
           all.onsuccess = done;
         });
-        values.push(...all.result);
+        values.push(...all.result.filter((_, at) => !/\/trust\/(key|since)$/.test(keys.result[at])));
       }
       database.close();
     }
@@ -360,7 +361,7 @@ test('a hidden page changes to the new version and keeps its draft', async () =>
   assert.equal(await draft(minji), 'half a thought');
 });
 
-test('after a log-out the browser stores nothing of the user', async () => {
+test('after a log-out the browser stores nothing of the user but two keys', async () => {
   await minji.page.locator('[data-do=account]').click();
   await minji.page.locator('[data-do=log-out]').click();
   await minji.page.locator('.auth').waitFor();

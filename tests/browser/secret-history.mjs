@@ -24,7 +24,7 @@ export async function chooseHistory(person, choice) {
 export async function startOver(person) {
   await person.page.locator('[data-note=new] [data-do=own-devices]').click();
   await press(person, 'lost');
-  await chooseHistory(person, 'keep');
+  await person.page.locator('dialog').nth(1).locator('button.danger').click();
   await until('it has started over', async () => (await person.page.locator('dialog').count()) === 0);
 }
 
@@ -63,6 +63,7 @@ export async function historyStory(t, { browser, url, id }) {
   await press(yuna, 'new-room');
   await press(yuna, 'new-secret');
   await page.locator('dialog .secret-differences').waitFor();
+  await page.locator('dialog').last().locator('[name=kind][value=group]').check();
   await page.locator('dialog').last().locator('[name=title]').fill(TITLE);
   await submit(yuna);
   await page.locator('[data-do=safety]').waitFor();

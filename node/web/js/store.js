@@ -119,6 +119,8 @@ export const EMPTY = Object.freeze({
   /** Id → link between two of the user's devices; the sessions that name them (state/secret-trust.js). */
   secretLinks: new Map(),
   ownSessions: [],
+  /** On an unlinked device, the keys of the user's linked ones. Null while they are unknown. */
+  linkedKeys: null,
   /** Whether their storage has `failed` or was `lost`; room id → how many of its messages only this device still has. */
   secretStorage: null,
   lostMessages: new Map(),

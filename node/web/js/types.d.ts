@@ -185,6 +185,7 @@ export interface State {
   secrets: ReadonlyMap<string, SecretStatus>;
   secretLinks: ReadonlyMap<string, SecretLink>;
   ownSessions: Readonly<ResponseOf<'sessions'>['sessions']>;
+  linkedKeys: readonly string[] | null;
 }
 
 /** A fact in the past tense, with the fields that its reducers read. */

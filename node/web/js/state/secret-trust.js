@@ -58,6 +58,12 @@ export function ownDevices(state) {
 /** @param {State} state Whether this device is in no room until it is linked or starts over. */
 export const isUnlinked = ({ secrets }) => [...secrets.values()].some((status) => status.isUnlinked);
 
+/** @param {State} state Whether this device is unlinked, and no device that has the person key is logged in. */
+export const nobodyCanLink = (state) =>
+  isUnlinked(state) &&
+  state.linkedKeys !== null &&
+  !state.ownSessions.some(({ secret_key = '', expired }) => !expired && state.linkedKeys?.includes(secret_key));
+
 /** @param {State} state A room out of sight in which a message waits for the user. */
 export const roomWithHeld = ({ outbox, secrets, open }) =>
   [...outbox].find(

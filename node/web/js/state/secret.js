@@ -120,8 +120,8 @@ export const secrets = {
   /** @type {(state: State, input: { links: SecretLink[] }) => State} */
   secret_links_listed: (state, { links }) => ({ ...state, secretLinks: new Map(links.map((link) => [link.id, link])) }),
 
-  /** @type {(state: State, input: { sessions: State['ownSessions'] }) => State} */
-  own_sessions_loaded: (state, { sessions }) => ({ ...state, ownSessions: sessions }),
+  /** @type {(state: State, input: { sessions: State['ownSessions'], linkedKeys: State['linkedKeys'] }) => State} */
+  own_sessions_loaded: (state, { sessions, linkedKeys }) => ({ ...state, ownSessions: sessions, linkedKeys }),
 
   /** @type {(state: State, input: { room: string }) => State} */
   room_removed(state, { room }) {

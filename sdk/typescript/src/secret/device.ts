@@ -6,7 +6,7 @@ import type { BaseClient } from '../base-client.js';
 import { outlivesKeys, outlivesWipe } from './lifetime.js';
 import { type Identity, newPackage, type OwnPackage } from './mls.js';
 import type { Unsent } from './outbox.js';
-import { isUnlinked, keepPersonKey, newDevice, personKey, personOf, SINCE } from './person-key.js';
+import { forgetPersonKey, isUnlinked, keepPersonKey, newDevice, personKey, personOf, SINCE } from './person-key.js';
 import type { Changes, DeviceContext, Records } from './records.js';
 import { current, ONCE } from './requests.js';
 
@@ -40,6 +40,7 @@ export function openDevice(
     if (stored !== undefined) return stored;
     const isNew = (await personKey(records)) === undefined;
     if (isNew) await records.write([[SINCE, await firstSince(client, stock, onePersonKey)]]);
+    else if (onePersonKey) await replaceUnusedKey(client, records, stock);
     // The page may send one of these again, which only the outbox tells from a new message.
     const outbox = await records.list<Unsent>('outbox/');
     const former = await records.get<Identity>('identity');
@@ -116,6 +117,17 @@ async function firstSince(client: BaseClient, stock: OwnSecretDevice, onePersonK
   if (!onePersonKey) return stock.person_since_ms;
   for await (const page of client.pages('rooms', {})) if (current(page).rooms.some(({ secret }) => secret)) return -1;
   return resetPersonKey(client, 'optional');
+}
+
+/**
+ * Another login may have reset the person key while this storage was logged out. If the storage has never been in a secret
+ * room, it begins like an empty one. Its former key is not used again, since the reset may have followed a theft.
+ */
+async function replaceUnusedKey(client: BaseClient, records: Records, stock: OwnSecretDevice): Promise<void> {
+  if (!(await isUnlinked(records, stock.person_since_ms))) return;
+  for (const prefix of ['secret/', 'kept/']) if ((await records.list(prefix)).length > 0) return;
+  const sinceMs = await firstSince(client, stock, true);
+  if (sinceMs > (stock.person_since_ms ?? 0)) await forgetPersonKey(records, sinceMs);
 }
 
 /** A device whose packages name another person key has to be replaced, and so has one that no longer is unlinked. */

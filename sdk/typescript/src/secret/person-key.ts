@@ -28,6 +28,10 @@ export async function keepPersonKey(records: Records): Promise<void> {
   if (person) await records.write([[PERSON_KEY, person]]);
 }
 
+/** The next device of this storage makes a new person key, which is the account's since `sinceMs`. */
+export const forgetPersonKey = (records: Records, sinceMs: number): Promise<void> =>
+  records.write(Object.entries({ [PERSON_KEY]: null, identity: null, [SINCE]: sinceMs }));
+
 /** It is signed, unless it is the first device of this storage. */
 export async function newDevice(records: Records, user: string): Promise<Identity> {
   const device = await newIdentity(user);

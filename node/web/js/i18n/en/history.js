@@ -10,7 +10,8 @@ export default {
   'history.keep': 'Keep',
   'history.erase': 'Delete',
   'history.keepHere': 'It’s back when you log in here again. Whoever can use this browser could dig it out.',
-  'history.eraseHere': 'Only another device or a saved file can bring it back. You’ll have to link this device again.',
+  'history.eraseHere':
+    'Only another device or a saved file can bring it back. Your key goes too: you’ll have to link this device again, or start over.',
   'history.keepThere': 'It stays on that device. You can’t delete it from here later.',
   'history.eraseThere': 'For a lost device. It’s deleted, with all unsent messages, when that device next connects.',
   'history.keepRoom': 'You can read it in your account, under Security.',

@@ -10,6 +10,10 @@ export default {
   'trust.unknownDevice': 'Unknown device',
   'trust.newHere': 'Link this device to read and write in your secret chats here.',
   'trust.newThere': 'A login to your account isn’t linked: {names}. Is it yours? Your secret messages are on hold.',
+  'trust.nobodyLinks':
+    'No device that can link this one is logged in. Start over with new keys, or first log in on a device that has your secret chats.',
+  'trust.otherGone': 'If that device is gone, or its browser was cleared, start over.',
+  'trust.begin': 'Start over',
   'trust.options': 'Other options',
   'trust.review': 'Review',
   'trust.unlinkedUse': 'Continue without linking',

@@ -11,7 +11,8 @@ export default {
   'history.keep': '남기기',
   'history.erase': '삭제',
   'history.keepHere': '여기서 다시 로그인하면 볼 수 있어요. 이 브라우저를 쓰는 사람이 마음먹으면 꺼내 볼 수도 있어요.',
-  'history.eraseHere': '다른 기기나 저장한 파일로만 되살릴 수 있어요. 이 기기도 다시 연결해야 해요.',
+  'history.eraseHere':
+    '다른 기기나 저장한 파일로만 되살릴 수 있어요. 암호 키도 삭제돼서 이 기기를 다시 연결하거나 새로 시작해야 해요.',
   'history.keepThere': '그 기기에 남아요. 나중에는 여기서 삭제할 수 없어요.',
   'history.eraseThere': '기기를 잃어버렸을 때 선택하세요. 그 기기가 다음에 접속하면 보내지 않은 글과 함께 삭제돼요.',
   'history.keepRoom': '내 정보의 보안 탭에서 읽을 수 있어요.',

@@ -10,6 +10,10 @@ export default {
   'trust.unknownDevice': '알 수 없는 기기',
   'trust.newHere': '여기서 비밀 대화를 읽고 쓰려면 이 기기를 연결해 주세요.',
   'trust.newThere': '내 계정에 연결되지 않은 로그인({names})이 있어요. 내 기기가 맞나요? 비밀 메시지는 보류돼요.',
+  'trust.nobodyLinks':
+    '이 기기를 연결해 줄 기기가 로그인되어 있지 않아요. 새 암호 키로 시작하거나, 비밀 대화가 있는 기기에서 먼저 로그인해 주세요.',
+  'trust.otherGone': '그 기기가 없거나 브라우저 데이터를 지웠다면 새로 시작해 주세요.',
+  'trust.begin': '새로 시작하기',
   'trust.options': '다른 방법',
   'trust.review': '살펴보기',
   'trust.unlinkedUse': '연결하지 않고 계속하기',

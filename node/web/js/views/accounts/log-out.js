@@ -16,10 +16,10 @@ import { toast } from '../shared/toast.js';
 /** @param {App} app */
 const hasSecretRoom = ({ store }) => [...store.state.rooms.values()].some(({ secret }) => secret);
 
-/** @param {App} app Whether this browser has been in a secret chat of its user. Null: its database does not say. */
+/** @param {App} app Whether this browser has been in a secret chat of its user. */
 async function hasHistory({ store }) {
   const counts = await Promise.all(['secret', 'kept'].map((kind) => countSecrets(`${store.state.me?.user}/${kind}/`)));
-  return counts.includes(false) ? null : counts.some(Boolean);
+  return counts.some(Boolean);
 }
 
 /**
@@ -68,8 +68,9 @@ export async function askToLogOut(app) {
     openDialog(title, () => form({ fields, submit: title, danger: true, beside, action: app.logOut }));
   } else if (isKept || hasSecrets)
     keepOrEraseDialog(title, { text, keep: t('history.keepHere'), erase: t('history.eraseHere'), beside }, logOut);
-  else if (text) confirmDialog(t('unsent.title'), text, title, () => logOut(isKept === false));
-  else await logOut(isKept === false);
+  else if (text) confirmDialog(t('unsent.title'), text, title, app.logOut);
+  // Even without any history the browser may have the person key, which the user's first secret chat will need.
+  else app.logOut();
 }
 
 /**

@@ -3,11 +3,12 @@
 // whoever has the password can ask for a link.
 
 import { errorText, knownText, t } from '../../i18n/index.js';
-import { isRunning } from '../../state/secret-trust.js';
+import { isRunning, isUnlinked, nobodyCanLink } from '../../state/secret-trust.js';
 import { loadLinks } from '../../sync/secret-trust.js';
 import { v, vIcon } from '../../vdom.js';
 import { vButton } from '../shared/live-list.js';
 import { actions, deviceName, liveDialog, trustNote } from './parts.js';
+import { startOverDialog } from './start-over.js';
 
 /** @import { VNode } from '../../preact.js' */
 /** @import { SecretLink } from '../../sdk-secret.js' */
@@ -51,6 +52,13 @@ function linkDialog(app, first) {
   const dialog = liveDialog(app, t('trust.linkOther'), (state, close) => {
     link = state.secretLinks.get(id) ?? link;
     const isOpen = isRunning(link);
+    // The server still lists the session of a browser that was cleared, which will never respond.
+    const mayStartOver = link.state === 'requested' && isUnlinked(state);
+    const startOver = async () => {
+      await cancel();
+      close();
+      await startOverDialog(app);
+    };
     const buttons =
       link.state === 'compare'
         ? [vButton('differs', t('trust.differs'), refuse), vButton('matches', t('trust.matches'), confirm, 'primary')]
@@ -67,8 +75,9 @@ function linkDialog(app, first) {
         v('p', {}, differs && !isOpen ? t('trust.differed') : stepText(state, link)),
         link.state === 'compare' && v('p', { class: 'hint' }, t('trust.onlyYours')),
         link.signed && link.messages > 0 && v('p', { class: 'hint' }, t('trust.copied', { n: link.messages })),
+        mayStartOver && !nobodyCanLink(state) && v('p', { class: 'hint' }, t('trust.otherGone')),
       ),
-      actions(...buttons),
+      actions(mayStartOver && vButton('start-over', t('trust.begin'), startOver), ...buttons),
     ];
   });
   dialog?.addEventListener(
@@ -83,6 +92,7 @@ function linkDialog(app, first) {
 
 /** @type {(state: State, link: SecretLink) => string} */
 function stepText(state, { state: step, key, signed, error }) {
+  if (step === 'requested' && nobodyCanLink(state)) return t('trust.nobodyLinks');
   if (step !== 'failed') return t(`trust.step.${step}`, { name: deviceName(state, key) });
   if (signed && error?.name === 'link_cancelled') return t('trust.noHistory');
   const why = knownText(`trust.error.${error?.name}`, errorText(error));

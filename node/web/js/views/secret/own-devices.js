@@ -3,17 +3,18 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
-import { dueLink, isUnlinked, ownDevices, ownWarning } from '../../state/secret-trust.js';
+import { dueLink, isUnlinked, nobodyCanLink, ownDevices, ownWarning } from '../../state/secret-trust.js';
 import { supportsSecretRooms, waitsToBeAsked } from '../../sync/secret-device.js';
-import { loadSessions, startOver } from '../../sync/secret-trust.js';
+import { loadSessions } from '../../sync/secret-trust.js';
 import { Hosted, v } from '../../vdom.js';
-import { keepOrEraseDialog, revokeButton } from '../accounts/log-out.js';
+import { revokeButton } from '../accounts/log-out.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { actionButton } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { toast } from '../shared/toast.js';
 import { linkButton, linkNote } from './link.js';
 import { deviceName, liveDialog, trustNote } from './parts.js';
+import { startOverDialog } from './start-over.js';
 
 /** @import { VNode } from '../../preact.js' */
 /** @import { SecretWarning } from '../../sdk-secret.js' */
@@ -54,14 +55,13 @@ export function ownNote(app, state) {
   // The history may take days, and must not hide a further login meanwhile.
   if (link && !(link.signed && warning)) return linkNote(app, state, link);
   if (!warning) return null;
-  return isUnlinked(state)
-    ? trustNote(
-        'new',
-        t('trust.newHere'),
-        devicesButton(app, t('trust.options')),
-        linkButton(app, t('trust.link'), 'primary'),
-      )
-    : trustNote('own', t('trust.newThere', namesIn(state, warning)), devicesButton(app, t('trust.review')));
+  if (!isUnlinked(state))
+    return trustNote('own', t('trust.newThere', namesIn(state, warning)), devicesButton(app, t('trust.review')));
+  const options = devicesButton(app, t('trust.options'));
+  if (!nobodyCanLink(state))
+    return trustNote('new', t('trust.newHere'), options, linkButton(app, t('trust.link'), 'primary'));
+  const startOver = vButton('start-over', t('trust.begin'), () => startOverDialog(app), 'primary');
+  return trustNote('new', t('trust.nobodyLinks'), options, startOver);
 }
 
 /** @param {App} app */
@@ -70,6 +70,7 @@ async function devicesDialog(app) {
   liveDialog(app, t('trust.devices'), (state, close) => {
     const devices = ownDevices(state);
     const [link, open, isNew] = [dueLink(state), ownWarning(state), isUnlinked(state)];
+    const canLink = !link && devices.length > 1 && !nobodyCanLink(state);
     return [
       v('p', {}, t('trust.yours')),
       v(
@@ -81,10 +82,10 @@ async function devicesDialog(app) {
       v(
         'div',
         { key: 'options', class: 'trust-options' },
-        !link && devices.length > 1 && linkButton(app, t(isNew ? 'trust.link' : 'trust.linkOther'), 'primary'),
+        canLink && linkButton(app, t(isNew ? 'trust.link' : 'trust.linkOther'), 'primary'),
         // Only an older app, which may be unable to link, enters the rooms with a second key.
         open && !isNew && vButton('accept-own', t('trust.unlinkedUse'), () => acceptOwn(app, state, open, close)),
-        vButton('lost', t(isNew ? 'trust.noOther' : 'trust.lost'), () => lostDialog(app, close), 'danger'),
+        vButton('lost', t(isNew ? 'trust.noOther' : 'trust.lost'), () => startOverDialog(app, close), 'danger'),
       ),
     ];
   });
@@ -127,13 +128,4 @@ function acceptOwn(app, state, { room, warning }, done) {
       done();
     },
   );
-}
-
-/** @type {(app: App, done: () => void) => void} */
-function lostDialog(app, done) {
-  const texts = { text: t('trust.lostText'), keep: t('trust.keepAll'), erase: t('trust.eraseAll') };
-  keepOrEraseDialog(t('trust.startOver'), texts, async (wipe) => {
-    await startOver(app, { wipe });
-    done();
-  });
 }

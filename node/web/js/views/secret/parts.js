@@ -11,10 +11,11 @@ import { drawList, whileShown } from '../shared/live-list.js';
 /** @import { App, State } from '../../types.js' */
 
 /** @param {State} state All that these views show of it. */
-export const trustInputs = ({ secrets, secretLinks, ownSessions, names, me }) => [
+export const trustInputs = ({ secrets, secretLinks, ownSessions, linkedKeys, names, me }) => [
   secrets,
   secretLinks,
   ownSessions,
+  linkedKeys,
   names,
   me,
 ];
