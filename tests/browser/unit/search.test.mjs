@@ -156,6 +156,19 @@ test('from: names a sender by id, name or a part of it, and says when that is no
     assert.deepEqual(await filtersOf(text, { names, me: { user: 'minji' } }, call), wanted, text);
 });
 
+test('from: finds the namesakes whom the page has not shown', async () => {
+  const state = { names: new Map([['minji', '김민지']]), me: { user: 'haru' } };
+  const users = ['minji', 'minji2'].map((user) => ({ user, display_name: '김민지' }));
+  const call = async (_, { prefix }) => ({ users: users.filter((each) => each.display_name.startsWith(prefix)) });
+  const problem = 'Several people fit. Type one of these: from:@minji, from:@minji2';
+  for (const text of ['from:김민지', 'from:김민', 'from:민지', '-from:김민지'])
+    assert.deepEqual(await filtersOf(text, state, call), { problem }, text);
+  assert.deepEqual(await filtersOf('from:minji', state, call), { text: '', from: 'minji' });
+  // Without a connection the page searches the messages on the device.
+  const offline = () => Promise.reject(Object.assign(new Error('offline'), { temporary: true }));
+  assert.deepEqual(await filtersOf('from:김민지', state, offline), { text: '', from: 'minji' });
+});
+
 test('in:, has: and days set the filters, and what cannot be meant is said', async () => {
   const room = (id, title, more) => [id, { room: id, kind: 'group', title, my: { state: 'joined' }, ...more }];
   const rooms = new Map([

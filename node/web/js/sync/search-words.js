@@ -88,7 +88,8 @@ async function senderCalled(name, state, call) {
 }
 
 /**
- * An id counts before a whole name, that before a part of one, and people whom the page knows before others.
+ * An id counts before a whole name, that before a part of one, and people whom the page knows before others. A name stands
+ * for all who have it, also for those whom the page has not shown.
  * @type {(...all: Parameters<Reader>) => Promise<string[]>}
  */
 async function usersCalled(name, { names, me }, call) {
@@ -99,15 +100,24 @@ async function usersCalled(name, { names, me }, call) {
     const byId = people.filter(([user]) => user === name);
     return byId.length > 0 ? byId : people.filter(([, shown]) => shown.toLowerCase() === name);
   };
+  /** @type {(prefix: string) => Promise<Person[]>} */
+  const find = async (prefix) => {
+    const found = allows({ me }, 'find_people') ? (await call('find_users', { prefix })).users : [];
+    return found.map((each) => [each.user, each.display_name]);
+  };
   const known = [...names];
   let people = exactly(known);
   if (people.length === 0) {
-    const found = allows({ me }, 'find_people') ? (await call('find_users', { prefix: name })).users : [];
-    const others = found.map((each) => /** @type {Person} */ ([each.user, each.display_name]));
+    const others = await find(name);
     const partly = matching(known, name, (/** @type {Person} */ person) => person);
     people = [exactly(others), partly, others].find((some) => some.length > 0) ?? [];
   }
-  return people.map(([user]) => user);
+  const [first] = people;
+  if (first === undefined || first[0] === name) return people.map(([user]) => user);
+  const whole = first[1].toLowerCase();
+  // Without a connection the search goes on among the messages on the device.
+  const namesakes = (await find(whole).catch(() => [])).filter(([, shown]) => shown.toLowerCase() === whole);
+  return [...new Set([...people, ...namesakes].map(([user]) => user))];
 }
 
 /** A whole name counts before a part of one. `@user` is the direct room. @type {Reader} */
