@@ -98,6 +98,7 @@ test('"New secret chat" says what is different, and the room has a lock', async 
   const dialog = page.getByRole('dialog', { name: 'New secret chat' });
   await dialog.getByText('A new device gets them when you link it.').waitFor();
   assert.equal(await dialog.locator('input[name=kind][value=open]').count(), 0);
+  await dialog.locator('input[name=kind][value=group]').check();
   await dialog.locator('input[name=title]').fill(TITLE);
   await dialog.locator('input[name=members]').fill(id('haru'));
   await dialog.locator('[type=submit]').click();

@@ -43,17 +43,23 @@ const SHOWN_EVENTS = new Set([
 
 const FIELDS_OF_ALL = new Set(['room', 'seq', 'at_ms', 'user', 'kind']);
 
-/** A room's `custom` is for programs. */
-const changesOnlyCustom = (event) =>
+const changesOnly = (event, field) =>
   event.kind === 'changed' &&
-  Object.keys(event).every((name) => name === 'custom' || FIELDS_OF_ALL.has(name)) &&
-  'custom' in event;
+  Object.keys(event).every((name) => name === field || FIELDS_OF_ALL.has(name)) &&
+  field in event;
+
+/** `create_room` takes no features, so the page switches the preview of a new open room on with its second event. */
+const completesCreation = (event) =>
+  event.seq === 2 && changesOnly(event, 'features') && Object.keys(event.features).join() === 'preview';
+
+/** A room's `custom` is for programs. */
+const isSilentChange = (event) => changesOnly(event, 'custom') || completesCreation(event);
 
 /** Unknown kinds make no row, and neither do events that only change a message. */
 export const makesRow = (event) =>
   event.kind === 'message' ||
   (event.kind === 'secret_change' && event.notice === true) ||
-  (event.kind === 'commit' ? changesDevices(event) : SHOWN_EVENTS.has(event.kind) && !changesOnlyCustom(event));
+  (event.kind === 'commit' ? changesDevices(event) : SHOWN_EVENTS.has(event.kind) && !isSilentChange(event));
 /** Replies that stand only in their thread are not part of the window, because a busy thread would fill it. */
 const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
 

@@ -22,7 +22,7 @@ export default {
   'kind.direct': 'Direct',
   'kind.directText': 'Just the two of you.',
   'kind.group': 'Group',
-  'kind.groupText': 'Invite only.',
+  'kind.groupText': 'People join by accepting an invitation.',
   'kind.open': 'Open',
   'kind.openText': 'Anyone can find and join it.',
 

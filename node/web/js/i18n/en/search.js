@@ -26,6 +26,7 @@ export default {
   'search.fromNobody': 'Nobody is called {name}.',
   'search.fromSeveral': 'Several people fit. Type one of these: {users}',
   'search.searching': 'Searching…',
+  'search.noSecrets': 'Secret chats aren’t searched.',
   'search.none': 'No messages found.',
   'search.found': { one: '{n} message', other: '{n} messages' },
   'search.foundMore': 'Showing the latest {n} messages. Scroll down for more.',

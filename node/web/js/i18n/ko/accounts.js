@@ -10,7 +10,7 @@ export default {
   'auth.password': '비밀번호',
   'auth.passwordHint': '8자 이상이어야 해요.',
   'auth.invited': '대화방에 초대받았어요. 로그인하거나 가입하면 들어갈 수 있어요.',
-  'auth.ended': '로그인이 끝났어요. 다시 로그인해 주세요.',
+  'auth.ended': '로그아웃되었어요. 다시 로그인해 주세요.',
   'auth.shared': '공용 컴퓨터예요',
   'auth.sharedHint': '이 탭을 닫으면 아무것도 남기지 않아요. 30분 동안 쓰지 않으면 로그아웃돼요.',
   'auth.closed': '여기서는 직접 가입할 수 없어요. 서버 관리자에게 계정을 요청해 주세요.',

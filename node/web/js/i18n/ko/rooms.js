@@ -22,7 +22,7 @@ export default {
   'kind.direct': '1:1 대화',
   'kind.directText': '둘만의 대화예요.',
   'kind.group': '그룹',
-  'kind.groupText': '초대받은 사람만 들어와요.',
+  'kind.groupText': '초대를 수락한 사람만 들어와요.',
   'kind.open': '열린 방',
   'kind.openText': '누구나 찾아서 들어올 수 있어요.',
 

@@ -26,6 +26,7 @@ export default {
   'search.fromNobody': '‘{name}’ 이름을 쓰는 사람이 없어요.',
   'search.fromSeveral': '여러 사람이 있어요. 이 중 하나를 입력해 주세요: {users}',
   'search.searching': '찾는 중…',
+  'search.noSecrets': '비밀 대화는 검색되지 않아요.',
   'search.none': '찾은 메시지가 없어요.',
   'search.found': '메시지 {n}개',
   'search.foundMore': '최근 메시지 {n}개예요. 아래로 내리면 더 나와요.',

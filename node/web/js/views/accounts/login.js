@@ -92,7 +92,7 @@ export function authView(app) {
     }
   }
 
-  /** `focus` selects the element to focus: an input after a click, but the tab itself after an arrow key. */
+  /** `focus` selects the element to focus: the first empty input after a click, but the tab itself after an arrow key. */
   function show(mode, focus) {
     const tab = (name) =>
       h(
@@ -113,8 +113,7 @@ export function authView(app) {
       show(mode === 'login' ? 'signup' : 'login', '[aria-selected=true]');
     if (policy === 'closed') {
       card.replaceChildren(
-        loginForm(start, link),
-        shared,
+        loginForm(start, link, shared),
         provider.el,
         h('p', { class: 'hint', data: { do: 'closed' } }, t('auth.closed')),
       );
@@ -129,14 +128,13 @@ export function authView(app) {
         h(
           'div',
           { id: 'auth-form', role: 'tabpanel', 'aria-labelledby': `tab-${mode}` },
-          mode === 'login' ? loginForm(start, link) : signUpPanel(),
+          mode === 'login' ? loginForm(start, link, shared) : signUpPanel(),
         ),
-        shared,
         provider.el,
       );
     }
     // The card may not be part of the page yet.
-    queueMicrotask(() => card.querySelector(focus)?.focus());
+    queueMicrotask(() => [...card.querySelectorAll(focus)].find((each) => !each.value)?.focus());
   }
 
   /** The sign-up form, or before it the question for an invitation. */
@@ -147,8 +145,8 @@ export function authView(app) {
       app.invitation = null;
       start(token);
     };
-    if (policy === 'open' || invitation !== null) return signUpForm(signedUp, invitation, link);
-    return invitationForm(invitationProblem, (valid) => {
+    if (policy === 'open' || invitation !== null) return signUpForm(signedUp, invitation, link, shared);
+    return invitationForm(invitationProblem, shared, (valid) => {
       app.invitation = valid;
       show('signup', 'input');
     });
@@ -165,8 +163,12 @@ const userProps = {
   required: true,
 };
 
-function loginForm(start, link) {
-  const user = field(t('auth.user'), userProps);
+/** The session that has ended last without a logout, unless somebody has logged in since. */
+const lastEnded = () => endedSessions.read().findLast((each) => each.why);
+
+/** `shared` is the switch for a shared computer, which each form shows above its button. */
+function loginForm(start, link, shared) {
+  const user = field(t('auth.user'), { ...userProps, value: isSharedComputer() ? null : lastEnded()?.user });
   const password = passwordField(t('auth.password'), 'current');
   const code = codeField('either');
   code.el.hidden = true;
@@ -182,7 +184,7 @@ function loginForm(start, link) {
     throw error;
   };
   const el = form({
-    fields: [user.el, password.el, code.el],
+    fields: [user.el, password.el, code.el, shared],
     submit: t(link ? 'start.logInAndJoin' : 'auth.login'),
     action: async () => {
       const id = userIdIn(user.input);
@@ -200,14 +202,14 @@ function loginForm(start, link) {
 
 /** Why the last session has ended, if the user could not know it. */
 function sayWhyEnded(note) {
-  const { why, user } = endedSessions.read().findLast((each) => each.why) ?? {};
+  const { why, user } = lastEnded() ?? {};
   const text = why ? t(why === 'displaced' ? 'auth.displaced' : 'auth.waits', { user }) : '';
   if (note.textContent !== text) note.textContent = text;
   note.hidden = text === '';
 }
 
 /** Asks for an invitation. `then` is called with its code once one is valid. The link of a room opens its card. */
-function invitationForm(problem, then) {
+function invitationForm(problem, shared, then) {
   const link = field(
     t('auth.invitation'),
     { name: 'invitation', autocapitalize: 'none', spellcheck: 'false', maxlength: 400 },
@@ -229,12 +231,12 @@ function invitationForm(problem, then) {
     }
     then(code);
   };
-  const el = form({ fields: [link.el], submit: t('auth.continue'), action: check });
+  const el = form({ fields: [link.el, shared], submit: t('auth.continue'), action: check });
   el.querySelector('.problem').textContent = problem;
   return el;
 }
 
-function signUpForm(start, invitation, link) {
+function signUpForm(start, invitation, link, shared) {
   const name = field(
     t('auth.displayName'),
     { name: 'display_name', autocomplete: 'nickname', maxlength: 64 },
@@ -243,7 +245,7 @@ function signUpForm(start, invitation, link) {
   const user = field(t('auth.user'), userProps, t('auth.userHint'));
   const password = passwordField(t('auth.password'), 'new');
   return form({
-    fields: [user.el, name.el, password.el],
+    fields: [user.el, name.el, password.el, shared],
     submit: t(link ? 'start.signUpAndJoin' : 'auth.signup'),
     action: async () => {
       const [typed, display_name] = [userId(user.input.value), name.input.value.trim()];

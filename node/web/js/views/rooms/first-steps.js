@@ -64,7 +64,7 @@ export function noRoomView(app) {
   };
 }
 
-/** The way to invite, for who is alone in a room. */
+/** The way to invite, for who is alone in a room and has invited nobody. */
 export function aloneView(app, id) {
   const invite = () => inviteDialog(app, { room: id });
   const el = h(
@@ -77,7 +77,9 @@ export function aloneView(app, id) {
     el,
     update(state) {
       const room = state.rooms.get(id);
-      el.hidden = room.kind === 'direct' || room.members !== 1 || room.archived || !offersInvite(state, room);
+      // `members` counts only those who have joined, but the list has the invited ones too.
+      const isAlone = room.members === 1 && state.members.get(id)?.list.length === 1;
+      el.hidden = room.kind === 'direct' || !isAlone || room.archived || !offersInvite(state, room);
     },
   };
 }

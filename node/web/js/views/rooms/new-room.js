@@ -13,6 +13,8 @@ import { selfChatButton } from './self-chat.js';
 
 /** A group comes first: it needs nobody to choose. */
 const KINDS = ['group', 'open', 'direct'];
+/** Most secret chats are with one person, who would have to accept the invitation to a group. */
+const SECRET_KINDS = ['direct', 'group'];
 /** The protocol takes this many when a room is created. */
 const MEMBERS_MAX = 99;
 
@@ -25,14 +27,17 @@ function roomDialog(app, always) {
   const { secret } = always;
   openDialog(t(secret ? 'secret.new' : 'rooms.new'), (close) => {
     if (secret && !supportsSecretRooms()) return h('p', {}, t('error.secret_unsupported'));
-    const kinds = KINDS.filter((each) => each !== 'open' || (!secret && allows(app.store.state, 'find_people')));
+    const kinds = secret
+      ? SECRET_KINDS
+      : KINDS.filter((each) => each !== 'open' || allows(app.store.state, 'find_people'));
     const toSecret = () => {
       close();
       roomDialog(app, { secret: true });
     };
     let kind = kinds[0];
     const peer = peoplePicker(app, { name: 'with', label: t('people.who'), offers: true });
-    const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: true });
+    peer.input.autofocus = Boolean(secret);
+    const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: !secret });
     const topic = field(t('room.topic'), { name: 'topic', maxlength: 512 }, t('room.topicHint'));
     const members = peoplePicker(app, {
       name: 'members',

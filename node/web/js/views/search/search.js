@@ -97,7 +97,7 @@ function searchView(app, leave) {
     more.hidden = search.next === null || search.status !== 'done' || search.error !== null;
     again.hidden = search.error === null;
     list.setAttribute('aria-busy', String(search.status === 'waiting' || search.status === 'loading'));
-    const words = describe(search);
+    const words = [describe(search), leavesOutSecrets(state) && t('search.noSecrets')].filter(Boolean).join(' ');
     if (count.textContent !== words) count.textContent = words;
     look();
   }
@@ -120,6 +120,12 @@ function offersPlain({ status, found, next, meant, problem }) {
   const isEmpty = status === 'done' && found.length === 0 && next === null;
   return problem !== null || (isEmpty && meant?.labels?.length > 0) || excludesWords(meant);
 }
+
+/** Said before a search of all rooms and with its results, to a user who has a secret chat. */
+const leavesOutSecrets = ({ rooms, search: { room, meant, status, problem, error } }) =>
+  !(room || meant?.room || problem || error) &&
+  (status === null || status === 'done') &&
+  [...rooms.values()].some(({ secret }) => secret);
 
 /** What a screen reader says about the results. */
 function describe({ status, found, next, partial, onDevice, searchedFor, error, problem }) {
