@@ -3,12 +3,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { uncovered, unsqueezed } from './crowding.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** Runs all checks on what the page shows now, and those that see colours in both schemes. */
 export async function checkView(person, name, { phone = false } = {}) {
   await fits(person);
+  await uncovered(person);
+  await unsqueezed(person);
   await usable(person, phone);
   await sound(person);
   for (const colorScheme of ['light', 'dark']) {

@@ -7,10 +7,11 @@ import { pressWhileLoading } from '../late-content.mjs';
 import { checkView } from '../layout-checks.mjs';
 import { startNode } from '../node.mjs';
 import { personAt } from '../person.mjs';
+import { LONG_NAMES } from './looks.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
-const ROOM = `마당 고치기 ${run}`;
+const ROOM = `마당 고치기와 평상 만들기를 함께하는 이웃들의 모임 ${run}`;
 const QUESTION = '평상을 어디에 두면 좋을까요? 비가 와도 젖지 않고, 해 질 녘에 그늘이 드는 자리면 좋겠어요.';
 let node;
 let browser;
@@ -19,9 +20,9 @@ let token;
 export async function start() {
   node = await startNode({ settings: [`safety.admins=${id('minji')}`] });
   browser = await launch();
-  const minji = await signedUp(node.url, id('minji'), '김민지');
+  const minji = await signedUp(node.url, id('minji'), LONG_NAMES.korean);
   token = minji.token;
-  const haru = await signedUp(node.url, id('haru'), 'Haru Tanaka');
+  const haru = await signedUp(node.url, id('haru'), LONG_NAMES.english);
   const troll = await signedUp(node.url, id('troll'), 'A person with a rather long name who shouts');
   const { room } = await minji.post('rooms', { kind: 'open', title: ROOM, topic: '주말마다 조금씩' });
   for (const each of [haru, troll]) await each.post(`rooms/${room}/join`);

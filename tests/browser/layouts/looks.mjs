@@ -1,6 +1,6 @@
 // The screens and languages in which a layout is checked, each in both colour schemes.
 
-const LOOKS = [
+export const LOOKS = [
   ['desktop-en', { locale: 'en-US' }],
   ['desktop-ko', { locale: 'ko-KR' }],
   ['phone-en', { phone: true, locale: 'en-US' }],
@@ -14,3 +14,9 @@ const isEveryday = ([name]) => name === 'phone-ko';
 export const EVERYDAY_LOOKS = LOOKS.filter(isEveryday);
 /** The others, for `npm run test:release`. */
 export const RELEASE_LOOKS = LOOKS.filter((look) => !isEveryday(look));
+
+/** Display names that need more than a phone's width. */
+export const LONG_NAMES = {
+  korean: '김민지 (마을 주민 자치회 총무 겸 텃밭 관리 담당)',
+  english: 'Alexandria Wolfeschlegelsteinhausen-Montgomery',
+};

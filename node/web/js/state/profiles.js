@@ -27,6 +27,20 @@ export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user
 export const authorName = (state, { user, webhook }) =>
   user === SYSTEM ? systemName(state) : (webhook?.name ?? state.names.get(user) ?? user);
 
+/** The width of a name that shares one line with a text, in Latin letters. Those of East Asia count twice. */
+const BRIEF_NAME_WIDTH = 18;
+
+/** @type {typeof authorName} The same, cut so that a line such as “Name: text” has room for its text on a phone. */
+export function briefAuthorName(state, message) {
+  const letters = [...authorName(state, message)];
+  let width = 0;
+  const brief = letters.filter((letter) => {
+    width += letter < '\u2e80' ? 1 : 2;
+    return width <= BRIEF_NAME_WIDTH;
+  });
+  return brief.length < letters.length ? `${brief.join('').trimEnd()}…` : letters.join('');
+}
+
 /**
  * The names, pictures and bots of a state with those in `profiles`. They change together, so whoever draws again when
  * `names` is another map also shows the others. `restoredNames` keeps the users whose profile is still an old one.

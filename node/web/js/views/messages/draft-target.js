@@ -2,7 +2,7 @@
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { authorName } from '../../state/profiles.js';
+import { briefAuthorName } from '../../state/profiles.js';
 import { messageAt } from '../../state/thread.js';
 import { previewText } from './message-content.js';
 
@@ -24,7 +24,7 @@ export function draftTargetView(app, id, key) {
     const words =
       target.mode === 'edit'
         ? t('message.editing', { text: brief })
-        : t('message.answering', { name: message ? authorName(state, message) : '', text: brief });
+        : t('message.answering', { name: message ? briefAuthorName(state, message) : '', text: brief });
     if (text.textContent !== words) text.textContent = words;
   }
 

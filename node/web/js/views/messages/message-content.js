@@ -6,7 +6,7 @@ import { isStoredHere, isVideo } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
 import { isPreviewed } from '../../state/permissions.js';
-import { authorName } from '../../state/profiles.js';
+import { authorName, briefAuthorName } from '../../state/profiles.js';
 import { quotedAt } from '../../state/quotes.js';
 import { unreadInThread } from '../../state/rooms.js';
 import { isSaved } from '../../state/saved.js';
@@ -55,7 +55,7 @@ export function previewText(message, state) {
 /** The quoted message above a reply. A click shows it. */
 export function quote(app, room, seq, state) {
   const target = quotedAt(state, room, seq);
-  const text = target ? `${authorName(state, target)}: ${previewText(target, state)}` : t('message.earlier');
+  const line = (nameOf) => (target ? `${nameOf(state, target)}: ${previewText(target, state)}` : t('message.earlier'));
   return v(
     'button',
     {
@@ -63,10 +63,10 @@ export function quote(app, room, seq, state) {
       class: 'quote',
       tabindex: -1,
       'data-do': 'to-quoted',
-      'aria-label': t('message.answers', { text }),
+      'aria-label': t('message.answers', { text: line(authorName) }),
       onclick: () => app.showMessage(room, seq),
     },
-    text,
+    line(briefAuthorName),
   );
 }
 

@@ -1,7 +1,7 @@
 // The threads that the user follows, with their newest replies. Those with unread ones come first.
 
 import { t } from '../../i18n/index.js';
-import { authorName } from '../../state/profiles.js';
+import { briefAuthorName } from '../../state/profiles.js';
 import { followedThread, unreadInThread } from '../../state/rooms.js';
 import { v } from '../../vdom.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -71,7 +71,7 @@ function threadRow(app, { root, last }, leave) {
     v(
       'span',
       { class: 'thread-last', dir: 'auto' },
-      v('strong', {}, authorName(state, last)),
+      v('strong', {}, briefAuthorName(state, last)),
       ' ',
       previewText(last, state),
     ),

@@ -76,7 +76,11 @@ function openRoomRow(app, room, close) {
       room.topic && v('span', {}, room.topic),
       v('small', {}, t('room.members', { n: room.members })),
     ),
-    !joined && room.features.preview && v('a', { href: `#${room.room}`, onclick: () => close() }, t('browse.read')),
-    vButton('enter', t(joined ? 'room.open' : 'room.join'), enter, joined ? null : 'primary'),
+    v(
+      'span',
+      { class: 'open-room-actions' },
+      !joined && room.features.preview && v('a', { href: `#${room.room}`, onclick: () => close() }, t('browse.read')),
+      vButton('enter', t(joined ? 'room.open' : 'room.join'), enter, joined ? null : 'primary'),
+    ),
   );
 }

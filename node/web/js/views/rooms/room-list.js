@@ -6,7 +6,7 @@ import { shortTime, t } from '../../i18n/index.js';
 import { lastInRoom } from '../../sdk.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
-import { authorName } from '../../state/profiles.js';
+import { briefAuthorName } from '../../state/profiles.js';
 import { hasNoRooms, isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
 import { mentionedInPlain } from '../../state/secret.js';
 import { withWaitingMark } from '../../state/waiting.js';
@@ -244,5 +244,5 @@ function preview(app, state, room) {
   if (last.user === state.me?.user) return `${t('room.you')}: ${previewText(last, state)}`;
   if (room.kind === 'direct') return previewText(last, state);
   app.sync.requestName(last.user);
-  return `${authorName(state, last)}: ${previewText(last, state)}`;
+  return `${briefAuthorName(state, last)}: ${previewText(last, state)}`;
 }
