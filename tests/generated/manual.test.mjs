@@ -39,6 +39,8 @@ async function blocksOf(path) {
   return blocks;
 }
 
+const needsBuiltSdk = () =>
+  needs(existsSync(join(TYPESCRIPT, 'dist')), 'the built SDK (npm run build in sdk/typescript)');
 const here = (code) => code.replaceAll('/etc/madang', folder).replaceAll('http://127.0.0.1:7300', node?.url);
 const python = (code) => runner(folder, exported)('python', '-c', here(code));
 
@@ -46,6 +48,8 @@ before(async () => {
   needsPython();
   needs(!process.env.MADANG_URL, OWN_NODE);
   folder = await mkdtemp(join(tmpdir(), 'madang-manual-'));
+  await mkdir(join(folder, 'node_modules'));
+  await symlink(TYPESCRIPT, join(folder, 'node_modules/madang'));
   await writeFile(join(folder, 'jwt-secret'), 'a secret of at least 32 bytes, or more\n');
   await writeFile(join(folder, 'madang.toml'), here(product.toml[0]));
   process.env.MADANG_CONFIG = join(folder, 'madang.toml');
@@ -78,6 +82,11 @@ function start(t, variables, program, ...args) {
   const child = spawn(program, args, { cwd: folder, env: environment({ ...exported, ...variables }) });
   t.after(() => child.kill('SIGKILL'));
   return { child, said: recordOutput(child, 'manual') };
+}
+
+async function stop(child, signal) {
+  child.kill(signal);
+  await until('it has ended', () => child.exitCode !== null || child.signalCode !== null);
 }
 
 /** Starts two copies behind one address. Each request goes to both, as if the node had repeated it. */
@@ -206,9 +215,7 @@ test("the history of docs/operating/import.md has the product's subjects and key
 });
 
 test('the assistant of docs/product.md runs twice, answers only people, and outlives a refusal', async (t) => {
-  needs(existsSync(join(TYPESCRIPT, 'dist')), 'the built SDK (npm run build in sdk/typescript)');
-  await mkdir(join(folder, 'node_modules'));
-  await symlink(TYPESCRIPT, join(folder, 'node_modules/madang'));
+  needsBuiltSdk();
   await tryAssistant(t, 'js', product.js[0], process.execPath, '--input-type=module', '--eval');
 });
 
@@ -216,22 +223,61 @@ test('the assistant of the Python README runs twice, answers only people, and ou
   await tryAssistant(t, 'py', readme.python[1], 'python', '-u', '-c');
 });
 
-test('the servers and the listener of the Python README work', async (t) => {
-  const [server, , listener, withoutAsyncio] = readme.python;
+test('an assistant that gets SIGTERM finishes its answer', async (t) => {
+  needsBuiltSdk();
+  const server = createClient(node.url, exported.MADANG_KEY);
+  for (const [bot, code, ...command] of [
+    ['ending-js', product.js[0], process.execPath, '--input-type=module', '--eval'],
+    ['ending-py', readme.python[1], 'python', '-u', '-c'],
+  ])
+    await t.test(bot, async (inner) => {
+      await server.post('me/bots', { bot });
+      const { token } = await server.post(`me/bots/${bot}/tokens`, { scopes: ['read', 'send'] });
+      const { room } = await server.post('server/rooms', { title: bot, members: ['minji', bot] });
+      const [port] = await freePorts(1);
+      const { child, said } = start(inner, { MADANG_TOKEN: token }, ...command, here(code).replace(/\b8000\b/g, port));
+      await until('the assistant is ready', () => said().includes('Running'));
+      const answer = async () => (await messages(room)).find(({ user }) => user === bot);
+      await minji.post(`rooms/${room}/messages`, { cid: 'long', text: 'word '.repeat(60) });
+      await until('it is writing', answer);
+      await stop(child, 'SIGTERM');
+      assert.equal((await answer()).live, 'finished', said());
+    });
+});
+
+test('the servers of the Python README work', async () => {
+  const [server, , , withoutAsyncio] = readme.python;
   assert.equal(await python(withoutAsyncio), 'Your refund is on its way.\n');
   for (const _ of ['first', 'repeated']) assert.equal(await python(server), 'ticket-8 minji Where is my parcel?\n');
+});
 
+test('the listener of the Python README gets the messages of its absence', async (t) => {
   const { room } = await createClient(node.url, exported.MADANG_KEY).post('server/rooms', {
     title: 'heard',
     members: ['minji', 'helper'],
   });
+  const position = join(folder, 'position.json');
   const say = (cid) => minji.post(`rooms/${room}/messages`, { cid, text: cid });
-  const first = start(t, {}, 'python', '-u', '-c', here(listener));
-  let count = 0;
-  await until('it listens', async () => (await say(`ping-${count++}`)) && first.said().includes('ping'));
-  first.child.kill('SIGINT');
-  await until('it has ended', () => first.child.exitCode !== null || first.child.signalCode !== null);
-  await say('meanwhile');
-  const second = start(t, {}, 'python', '-u', '-c', here(listener));
-  await until('it hears what it missed', () => second.said().includes('minji meanwhile'));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGKILL'])
+    await t.test(`after ${signal}`, async (inner) => {
+      const listen = () => start(inner, {}, 'python', '-u', '-c', here(readme.python[2]));
+      await rm(position, { force: true });
+      const first = listen();
+      let count = 0;
+      await until('it listens', async () => (await say(`${signal}-${count++}`)) && first.said().includes(signal));
+      await stop(first.child, signal);
+      await say(`missed-${signal}`);
+      const second = listen();
+      await until('it hears what it missed', () => second.said().includes(`minji missed-${signal}`));
+    });
+
+  await t.test('also if it had received no event before', async (inner) => {
+    await rm(position, { force: true });
+    const first = start(inner, {}, 'python', '-u', '-c', here(readme.python[2]));
+    await until('it has saved a position', () => existsSync(position));
+    await stop(first.child, 'SIGKILL');
+    await say('the-first');
+    const second = start(inner, {}, 'python', '-u', '-c', here(readme.python[2]));
+    await until('it hears what it missed', () => second.said().includes('minji the-first'));
+  });
 });

@@ -1,6 +1,7 @@
 // An assistant: a bot that answers direct messages and "/ask …" word by word.
 // MADANG_TOKEN=md1.… node assistant.mjs helper http://127.0.0.1:7300 [more nodes]
 // The token is one of the bot "helper", with the scopes read, send and rooms.
+// It stores nothing, so a stop breaks its answers off, and it misses what is asked meanwhile: see `fileStorage`.
 import { setTimeout as pause } from 'node:timers/promises';
 import { answerMessages, Client } from 'madang';
 

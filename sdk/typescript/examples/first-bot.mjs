@@ -1,4 +1,4 @@
-// A bot that joins where it is invited and repeats what follows "!echo".
+// A bot that joins where it is invited and repeats what follows "!echo". It misses what is said while it is stopped.
 // node first-bot.mjs http://127.0.0.1:7300 echo correct-horse
 import { Client } from 'madang';
 

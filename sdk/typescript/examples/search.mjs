@@ -15,4 +15,4 @@ for await (const { found } of client.pages('search', { text })) {
     console.log(`${new Date(event.at_ms).toISOString()} ${event.user}: ${shown}`);
   }
 }
-client.close();
+await client.logOut();

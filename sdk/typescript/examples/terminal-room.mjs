@@ -14,8 +14,8 @@ client.on('message', (message) => {
   if (message.room === room) show(message);
 });
 client.on('state', ({ state }) => {
-  if (state === 'waiting') console.log('(no connection, but go on: it will be sent)');
+  if (state === 'waiting') console.log('(no connection: your lines are sent later, if this program keeps running)');
 });
 
 for await (const line of createInterface({ input: process.stdin })) if (line !== '') await client.send(room, line);
-client.close();
+await client.logOut();

@@ -1,4 +1,4 @@
-// Sends a file to a room. A large one goes on where a break stopped it.
+// Sends a file to a room. A large one goes on after a lost connection, but not after a restart.
 // node upload-file.mjs http://127.0.0.1:7300 minji correct-horse ROOM cat.png
 import { openAsBlob } from 'node:fs';
 import { basename } from 'node:path';
@@ -14,4 +14,4 @@ const file = await client.upload(room, blob, {
   onProgress: (bytes) => console.log(`${Math.round((100 * bytes) / blob.size)} %`),
 });
 await client.send(room, { text: 'Look!', content: { type: file.type, file: file.file } });
-client.close();
+await client.logOut();

@@ -76,6 +76,7 @@ test('terminal-room.mjs shows the room and sends each line', async (t) => {
     events.map(({ user, text }) => `${user}: ${text}`),
     ['jun: 안녕', 'jun: bye'],
   );
+  assert.equal((await clients[1].call('sessions', {})).sessions.length, 1);
 });
 
 test('upload-file.mjs sends a file, and search.mjs finds its message', async (t) => {
@@ -91,4 +92,6 @@ test('upload-file.mjs sends a file, and search.mjs finds its message', async (t)
     await search.ended();
     return search.said().includes('sora: [Look]!');
   });
+  // Sessions that were left behind would displace those of the user's devices.
+  assert.equal((await sora.call('sessions', {})).sessions.length, 1);
 });

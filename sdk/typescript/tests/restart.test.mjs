@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { fileStorage } from 'madang/node';
 import { test } from '../../../tests/browser/harness.mjs';
 import { clientFor, newUser, nodeFor, numbered, textsOf, until } from './people.mjs';
+import { snippets } from './snippets.mjs';
 
 const BOT = fileURLToPath(new URL('bot-process.mjs', import.meta.url));
 
@@ -80,3 +81,46 @@ test('a bot whose process was down hears what was said meanwhile, once and in or
   await last.logOut();
   assert.equal(await storage.readDelivered(user), null);
 });
+
+for (const signal of ['SIGTERM', 'SIGKILL'])
+  test(`the README's bot, and a secret device beside it, go on after ${signal}`, async (t) => {
+    const cwd = await mkdtemp(path.join(tmpdir(), 'madang-sdk-'));
+    await mkdir(path.join(cwd, 'node_modules'));
+    await symlink(fileURLToPath(new URL('..', import.meta.url)), path.join(cwd, 'node_modules/madang'));
+    const { url } = await nodeFor(t);
+    const [minji, first] = [clientFor(t, url), clientFor(t, url)];
+    await minji.signUp(newUser('minji'));
+    const session = await first.signUp(newUser('echo'));
+    first.close();
+    const { room } = await minji.call('create_room', { kind: 'direct', with: 'echo' });
+    const code = `
+      import { Client } from 'madang';
+      import { folderSecrets } from 'madang/node';
+      import { SecretRooms } from 'madang/secret';
+      const { url, user, token } = ${JSON.stringify({ url, ...session })};
+      ${snippets.find(({ heading }) => heading === 'After a restart').code}
+      console.log((await new SecretRooms(client, { storage: folderSecrets('secrets') }).identity()).device);`;
+    const flags = ['--experimental-websocket', '--no-warnings', '--input-type=module', '--eval', code];
+    async function start() {
+      const child = spawn(process.execPath, flags, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
+      t.after(() => child.kill('SIGKILL'));
+      const [key] = await once(createInterface(child.stdout), 'line');
+      return { key, stop: () => child.kill(signal) && once(child, 'close') };
+    }
+
+    // It is stopped before its first event, and then as soon as it has replied.
+    let bot = await start();
+    const { key } = bot;
+    const expected = [];
+    for (const _ of ['first', 'second']) {
+      await bot.stop();
+      await minji.send(room, 'ping');
+      bot = await start();
+      assert.equal(bot.key, key);
+      expected.push('ping', 'pong');
+      await until(async () => (await textsOf(minji, room)).length >= expected.length);
+    }
+    assert.deepEqual(await textsOf(minji, room), expected);
+    await bot.stop();
+    await rm(cwd, { recursive: true });
+  });

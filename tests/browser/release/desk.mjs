@@ -18,7 +18,7 @@ const SCOPES = 'users,rooms,send,read,write,moderate,bots,webhook';
 /** `start.sh` installs packages. */
 const START_LIMIT_MS = 150_000;
 
-/** Resolves with `{ said(), end() }` once the program has printed `ready`. */
+/** Resolves with `{ child, said(), end() }` once the program has printed `ready`. */
 export async function startProgram(t, ready, env, program, ...words) {
   // In a process group of its own, as in a terminal.
   const child = spawn(program, words, { cwd: DESK, env, detached: true });
@@ -33,7 +33,7 @@ export async function startProgram(t, ready, env, program, ...words) {
   t.after(end);
   await until(`${program} starts`, () => ready.test(said()) || child.exitCode !== null, START_LIMIT_MS);
   assert.equal(child.exitCode, null, said());
-  return { said, end };
+  return { child, said, end };
 }
 
 /** Returns `{ nodes, key, url, site, startWorker(variables) }`. `url` and `site` are the desk's. */

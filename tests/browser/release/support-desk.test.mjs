@@ -187,6 +187,15 @@ test('the desk starts two workers and a node of its own, and its assistant can b
   assert.deepEqual(errors, []);
 });
 
+test('SIGTERM to the script of the desk ends its workers and its node', async (t) => {
+  const [port] = await freePorts(1);
+  const env = { ...process.env, MADANG_BIN: binary(), DESK_PORT: port };
+  const { child } = await startProgram(t, /(The desk is open.*){2}/s, env, join(DESK, 'start.sh'));
+  child.kill('SIGTERM');
+  // They all write to the script's output, which ends with the last of them.
+  await until('all have ended', () => child.stdout.readableEnded && child.stderr.readableEnded);
+});
+
 test('the desk has at most 200 lines', async () => {
   const { stdout } = await promisify(execFile)('git', ['ls-files'], { cwd: DESK });
   const texts = await Promise.all(

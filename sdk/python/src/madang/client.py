@@ -120,12 +120,15 @@ class Madang(Calls):
     async def download(self, room: str, file: str) -> bytes:
         return await self._transport.request(requests.of_download(room, file), self._headers)
 
-    def events(self, position: Position | None = None) -> AsyncGenerator[Event]:
+    def events(
+        self, position: Position | None = None, *, save: Callable[[Position], None] | None = None
+    ) -> AsyncGenerator[Event]:
         """The events of all rooms of the bot, from `position` or from now on. Reconnects until the token ends.
 
-        `position` moves past an event when the loop asks for the next one.
+        `position` moves past an event when the loop asks for the next one. `save` is called with it whenever it
+        has moved, also by the first connection, and blocks the event loop while it runs.
         """
-        return Listener(self, self._transport, position or Position(), self.online).events()
+        return Listener(self, self._transport, position or Position(), self.online, save).events()
 
     async def stream(
         self, room: str, texts: AsyncIterable[str], *, cid: str | None = None, **options: Unpack[StreamOptions]

@@ -89,11 +89,19 @@ async def _read(
 class Listener:
     """Turns pushes into events, and fetches those that were not pushed."""
 
-    def __init__(self, calls: Calls, transport: Transport, position: Position, online: asyncio.Event) -> None:
+    def __init__(
+        self,
+        calls: Calls,
+        transport: Transport,
+        position: Position,
+        online: asyncio.Event,
+        save: Callable[[Position], None] | None = None,
+    ) -> None:
         self._calls = calls
         self._transport = transport
         self._position = position
         self._online = online
+        self._save = save or (lambda _: None)
         self._user = ""
         self._failures = 0
         self._behind = False
@@ -106,6 +114,7 @@ class Listener:
                     async for event in self._events_of(received):
                         yield event
                         self._position.seqs[event["room"]] = event["seq"]
+                        self._save(self._position)
             except MadangError as error:
                 if not error.temporary:
                     raise
@@ -142,8 +151,9 @@ class Listener:
                     yield missed
                 catch_up_at = time.monotonic() + CATCH_UP_AGAIN_S
             # After `limited`, a new cursor also covers what has not been fetched yet.
-            if not self._behind:
+            if not self._behind and position.cursor != cursor:
                 position.cursor = cursor
+                self._save(position)
 
     def _begin(self, connected: Connected) -> None:
         if connected["user"] == "_server":
