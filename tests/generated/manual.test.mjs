@@ -281,3 +281,10 @@ test('the listener of the Python README gets the messages of its absence', async
     await until('it hears what it missed', () => second.said().includes('minji the-first'));
   });
 });
+
+test('each Python example for web requests limits how long it waits in an overload', async () => {
+  const desk = await readFile(join(ROOT, 'sdk/examples/support-desk/server.py'), 'utf8');
+  const withKey = [...readme.python, desk].flatMap((code) => code.match(/Madang\(.*key=.*/g) ?? []);
+  assert.equal(withKey.length, 3);
+  for (const line of withKey) assert.match(line, /patience_s=\d/);
+});

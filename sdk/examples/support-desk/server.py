@@ -23,7 +23,7 @@ async def model(question: EventMessage) -> AsyncIterator[str]:
         yield await asyncio.sleep(0.15, f"{word} ")
 
 
-desk = Madang(NODES, key=os.environ["DESK_KEY"])
+desk = Madang(NODES, key=os.environ["DESK_KEY"], patience_s=20)  # A web request cannot wait for minutes.
 assistant = Assistant(desk.as_user(BOT), model, buttons=[{"id": "person", "label": "Talk to a person", "once": True}])
 
 
