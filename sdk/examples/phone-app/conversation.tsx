@@ -22,7 +22,12 @@ export function Conversation({ room, onBack }: { room: string; onBack(): void })
   }
 
   async function sendPhoto() {
-    const [picked] = (await ImagePicker.launchImageLibraryAsync({ quality: 0.8 })).assets ?? [];
+    const { assets } = await ImagePicker.launchImageLibraryAsync({
+      quality: 0.8,
+      // Otherwise an iPhone gives HEIC, of which the server makes no preview.
+      preferredAssetRepresentationMode: ImagePicker.UIImagePickerPreferredAssetRepresentationMode.Compatible,
+    });
+    const [picked] = assets ?? [];
     if (picked === undefined) return;
     const { type, file } = await client.upload(room, picked);
     void send({ content: { type, file } });

@@ -167,6 +167,13 @@ test('an app on Hermes gets and sends each message once, whatever happens to the
   });
 });
 
+test('the guide and the example app ask for a picture that is no HEIC, of which the server makes no preview', async () => {
+  for (const file of ['../../../docs/guides/phones.md', 'conversation.tsx']) {
+    const calls = (await readFile(path.join(EXAMPLE, file), 'utf8')).match(/launchImageLibraryAsync\([^)]*\)/g);
+    for (const call of calls) assert.match(call, /preferredAssetRepresentationMode: \S+\.Compatible/, file);
+  }
+});
+
 test('the example app has right types, and at most 400 lines', async () => {
   await install(EXAMPLE);
   await run(EXAMPLE, 'npm', 'run', 'check');
