@@ -441,22 +441,22 @@ impl Cluster {
     /// The counters since the start, and the progress of the raft groups.
     pub fn metrics(&self) -> ClusterMetrics {
         let progress = self.parts.router.groups.replicas().map(|(_, replica)| replica.group.progress());
-        let metrics = ClusterMetrics::new(&self.parts.router.groups.resources().counters, progress);
-        let groups = self.parts.router.groups.all();
+        let (groups, meta) = (self.parts.router.groups.all(), self.parts.router.meta.now());
         ClusterMetrics {
             groups_without_leader: groups.filter(|group| group.leader_now() == Leader::Unknown).count(),
-            nodes: self.parts.router.meta.now().alive().count(),
+            nodes: meta.alive().count(),
             shards: self.slots().shards(),
             missing_seeds: missing_seeds(&self.parts.router).len(),
             other_cluster_nodes: self.parts.membership.other_clusters.lock().len(),
             format_version: self.format_version(),
             gateways: self.gateways().len(),
             is_gateway: self.is_gateway(),
+            is_trial: meta.is_trial,
             disk_check_age_s: self.parts.disk_checks.age_s(),
             replica_check_age_s: self.parts.replica_checks.age_s(),
-            backed_up_s: self.parts.router.meta.now().backed_up_ms.unwrap_or(0) / 1_000,
+            backed_up_s: meta.backed_up_ms.unwrap_or(0) / 1_000,
             damaged: self.parts.router.groups.state().damage().is_some(),
-            ..metrics
+            ..ClusterMetrics::new(&self.parts.router.groups.resources().counters, progress)
         }
     }
 

@@ -116,7 +116,12 @@ impl PresenceCore {
 
     /// Sends a change of a home on this node to the nodes that `nodes_of` names for its rooms and users.
     pub(super) fn send_to(&self, change: &ObservedChange, nodes_of: impl FnMut(&FeedTopic) -> Vec<u64>) {
-        for (node, part) in change.by_node(nodes_of) {
+        let (mut parts, shard) = (change.by_node(nodes_of), self.shard_of(&change.user));
+        // In a small cluster each node also learns that nobody is to be told, and so repeats nothing after a fault.
+        if parts.is_empty() && change.kind == ChangeKind::Announced && self.is_on_all_nodes(shard) {
+            parts.extend(self.cluster.holders(shard).into_iter().map(|node| (node, change.clone())));
+        }
+        for (node, part) in parts {
             if node != self.cluster.node_id() {
                 self.exchange.observed(node, part);
             } else if part.kind.is_for_boardless() {

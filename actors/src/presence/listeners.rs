@@ -69,10 +69,12 @@ impl PresenceCore {
     /// `None`: the queries run here. That needs no leader if all nodes hold the shard, since nobody pulls its feed then.
     fn node_to_ask(&self, shard: ShardId) -> Option<u64> {
         let Leader::Node(leader) = self.leader_of(shard) else { return None };
+        (self.homes_announce() && !self.is_on_all_nodes(shard)).then_some(leader)
+    }
+
+    pub(super) fn is_on_all_nodes(&self, shard: ShardId) -> bool {
         let holders = self.cluster.holders(shard);
-        let is_everywhere = self.cluster.votes(shard)
-            && self.cluster.client_nodes().iter().all(|node| holders.contains(node));
-        (self.homes_announce() && !is_everywhere).then_some(leader)
+        self.cluster.votes(shard) && self.cluster.client_nodes().iter().all(|node| holders.contains(node))
     }
 
     /// One response for each query. If the node does not respond, the rows are read from here, and any node may have listeners.
