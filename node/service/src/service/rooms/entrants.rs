@@ -16,7 +16,7 @@ use crate::service::people::contacts::blocks_any;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 
-type ListEntries = Vec<(RoomId, UserRoomRow)>;
+type EntrantRooms = Vec<(RoomId, UserRoomRow)>;
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct EntryQuery {
@@ -29,7 +29,7 @@ pub(crate) struct EntryQuery {
 
 /// Why a user needs a place in the list.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) enum EntryKind {
+pub(crate) enum EntranceKind {
     Becomes(MemberState),
     /// The room is unarchived.
     Returns,
@@ -50,10 +50,10 @@ struct NeededPlace {
     /// That of the user, or of a bot's owner.
     identity: Option<IdentityId>,
     /// If the list is at its limit: the limit, and the entries that take a place.
-    full_list: Option<(usize, ListEntries)>,
+    full_list: Option<(usize, EntrantRooms)>,
 }
 
-lookup!(ENTRANTS(readers, query: EntryQuery, (user, kind): (UserId, EntryKind)) -> Option<Entrant> {
+lookup!(ENTRANTS(readers, query: EntryQuery, (user, kind): (UserId, EntranceKind)) -> Option<Entrant> {
     readers.entrant(query, user, *kind).await
 });
 
@@ -80,9 +80,9 @@ impl Service {
         users: Vec<(UserId, MemberState)>,
         asking: Vec<UserId>,
     ) -> Result<Vec<(UserId, Option<Entrant>)>, ServiceError> {
-        let keys = users.into_iter().map(|(user, becomes)| (user, EntryKind::Becomes(becomes)));
+        let keys = users.into_iter().map(|(user, becomes)| (user, EntranceKind::Becomes(becomes)));
         let found = readers.look_up_all(&ENTRANTS, &self.entry_query(*room, asking), keys).await?;
-        let needed = |((user, _), found): ((UserId, EntryKind), Option<_>)| {
+        let needed = |((user, _), found): ((UserId, EntranceKind), Option<_>)| {
             let found = found.ok_or_else(|| ServiceError::unreadable(readers.shard_of_user(&user)))?;
             Ok((user, found))
         };
@@ -121,7 +121,7 @@ impl Service {
         }
         let readers = self.readers();
         let users = readers.of_room(&room).await?.archived_for(&room).await?;
-        let keys = users.into_iter().map(|user| (user, EntryKind::Returns));
+        let keys = users.into_iter().map(|user| (user, EntranceKind::Returns));
         for ((user, _), entrant) in
             readers.look_up_all(&ENTRANTS, &self.entry_query(room, Vec::new()), keys).await?
         {
@@ -159,7 +159,7 @@ impl ShardReaders {
         &self,
         query: &EntryQuery,
         user: &UserId,
-        kind: EntryKind,
+        kind: EntranceKind,
     ) -> Result<Option<Entrant>, ServiceError> {
         let reader = self.of_user(user).await?;
         let Some(account) = reader.user(user).await?.filter(|row| !row.is_deleted()) else { return Ok(None) };
@@ -173,10 +173,10 @@ impl ShardReaders {
         let entry = reader.user_room(user, &query.room).await?;
         let now = entry.as_ref().and_then(|row| row.state).map(|state| state_soon(&account, state));
         let becomes = match kind {
-            EntryKind::Returns if now.is_some() && entry.is_some_and(|row| !row.takes_place()) => {
+            EntranceKind::Returns if now.is_some() && entry.is_some_and(|row| !row.takes_place()) => {
                 MemberState::Joined
             }
-            EntryKind::Becomes(state)
+            EntranceKind::Becomes(state)
                 if now != Some(MemberState::Joined) && now != Some(state_soon(&account, state)) =>
             {
                 state_soon(&account, state)
@@ -184,8 +184,8 @@ impl ShardReaders {
             _ => return Ok(Some(entrant)),
         };
         let identity = match kind {
-            EntryKind::Becomes(_) => self.identity_of(account.bot_owner().unwrap_or(user)).await?,
-            EntryKind::Returns => None,
+            EntranceKind::Becomes(_) => self.identity_of(account.bot_owner().unwrap_or(user)).await?,
+            EntranceKind::Returns => None,
         };
         let limit = if becomes == MemberState::Joined { query.rooms_max } else { query.invitations_max };
         let full_list = self.full_list((user, &account), becomes, limit).await?.map(|rooms| (limit, rooms));
@@ -199,7 +199,7 @@ impl ShardReaders {
         (user, account): (&UserId, &UserRow),
         becomes: MemberState,
         limit: usize,
-    ) -> Result<Option<ListEntries>, ServiceError> {
+    ) -> Result<Option<EntrantRooms>, ServiceError> {
         let (reader, list, slots) = (self.of_user(user).await?, (user.clone(), becomes), self.slots());
         // Read before the list. It fails if the shard was just split.
         let pos = reader.log_ends(Vec::new()).await.ok().map(|ends| ends.pos);
