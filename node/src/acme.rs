@@ -160,6 +160,12 @@ impl CertificateRenewal {
         order: Option<CertificateOrder>,
         replaced: Option<&str>,
     ) -> Result<(), AcmeError> {
+        // A certificate that a trial cannot use is the one that it has inherited. Authorities limit the orders for a name.
+        let meta = self.meta();
+        let inherited = meta.certificate.iter().filter(|_| meta.is_trial && self.used.is_none());
+        if let Some(name) = inherited.flat_map(|real| &real.names).find(|name| self.names.contains(name)) {
+            return Err(AcmeError::Trial(name.clone()));
+        }
         let keys = AcmeKeys::derive(secret, order.as_ref()).ok_or(AcmeError::Keys)?;
         let ordered = self.authority.order(&keys, &self.names, replaced);
         let chain = tokio::time::timeout(ORDER_TIMEOUT, ordered).await.map_err(|_| AcmeError::Timeout)??;

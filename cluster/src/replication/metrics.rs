@@ -52,6 +52,8 @@ pub struct ClusterMetrics {
     pub gateways: usize,
     /// Whether this node is one of them.
     pub is_gateway: bool,
+    /// Whether the cluster was made with `--trial`.
+    pub is_trial: bool,
     /// The shards of the cluster now.
     pub shards: u16,
     /// Seeds of this node that are no nodes of the cluster now.

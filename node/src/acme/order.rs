@@ -29,6 +29,9 @@ pub enum AcmeError {
     /// The HTTP client.
     #[error("the HTTP client: {0}")]
     Http(#[from] reqwest::Error),
+    /// The name is that of the cluster of which this one is a trial.
+    #[error("this cluster is a trial, and {0} belongs to the real one: set other `http.acme_names`, or none")]
+    Trial(String),
     /// No keys can be derived from the cluster's secret.
     #[error("the cluster's secret gives no keys")]
     Keys,

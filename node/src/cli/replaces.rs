@@ -17,7 +17,7 @@ pub(super) struct ReplacesFlag {
     replaces: Option<[u8; 16]>,
 
     /// Make a copy for a test. It never uses a webhook, the moderation hook, mail, push services or the store of files,
-    /// even if its nodes name them
+    /// even if its nodes configure them, and leaves the real cluster's backups and certificate alone
     #[arg(long, conflicts_with = "replaces")]
     trial: bool,
 }
@@ -37,6 +37,11 @@ impl ReplacesFlag {
         match SecretForms::read(config) {
             Ok(secret) => place.check_is_free(before, &link_client(config, secret.plain.as_ref())).await?,
             Err(error) => note(&format!("the old cluster is not asked until this node starts: {error}\n")),
+        }
+        if before.is_trial && !self.trial {
+            note(
+                "this data is of a trial, and lacks what the real cluster has stored since the trial was made\n",
+            );
         }
         if self.trial {
             note(&format!("{TRIAL_NOTICE}\n"));

@@ -2,6 +2,7 @@
 //!
 //! The settings of those systems have no value in it, and the sender of all stored webhooks refuses. Push addresses of
 //! devices are in no restored cluster. It still reads from others: single sign-on and web previews work.
+//! `cli::backup::lineage` keeps it out of the real cluster's backups, and `acme` from ordering its certificate.
 
 use super::record::OUTSIDE;
 use crate::config::SettingInfo;

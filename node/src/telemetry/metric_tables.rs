@@ -230,6 +230,7 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     gauge("nodes", "Nodes of the cluster, running or not", |cluster| number(cluster.nodes)),
     gauge("gateways", "Gateways that this node reaches", |cluster| number(cluster.gateways)),
     gauge("is_gateway", "1 if this node is a gateway", |cluster| u64::from(cluster.is_gateway)),
+    gauge("is_trial", "1 if the cluster was made with --trial", |cluster| u64::from(cluster.is_trial)),
     gauge("shards", "Shards of the cluster", |cluster| u64::from(cluster.shards)),
     gauge("seeds_missing", "Seeds that are no nodes of the cluster", |cluster| number(cluster.missing_seeds)),
     gauge("other_cluster_nodes", "Seeds and members that answer for another cluster", |cluster| {

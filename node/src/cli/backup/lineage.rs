@@ -1,5 +1,6 @@
 //! Whose backups a place has. It belongs to one cluster and to those that were restored from it: a node that starts
-//! with an empty folder is another cluster, and its backups must not take the place of the real ones.
+//! with an empty folder is another cluster, and its backups must not take the place of the real ones. Nor must those of a
+//! trial, which shares a place only with other trials.
 
 use std::collections::BTreeMap;
 
@@ -14,14 +15,24 @@ use super::target::BackupTarget;
 /// Tells the backups of a cluster and of its relatives from others.
 pub(super) struct BackupLineage {
     own: MetaRow,
-    /// Cluster → whether it has the same origin.
-    related: BTreeMap<String, bool>,
+    /// By the id of the cluster.
+    known: BTreeMap<String, BackupOrigin>,
+}
+
+/// Whose a backup is, as the cluster that is backed up sees it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BackupOrigin {
+    /// It is of this cluster, or of one with the same origin.
+    Related,
+    Unrelated,
+    /// This cluster is a trial, and that one is not.
+    RealCluster,
 }
 
 impl BackupLineage {
     /// For the cluster with this id and this state of META.
     pub(super) fn new(cluster: String, own: MetaRow) -> Self {
-        Self { own, related: BTreeMap::from([(cluster, true)]) }
+        Self { own, known: BTreeMap::from([(cluster, BackupOrigin::Related)]) }
     }
 
     /// Whether a backup is of this cluster or of a relative. Errors: its row of META cannot be read.
@@ -30,16 +41,31 @@ impl BackupLineage {
         target: &BackupTarget,
         backup: &BackupManifest,
     ) -> anyhow::Result<bool> {
-        if let Some(is_related) = self.related.get(&backup.cluster) {
-            return Ok(*is_related);
-        }
-        let rows = target.rows(backup.groups.first().context("the backup has no groups")?).await?;
-        let is_related = self.own.has_origin_of(&meta_row(&rows)?);
-        self.related.insert(backup.cluster.clone(), is_related);
-        Ok(is_related)
+        Ok(self.origin(target, backup).await? == BackupOrigin::Related)
     }
 
-    /// Refuses a place with backups, unless one of them is known to be of this lineage.
+    async fn origin(
+        &mut self,
+        target: &BackupTarget,
+        backup: &BackupManifest,
+    ) -> anyhow::Result<BackupOrigin> {
+        if let Some(origin) = self.known.get(&backup.cluster) {
+            return Ok(*origin);
+        }
+        let other =
+            meta_row(&target.rows(backup.groups.first().context("the backup has no groups")?).await?)?;
+        let origin = if self.own.is_trial && !other.is_trial {
+            BackupOrigin::RealCluster
+        } else if self.own.has_origin_of(&other) {
+            BackupOrigin::Related
+        } else {
+            BackupOrigin::Unrelated
+        };
+        self.known.insert(backup.cluster.clone(), origin);
+        Ok(origin)
+    }
+
+    /// Refuses a place with backups, unless one of them is known to be of this lineage. A trial needs that of all.
     pub(super) async fn check(
         &mut self,
         target: &BackupTarget,
@@ -49,15 +75,20 @@ impl BackupLineage {
         for name in catalog.backups() {
             let found = match target.read_manifest(name).await.map(|json| BackupManifest::parse(name, &json))
             {
-                Ok(Ok(backup)) => self.has(target, &backup).await,
+                Ok(Ok(backup)) => self.origin(target, &backup).await,
                 // It brings nothing back, and while it is there nothing is pruned.
                 Ok(Err(_)) => continue,
                 Err(error) => Err(error),
             };
             let place = target.name();
             refusal.get_or_insert(match found {
-                Ok(true) => return Ok(()),
-                Ok(false) => anyhow!(
+                Ok(BackupOrigin::Related) if self.own.is_trial => continue,
+                Ok(BackupOrigin::Related) => return Ok(()),
+                Ok(BackupOrigin::RealCluster) => anyhow!(
+                    "this cluster is a trial, and {place} has the backups of a real one, such as {name}. Nothing was \
+                     changed\nTo back up the trial, use another folder"
+                ),
+                Ok(BackupOrigin::Unrelated) => anyhow!(
                     "{place} has the backups of another cluster, such as {name}, and this one was not restored from \
                      it. Nothing was changed\nIf this cluster began with an empty data folder by mistake, `madang \
                      restore` brings the data back. Otherwise use another folder"
