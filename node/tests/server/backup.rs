@@ -6,6 +6,8 @@ mod in_store;
 mod incremental;
 mod seeded_damage;
 mod settings;
+mod store_refuses;
+mod trial;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};

@@ -73,19 +73,25 @@ impl FilesShared {
         self.counters.waiting.store(waiting, Ordering::Relaxed);
         for folder in 0..=u8::MAX {
             for stored in self.files_to_move(to, folder).await? {
-                match self.move_file(to, stored).await {
-                    Ok(()) => {}
-                    Err(error @ FilesError::Store { .. }) => return Err(error),
-                    Err(error) => {
-                        moved = Err(error);
-                        continue;
-                    }
+                if let Err(error) = self.move_file(to, stored).await {
+                    moved = Err(self.unless_store_is_down(to, error).await?);
+                    continue;
                 }
                 waiting = waiting.saturating_sub(1);
                 self.counters.waiting.store(waiting, Ordering::Relaxed);
             }
         }
         moved
+    }
+
+    /// Returns an error that concerns one file, and so must hold up no other. Errors: the whole store fails.
+    async fn unless_store_is_down(
+        &self,
+        at: &FilesInBucket,
+        error: FilesError,
+    ) -> Result<FilesError, FilesError> {
+        let is_down = matches!(error, FilesError::Store { .. }) && at.options.bucket.check().await.is_err();
+        if is_down { Err(error) } else { Ok(error) }
     }
 
     async fn files_to_move(&self, to: &FilesInBucket, folder: u8) -> Result<Vec<StoredFile>, FilesError> {
@@ -126,16 +132,28 @@ impl FilesShared {
             let hash = FileHash::parse(&object.name).filter(|hash| !named.contains(&short(hash)));
             found.extend(hash.map(|hash| (hash, object.stored_at_ms)));
         }
+        let mut swept = Ok(named.len());
         for (hash, stored_at_ms) in unnamed.compare(found, now, from.options.unnamed_for) {
-            let name = hash.to_string();
-            // It may have been stored again meanwhile.
-            let object = self.noted(from.options.bucket.find(&name).await)?;
-            if object.is_some_and(|object| object.stored_at_ms == stored_at_ms) {
-                self.noted(from.options.bucket.remove(&name).await)?;
-                self.counters.removed.fetch_add(1, Ordering::Relaxed);
+            if let Err(error) = self.remove_object(from, &hash.to_string(), stored_at_ms).await {
+                swept = Err(self.unless_store_is_down(from, error).await?);
             }
         }
-        Ok(named.len())
+        swept
+    }
+
+    /// Leaves an object that was stored again meanwhile.
+    async fn remove_object(
+        &self,
+        from: &FilesInBucket,
+        name: &str,
+        stored_at_ms: i64,
+    ) -> Result<(), FilesError> {
+        let object = self.noted(from.options.bucket.find(name).await)?;
+        if object.is_some_and(|object| object.stored_at_ms == stored_at_ms) {
+            self.noted(from.options.bucket.remove(name).await)?;
+            self.counters.removed.fetch_add(1, Ordering::Relaxed);
+        }
+        Ok(())
     }
 
     /// The files that any room or user of the cluster names.
