@@ -59,12 +59,14 @@ struct StreamQuery {
 }
 
 async fn stream(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
-    match open(&request, &state).await {
+    let mut refusal_id = None;
+    match open(&request, &state, &mut refusal_id).await {
         Ok(stream) => lasting_response(&request, response(), stream),
         // `EventSource` gives up after any other status.
         Err(error) if error.kind.is_temporary() => {
             let wait_ms = error.retry_after_ms.unwrap_or(*RETRY_MS.end());
-            response().body(format!(": {}\nretry: {wait_ms}\n\n", error.kind.name()))
+            let id = refusal_id.map(|id| format!("id: {id}\n")).unwrap_or_default();
+            response().body(format!(": {}\nretry: {wait_ms}\n{id}\n", error.kind.name()))
         }
         Err(error) => problem::answer(error),
     }
@@ -80,7 +82,12 @@ fn response() -> actix_web::HttpResponseBuilder {
     response
 }
 
-async fn open(request: &HttpRequest, state: &HttpState) -> Result<EventStream, ApiError> {
+/// Once a ticket is accepted, `refusal_id` has its proof, so that the ticket outlasts a long time of refusals.
+async fn open(
+    request: &HttpRequest,
+    state: &HttpState,
+    refusal_id: &mut Option<String>,
+) -> Result<EventStream, ApiError> {
     let asked: StreamQuery = query(request)?;
     let parts = sessions(state)?;
     let last =
@@ -93,12 +100,14 @@ async fn open(request: &HttpRequest, state: &HttpState) -> Result<EventStream, A
         }
         None => (caller(request, state, &parts).await?, None),
     };
+    let (writer, last_cursor) = (EventWriter { proof }, last.map(|last| last.cursor).unwrap_or_default());
+    *refusal_id = writer.proof.is_some().then(|| writer.id(&last_cursor));
     // The address still has the cursor with which the first stream began.
-    let cursor = last.map(|last| last.cursor).or(asked.cursor).filter(|cursor| !cursor.is_empty());
+    let cursor = [Some(last_cursor), asked.cursor].into_iter().flatten().find(|cursor| !cursor.is_empty());
     let listener = Listener::open(request, state, &parts, caller, cursor).await?;
     Ok(EventStream {
         listener,
-        writer: EventWriter { proof },
+        writer,
         next: format!("retry: {}\n\n", rand::random_range(RETRY_MS)).into_bytes(),
         comment: Box::pin(sleep(COMMENT_EVERY)),
         written: 0,

@@ -152,6 +152,33 @@ async fn a_ticket_opens_a_stream_of_its_session_and_ends_with_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_refused_stream_gets_the_proof_that_keeps_its_ticket_valid_and_keeps_its_cursor() {
+    let (node, http) = (TestNode::start_with(|config| config.http.connections_max = 2).await, Http::new());
+    let mut minji = node.newcomer("minji").await;
+    let (room, ticket) = (minji.create_room("open", &[]).await, ticket(&http, &node, &minji.token).await);
+    let open = || http.get(node.url("/v1/stream")).query(&[("ticket", &ticket)]);
+    let mut stream = EventStream::open(open()).await;
+    stream.push("connect").await;
+    let id = stream.id.clone();
+    let (cursor, proof) = id.split_once('~').unwrap();
+    say(&mut minji, &room, 0..1).await;
+
+    let first_try = || open().query(&[("cursor", cursor)]);
+    for (request, expected) in
+        [(first_try(), format!("~{proof}")), (open().header("Last-Event-ID", &id), id.clone())]
+    {
+        let mut refused = EventStream::open(request).await;
+        assert_eq!((refused.next().await, refused.id), (None, expected));
+    }
+    drop(stream);
+    ask_until("the stream to resume at the cursor of its address", LIMIT, async || {
+        let mut again = EventStream::open(first_try().header("Last-Event-ID", format!("~{proof}"))).await;
+        again.next().await.is_some_and(|first| first["event"]["text"] == "text 0")
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_stream_has_the_headers_of_all_responses_and_says_that_its_connection_ends() {
     const PAGE: &str = "https://app.example";
     let node = TestNode::start_with(|config| config.http.allowed_origins = vec![PAGE.parse().unwrap()]).await;

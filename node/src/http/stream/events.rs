@@ -44,11 +44,17 @@ struct AnsweredCursor {
 }
 
 impl EventWriter {
+    /// What the client sends as `Last-Event-ID` to go on at this cursor.
+    pub(super) fn id(&self, cursor: &str) -> String {
+        self.proof
+            .as_ref()
+            .map_or_else(|| cursor.to_owned(), |proof| format!("{cursor}{BEFORE_PROOF}{proof}"))
+    }
+
     /// Writes an object, which is one line.
     pub(super) fn write(&self, object: &[u8], to: &mut Vec<u8>) {
         if let Some(cursor) = cursor(object) {
-            let proof = self.proof.as_ref().map(|proof| format!("{BEFORE_PROOF}{proof}"));
-            to.extend_from_slice(format!("id: {cursor}{}\n", proof.unwrap_or_default()).as_bytes());
+            to.extend_from_slice(format!("id: {}\n", self.id(&cursor)).as_bytes());
         }
         to.extend_from_slice(b"data: ");
         to.extend_from_slice(object);
