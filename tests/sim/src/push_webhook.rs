@@ -36,6 +36,8 @@ pub(crate) struct PushRequests {
     pub(crate) refuses_until: Duration,
     /// While this holds, it responds with 503.
     pub(crate) is_down: bool,
+    /// It responds with 500 to bodies that contain this text.
+    pub(crate) fails_at: Option<&'static str>,
 }
 
 /// Starts the service, and names it in the machine's settings.
@@ -73,6 +75,7 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
         let status = match pause {
             Some(pause) => format!("429 Too Many Requests\r\nretry-after: {}", pause.as_secs() + 1),
             None if world.push_requests.lock().is_down => "503 Service Unavailable".to_owned(),
+            None if world.push_requests.lock().fails(&body) => "500 Internal Server Error".to_owned(),
             None => {
                 let (body, mut requests) =
                     (serde_json::from_slice::<Value>(&body)?, world.push_requests.lock());
@@ -89,6 +92,12 @@ async fn serve(world: &'static World, mut stream: BufReader<TcpStream>) -> io::R
 }
 
 impl PushRequests {
+    fn fails(&mut self, body: &[u8]) -> bool {
+        let fails = self.fails_at.is_some_and(|text| String::from_utf8_lossy(body).contains(text));
+        self.refused += usize::from(fails);
+        fails
+    }
+
     /// Returns the rest of the pause if the request is refused.
     pub(crate) fn receive(&mut self, id: &str) -> Option<Duration> {
         let pause = self.refuses_until.saturating_sub(process::current().expect("a process").now());

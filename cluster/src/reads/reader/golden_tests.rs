@@ -144,6 +144,8 @@ fn queries_about_the_audit_log() {
     check(&StaffResponse::AuditOf(Some(Vec::new())), "81a332333190");
     check(&StaffQuery::ReportPost, "a3323035");
     check(&StaffResponse::ReportPost(None), "81a3323035c0");
+    check(&StaffQuery::ReportPosts(3), "81a332333203");
+    check(&StaffResponse::ReportPosts(Vec::new()), "81a332333290");
 }
 
 #[test]

@@ -54,6 +54,12 @@ reads! {
         scope: of_staff(), many_rows: false,
         read: |local| Ok(local.list(table::REPORT_POST, &[], None, 1, |key, _| place(key))?.pop());
 
+    /// The oldest `limit` of those. Only the leader of the staff shard asks.
+    pub fn report_posts(limit: usize) -> Vec<ReportPosition>,
+        wire: "232" ReportPosts(limit: usize) => "232" ReportPosts,
+        scope: of_staff(), many_rows: true,
+        read: |local| Ok(local.list(table::REPORT_POST, &[], None, *limit, |key, _| place(key))?);
+
     /// This shard's part of the audit log, newest first, before `before`. Its time chooses between the main part and
     /// [`AuditRow::KEYS_PART`], which exists only from format 12 on.
     pub fn audit(before: Option<AuditPosition>, limit: usize) -> Vec<(AuditPosition, AuditRow)>,

@@ -227,6 +227,11 @@ impl SimCluster {
         self.world.push_requests.lock().refuses_until = process::current().expect("a process").now() + pause;
     }
 
+    /// The push webhook responds with 500 to bodies that contain this text.
+    pub(crate) fn fail_pushes_with(self, text: Option<&'static str>) {
+        self.world.push_requests.lock().fails_at = text;
+    }
+
     /// The push webhook responds with 503, or works again.
     pub(crate) fn set_push_webhook_down(self, is_down: bool) {
         self.world.push_requests.lock().is_down = is_down;

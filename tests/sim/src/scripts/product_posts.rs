@@ -27,6 +27,7 @@ scripts![
     a_later_message_is_posted_without_a_read_if_the_settings_ask_for_that,
     only_a_new_message_that_is_still_there_is_posted,
     unread_messages_and_reports_outlive_a_failing_receiver_a_dead_node_and_a_split,
+    a_report_that_the_receiver_refuses_holds_up_no_other_and_is_repeated_ever_less_often,
 ];
 
 /// A product with a key, whose receiver is on the machine that it talks to.
@@ -207,6 +208,30 @@ fn unread_messages_and_reports_outlive_a_failing_receiver_a_dead_node_and_a_spli
         }
         shop.gets_within(2 * UNREAD_AFTER, &expected.iter().map(String::as_str).collect::<Vec<_>>()).await;
         assert!(posts() > expected.len() && cluster.push_requests().refused > 0, "nothing was repeated");
+    })
+}
+
+fn a_report_that_the_receiver_refuses_holds_up_no_other_and_is_repeated_ever_less_often() -> Script {
+    setup(1).run(async |cluster| {
+        let mut shop = Product::new(cluster, cluster.any()).await;
+        let names = ["minji", "refused", "soon", "late"];
+        let [minji, refused, soon, late] = cluster.people(names).await;
+        let room = shop.room("order", &names).await;
+        let report =
+            json!({ "room": room, "seq": say(&minji, &shop.url, &room, "one").await, "reason": "spam" });
+        shop.listen().await;
+        cluster.fail_pushes_with(Some(r#""by":"refused""#));
+        for who in [&refused, &soon] {
+            shop.call(who, Method::POST, "reports", report.clone()).await;
+        }
+        shop.gets_within(secs(10), &["order: soon reports minji"]).await;
+        shop.gets_within(secs(300), &[]).await;
+        shop.call(&late, Method::POST, "reports", report).await;
+        shop.gets_within(secs(10), &["order: late reports minji"]).await;
+        let tries = cluster.push_requests().refused;
+        assert!((4..=10).contains(&tries), "{tries} tries");
+        cluster.fail_pushes_with(None);
+        shop.gets_within(secs(300), &["order: refused reports minji"]).await;
     })
 }
 

@@ -39,7 +39,8 @@ pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
     let Ok(mut changes) = shared.cluster().changes(shard) else { return };
     loop {
         let backlog = Mutex::new(WebhookBacklog::new(shared.cluster().slots().shards()));
-        let follower = OwnWebhookFollower { shared: &shared, shard, backlog, woken: Notify::new() };
+        let (failed_reports, woken) = (Mutex::default(), Notify::new());
+        let follower = OwnWebhookFollower { shared: &shared, shard, backlog, failed_reports, woken };
         if follower.leads() {
             tokio::select! {
                 biased;
@@ -65,6 +66,7 @@ struct OwnWebhookFollower<'f> {
     shared: &'f OwnWebhooksShared,
     shard: ShardId,
     backlog: Mutex<WebhookBacklog<PostStream>>,
+    failed_reports: Mutex<reports::FailedReports>,
     woken: Notify,
 }
 
@@ -110,6 +112,7 @@ impl OwnWebhookFollower<'_> {
                     if owner.is_server() {
                         backlog.hurry(&PostStream::Unread, now);
                         backlog.hurry(&PostStream::Reports, now);
+                        *self.failed_reports.lock() = reports::FailedReports::default();
                     }
                     self.woken.notify_one();
                 }
@@ -171,7 +174,7 @@ impl OwnWebhookFollower<'_> {
         let owner = match stream {
             PostStream::Events(owner) => owner.clone(),
             PostStream::Unread => UserId::of_server(),
-            PostStream::Reports => return Box::pin(reports::take(shared, shard)).await,
+            PostStream::Reports => return Box::pin(reports::take(shared, shard, &self.failed_reports)).await,
         };
         let Some(webhook) = shared.known(&owner) else { return Ok(WebhookTurnEnd::Idle) };
         let turn = WebhookTurn { shared, shard, owner: &owner, room, webhook };
