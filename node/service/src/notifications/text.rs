@@ -77,7 +77,7 @@ impl NotificationAbout {
             return PushText { title: team.to_owned(), body, language };
         }
         let title = match self.room_title.as_deref() {
-            Some(room) if !room.is_empty() => format!("{} · {room}", self.sender),
+            Some(room) if !room.is_empty() && room != self.sender => format!("{} · {room}", self.sender),
             _ => self.sender.clone(),
         };
         let did = match reason {
@@ -193,6 +193,14 @@ mod tests {
         about
             .text((&NotificationSubject::Reports, Reason::Message), (ShownInNotification::All, language), "")
             .body
+    }
+
+    #[test]
+    fn a_room_that_is_named_after_the_sender_is_not_named_twice() {
+        let about =
+            NotificationAbout { room_title: Some("민지".into()), ..about("안녕", &Content::Text) };
+        let shown = (ShownInNotification::All, PushLanguage::Korean);
+        assert_eq!(about.text((&NotificationSubject::Reports, Reason::Invitation), shown, "").title, "민지");
     }
 
     #[test]
