@@ -20,18 +20,18 @@ pub(crate) const SECRET_CHANGE: &str = "the secret is being changed";
 const UNSETTLED: [(ValueState, &str, &str); 3] = [
     (
         ValueState::Withdrawn,
-        "was withdrawn by another node, but is still named by",
+        "was withdrawn by another node, but is still set by",
         "restart there, with the value or without",
     ),
     (
         ValueState::Ended,
-        "has ended, but is still named by",
+        "has ended, but is still set by",
         "change it there, or run `madang settings --resume`",
     ),
     (
         ValueState::Held,
-        "is off, and was named by",
-        "name it on a node, or run `madang settings --resume` or `--remove`",
+        "is off, and was set by",
+        "set it on a node, or run `madang settings --resume` or `--remove`",
     ),
 ];
 
@@ -66,9 +66,9 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
             // Each machine may have credentials of its own for a store or a mail server.
             SettingScope::With(_) if !setting.is_of_issuer() => None,
             SettingScope::Rule(order) if order != Strictest::Given => Some(
-                "the strictest value of the nodes holds on all, and that of a gateway only there; name one value, and only on nodes",
+                "the strictest value of the nodes holds on all, and that of a gateway only there; set one value, and only on nodes",
             ),
-            _ => Some("each uses its own value; name one value, and only on nodes"),
+            _ => Some("each uses its own value; set one value, and only on nodes"),
         };
         if let Some(advice) = advice.filter(|_| sides.len() > 1) {
             let in_force = match (setting.scope, setting.shape, values.get(key)) {
@@ -84,7 +84,7 @@ pub(super) fn disagreements(machine: &SettingsMachine) -> Vec<Disagreement> {
         if setting.main_key() == key {
             let removed = naming.keys().filter(|node| machine.facts.is_removed(**node));
             let advice =
-                "it holds until a node of the cluster names a value, or `madang settings --remove` ends it";
+                "it holds until a node of the cluster sets a value, or `madang settings --remove` ends it";
             note(names(removed), "is left over from", advice);
             for (state, what, advice) in UNSETTLED {
                 note(names(machine.nodes_with(setting, state).iter()), what, advice);

@@ -93,10 +93,10 @@ pub(super) fn edited(
     let unfinished = "this works once the upgrade of this cluster is finished: see `madang upgrade`";
     let stored = machine.stored.as_ref().ok_or(unfinished)?;
     let unknown =
-        || format!("`{key}` is no setting of the cluster: `madang settings` lists those that are named");
+        || format!("`{key}` is no setting of the cluster: `madang settings` lists those that are set");
     let main = shared().find(|it| it.key == key).ok_or_else(unknown)?.main_key();
     if main != key {
-        return Err(format!("`{key}` goes with `{main}`: name that setting"));
+        return Err(format!("`{key}` goes with `{main}`: give that setting"));
     }
     let (mut record, down) = (stored.clone(), machine.down());
     for (node, named) in record.named.get_mut(key).into_iter().flatten() {

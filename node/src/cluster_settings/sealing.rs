@@ -147,6 +147,6 @@ pub(crate) fn left_out_by_restore(
     held.retain(|_, nodes| nodes.values().any(|named| named.state == ValueState::Held));
     let held = Vec::from_iter(held.into_keys()).join(", ");
     (!held.is_empty() && !is_purpose_known).then(|| {
-        format!("this may be a trial, so these stay off until a node names them, or `madang settings --resume`: {held}")
+        format!("this may be a trial, so these stay off until a node sets them, or `madang settings --resume`: {held}")
     })
 }

@@ -145,7 +145,7 @@ impl OwnSettings {
         }
         // The error itself would quote the value.
         let unknown =
-            |_| "another machine names a value that this release does not know: upgrade this one".to_owned();
+            |_| "another machine sets a value that this release does not know: upgrade this one".to_owned();
         let mut config: Config = serde_json::from_value(all).map_err(unknown)?;
         if config.push.page_url.is_empty() {
             config.push.page_url = config.public_url();

@@ -44,7 +44,7 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
          # or as [\"a\", \"b\"]. `madang config check` checks a file, and the files that it refers to.\n\
          # A setting marked \"reload\" takes effect on SIGHUP, one marked \"restart\" at the next start.\n\
          # One marked \"machine\" is each machine's own. In one marked \"cluster\" or \"rule\", a machine that\n\
-         # names no value follows the nodes that do. Of a \"rule\", the strictest value holds everywhere.\n",
+         # sets no value follows the nodes that do. Of a \"rule\", the strictest value holds everywhere.\n",
     );
     let values = serde_json::to_value(config).unwrap_or_default();
     let defaults = serde_json::to_value(Config::default()).unwrap_or_default();

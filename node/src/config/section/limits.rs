@@ -8,7 +8,7 @@ section! {
     Limits = "limits" {
         /// The maximum size of a WebSocket frame or an HTTP body that a client sends.
         frame_bytes_max: usize = 64 * 1024, number("bytes", 2 * KIB, 16 * MIB), Restart, Cluster;
-        /// The maximum length of the text of a message. To raise it, name it on every node with data, because each sizes
+        /// The maximum length of the text of a message. To raise it, set it on every node with data, because each sizes
         /// its links by it.
         text_bytes_max: usize = 16 * 1024, number("bytes", 1, 8 * MIB), Restart, Rule(Lowest);
         /// How many commands of one connection may be waiting for their responses.
