@@ -30,6 +30,18 @@ async fn a_slow_reader_gets_a_clean_beginning_and_the_close_code_and_the_others_
     assert!(read < TOO_MUCH, "all of it was taken");
 }
 
+/// The negative control: it is the limit, and nothing else, that keeps a reader from filling the node's memory.
+#[tokio::test(flavor = "multi_thread")]
+async fn without_the_limit_the_node_keeps_all_that_a_slow_reader_has_not_read() {
+    let server = TestServer::start(|config| config.outbound_bytes_max = 1 << 30);
+    let mut slow = Client::open(server.addr()).await;
+    slow.text(&format!("burst {TOO_MUCH}")).await;
+    for n in 0..TOO_MUCH {
+        slow.expect_text(&format!("{n:<1024}")).await;
+    }
+    assert_eq!(*server.closed.lock().unwrap(), []);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reader_that_never_reads_is_cut_off() {
     let server = TestServer::start(|config| config.close_timeout = Duration::from_millis(100));

@@ -96,6 +96,19 @@ fn a_cluster_that_splits_by_itself_says_what_comes_next_and_advises_nothing() {
 }
 
 #[test]
+fn a_new_node_that_waits_for_a_split_is_named_until_it_has_a_shard() {
+    let mut overview = example::three_nodes();
+    overview.automatic_shards = Some(AutomaticShards { needed_shards: 8, held_back_by: None });
+    let mut new = overview.nodes[2].clone();
+    new.node = 4;
+    overview.nodes.push(new);
+    let text = status_text::status(&overview);
+    assert!(text.contains("there is no shard on node 4 yet") && text.contains("to 8 shards"), "{text}");
+    overview.groups[1].placed = vec![1, 2, 4];
+    assert_eq!(overview.warnings(), Vec::<String>::new());
+}
+
+#[test]
 fn an_upgrade_names_who_holds_it_back_and_how_long_the_way_back_is_open() {
     let format = |version, held_back_by: &[u64], switches_in_ms| {
         let held_back_by = held_back_by.to_vec();
