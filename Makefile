@@ -158,27 +158,27 @@ replay-ring: logs-named build ## the same against three nodes, each killed and s
 replay-grow: logs-named build ## the same while 3 nodes become 9, and their shards 32 (ARGS="--kill-every 10")
 	@$(LOADTEST) replay --own-nodes 3 --grow-to-nodes 9 --grow-to-shards 32 --log "$(LOG)" $(ARGS)
 
-bench: build ## measure one node, and three against one (ARGS="sends idle" for some); writes docs/benchmarks.md
+bench: build ## measure one node, and three against one (ARGS="sends idle" for some)
 	@$(LOADTEST) measure bench $(ARGS)
 
 curves: PROFILE = $(or $(MADANG_PROFILE),$(if $(filter --small,$(ARGS)),debug,release))
 curves: build ## how cost grows with size, as plots (ARGS=--small to see that it works, ARGS=recovery for one); writes docs/
 	@$(LOADTEST) measure curves $(ARGS)
 
-stages: build ## where the CPU time of a send and a delivery goes, with perf (ARGS=sends-ring for one); writes docs/benchmarks.md
+stages: build ## where the CPU time of a send and a delivery goes, with perf (ARGS=sends-ring for one)
 	@$(LOADTEST) measure stages $(ARGS)
 
-bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit (ARGS=acks-ring for one); writes docs/benchmarks.md
+bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit (ARGS=acks-ring for one); renews its rows of docs/benchmarks.md
 	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
 	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 
-drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow split scale live"); writes docs/benchmarks.md
+drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow split scale live"); renews its rows of docs/benchmarks.md
 	@$(LOADTEST) measure drills $(DRILLS) $(if $(ARGS),-- $(ARGS))
 
 bench-compare: build ## the scenarios at small sizes, compared with the run before (SCENARIOS="hot_room idle" NODES=3 TOLERANCE=20)
 	@$(LOADTEST) measure compare --nodes $(or $(NODES),1) --tolerance $(or $(TOLERANCE),10) $(SCENARIOS)
 
-scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3); writes docs/benchmarks.md
+scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3)
 	@$(LOADTEST) measure scenarios --nodes $(or $(NODES),1) $(SCENARIOS)
 
 docs: ## regenerate docs/madang.toml, the API reference in docs/api, the Python package's calls and deploy/kubernetes

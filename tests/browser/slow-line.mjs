@@ -1,8 +1,7 @@
-// Measures how soon the page shows something on a slow network, with Chromium's network emulation, and prints a row of
-// a table: MADANG_BIN=$(which madang) node tests/browser/slow-line.mjs
-// With several binaries as arguments it measures them in turns, and prints a row for each.
+// Measures how soon the page shows something on a slow network, with Chromium's network emulation, and prints the
+// figures: MADANG_BIN=$(which madang) node tests/browser/slow-line.mjs
+// With several binaries as arguments it measures them in turns, and prints a line for each.
 
-import { cpus, release } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fill, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
@@ -101,13 +100,10 @@ for (const binary of process.argv.length > 2 ? process.argv.slice(2) : [process.
 for (let run = 0; run < RUNS; run++) for (const build of builds) await measure(build);
 
 const median = (times) => `${(times.sort((a, b) => a - b)[Math.floor(times.length / 2)] / 1_000).toFixed(2)} s`;
-const machine = `${cpus().length} x86_64 cores, linux-${release()}, ${new Date().toISOString().slice(0, 10)}`;
 for (const build of builds) {
   const { visit, reload, plain } = build.times;
   const result = `${await bytesOfVisits(build)}; log-in form after ${median(visit)}; messages after a reload ${median(reload)}, without a worker ${median(plain)}`;
-  console.log(
-    `| page at ${LATENCY_MS} ms and ${BITS_PER_S / 1e6} Mbit/s | ${result} | \`node tests/browser/slow-line.mjs\` | ${machine} |`,
-  );
+  console.log(`page at ${LATENCY_MS} ms and ${BITS_PER_S / 1e6} Mbit/s: ${result}`);
   await build.node.stop();
 }
 await browser.close();

@@ -2,7 +2,6 @@
 // prints both: MADANG_BIN=$(which madang) node tests/browser/timeline-cost.mjs
 // The time is that of the page's main thread, as Chromium reports it. The rooms take turns, and the median counts.
 
-import { cpus, release } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fill, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
@@ -89,7 +88,4 @@ const results = Object.entries(costs).map(([what, { [FEW]: few, [MANY]: many }])
   if (ratio > RATIO_MAX) process.exitCode = 1;
   return `a ${what} ${ratio.toFixed(2)} times (${median(many).toFixed(1)} ms, ${median(few).toFixed(1)} ms)`;
 });
-const machine = `${cpus().length} x86_64 cores, linux-${release()}, ${new Date().toISOString().slice(0, 10)}`;
-console.log(
-  `| page's CPU with ${MANY} rows against ${FEW} | ${results.join('; ')} | \`node tests/browser/timeline-cost.mjs\` | ${machine} |`,
-);
+console.log(`page's CPU with ${MANY} rows against ${FEW}: ${results.join('; ')}`);
