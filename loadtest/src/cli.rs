@@ -99,6 +99,12 @@ enum ScenarioArgs {
     /// message is not found, or is found by a user who is not in its room
     Search(Scene<MessageSearchArgs>),
     /// Fill a data folder with a year of history, in steps, for `drill aged`. It starts a node of its own
+    ///
+    /// The largest of 100,000 rooms has 600,000 messages, and half of them have fewer than 20. Two of 25 messages in a
+    /// room are replies in threads, one of 500 is edited or deleted, and somebody has left one room of twenty.
+    ///
+    /// A text joins the halves of two lines of the logs. The messages are imported, 500 rooms for each part of the
+    /// year. So unlike in life, no room is active all year, and there are no uploaded files.
     Age(AgeArgs),
     /// Start a cluster on this machine, put load on it, and kill, restart or overload its nodes. Exits with 1 if a
     /// message is lost

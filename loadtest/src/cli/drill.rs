@@ -34,12 +34,17 @@ enum DrillName {
     /// Compare the CPU time and memory of one node and of three, under the same load and when idle
     Cost(DrillCommand<cost::CostArgs>),
     /// Keep a node busy for ten minutes, overload it, and return to the first load. Measures the latency of acks
+    ///
+    /// The overload is a spike of sends: 10 s at 1.5 times the highest rate. Its `doubled` includes events out of
+    /// order, and it does not compare texts.
     Steady(DrillCommand<steady::SteadyArgs>),
     /// Compare how long it takes to connect and list rooms for a user in a thousand rooms and for one in ten
     Lists(DrillCommand<lists::ListsArgs>),
     /// Grow a room to a hundred thousand members, and measure joining, sending and listing the members
     Members(DrillCommand<members::MembersArgs>),
     /// Open many idle connections, and measure the memory of each
+    ///
+    /// The nodes are restarted first, so that memory left from sign-ups hides nothing.
     Idle(DrillCommand<idle::IdleDrillArgs>),
     /// Cut all connections at once, and measure how soon the clients reconnect
     Storm(DrillCommand<storm::StormArgs>),
@@ -50,26 +55,54 @@ enum DrillName {
     /// Fill a node, kill it with -9 while clients send, and measure how long its restart takes at each size
     Recovery(DrillCommand<recovery::RecoveryArgs>),
     /// Fill a shard, split it under load, and measure the pause for a small and a large shard
+    ///
+    /// `others` are the rooms that stay in the shard, and `during` lasts until `--settle` seconds after the split.
+    /// `disk` is the total of all nodes, and `extra` includes rows that are flushed meanwhile.
     Split(DrillCommand<split::SplitDrillArgs>),
     /// Put the same load on larger and larger clusters, and measure the CPU time and the bytes between nodes per message
+    ///
+    /// What idle nodes use is subtracted.
     Scale(DrillCommand<scale::ScaleArgs>),
     /// Write many answers at once, as live messages and by edits, and measure the delay of a part and the cost of an answer
     Live(DrillCommand<live::LiveDrillArgs>),
     /// Send messages to people of whom four in five are offline with a phone. Measures notifications, CPU time, memory and backlogs
+    ///
+    /// This is the load of the scenario `life`, without its check. `delay` is that of all notifications, and `to
+    /// phones` counts recipients. Memory is that of the largest node, and the last columns of the table are the ages of
+    /// backlogs.
     Life(DrillCommand<life::LifeArgs>),
     /// Mention everybody in a large room, and measure the cost of a notification and the delay of direct messages meanwhile
     Everybody(DrillCommand<everybody::EverybodyArgs>),
     /// Compare the CPU time of deleting a small and a large room
+    ///
+    /// What the idle node uses is subtracted.
     Sweep(DrillCommand<proportion::SweepDrillArgs>),
     /// Compare the CPU time of a page of people with few shards and with many
+    ///
+    /// What the idle node uses is subtracted.
     People(DrillCommand<proportion::PeopleDrillArgs>),
     /// Compare the CPU time of a message to a long poll for a user in few rooms and in many
+    ///
+    /// What the idle node uses is subtracted.
     Poll(DrillCommand<proportion::PollDrillArgs>),
     /// Measure what clients notice of remote nodes and gateways, slow network links and slow disks
+    ///
+    /// Clients reach their node directly. Between sites, relays simulate a network link with a round trip (`--far`,
+    /// `--between-regions`) and a rate (`--mbit`). Its connections share that rate and a queue of 50 ms, and wait when
+    /// that is full. A cut holds bytes back, but closes nothing. There is no packet loss or slow start, and the headers
+    /// of TCP and IP do not count. A send has failed if it needed a retry or did not arrive.
     Far(DrillCommand<far::FarArgs>),
     /// Compare the CPU time and memory of three nodes with few connections on gateways and with many
+    ///
+    /// The nodes and gateways are restarted for each run, which is measured once the devices' presence is stored. 20
+    /// users send 100 messages a second, each to 10 listeners, and the other connections are idle. A connection's
+    /// memory is the difference between many and few, without the kernel's.
     Gateways(DrillCommand<gateways::GatewaysArgs>),
     /// Compare the start, search, sends, backups and a new replica with a short history and with a long one
+    ///
+    /// Each case works on copies, which share the large files by hard links. Requests go to the two nodes in turn, and
+    /// their times are medians. CPU times include the nodes' background jobs. Two probes are members of 20 and of 2,000
+    /// further rooms, which are spread over the year and hold the same in every folder.
     Aged(DrillCommand<aged::AgedDrillArgs>),
 }
 

@@ -51,11 +51,17 @@ pub struct AgedDrillArgs {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum AgedCase {
+    /// The nodes take 200 messages, are stopped with SIGTERM or `kill -9`, and start again
     Start,
+    /// Each probe searches for each of `--terms`, until it has 20 messages or all
     Search,
+    /// Pages of old history, sends and lists of rooms; then the memory without mapped files
     Operations,
+    /// 100 old messages are deleted, and the node restarts with `storage.search_purge_after_ms = 0`
     Purge,
+    /// A backup, 0.5 % more messages in one room of twenty, and another backup
     Backup,
+    /// An empty node joins. Then another one does, and is killed after each quarter of the transfer
     Replica,
 }
 
