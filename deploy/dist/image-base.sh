@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # Writes the image's files without the program into a tar file: deploy/dist/image-base.sh FILE
 # It carries out FROM and RUN of the Dockerfile with Debian's packages. Needs root, or a range of ids in /etc/subuid.
+#
+# The image is a minimal Debian, so that operators keep a shell and `tar` for `kubectl cp`, and scanners find its
+# packages. The build machine's own files are not used, because they may include private certificate authorities.
 set -euo pipefail
 [ $# = 1 ] || { sed -n 2,3p "$0" >&2; exit 2; }
 dockerfile=$(dirname "$0")/../container/Dockerfile

@@ -1,5 +1,8 @@
 //! For which places a node keeps its journals of changed keys, and from where on. Every node does, since any replica may
 //! lead at the next backup. A node that misses a request, or loses it in a crash, only causes a full copy.
+//!
+//! The journal goes by log position, at the price of one more row for each write of a batch. Times would miss imports,
+//! and the sequence numbers of rooms would miss deletions.
 
 use std::ops::ControlFlow;
 use std::sync::{Arc, Weak};

@@ -6,6 +6,9 @@
 //! - A full node hands over what it leads and pauses its replicas. It resumes each once that has caught up.
 //!
 //! Nodes decide by their own view. If views differ, a read is stale or goes to another node without need.
+//!
+//! The leader decides, because only it knows the current voters. If a majority needs a full node, deletions can still
+//! commit.
 
 use std::collections::BTreeSet;
 use std::sync::Weak;

@@ -10,6 +10,10 @@
 //!   messages stands before other rooms, the ends of rights, or a confirmation.
 //!
 //! Reading order: `window`, `sender` and `receiver` decide; `served` and `incoming` run them.
+//!
+//! A session lease must follow every end of a right, and every change of what a gateway has cached. So it stays in the
+//! one ordered stream, and the stream is kept short. The listeners of a deferred room wait a round trip longer, and the
+//! shard's cursors pause on that node until they have caught up.
 
 mod window;
 

@@ -2,6 +2,9 @@
 //!
 //! A place in it is a number of applied raft entries. That means the same on every replica, so a stream can continue at any of
 //! them. `pos` would not do, because events such as the end of a session have none.
+//!
+//! All receivers share the history, so a slow one costs the source no queue. The source examines each event once for
+//! each receiver.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

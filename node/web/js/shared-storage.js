@@ -1,5 +1,8 @@
 // What the page and its worker both need: the session, what the page last showed, what is not sent yet, and where a
 // notification leads. It ends with the session, except for what is not sent (session-end.js).
+//
+// The token is also in `localStorage`. The worker can read only IndexedDB, and during an upgrade the page of the
+// previous release reads only `localStorage`.
 
 import { deleteWhere, openTable } from './database.js';
 

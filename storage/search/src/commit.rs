@@ -2,6 +2,10 @@
 //!
 //! A writer that fails once never works again. The next commit then begins with a new one; what waits for the
 //! commit is still in memory.
+//!
+//! Each commit and each merge builds a dictionary of words, so they should be rare: a busy index is committed every 30
+//! s or 40,000 messages, and an idle one after 5 s. Uncommitted messages are searched in memory, which adds up to 3 ms
+//! to the search for a rare word. After a crash, they are indexed again.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,10 @@
 //! What a search must know of Korean: particles, endings of verbs, and how a keyboard composes syllables. There is no dictionary.
 //!
 //! Source of the numbers: the Unicode Standard, 3.12 "Conjoining Jamo Behavior".
+//!
+//! Differences in spacing are handled by the query, which then takes up to a few times as long as one for a single
+//! term. Pairs of syllables across spaces would make the index of Korean text up to a fifth larger, and a quarter more
+//! expensive to build.
 
 use ParticleAfter::{Any, Consonant, Vowel};
 

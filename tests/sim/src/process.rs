@@ -1,5 +1,8 @@
 //! A simulated process: a thread with a tokio runtime on a paused clock. Only one runs at a time, for one step of the
 //! world. One that gets no more turns has been killed: none of its destructors runs.
+//!
+//! turmoil provides the network and advances the time. Nodes are not turmoil's own hosts, because those cannot be
+//! paused and would share thread-local variables. The price is a thread switch for each node in each step.
 
 use std::cell::Cell;
 use std::io;

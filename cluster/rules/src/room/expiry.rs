@@ -1,6 +1,10 @@
 //! Retention: removes the beginning of a room's log, in bounded steps, with all that hangs on its messages.
 //!
 //! What is left has no gaps, and is never empty: the last event says how far the log goes.
+//!
+//! Rows are deleted one by one, about three for each message, and not by ranges: a message's rows are in tables with
+//! different key orders. RocksDB soon compacts files that contain many deletions, and reads start after the deleted
+//! keys.
 
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId};

@@ -2,6 +2,8 @@
 //! renewed: it leaves the cluster, and joins again with an empty folder. Its shards share files, and a damaged file
 //! cannot be merged any more, so all its replicas are made anew. A node that is damaged again soon after stays as
 //! it is: its disk, its memory or the program is at fault, and it would be renewed for ever.
+//!
+//! One corrupt row is enough: once a disk has changed one byte, its other bytes cannot be trusted either.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};

@@ -3,6 +3,10 @@
 //!
 //! META's leader decides, one request at a time and never during a change of voters: two requests that are each safe may
 //! lose a group together.
+//!
+//! META's state machine cannot decide, because no log records which nodes are alive and up to date. The leader asks all
+//! nodes, which also works before an upgrade is finished. While any group has no leader, no node can be removed or
+//! replaced.
 
 use std::time::Duration;
 

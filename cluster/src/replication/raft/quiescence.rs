@@ -12,6 +12,10 @@
 //! openraft has it. That ends quiescence, and no heartbeat that overlaps it begins a new one.
 //!
 //! Source: quiescent ranges in CockroachDB, hibernating regions in TiKV.
+//!
+//! Without this, and without the common tick of 100 ms on which raft's timers fire, hundreds of shards would wake the
+//! processor thousands of times a second. The price: an election by timeout begins up to 100 ms later, and a quiet
+//! group's next write takes one more round trip. A group with an unreachable member never becomes quiet.
 
 use std::ops::Range;
 use std::time::Duration;

@@ -1,4 +1,7 @@
 //! A room that is in the cluster already.
+//!
+//! Its whole log is read, to learn who has joined or left here since the last import. Members that an import added have
+//! no event in the log, and all other changes of membership have one. So no second list of members has to be stored.
 
 use std::collections::HashSet;
 

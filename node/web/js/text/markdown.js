@@ -1,5 +1,8 @@
 // The formatting of messages: what people type becomes a tree of plain values, and never markup. Each text in the tree is
 // a part of the message, with its place in it, so that what was found there can be marked.
+//
+// This is a part of Markdown, without images. micromark and marked do not fit a chat: they render `네~~반가워요~~` as
+// strikethrough, turn `12. 23. 수요일` into a list, and take 3 s for 16 KiB of `_a*`.
 
 import { parseInline } from './inline.js';
 import { table as tableAt } from './table.js';

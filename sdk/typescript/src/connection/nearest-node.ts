@@ -1,4 +1,7 @@
 // Finds the node that responds fastest, in a cluster that has several regions.
+//
+// A client cannot tell its region, so it measures, with four requests to each of up to eight nodes. It moves only for a
+// clear gain, and then stays: moving costs a resume, and measuring again would let noise move clients back and forth.
 
 import { readiness } from './node-check.js';
 

@@ -1,5 +1,8 @@
 // The tabs of a browser that share something. One of them leads, by a Web Lock, and all can speak to each other. If the
 // leader is closed or crashes, the lock passes on by itself. If it is frozen, another tab takes the lock away.
+//
+// A `SharedWorker` would not do: Chrome on Android had none until 2026, and phones may terminate one in the background.
+// All browsers have supported Web Locks since 2022.
 
 export interface TabGroupOptions<Message> {
   /** The same for all tabs that belong together. */

@@ -2,6 +2,9 @@
 //! disconnected, at a bounded rate. If a disconnected device is back at the same node by then, nothing is
 //! written: when all clients lose their connection and reconnect, no command is needed. Pending writes are
 //! lost with the node; "last seen" then keeps the earlier time.
+//!
+//! If each disconnect were logged at once, raft and the log writer would take a third of a node's CPU time in a
+//! reconnect storm.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;

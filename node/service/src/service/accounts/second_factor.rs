@@ -1,4 +1,7 @@
 //! The second factor: setting it up, commands that need a code, and a server's demand for one.
+//!
+//! The demand depends on the user's shard and the staff's. Reading both for each request would double its cost, so a
+//! node remembers for a while that a session meets it.
 
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};

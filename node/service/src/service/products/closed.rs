@@ -3,6 +3,9 @@
 //!
 //! Invariant: a request that names a stranger gets the same response as one that names nobody. So a stranger is refused
 //! before any handler has looked at the account.
+//!
+//! Whether two users share a room is found out at each request, so that no table of pairs has to follow each change of
+//! a member.
 
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
