@@ -70,7 +70,7 @@ impl BenchmarkRow {
         let cell = |text: &str| text.replace('|', "/").split_whitespace().collect::<Vec<_>>().join(" ");
         let [name, result, command, machine] =
             [&self.name, &self.result, &self.command, &self.machine].map(|text| cell(text));
-        format!("| {name} | {result} | `{command}` | {machine} |")
+        format!("| {name} | {result} | `{command}` on {machine} |")
     }
 }
 
@@ -80,8 +80,8 @@ mod tests {
 
     use super::*;
 
-    const PAGE: &str = "# Benchmarks\n\n<!-- measurements -->\n\n| measurement | result | command | machine |\n\
-                        |---|---|---|---|\n| storm | 9 s | `make a` | m1 |\n| storm of joins | 200 /s | `make b` | m1 |\n\n\
+    const PAGE: &str = "# Benchmarks\n\n<!-- measurements -->\n\n| measurement | result | command |\n\
+                        |---|---|---|\n| storm | 9 s | `make a` |\n| storm of joins | 200 /s | `make b` |\n\n\
                         <!-- end of measurements -->\n\n| storm | another table |\n";
 
     fn row(name: &str, result: &str) -> BenchmarkRow {
@@ -92,14 +92,14 @@ mod tests {
     #[test]
     fn a_measurement_replaces_its_own_row_and_no_other() {
         let text = with_row(PAGE, &row("storm", "7 s")).unwrap().unwrap();
-        assert_eq!(text, PAGE.replace("| storm | 9 s | `make a` | m1 |", "| storm | 7 s | `make c` | m2 |"));
+        assert_eq!(text, PAGE.replace("| storm | 9 s | `make a` |", "| storm | 7 s | `make c` on m2 |"));
     }
 
     #[test]
     fn a_new_measurement_comes_last() {
         let text = with_row(PAGE, &row("idle", "3 KiB")).unwrap().unwrap();
-        let last = "| storm of joins | 200 /s | `make b` | m1 |\n";
-        assert_eq!(text, PAGE.replace(last, &format!("{last}| idle | 3 KiB | `make c` | m2 |\n")));
+        let last = "| storm of joins | 200 /s | `make b` |\n";
+        assert_eq!(text, PAGE.replace(last, &format!("{last}| idle | 3 KiB | `make c` on m2 |\n")));
     }
 
     #[test]
