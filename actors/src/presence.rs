@@ -232,7 +232,7 @@ impl PresenceHandle {
     pub(crate) fn feed_continued(&self) {
         if let Some(inner) = &self.inner {
             inner.core.tell_boards();
-            inner.core.boardless.repeat_soon();
+            inner.core.boardless.repeat_here_soon();
         }
     }
 
@@ -241,7 +241,7 @@ impl PresenceHandle {
     pub(crate) fn rows_may_have_changed(&self, shard: ShardId) {
         let Some(inner) = &self.inner else { return };
         inner.core.tell_boards();
-        inner.core.boardless.repeat_soon();
+        inner.core.boardless.repeat_here_soon();
         let Some(shard) = inner.core.shard(shard) else { return };
         let users: Vec<UserId> = match &*shard.home.lock() {
             Some(home) => home.users().cloned().collect(),

@@ -60,6 +60,14 @@ impl Announcements {
         announced.is_some()
     }
 
+    /// A home has posted what the board had already, as one does that began without a board. Its announcement is no news.
+    pub(super) fn on_same_post(&mut self, user: &UserId, shown: &VisiblePresence, now: Instant) {
+        if self.by_user.get(user).is_none_or(|known| known.shown == *shown && known.announced.is_some()) {
+            let announced = Some(AnnouncedBy::Board);
+            self.record(user, RecentChange { shown: shown.clone(), announced, at: now });
+        }
+    }
+
     /// The home's announcement has arrived. Returns whether the listeners get it.
     pub(super) fn on_announcement(&mut self, user: &UserId, shown: &VisiblePresence, now: Instant) -> bool {
         match self.by_user.get(user).map(|known| (known.shown == *shown, known.announced)) {
@@ -117,11 +125,12 @@ mod tests {
     #[derive(Clone, Copy)]
     enum Step {
         Post(Availability, AnnouncedBy),
+        SamePost(Availability),
         Announcement(Availability),
         Fault,
         LongPause,
     }
-    use Step::{Announcement, Fault, LongPause, Post};
+    use Step::{Announcement, Fault, LongPause, Post, SamePost};
 
     #[track_caller]
     fn check(steps: &[Step], pushed: &[Availability]) {
@@ -134,6 +143,7 @@ mod tests {
                 Announcement(state) => {
                     got.extend(known.on_announcement(&jun, &shown(state), now).then_some(state))
                 }
+                SamePost(state) => known.on_same_post(&jun, &shown(state), now),
                 Fault => got.extend(known.on_fault(now).into_iter().map(|(_, shown)| shown.state)),
                 LongPause => now += RECENT_FOR,
             }
@@ -152,6 +162,14 @@ mod tests {
             &[Post(Online, Board), Post(Idle, Home), Post(Online, Home), Announcement(Online)],
             &[Online, Online],
         );
+    }
+
+    #[test]
+    fn what_a_new_home_posts_again_is_pushed_only_if_the_listeners_lack_it() {
+        check(&[SamePost(Online), Announcement(Online), Fault], &[]);
+        check(&[Post(Online, Home), Announcement(Online), SamePost(Online), Announcement(Online)], &[Online]);
+        check(&[Post(Online, Home), SamePost(Online), Announcement(Online)], &[Online]);
+        check(&[Announcement(Idle), SamePost(Online), Announcement(Online)], &[Idle, Online]);
     }
 
     #[test]

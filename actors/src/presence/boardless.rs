@@ -37,6 +37,7 @@ pub(super) struct BoardlessChanges {
     /// Those whose observers are still to be found, if their home is on this node.
     pub(super) pending: PendingNotices,
     repeat_wanted: Notify,
+    own_repeat_wanted: Notify,
     /// Those for the listeners on this node.
     arrived: Mutex<ObservedQueue>,
     has_arrived: Notify,
@@ -46,6 +47,12 @@ impl BoardlessChanges {
     /// Changes may get lost just now.
     pub(super) fn repeat_soon(&self) {
         self.repeat_wanted.notify_one();
+        self.repeat_here_soon();
+    }
+
+    /// Changes on their way to this node may get lost just now.
+    pub(super) fn repeat_here_soon(&self) {
+        self.own_repeat_wanted.notify_one();
     }
 
     /// Waits for changes that are for the listeners on this node.
@@ -105,13 +112,25 @@ impl PresenceCore {
     /// Repeats the recent changes whenever that is wanted, without end: those of the homes here for nodes without boards, and
     /// for the listeners here those that no home has announced.
     pub(super) async fn repeat(&self) {
-        loop {
-            self.boardless.repeat_wanted.notified().await;
+        let after = async |wanted: &Notify| {
+            wanted.notified().await;
             tokio::time::sleep(REPEAT_AFTER).await;
-            let mut announcements = self.announcements.lock();
-            self.boardless.pending.add(announcements.recent(Instant::now()), ChangeKind::ForBoardless);
-            self.pending_notices.add(announcements.on_fault(Instant::now()), ChangeKind::default());
-        }
+        };
+        let for_boardless = async {
+            loop {
+                after(&self.boardless.repeat_wanted).await;
+                let announcements = self.announcements.lock();
+                self.boardless.pending.add(announcements.recent(Instant::now()), ChangeKind::ForBoardless);
+            }
+        };
+        let for_here = async {
+            loop {
+                after(&self.boardless.own_repeat_wanted).await;
+                let mut announcements = self.announcements.lock();
+                self.pending_notices.add(announcements.on_fault(Instant::now()), ChangeKind::default());
+            }
+        };
+        tokio::join!(for_boardless, for_here);
     }
 
     /// Sends a change of a home on this node to the nodes that `nodes_of` names for its rooms and users.

@@ -271,7 +271,16 @@ impl PresenceShared {
         let slots = self.core.slots();
         let (own, moved): (Vec<_>, Vec<_>) =
             posts.into_iter().partition(|(user, _)| slots.of_user(user) == id);
-        let refused = self.post(id, announced_by, |board| board.post(by, own));
+        let mut same = Vec::new();
+        let refused = self.post(id, announced_by, |board| {
+            if announced_by == AnnouncedBy::Home && board.accepts(by) {
+                same.extend(own.iter().filter(|(user, shown)| board.shown(user) == Some(shown)).cloned());
+            }
+            board.post(by, own)
+        });
+        for (user, shown) in same {
+            self.core.announcements.lock().on_same_post(&user, &shown, tokio::time::Instant::now());
+        }
         if refused.is_empty() {
             for (user, shown) in moved {
                 self.post(slots.of_user(&user), AnnouncedBy::Board, |board| {
