@@ -1,4 +1,4 @@
-//! Promise: on a cluster with more nodes than replicas, a send to people with phones causes a bounded number of messages
+//! Promise: also on a cluster with more nodes than replicas, a send to people with phones causes a bounded number of messages
 //! between nodes. A request and its response are two. Sends come one at a time, since batches would hide a loop of requests.
 //! A notification that is late costs no more than one on time.
 
@@ -15,6 +15,7 @@ use crate::script::{Script, ScriptSetup, SimCluster, millis, request, say, secs}
 use crate::timeline::{complain, note_measured};
 
 /// The phones of a room, and the most messages between nodes for a send to it. One phone is a direct room.
+const THREE_NODES: [(usize, f64); 3] = [(1, 4.0), (5, 5.0), (25, 6.0)];
 const NINE_NODES: [(usize, f64); 3] = [(1, 16.0), (5, 30.0), (25, 45.0)];
 const EIGHTEEN_NODES: [(usize, f64); 3] = [(1, 16.0), (5, 35.0), (25, 75.0)];
 /// Each room gets its sends at another node.
@@ -24,10 +25,15 @@ const SENDS: usize = 72;
 const COUNTED_FOR: Duration = secs(12);
 
 scripts![
+    a_send_to_phones_stays_within_its_messages_between_three_nodes,
     a_send_to_phones_stays_within_its_messages_between_nine_nodes,
     a_send_to_phones_stays_within_its_messages_between_eighteen_nodes,
     a_notification_that_is_late_costs_no_more
 ];
+
+fn a_send_to_phones_stays_within_its_messages_between_three_nodes() -> Script {
+    counted(Script::nodes(3).shards(1), THREE_NODES)
+}
 
 fn a_send_to_phones_stays_within_its_messages_between_nine_nodes() -> Script {
     counted(Script::nodes(9).shards(16), NINE_NODES)

@@ -1,4 +1,4 @@
-//! Promise: on a cluster with more nodes than replicas, the session and the lists of a user with 200 rooms cause a bounded number
+//! Promise: also on a cluster with more nodes than replicas, the session and the lists of a user with 200 rooms cause a bounded number
 //! of messages between nodes. A request and its response are two, and feeds and the posts of presence count too.
 //!
 //! Ten people share all their rooms, so up to nine others are online. Actions come one at a time, through changing nodes, since
@@ -11,7 +11,7 @@ use madang_loadtest::client::{ClientConnection, ClientResume, Pushes};
 use madang_rules::fault_switch::FaultSwitch;
 use madang_tests::people::{LIMIT, Person};
 use serde_json::json;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::notification_costs::messages;
 use crate::script::{Script, ScriptSetup, SimCluster, get, millis, post, say, secs};
@@ -23,7 +23,8 @@ const ROOMS_WITH_NEWS: usize = 20;
 const MENTIONS: usize = 10;
 /// Each action has this time, in which a change of presence is announced too.
 const ACTION_TAKES: Duration = millis(500);
-const IDLE_FOR: Duration = secs(10);
+/// What idle nodes send repeats every 2 s, so only counts of a multiple of that can be compared.
+const COUNTED_FOR: Duration = secs(6);
 
 /// The most messages for each action.
 struct MessageLimits {
@@ -36,9 +37,16 @@ struct MessageLimits {
 }
 
 scripts![
+    sessions_and_lists_stay_within_their_messages_between_three_nodes,
     sessions_and_lists_stay_within_their_messages_between_nine_nodes,
     sessions_and_lists_stay_within_their_messages_between_eighteen_nodes
 ];
+
+fn sessions_and_lists_stay_within_their_messages_between_three_nodes() -> Script {
+    let limits =
+        MessageLimits { connect: 15.0, resume: 15.0, disconnect: 15.0, rooms: 3.0, unread: 3.0, inbox: 3.0 };
+    counted(Script::nodes(3).shards(1), limits)
+}
 
 fn sessions_and_lists_stay_within_their_messages_between_nine_nodes() -> Script {
     let limits = MessageLimits {
@@ -143,20 +151,21 @@ async fn check(
     (times, pause): (usize, Duration),
     mut action: impl AsyncFnMut(usize),
 ) {
-    let idle_per_second = async || {
+    let idle = async || {
         let before = messages(cluster);
-        sleep(IDLE_FOR / 2).await;
-        (messages(cluster) - before) / (IDLE_FOR / 2).as_secs_f64()
+        sleep(COUNTED_FOR).await;
+        messages(cluster) - before
     };
     sleep(secs(2)).await;
-    let idle_before = idle_per_second().await;
-    let (before, begun) = (messages(cluster), Instant::now());
+    let idle_before = idle().await;
+    let (before, end) = (messages(cluster), Instant::now() + COUNTED_FOR);
     for number in 0..times {
         tokio::join!(action(number), sleep(pause));
     }
-    let (count, took) = (messages(cluster) - before, begun.elapsed());
-    let idle = idle_before.midpoint(idle_per_second().await) * took.as_secs_f64();
-    let each = (count - idle) / times as f64;
+    assert!(Instant::now() <= end, "`{name}` has taken too long to be counted");
+    sleep_until(end).await;
+    let count = messages(cluster) - before;
+    let each = (count - idle_before.midpoint(idle().await)) / times as f64;
     let figures = format!("{each:.0} messages between nodes for `{name}`; at most {limit} are allowed");
     note_measured(format_args!("{figures}"));
     if each > limit {
