@@ -225,7 +225,7 @@ fn a_report_that_the_receiver_refuses_holds_up_no_other_and_is_repeated_ever_les
             shop.call(who, Method::POST, "reports", report.clone()).await;
         }
         shop.gets_within(secs(10), &["order: soon reports minji"]).await;
-        shop.gets_within(secs(300), &[]).await;
+        shop.gets_within(secs(200), &[]).await;
         shop.call(&late, Method::POST, "reports", report).await;
         shop.gets_within(secs(10), &["order: late reports minji"]).await;
         let tries = cluster.push_requests().refused;
