@@ -67,8 +67,8 @@ fn each_change_is_pushed_once_at_each_of_seven_nodes_and_a_gateway() -> Script {
             .await
             .unwrap();
         let mut feeds = join_all(watchers.iter().zip(&urls).map(|(who, url)| who.listen(url))).await;
-        // The gateway has begun to pull feeds, after which the homes repeat their recent changes for it.
-        sleep(secs(5)).await;
+        // Homes repeat their recent changes for a gateway after it has begun to pull feeds, and after they have settled.
+        sleep(secs(15)).await;
         let (connection, _) = jun.listen(&urls[3]).await;
         sleep(secs(8)).await;
         post(jun, &urls[0], &format!("/v1/me/blocks/{}", watchers[1].user), json!({})).await.unwrap();
