@@ -19,7 +19,7 @@ pub(super) struct ReplacesFlag {
     /// Make a copy for a test. It never uses a webhook, the moderation hook, mail, push services or the store of files,
     /// even if its nodes configure them, and leaves the real cluster's backups and certificate alone
     #[arg(long, conflicts_with = "replaces")]
-    trial: bool,
+    pub(super) trial: bool,
 }
 
 impl ReplacesFlag {
@@ -50,7 +50,7 @@ impl ReplacesFlag {
                 "the new cluster will call the old one's webhooks and moderation hook: for a test, use `--trial`\n",
             );
         }
-        if self.replaces != Some(before.cluster_id) && before.alive().count() > 1 {
+        if !self.trial && self.replaces != Some(before.cluster_id) && before.alive().count() > 1 {
             note(&format!(
                 "the data is of cluster {:032x}. Its other nodes can still start, since `--replaces` does not name it\n",
                 u128::from_be_bytes(before.cluster_id)

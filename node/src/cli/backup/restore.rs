@@ -79,7 +79,7 @@ pub(in crate::cli) fn restore(args: RestoreArgs) -> anyhow::Result<CommandEnd> {
         );
         restore.finish().await?;
         drop(progress);
-        print(&report(&backup, &missing, &config.node.data_dir))?;
+        print(&report(&backup, &missing, &config.node.data_dir, &old_cluster))?;
         ensure!(has_all_rows && missing.is_empty(), SavedWithLosses);
         Ok(CommandEnd::Done)
     });
@@ -151,15 +151,16 @@ async fn restore_files(
     Ok(lost)
 }
 
-fn report(backup: &ReadableBackup, missing: &[String], data_dir: &Path) -> String {
+fn report(backup: &ReadableBackup, missing: &[String], data_dir: &Path, flags: &ReplacesFlag) -> String {
     let ReadableBackup { name, manifest, gaps } = backup;
     let rows = counted(manifest.rows(), "row", "rows");
     let files = counted(manifest.files.len() + manifest.missing.len() - missing.len(), "file", "files");
     let data_dir = data_dir.display();
+    let advice = if flags.trial { "" } else { " Tell the users, and revoke those keys again." };
     let mut text = format!(
         "{name} is restored into {data_dir}: {rows} and {files}\n\
          Accounts are as they were then: old passwords and used recovery codes work again, and so do server keys that \
-         were revoked since. Tell the users, and revoke those keys again.\n\
+         were revoked since.{advice}\n\
          Start this node, then those that join it, with empty folders. Everybody has to log in again.\n"
     );
     let (losses, missing) = (manifest.losses().to_string(), missing.iter().map(|why| format!("  {why}\n")));

@@ -9,7 +9,9 @@ use crate::http::metric;
 /// A data folder with a trial of the newest backup.
 fn restore_trial(folder: &TempDir) -> Arc<TempDir> {
     let home = Arc::new(TempDir::new().unwrap());
-    run(&["restore", text(folder), "--trial", "--data-dir", &format!("{}/data", text(&home))]).unwrap();
+    let data_dir = format!("{}/data", text(&home));
+    let said = run(&["restore", text(folder), "--trial", "--data-dir", &data_dir]).unwrap();
+    assert!(said.contains("is restored") && !said.contains("Tell the users"), "{said}");
     home
 }
 
