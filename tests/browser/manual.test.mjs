@@ -28,15 +28,20 @@ const KINDS = [
   [/^make (check|test|lint)$/, (reader, line) => reader.run(dryRun(line))],
   [/^madang serve .*--seeds /, startThreeMachines],
   [/^madang serve$/, (reader, line) => reader.serve(line)],
-  [/^[A-Z]+=(http:\/\/127\.0\.0\.1:7300\S*$|\$\(curl -s \$API\/)/, assign],
+  [/^[A-Z]+=(http:\/\/127\.0\.0\.1:730[01]\S*$|\$\(curl -s \$[A-Z]+\/)/, assign],
+  [/^kill -9 \$\(jq \.pid madang-dev\/node-1\.ready\)$/, (reader, line) => reader.run(line)],
   [
-    /^(curl -s \$API\/|openssl rand |madang (config|status|user|tune|backup|verify)\b)/,
+    /^(curl -s(f --retry 5)? \$[A-Z]+\/|openssl rand |madang (config|status|user|tune|backup|verify)\b)/,
     (reader, line) => reader.run(line),
   ],
 ];
 
 test('the commands in the README work as they stand', async (t) => {
   await follow(await readerFor(t), await readFile(path.join(ROOT, 'README.md'), 'utf8'));
+});
+
+test('the optimised builds start one node and three', async (t) => {
+  await followCommands(await readerFor(t), 'make run\nmake dev');
 });
 
 test('the commands in the first page for operators work as they stand', async (t) => {
@@ -93,15 +98,17 @@ async function assign(reader, line) {
 async function tryOneNode(reader) {
   const printed = await reader.serve(`${MAKE} try 2>&1`);
   assert.match(printed, /not for measuring/);
-  await reader.stopLast();
   return printed;
 }
 
+/** They take the place of the node that is running, and of its addresses. */
 async function tryThreeNodes(reader, line) {
+  if (running.size > 0) await reader.stopLast();
   const [http, peer] = [await threePortsInARow(), await threePortsInARow()];
-  const printed = await reader.serve(`${line.replace('make', MAKE)} ARGS='--http-port ${http} --peer-port ${peer}'`);
-  await reader.stopLast();
-  return printed;
+  const { localise } = reader.here;
+  const ofNodes = (text) => text.replace(/127\.0\.0\.1:730([012])/g, (_, node) => `127.0.0.1:${http + Number(node)}`);
+  reader.here = { ...reader.here, localise: (text) => localise(ofNodes(text)) };
+  return reader.serve(`${line.replace('make', MAKE)} ARGS='--http-port ${http} --peer-port ${peer}'`);
 }
 
 async function threePortsInARow() {
