@@ -158,14 +158,14 @@ async fn check(
     };
     sleep(secs(2)).await;
     let idle_before = idle().await;
-    let (before, end) = (messages(cluster), Instant::now() + COUNTED_FOR);
+    let (before, begun) = (messages(cluster), Instant::now());
     for number in 0..times {
         tokio::join!(action(number), sleep(pause));
     }
-    assert!(Instant::now() <= end, "`{name}` has taken too long to be counted");
-    sleep_until(end).await;
+    let periods = begun.elapsed().div_duration_f64(COUNTED_FOR).ceil();
+    sleep_until(begun + COUNTED_FOR.mul_f64(periods)).await;
     let count = messages(cluster) - before;
-    let each = (count - idle_before.midpoint(idle().await)) / times as f64;
+    let each = (count - periods * idle_before.midpoint(idle().await)) / times as f64;
     let figures = format!("{each:.0} messages between nodes for `{name}`; at most {limit} are allowed");
     note_measured(format_args!("{figures}"));
     if each > limit {
