@@ -315,6 +315,10 @@ impl Phone {
     async fn changes(&self, old: &Value, wanted: Value) -> Value {
         let post = self.gets(merged(json!({ "silent": true, "tag": old["tag"] }), wanted)).await;
         assert_ne!(post["id"], old["id"], "a change on {} has the id of what it changes", self.address);
+        // The release before counts a notification in its own closing badge if it ends before its last post is stored.
+        if !self.user.stage.is_upgraded {
+            sleep(REACTION).await;
+        }
         post
     }
 
