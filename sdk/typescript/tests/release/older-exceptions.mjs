@@ -8,13 +8,15 @@ export const NOT_RUN = {
   'tests/generated/reference.test.mjs': 'It checks that generated pages are up to date. Their examples are run.',
 };
 
-/** Tests in files that are run, whose result says nothing either. */
+/** Tests in files that are run, whose result says nothing either. With a commit before its name, only that release's is meant. */
 export const NOT_COUNTED = [
   // It checks that generated calls are up to date, so any new operation makes it fail.
   'the calls of the Python package are those of the node',
   // It waits for a count of exactly two mails, and races with the third: the notice of the reset, which closes a hole.
   // Today's test of this name has the same steps, and receives that notice too.
   'a reset link comes by STARTTLS, with no words of the user before it',
+  // It polls for the client to be offline, and misses one that is back within 20 ms. The next release's test records the states.
+  '34bbc988 a session that was ended elsewhere closes the client, or gets a new token',
 ];
 
 /**

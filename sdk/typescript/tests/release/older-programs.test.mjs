@@ -74,7 +74,8 @@ for (const commit of since(RELEASES.FORMAT_5)) {
     await Promise.all(Array.from({ length: FILES_AT_ONCE }, work));
     assert.ok(results.length > 0);
     t.diagnostic(`${results.length} tests`);
-    const failed = results.filter(({ name, failure }) => failure && !NOT_COUNTED.includes(name));
+    const counts = (name) => !NOT_COUNTED.includes(name) && !NOT_COUNTED.includes(`${commit} ${name}`);
+    const failed = results.filter(({ name, failure }) => failure && counts(name));
     assertListed(t, Object.fromEntries(failed.map(({ name, failure }) => [name, failure])), FAILING[commit]?.tests);
     for (const { name, skipped } of results) needs(!skipped, `what “${name}” needs:${skipped}`);
   });
