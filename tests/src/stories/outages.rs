@@ -66,7 +66,7 @@ async fn one_of_two_phones_fails_while_messages_change(stage: Stage) {
     failing.rings(json!({ "body": "one", "seq": first })).await;
 }
 
-/// A story in two parts, between which the caller stops all nodes and starts them again.
+/// A story in two parts, between which the caller restarts the nodes.
 pub struct Outage {
     phone: Phone,
     served: Phone,
@@ -99,7 +99,7 @@ impl Outage {
         Self { phone, served, unread_rooms: newest.into_iter().map(|(room, _)| room).collect() }
     }
 
-    /// To be called while the nodes are down.
+    /// From now on the webhook takes the posts.
     pub fn mend_the_webhook(&self) {
         self.phone.refuse(None);
     }

@@ -140,9 +140,11 @@ mod older_releases {
     use madang_tests::cluster::WHOLE_WITHIN;
     use madang_tests::release::{PREVIOUS, Release};
     use madang_tests::stories::{Outage, PhonePosts, SETTINGS, Stage, play_all};
+    use madang_tests::workload::{Chat, Workload};
     use tempfile::NamedTempFile;
 
     use super::*;
+    use crate::upgrade::{assert_nothing_lost, roll};
 
     /// Nodes that have not started, and their push webhook.
     async fn prepare(nodes: usize) -> (TestCluster, PhonePosts, (PushService, NamedTempFile)) {
@@ -205,5 +207,21 @@ mod older_releases {
             start_by(&mut cluster, &[program]).await;
             outage.end().await;
         }
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn what_waits_is_sent_once_after_an_upgrade_with_a_rollback_while_people_talk() {
+        let Some(old) = Release::find(PREVIOUS) else { return };
+        let (old, (mut cluster, posts, _webhook)) = (Some(old.madang.as_path()), prepare(3).await);
+        start_by(&mut cluster, &[old; 3]).await;
+        let outage = Outage::begin(&Stage::new(cluster.urls(), posts).before_upgrade()).await;
+        let chat = Workload::begin(&cluster.urls(), "upgrade", Chat::default()).await;
+        for program in [None, old, None] {
+            roll(&mut cluster, program, &chat).await;
+        }
+        cluster.node(0).operate(&["upgrade", "--finish"]);
+        outage.mend_the_webhook();
+        outage.end().await;
+        assert_nothing_lost(&cluster, chat).await;
     }
 }
