@@ -659,6 +659,28 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `gone`.
                 MarkUnread "mark_unread" [POST "/v1/rooms/{room}/unread" 200] (AtMessage => ReadMark)
                     Service::mark_unread { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable };
+                /// Follows the thread under a message, so that its replies notify the caller.
+                ///
+                /// The message need not have replies yet.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`, also until an upgrade from 0.6.0 is finished; `bad_request` if the
+                /// message is in a thread itself; `gone` if it is deleted and has no replies; `feature_off` if the room has
+                /// threads turned off; `too_large` if 200 other members follow the thread by this operation.
+                FollowThread "follow_thread" [POST "/v1/rooms/{room}/messages/{seq}/follow" 200] (AtMessage => ReadMark)
+                    Service::follow_thread
+                    { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged };
+                /// Unfollows the thread under a message, and marks it as read.
+                ///
+                /// Its replies then notify the caller only by a mention, even if the caller wrote the root. Replying in it, or
+                /// being mentioned there by name, follows it again.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`, also until an upgrade from 0.6.0 is finished; `bad_request` if the
+                /// message is in a thread itself.
+                UnfollowThread "unfollow_thread" [DELETE "/v1/rooms/{room}/messages/{seq}/follow" 200] (AtMessage => ReadMark)
+                    Service::unfollow_thread
+                    { closed: Nothing, way_in: No, bots: Read + AsUser, in_room, repeatable, history: Unchanged };
                 /// Lists the threads that the caller follows, in all rooms.
                 ///
                 /// Threads with unread replies come first. Both groups are ordered by their newest reply. Deleted replies do

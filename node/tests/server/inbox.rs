@@ -33,6 +33,7 @@ const ENDS: &[(&str, &str, &str, bool)] = &[
     ("everybody", "sender", "edit", false),
     ("reply", "sender", "delete", false),
     ("thread", "user", "mark_read", true),
+    ("thread", "user", "unfollow_thread", false),
     ("thread", "sender", "delete", false),
     ("direct", "user", "mark_read", true),
     ("direct", "sender", "delete", false),
@@ -135,6 +136,7 @@ impl TwoPeople {
         let fields = match operation {
             "mark_read" if self.root.is_some() => json!({ "room": room, "seq": seq, "thread": self.root }),
             "mark_read" | "mark_unread" | "delete" => json!({ "room": room, "seq": seq }),
+            "unfollow_thread" => json!({ "room": room, "seq": self.root }),
             "send" => json!({ "room": room, "cid": "answer", "text": "yes" }),
             "edit" => json!({ "room": room, "seq": seq, "text": "never mind", "mentions": {} }),
             "react" => json!({ "room": room, "seq": seq, "emoji": "👍", "on": false }),

@@ -91,6 +91,7 @@ mod strangers;
 mod stream;
 #[cfg(debug_assertions)]
 mod supervision;
+mod thread_following;
 mod tls;
 mod unicode;
 mod unread_model;

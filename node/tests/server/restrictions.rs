@@ -49,7 +49,8 @@ const TABLE: &str = "
     join            yes   -      no        yes";
 
 /// Nobody else in the room sees them.
-const UNSEEN: &str = "set_my_room mark_unread save_message unsave_message report focus";
+const UNSEEN: &str =
+    "set_my_room mark_unread follow_thread unfollow_thread save_message unsave_message report focus";
 /// Their caller is no ordinary member: somebody who is invited, the owner, the staff or a server key.
 const BY_OTHERS: &str =
     "decline delete_room archive_any_room unarchive_any_room delete_any_room set_default_room

@@ -19,7 +19,7 @@ use scene::{KeepsMail, Product, Scene};
 /// The operations that set nothing up and take no right. Some end one thing by its name, or give a right back.
 const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile remove_picture sessions profile rooms \
     open_rooms room members unban bans unmute links revoke_link preview_link link_card archive unarchive set_my_room send history \
-    forward edit delete edits react reactions pin pins thread mentions mark_read mark_unread threads web_preview search mark_received receipts \
+    forward edit delete edits react reactions pin pins thread mentions mark_read mark_unread follow_thread unfollow_thread threads web_preview search mark_received receipts \
     unread invitations decline contacts request_contact accept_contact decline_contact remove_contact blocks unblock \
     find_users people default_rooms first_admin privacy set_privacy focus unsubscribe notification_settings set_notification_settings notification_shown \
     poll_votes end_poll \

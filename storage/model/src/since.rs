@@ -56,6 +56,8 @@ features! {
         MergedNotices,
         /// A notification for open pages has its text in the language of each device.
         TranslatedNotifications,
+        /// A member follows and unfollows a thread by choice.
+        ThreadFollowing,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

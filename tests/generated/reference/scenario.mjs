@@ -133,6 +133,8 @@ async function reading({ call, show, minji, jun, room, seq }) {
   await show(minji, 'mark_received', { room, seq: reply.seq });
   await show(minji, 'mark_read', { room, seq: reply.seq });
   await show(minji, 'receipts', { room });
+  await show(minji, 'unfollow_thread', { room, seq });
+  await show(minji, 'follow_thread', { room, seq });
   await show(minji, 'mark_unread', { room, seq: reply.seq });
 }
 

@@ -179,6 +179,12 @@ pub enum MarkerMove {
     /// The message at this seq is unread again, with what follows it where it stands. Receipts stay.
     #[serde(rename = "4")]
     Unread(u64),
+    /// The member follows the thread with this root, and its replies notify.
+    #[serde(rename = "5")]
+    Follow(u64),
+    /// The thread with this root is read, and only a mention or the member's own act makes the member follow it again.
+    #[serde(rename = "6")]
+    Unfollow(u64),
 }
 
 /// How a room takes in people who are new to the cluster. The node that accepts it checks who is an admin of the staff.

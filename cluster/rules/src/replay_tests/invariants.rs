@@ -110,6 +110,7 @@ fn check_people(room_row: &RoomRow, of_server: &ServerRoomRow, people: &[&Member
         let roots: BTreeSet<u64> = row.markers.threads.iter().map(|thread| thread.root).collect();
         assert_eq!(roots.len(), row.markers.threads.len(), "{row:?}");
         for thread in &row.markers.threads {
+            assert!(thread.follows == Switch::Off || !row.markers.has_unfollowed(thread.root), "{row:?}");
             let is_needed = thread.follows == Switch::On || thread.read_seq > row.read_seq;
             assert!(is_needed && thread.read_seq <= room_row.last_seq, "{row:?}");
         }

@@ -65,6 +65,8 @@ pub(super) fn edit(
     changes.extend(replace_edit(scope, context.room, newest_edit_seq(overlay.edited, &message.extra), rest)?);
     mentions::change(scope, &mut context, target, (&message.extra.mentions, &extra.mentions))?;
     let named = extra.mentions.users.clone();
+    let mut newly_named = named.clone();
+    newly_named.retain(|user| !message.extra.mentions.users.contains(user));
     let count = overlay.edited.map_or(1, |edited| edited.count + 1);
     overlay.edited =
         Some(EditMark { seq: context.room_row.last_seq + 1, at_ms: scope.time(&context.room_row), count });
@@ -76,7 +78,8 @@ pub(super) fn edit(
     let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     scope.note_named_before(before);
     if let Some(root) = thread {
-        markers::add_followers(scope, &context, root, &named)?;
+        markers::add_followers(scope, &context, root, &named, markers::IfUnfollowed::StaysOut)?;
+        markers::add_followers(scope, &context, root, &newly_named, markers::IfUnfollowed::FollowsAgain)?;
     }
     if let Some(cid) = cid {
         let sent = SentRow { seq, at_ms: context.room_row.last_event_ms, hash: Some(hash) };
@@ -290,8 +293,8 @@ fn erase(
         deleted_ms: scope.time(&context.room_row),
     };
     message.rewrite(scope, context.room, body.clone())?;
-    let AnnotationsRow { thread, imported_reactors, .. } = overlay;
-    let overlay = AnnotationsRow { thread, imported_reactors, ..AnnotationsRow::default() };
+    let AnnotationsRow { thread, imported_reactors, followers, .. } = overlay;
+    let overlay = AnnotationsRow { thread, imported_reactors, followers, ..AnnotationsRow::default() };
     changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
     let counted = match before.thread.filter(|_| count == ReplyCount::Updated) {
         Some(thread) => threads::count_deleted(scope, context.room, thread.root)?,

@@ -236,7 +236,7 @@ fn log_end(
     scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     scope.note_named_before(before);
     if let Some(thread) = thread {
-        markers::add_followers(scope, context, thread.root, &named)?;
+        markers::add_followers(scope, context, thread.root, &named, markers::IfUnfollowed::FollowsAgain)?;
     }
     Ok(message::logged(context))
 }

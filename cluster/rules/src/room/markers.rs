@@ -14,13 +14,23 @@ use madang_model::row::{
 
 use super::member_rows::save_member;
 use super::message::{self, FoundMessage};
-use super::{MemberContext, receipts};
+use super::{MemberContext, receipts, threads};
 use crate::command::{MarkerMove, Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
 
 /// How many markers of threads a member keeps in one room.
 pub const THREAD_MARKERS_MAX: usize = 50;
+/// How many unfollowed threads of one room are remembered for a member. One more replaces the oldest.
+pub(super) const UNFOLLOWED_THREADS_MAX: usize = 200;
+
+/// What becomes of a member who has unfollowed a thread, when a message would make the member a follower.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum IfUnfollowed {
+    StaysOut,
+    /// The message mentions the member. Without a marker of the thread, reading the room would pass the mention.
+    FollowsAgain,
+}
 
 /// Moves a marker of the sender.
 pub(super) fn mark(
@@ -36,13 +46,18 @@ pub(super) fn mark(
         MarkerMove::All(seq) => MarkerMove::All(seq.min(last_seq)),
         MarkerMove::Room(seq) => MarkerMove::Room(seq.min(last_seq)),
         MarkerMove::Thread { root, seq } => MarkerMove::Thread { root, seq: seq.min(last_seq) },
-        MarkerMove::Unread(_) => moved,
+        MarkerMove::Unread(_) | MarkerMove::Follow(_) | MarkerMove::Unfollow(_) => moved,
     };
     match moved {
         MarkerMove::All(seq) => read_all(scope, context, &mut me, seq)?,
         MarkerMove::Room(seq) => read_room(scope, context, &mut me, seq)?,
         MarkerMove::Thread { root, seq } => read_thread(scope, context, &mut me, root, seq)?,
         MarkerMove::Unread(seq) => unread(scope, context, &mut me, seq)?,
+        MarkerMove::Follow(root) => {
+            threads::root(scope, context, root)?.add_follower(scope, context)?;
+            follow_from_marker(&mut me, root);
+        }
+        MarkerMove::Unfollow(root) => unfollow(scope, context, &mut me, root)?,
     }
     if me != *before {
         announce(scope, context, (context.user, &mut me), Some(moved));
@@ -112,7 +127,14 @@ pub(super) fn sent_by_key(
     } else {
         read_room_to_end(scope, context, me)?;
     }
-    extra.map_or(Ok(()), |extra| add_followers_of_reply(scope, context, extra))
+    let Some(extra) = extra else { return Ok(()) };
+    if let Some(thread) = extra.thread
+        && me.markers.has_unfollowed(thread.root)
+    {
+        follow_from_marker(me, thread.root);
+        announce(scope, context, (context.user, me), None);
+    }
+    add_followers_of_reply(scope, context, extra)
 }
 
 /// Has those follow a thread whom a reply in it concerns.
@@ -122,14 +144,15 @@ pub(super) fn add_followers_of_reply(
     extra: &Extra,
 ) -> Result<(), CommandStop> {
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    add_followers(scope, context, root, &extra.mentions.users)?;
+    add_followers(scope, context, root, &extra.mentions.users, IfUnfollowed::FollowsAgain)?;
     let author = match message::find(scope, context.room, root)? {
         FoundMessage::Message(message) => Some(message.user),
         FoundMessage::Tombstone { .. } => None,
     };
     // Whatever is said in a room of two is said to the other one.
     let pair = context.room_row.pair.clone().into_iter().flat_map(<[UserId; 2]>::from);
-    Ok(add_followers(scope, context, root, &author.into_iter().chain(pair).collect::<Vec<_>>())?)
+    let users: Vec<UserId> = author.into_iter().chain(pair).collect();
+    Ok(add_followers(scope, context, root, &users, IfUnfollowed::StaysOut)?)
 }
 
 /// Has those of these users follow a thread who are members, and do not yet. The sender is left out.
@@ -138,15 +161,16 @@ pub(super) fn add_followers(
     context: &MemberContext<'_>,
     root: u64,
     users: &[UserId],
+    if_unfollowed: IfUnfollowed,
 ) -> Result<(), StorageError> {
     for user in users.iter().filter(|user| *user != context.user) {
         let is_new = |row: &MemberRow| {
             let follows = row.markers.of_thread(root).is_some_and(|thread| thread.follows == Switch::On);
-            row.state == MemberState::Joined && !follows
+            let stays_out = if_unfollowed == IfUnfollowed::StaysOut && row.markers.has_unfollowed(root);
+            row.state == MemberState::Joined && !follows && !stays_out
         };
         let Some(mut row) = context.other(scope, user)?.filter(is_new) else { continue };
-        let read_seq = row.markers.of_thread(root).map_or(row.read_seq, |thread| thread.read_seq);
-        follow(&mut row, root, read_seq);
+        follow_from_marker(&mut row, root);
         announce(scope, context, (user, &mut row), None);
         save_member(scope, context.room, user, &row)?;
     }
@@ -250,7 +274,39 @@ fn unread(
     Ok(())
 }
 
+/// Reads a thread to its end, and remembers that the member does not want to follow it.
+fn unfollow(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    me: &mut MemberRow,
+    root: u64,
+) -> Result<(), CommandStop> {
+    // Such a thread takes no more replies.
+    if root <= context.room_row.retention.expired.through || me.markers.has_unfollowed(root) {
+        return Ok(());
+    }
+    read_thread(scope, context, me, root, context.room_row.last_seq)?;
+    threads::remove_follower(scope, context, root)?;
+    let markers = &mut me.markers;
+    if let Some(thread) = markers.threads.iter_mut().find(|thread| thread.root == root) {
+        thread.follows = Switch::Off;
+    }
+    markers.threads.retain(|thread| thread.follows == Switch::On || thread.read_seq > me.read_seq);
+    markers.unfollowed.push(root);
+    if markers.unfollowed.len() > UNFOLLOWED_THREADS_MAX {
+        markers.unfollowed.remove(0);
+    }
+    Ok(())
+}
+
+/// Follows a thread. What is unread in it stays so.
+fn follow_from_marker(me: &mut MemberRow, root: u64) {
+    let read_seq = me.markers.of_thread(root).map_or(me.read_seq, |thread| thread.read_seq);
+    follow(me, root, read_seq);
+}
+
 fn follow(me: &mut MemberRow, root: u64, read_seq: u64) {
+    me.markers.unfollowed.retain(|unfollowed| *unfollowed != root);
     keep(me, ThreadMarker { root, read_seq, follows: Switch::On });
 }
 

@@ -6,7 +6,9 @@ use madang_model::row::{
 };
 
 use super::THREAD_MARKERS_MAX;
+use super::markers::UNFOLLOWED_THREADS_MAX;
 use super::test_room::{ROOM, TestRoom, cid, create, user};
+use super::threads::THREAD_FOLLOWERS_MAX;
 use crate::command::{MarkerMove, MessageOp, Op, Refusal, Reply, RoomOp, StandsIn, SweepOp};
 use crate::direct_room::direct_room;
 use crate::event::ShardEvent;
@@ -217,6 +219,80 @@ fn marking_as_unread_moves_one_marker_back_and_no_receipt() {
 }
 
 #[test]
+fn an_unfollowed_thread_is_read_and_only_a_new_mention_or_an_own_act_follows_it_again() {
+    let mut room = room();
+    let root = say(&mut room, "owner", Extra::default());
+    let old = say(&mut room, "sora", in_thread(root, &["owner"]));
+    let edit = |target, text: &str| {
+        let mentions = naming(&["owner"]);
+        let to = Box::new(EditedTo { text: text.into(), data: None, mentions, live: None, details: None });
+        RoomOp::Message(MessageOp::Edit { target, cid: None, to })
+    };
+    mark(&mut room, "owner", MarkerMove::Unfollow(root));
+    assert!(row(&room, "owner").has_read(old, Some(root)));
+    let plain = say(&mut room, "sora", in_thread(root, &[]));
+    room.ok("sora", edit(old, "a typo less"));
+    assert!(followed(&room, "owner").is_empty());
+
+    let by_key = RoomOp::ByKey { key: "shop".into(), op: Box::new(message(102, in_thread(root, &[]))) };
+    for (who, op) in [
+        ("sora", message(100, in_thread(root, &["owner"]))),
+        ("sora", edit(plain, "now with a name")),
+        ("owner", message(101, in_thread(root, &[]))),
+        ("owner", by_key),
+        ("owner", RoomOp::Mark(MarkerMove::Unread(plain), ReadPrivacy::Shown)),
+        ("owner", RoomOp::Mark(MarkerMove::Follow(root), ReadPrivacy::Shown)),
+    ] {
+        let case = format!("{op:?}");
+        room.ok(who, op);
+        assert_eq!(followed(&room, "owner"), [root], "{case}");
+        assert!(!row(&room, "owner").markers.has_unfollowed(root), "{case}");
+        mark(&mut room, "owner", MarkerMove::Unfollow(root));
+        assert!(followed(&room, "owner").is_empty(), "{case}");
+    }
+    assert!(room.overlay(root).followers.is_empty());
+}
+
+#[test]
+fn unfollowed_threads_are_bounded_and_expire_with_their_roots() {
+    let mut room = room();
+    let mut roots = Vec::new();
+    for _ in 0..=UNFOLLOWED_THREADS_MAX {
+        let root = say(&mut room, "owner", Extra::default());
+        mark(&mut room, "jun", MarkerMove::Unfollow(root));
+        roots.push(root);
+    }
+    assert_eq!(row(&room, "jun").markers.unfollowed, roots[1..]);
+    room.now += 2 * 3_600_000;
+    let default = DefaultRetention { limits: Retention { days: 0, messages: 2 }, longer: Switch::Off };
+    room.apply(Op::Sweep(SweepOp::Expire { room: ROOM, default })).unwrap();
+    mark(&mut room, "jun", MarkerMove::Room(u64::MAX));
+    let through = room.room_row().retention.expired.through;
+    assert!(through > roots[1]);
+    roots.retain(|root| *root > through);
+    assert_eq!(row(&room, "jun").markers.unfollowed, roots);
+}
+
+#[test]
+fn the_followers_of_a_thread_are_bounded_and_outlive_its_root() {
+    let mut room = room();
+    let root = say(&mut room, "owner", Extra::default());
+    say(&mut room, "sora", in_thread(root, &[]));
+    let follow = RoomOp::Mark(MarkerMove::Follow(root), ReadPrivacy::Shown);
+    for number in 0..THREAD_FOLLOWERS_MAX {
+        room.ok(&format!("user{number}"), RoomOp::Join);
+        room.ok(&format!("user{number}"), follow.clone());
+    }
+    room.ok("user0", follow.clone());
+    assert!(matches!(room.run("jun", follow.clone()), Err(Refusal::TooMany { .. })));
+    room.ok("user0", RoomOp::Leave);
+    room.ok("jun", follow);
+    room.ok("owner", RoomOp::Message(MessageOp::Delete { target: root }));
+    let followers = room.overlay(root).followers;
+    assert_eq!((followers.len(), followers.last()), (THREAD_FOLLOWERS_MAX, Some(&user("jun"))));
+}
+
+#[test]
 fn what_moves_markers_keeps_its_bytes() {
     fn hex(value: &impl serde::Serialize) -> String {
         rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
@@ -225,6 +301,7 @@ fn what_moves_markers_keeps_its_bytes() {
     let moves = [MarkerMove::All(1), MarkerMove::Room(2), thread, MarkerMove::Unread(4)];
     assert_eq!(hex(&moves), "9481a1310181a1320281a13392020381a13404");
     assert_eq!(hex(&RoomOp::Mark(MarkerMove::All(1), ReadPrivacy::Shown)), "81a33133339281a13101a131");
+    assert_eq!(hex(&[MarkerMove::Follow(5), MarkerMove::Unfollow(6)]), "9281a1350581a13606");
     assert_eq!(hex(&StandsIn::ByContent), "a133");
     assert_eq!(hex(&StandsIn::ByContentAtEnd), "a134");
     let counts = UnreadCounts {

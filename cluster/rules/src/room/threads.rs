@@ -11,6 +11,9 @@ use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
 use crate::room::message;
 
+/// How many members can ask to follow one thread. Those who only write in it do not count.
+pub(super) const THREAD_FOLLOWERS_MAX: usize = 200;
+
 /// A message that is the root of a thread, or may become one.
 pub(super) struct Root {
     seq: u64,
@@ -69,7 +72,47 @@ pub(super) fn count_deleted(
     Ok(Some((reply, message::save_annotations(scope, room, root, overlay, None)?)))
 }
 
+/// Takes the sender off the list of those who have asked to follow a thread.
+pub(super) fn remove_follower(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    root: u64,
+) -> Result<(), StorageError> {
+    let mut overlay = message::annotations(scope, context.room, root)?;
+    if overlay.followers.contains(context.user) {
+        overlay.followers.retain(|follower| follower != context.user);
+        message::save_annotations(scope, context.room, root, overlay, None)?;
+    }
+    Ok(())
+}
+
 impl Root {
+    /// Lists the sender among those who have asked to follow the thread. In a full list, former members make way.
+    pub(super) fn add_follower(
+        mut self,
+        scope: &mut CommandScope<'_, '_>,
+        context: &MemberContext<'_>,
+    ) -> Result<(), CommandStop> {
+        let followers = &mut self.overlay.followers;
+        if followers.contains(context.user) {
+            return Ok(());
+        }
+        if followers.len() >= THREAD_FOLLOWERS_MAX {
+            for follower in std::mem::take(followers) {
+                if context.other(scope, &follower)?.is_some() {
+                    followers.push(follower);
+                }
+            }
+        }
+        if followers.len() >= THREAD_FOLLOWERS_MAX {
+            let what = "followers of this thread".to_owned();
+            return Err(Refusal::TooMany { what, max: THREAD_FOLLOWERS_MAX as u64 }.into());
+        }
+        followers.push(context.user.clone());
+        message::save_annotations(scope, context.room, self.seq, self.overlay, None)?;
+        Ok(())
+    }
+
     /// Adds the reply at `seq`.
     pub(super) fn grow(
         mut self,

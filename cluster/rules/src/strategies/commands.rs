@@ -132,6 +132,8 @@ fn mark() -> impl Strategy<Value = RoomOp> {
         SEQS.prop_map(MarkerMove::Room),
         (SEQS, SEQS).prop_map(|(root, seq)| MarkerMove::Thread { root, seq }),
         SEQS.prop_map(MarkerMove::Unread),
+        SEQS.prop_map(MarkerMove::Follow),
+        SEQS.prop_map(MarkerMove::Unfollow),
     ];
     let reading = prop_oneof![Just(ReadPrivacy::Shown), Just(ReadPrivacy::Private)];
     (moved, reading).prop_map(|(moved, reading)| RoomOp::Mark(moved, reading))

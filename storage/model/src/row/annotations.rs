@@ -24,12 +24,16 @@ pub struct AnnotationsRow {
     /// The result, if it is a poll that somebody has voted in or ended.
     #[serde(default)]
     pub poll: Option<PollTally>,
+    /// Who has asked to follow the thread under this message; bounded. No event announces a change, and no client sees it.
+    #[serde(default)]
+    pub followers: Vec<UserId>,
 }
 
 serialize_row! { AnnotationsRow {
     edited, reactions, thread, pinned_ms;
     imported_reactors if !imported_reactors.is_empty(),
     poll if poll.is_some(),
+    followers if !followers.is_empty(),
 } }
 
 impl AnnotationsRow {

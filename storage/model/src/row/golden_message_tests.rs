@@ -101,10 +101,13 @@ fn what_became_of_messages_keeps_its_bytes() {
         pinned_ms: Some(9),
         imported_reactors: Vec::new(),
         poll: None,
+        followers: Vec::new(),
     };
     check(overlay.clone(), "94930506019192a22b310292030809");
     let imported = AnnotationsRow { imported_reactors: vec![user()], ..overlay };
     check(imported, "95930506019192a22b31029203080991a36a756e");
+    let followed = AnnotationsRow { followers: vec![user()], ..AnnotationsRow::default() };
+    check(followed, "97c090c0c090c091a36a756e");
 }
 
 #[test]

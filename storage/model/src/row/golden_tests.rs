@@ -67,7 +67,12 @@ fn room_and_member_rows_keep_their_bytes() {
     check(muted.clone(), "9aa132a1330102900101000003");
     check(MemberRow { read_messages_in_threads: 4, ..muted }, "9ba132a133010290010100000304");
     let threads = vec![super::ThreadMarker { root: 7, read_seq: 8, follows: super::Switch::On }];
-    let markers = super::ReadMarkers { version: 5, inexact_through: 6, threads };
+    let markers = super::ReadMarkers { version: 5, inexact_through: 6, threads, unfollowed: Vec::new() };
+    let unfollowed = super::ReadMarkers { unfollowed: vec![9], ..markers.clone() };
+    check(
+        MemberRow { markers: unfollowed, ..member.clone() },
+        "9ca132a13301029001010000000094050691930708a1319109",
+    );
     check(MemberRow { markers, ..member.clone() }, "9ca132a13301029001010000000093050691930708a131");
     check(MemberRow { read_messages_in_threads: 4, ..member }, "9ba132a133010290010100000004");
     check(SentRow { seq: 1, at_ms: 2, hash: Some(3) }, "93010203");

@@ -6,9 +6,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::{MemberRow, RoomRow, Switch};
+use crate::serialize_row;
 
 /// What a member's row holds beside the room's read marker.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct ReadMarkers {
     /// Grows with each change of a marker that no event of the log shows, so that devices can order what they hear.
     pub version: u64,
@@ -17,7 +18,15 @@ pub struct ReadMarkers {
     pub inexact_through: u64,
     /// The markers of threads, in the order in which the member last took part; bounded.
     pub threads: Vec<ThreadMarker>,
+    /// The roots of the threads that the member has unfollowed, in that order; bounded.
+    #[serde(default)]
+    pub unfollowed: Vec<u64>,
 }
+
+serialize_row! { ReadMarkers {
+    version, inexact_through, threads;
+    unfollowed if !unfollowed.is_empty(),
+} }
 
 /// How far a member has read one thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,9 +84,15 @@ impl ReadMarkers {
         self.threads.iter().find(|thread| thread.root == root)
     }
 
-    /// Drops the markers of threads whose roots retention has removed.
+    /// Whether the member has unfollowed a thread, and has not followed it since.
+    pub fn has_unfollowed(&self, root: u64) -> bool {
+        self.unfollowed.contains(&root)
+    }
+
+    /// Drops what is kept of threads whose roots retention has removed.
     pub fn drop_expired(&mut self, room: &RoomRow) {
         self.threads.retain(|thread| thread.root > room.retention.expired.through);
+        self.unfollowed.retain(|root| *root > room.retention.expired.through);
     }
 }
 

@@ -265,7 +265,9 @@ impl<'a> RoomFacts<'a> {
         let Some(reason) = reason.filter(|reason| counts_plain || *reason != Reason::Message) else {
             return Ok(None);
         };
-        if self.source.is_shut_out_for(judged.query, by).await {
+        if messages::is_unfollowed(judged.member, event, reason)
+            || self.source.is_shut_out_for(judged.query, by).await
+        {
             return Ok(None);
         }
         let unread = if judged.has_read(event) { Switch::Off } else { Switch::On };

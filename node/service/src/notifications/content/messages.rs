@@ -56,7 +56,7 @@ pub(crate) fn is_read_by(moves: &[MarkerMove], event: &RoomEvent) -> bool {
         MarkerMove::All(seq) => news <= seq,
         MarkerMove::Room(seq) => news <= seq && thread.is_none(),
         MarkerMove::Thread { root, seq } => news <= seq && thread == Some(root),
-        MarkerMove::Unread(_) => false,
+        MarkerMove::Unread(_) | MarkerMove::Follow(_) | MarkerMove::Unfollow(_) => false,
     })
 }
 
@@ -98,15 +98,32 @@ pub(crate) fn everybody(room: &RoomRow, extra: &Extra) -> Option<Reason> {
     is_called.then_some(Reason::Message)
 }
 
-/// Who wrote the root of a thread, or one of its newest replies.
+/// Who wrote the root of a thread or one of its newest replies, or has asked to follow it. Some may have
+/// [unfollowed](is_unfollowed) it.
 pub(crate) async fn in_thread(
     reader: &ShardReader,
     room: &RoomId,
     root: u64,
 ) -> Result<BTreeSet<UserId>, ClusterError> {
     let replies = reader.thread(room, root, LogPage::Newest, THREAD_REPLIES, READ_BYTES_MAX).await?;
-    let authors = replies.events.iter().map(|reply| reply.row.user.clone());
-    Ok(authors.chain(author(reader, room, root).await?).collect())
+    let mut users: BTreeSet<UserId> = replies.events.iter().map(|reply| reply.row.user.clone()).collect();
+    if let Some(root) = reader.event(room, root).await? {
+        users.insert(root.row.user.clone());
+        users.extend(root.overlay.iter().flat_map(|overlay| &overlay.followers).cloned());
+    }
+    Ok(users)
+}
+
+/// Whether a message that would concern a member for this reason does not, because the member has unfollowed its thread.
+pub(crate) fn is_unfollowed(member: &MemberRow, message: &RoomEvent, reason: Reason) -> bool {
+    let Some(extra) = extra_of(message) else { return false };
+    let root = match reason {
+        Reason::Thread | Reason::Reply => extra.thread.map(|thread| thread.root),
+        // A reply that also stands in a direct room notifies like any message there.
+        Reason::Direct => extra.only_thread(),
+        _ => None,
+    };
+    extra.mentions.everybody == Everybody::No && root.is_some_and(|root| member.markers.has_unfollowed(root))
 }
 
 pub(crate) async fn author(

@@ -12,8 +12,8 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use crate::notifications::content::messages::{
-    author, everybody, in_thread, is_open_invitation, is_read_by_author, live_message_ended_by, news_seq,
-    only_thread, says_nothing_yet, subject_of,
+    author, everybody, in_thread, is_open_invitation, is_read_by_author, is_unfollowed,
+    live_message_ended_by, news_seq, only_thread, says_nothing_yet, subject_of,
 };
 use crate::notifications::wire::UserNotice;
 
@@ -215,7 +215,7 @@ async fn new_in_edit(
     Ok(found)
 }
 
-/// The notices for those of these users who are members, and have not read the event.
+/// The notices for those of these users who are members, and have neither read the event nor unfollowed its thread.
 async fn to_members(
     reader: &ShardReader,
     event: &RoomEvent,
@@ -229,7 +229,11 @@ async fn to_members(
     let members = reader.members_among(&event.room, reasons.keys().cloned().collect()).await?;
     let unread = members.into_iter().filter(|(_, row)| is_unread(row, event));
     let of_member = |(user, row): (UserId, MemberRow)| {
-        reasons.get(&user).map(|reason| (notice(event, user.clone(), subject.clone(), *reason), row))
+        let reason = *reasons.get(&user)?;
+        if is_unfollowed(&row, event, reason) {
+            return None;
+        }
+        Some((notice(event, user, subject.clone(), reason), row))
     };
     Ok(unread.filter_map(of_member).collect())
 }
@@ -302,9 +306,12 @@ impl ToEverybody {
 
     /// The notices for those of these members whom it concerns.
     fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<NoticeToMember> {
-        let Self { message, named, .. } = self;
+        let Self { message, named, reason, .. } = self;
         let is_concerned = |(user, row): &(UserId, MemberRow)| {
-            *user != message.row.user && !named.contains(user) && is_unread(row, message)
+            *user != message.row.user
+                && !named.contains(user)
+                && is_unread(row, message)
+                && !is_unfollowed(row, message, *reason)
         };
         let concerned = members.into_iter().filter(is_concerned);
         concerned.map(|(user, row)| (self.notice_to(user), row)).collect()

@@ -1,6 +1,7 @@
 //! Moves read markers, and shows the read and delivery receipts of a room.
 
 use madang_cluster::Freshness;
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberRow, MemberState, ReadPrivacy, UnreadCounts, UserRoomRow};
 use madang_protocol::messages::annotations::AtMessage;
@@ -28,6 +29,24 @@ impl Service {
 
     pub async fn mark_unread(&self, caller: &Caller, at: AtMessage) -> Result<ReadMark, ServiceError> {
         Ok(self.mark(caller, at.room, MarkerMove::Unread(at.seq)).await?.into())
+    }
+
+    pub async fn follow_thread(&self, caller: &Caller, root: AtMessage) -> Result<ReadMark, ServiceError> {
+        self.check_thread_following()?;
+        Ok(self.mark(caller, root.room, MarkerMove::Follow(root.seq)).await?.into())
+    }
+
+    pub async fn unfollow_thread(&self, caller: &Caller, root: AtMessage) -> Result<ReadMark, ServiceError> {
+        self.check_thread_following()?;
+        Ok(self.mark(caller, root.room, MarkerMove::Unfollow(root.seq)).await?.into())
+    }
+
+    fn check_thread_following(&self) -> Result<(), ServiceError> {
+        if self.0.cluster.supports(Since::ThreadFollowing) {
+            return Ok(());
+        }
+        let why = "threads cannot be followed or unfollowed until the upgrade of this cluster is finished";
+        Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why })
     }
 
     /// Moves one of the caller's read markers. With private reading, others do not see it.
