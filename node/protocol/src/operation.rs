@@ -1239,6 +1239,26 @@ macro_rules! for_each_operation {
                 /// was deleted without them; `conflict` if the user is a staff member, who must be dismissed first.
                 ServerDeleteUser "server_delete_user" [DELETE "/v1/server/users/{user}" 200] (DeleteServerUser => Empty)
                     Service::server_delete_user { closed: Nothing, way_in: Fresh, bots: OnlyKeys + KeyAccounts, repeatable };
+                /// Says why a user of the product was notified or not.
+                ///
+                /// It returns the user's devices with their last results, the settings, and the outcomes of the last
+                /// notifications. It has no text of a message, and no token or endpoint of a device. The record is in
+                /// the memory of one node, and begins anew when another node takes over.
+                ///
+                /// Errors: `not_found`; `forbidden` if it is a bot or not a user of the product; `conflict` if the user
+                /// is a staff member.
+                ServerNotifications "server_notifications" [GET "/v1/server/users/{user}/notifications" 200] (OfUser => NotificationReport)
+                    Service::server_notifications
+                    { closed: Nothing, way_in: No, bots: OnlyKeys + KeyAccounts + KeyRead, size: Large };
+                /// Sends a test push to each subscribed device of a user of the product, and returns their results.
+                ///
+                /// It ignores the user's pause and quiet hours, and waits up to 4 s for the push services. The push has
+                /// a fixed text, the tag `test` and the reason `account`. It is not retried, and removes no device.
+                ///
+                /// Errors: `not_found`; `forbidden` if it is a bot or not a user of the product; `conflict` if the user
+                /// is a staff member; `rate_limited` after five tests for the user, who then gets one a minute.
+                ServerTestPush "server_test_push" [POST "/v1/server/users/{user}/test-push" 200] (OfUser => TestedDevices)
+                    Service::server_test_push { closed: Nothing, way_in: No, bots: OnlyKeys + KeyAccounts };
                 /// Lists the rooms that server keys have made, ordered by id.
                 ///
                 /// With `field` and `value` it lists only those whose `custom` has this string, number or boolean at its

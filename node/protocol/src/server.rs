@@ -1,5 +1,7 @@
 //! Requests and responses of a product's own server, and of the keys by which it is known.
 
+pub mod notifications;
+
 use madang_model::id::{Cid, RoomId, SessionId, UserId};
 use madang_model::row::UserPermit;
 use serde::{Deserialize, Serialize};

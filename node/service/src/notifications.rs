@@ -7,6 +7,8 @@
 //! - `delivery`: how it reaches open pages and push services.
 //! - `content`: whether its cause still holds, and what its text is.
 //!
+//! `record` remembers at the home why each notification was sent or not.
+//!
 //! Both leaders store how far they are, so a new one goes on from there. It repeats what the one before did
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 
@@ -19,6 +21,7 @@ mod metrics;
 mod notifier;
 mod options;
 mod peers;
+mod record;
 mod start;
 mod wire;
 
@@ -26,7 +29,7 @@ use std::sync::Arc;
 
 use madang_cluster::{ClusterError, Freshness};
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
+use madang_model::row::{InboxRow, NotificationReason, NotificationSubject, PushDevice};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 
@@ -43,6 +46,7 @@ pub(crate) use notifier::{SessionExpiry, is_too_old};
 pub use options::NotificationOptions;
 pub use start::NotificationParts;
 pub use wire::InboxCause;
+pub(crate) use wire::{RecordedNotification, RecordedResult, TestPushEnd, UserRecord};
 
 /// The notifications of a node. Clones share everything.
 #[derive(Clone)]
@@ -62,7 +66,7 @@ impl Notifications {
     pub fn start(parts: NotificationParts, options: NotificationOptions) -> Self {
         let common = CommonParts::new(&parts, options);
         let homes = common.serve();
-        let notifiers = Arc::new(common.for_notifiers(Arc::clone(&parts.gateway)));
+        let notifiers = Arc::new(common.for_notifiers());
         let fan_outs = Arc::new(common.for_fan_outs(parts.heats, homes.clone()));
         let actors = Mutex::new(Some(start_actors(&parts.cluster, &fan_outs, &notifiers)));
         Self(Arc::new(RunningNotifications { homes, fan_outs, notifiers, gateway: parts.gateway, actors }))
@@ -122,6 +126,25 @@ impl Notifications {
     /// An open page showed a notification itself.
     pub async fn shown(&self, user: &UserId, session: SessionId, id: String) {
         self.0.homes.page_showed(user, session, id).await;
+    }
+
+    /// Why a user's last notifications were sent or not. `None`: the home does not respond, or its release keeps no record.
+    pub(crate) async fn record(&self, user: &UserId) -> Option<UserRecord> {
+        self.0.homes.record(user).await
+    }
+
+    /// Sends a test push to these devices of a user.
+    pub(crate) async fn test(
+        &self,
+        user: &UserId,
+        devices: Vec<PushDevice>,
+    ) -> Result<TestPushEnd, ClusterError> {
+        self.0.homes.test(user, devices).await
+    }
+
+    /// Drops what this node has recorded for a deleted account.
+    pub(crate) fn forget(&self, user: &UserId) {
+        self.0.notifiers.attempts.records.forget(user);
     }
 
     /// Takes a snapshot of the counters.

@@ -82,7 +82,7 @@ mod tests {
         let names = |some: Vec<&Operation>| some.iter().map(|it| it.name()).collect::<Vec<_>>().join(" ");
         assert_eq!(
             names(own),
-            "server_user server_delete_user server_rooms server_room server_set_room server_add_member server_remove_member server_send"
+            "server_user server_delete_user server_notifications server_test_push server_rooms server_room server_set_room server_add_member server_remove_member server_send"
         );
         assert_eq!(
             names(shared),

@@ -44,6 +44,7 @@ mod monitoring_access;
 mod namesakes;
 mod newcomers;
 mod node;
+mod notification_reports;
 mod notifications;
 mod older_data;
 mod openapi;

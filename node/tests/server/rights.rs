@@ -29,7 +29,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \
     sections set_sections set_community remove_logo test_mail \
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
-    server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
+    server_notifications server_test_push server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
     reauthenticate check_password limit_session \
     secret_device secret_room reset_person_key claim_key_packages commit secret_commit secret_send";
 

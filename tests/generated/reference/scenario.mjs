@@ -241,6 +241,9 @@ async function products(story) {
   await show(shop, 'server_rooms', { field: 'order', value: '7' });
   await show(shop, 'server_add_member', { room, user: 'jun', role: 'moderator' });
   await show(shop, 'server_send', { room, cid: 'paid', text: 'Order 7 is paid.' });
+  const isPaid = ({ notifications }) => notifications[0]?.reason === 'message';
+  await show(shop, 'server_notifications', { user: 'hana' }, isPaid);
+  await show(shop, 'server_test_push', { user: 'hana' });
   await show(shop, 'server_remove_member', { room, user: 'jun' });
   await call(shop, 'server_user', { subject: '4712', user: 'duri', name: 'Duri' });
   await show(shop, 'server_delete_user', { user: 'duri' });

@@ -21,7 +21,7 @@ use crate::people::{notifications::*, presence::*, *};
 use crate::rooms::{moderation::*, sections::*, *};
 use crate::search::*;
 use crate::secret::*;
-use crate::server::*;
+use crate::server::{notifications::*, *};
 use crate::staff::{accounts::*, audit::*, community::*, rooms::*, suspension::*, tunables::*, *};
 use crate::web_previews::*;
 use crate::webhooks::*;

@@ -135,7 +135,7 @@ pub enum AccountNotify {
 
 /// Hours of each day in which no notifications are sent. They may span midnight. A time that occurs twice when summer
 /// time ends refers to its first occurrence.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct QuietTimes {
     /// When it begins, such as `22:00`.
     pub from: String,
@@ -260,7 +260,7 @@ impl Check for NotificationShown {
 }
 
 /// Why something concerns the user.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = NotificationReason)]
 pub enum Reason {

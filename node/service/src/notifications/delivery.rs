@@ -2,7 +2,7 @@
 //! addresses.
 //!
 //! Reading order: `push` (what a push service gets), `message`, `pages`, `devices`, `destinations` with `device_limits` and
-//! `outages`, `addresses`.
+//! `outages`, `addresses`, `results` (what is recorded), `test_push`.
 
 pub(crate) mod addresses;
 mod destinations;
@@ -12,6 +12,8 @@ mod message;
 mod outages;
 mod pages;
 mod push;
+mod results;
+mod test_push;
 
 pub(super) use destinations::{BUSY_PAUSE, PAUSE_MAX, PushDestinations};
 pub(super) use devices::{DevicePusher, PushedDevices};

@@ -8,7 +8,7 @@
 //!
 //! Reading order: `decision` and `quiet_hours`; `homes` and `responder` (how requests arrive); `notices` with `attention` and `focus`;
 //! `mailbox`, `machine` (what is sent and stored next) and `actor`; `queue`, `queue_cursor` and `retries`; `attempt` with `due`
-//! and `expired`; `review`; `changes` (how all of it is stored).
+//! and `expired`; `review`; `changes` (how all of it is stored); `outcomes` and `inquiries` (what is recorded, and who asks).
 
 mod actor;
 mod attempt;
@@ -19,11 +19,13 @@ mod due;
 mod expired;
 mod focus;
 mod homes;
+mod inquiries;
 mod machine;
 #[cfg(test)]
 mod machine_tests;
 mod mailbox;
 mod notices;
+mod outcomes;
 mod queue;
 mod queue_cursor;
 mod quiet_hours;
@@ -38,6 +40,7 @@ pub(super) use changes::{NotificationStore, pages_by_shard};
 pub(super) use decision::{Urgency, is_wanted};
 pub(crate) use expired::SessionExpiry;
 pub(super) use homes::UserHomes;
+pub(super) use inquiries::HomeInquiries;
 pub(super) use notices::{NoticeReceiver, blocks_owner};
 pub(super) use responder::{NotificationResponder, NotificationsForPeers};
 pub(super) use review::InboxReviewer;

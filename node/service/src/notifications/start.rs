@@ -17,10 +17,11 @@ use super::delivery::{DevicePusher, OpenPages, PushDestinations, PushGateway};
 use super::fan_out::{self, FanOutParts};
 use super::metrics::NotificationCounters;
 use super::notifier::{
-    self, AttemptRunner, AttentionSource, InboxReviewer, NoticeReceiver, NotificationResponder,
-    NotificationStore, NotificationsForPeers, NotifierParts, UserHomes,
+    self, AttemptRunner, AttentionSource, HomeInquiries, InboxReviewer, NoticeReceiver,
+    NotificationResponder, NotificationStore, NotificationsForPeers, NotifierParts, UserHomes,
 };
 use super::options::NotificationOptions;
+use super::record::NotificationRecords;
 
 /// What notifications depend on.
 pub struct NotificationParts {
@@ -49,6 +50,8 @@ pub(super) struct CommonParts {
     store: Arc<NotificationStore>,
     attention: Arc<AttentionSource>,
     reviewer: Arc<InboxReviewer>,
+    destinations: Arc<PushDestinations>,
+    records: Arc<NotificationRecords>,
     counters: Arc<NotificationCounters>,
 }
 
@@ -71,8 +74,15 @@ impl CommonParts {
             Arc::clone(&store),
             options.focus,
         );
-        let reviewer =
-            InboxReviewer { cluster: cluster.clone(), facts: Arc::clone(&facts), store: Arc::clone(&store) };
+        let records = Arc::new(NotificationRecords::new());
+        let reviewer = InboxReviewer {
+            cluster: cluster.clone(),
+            facts: Arc::clone(&facts),
+            store: Arc::clone(&store),
+            records: Arc::clone(&records),
+        };
+        let destinations =
+            PushDestinations::new(Arc::clone(&parts.gateway), options.requests_max, options.timeout);
         Self {
             cluster: cluster.clone(),
             options,
@@ -81,13 +91,14 @@ impl CommonParts {
             store,
             attention: Arc::new(attention),
             reviewer: Arc::new(reviewer),
+            destinations: Arc::new(destinations),
+            records,
             counters: Arc::default(),
         }
     }
 
-    pub(super) fn for_notifiers(&self, gateway: Arc<dyn PushGateway>) -> NotifierParts {
-        let destinations =
-            Arc::new(PushDestinations::new(gateway, self.options.requests_max, self.options.timeout));
+    pub(super) fn for_notifiers(&self) -> NotifierParts {
+        let destinations = Arc::clone(&self.destinations);
         let pusher = DevicePusher {
             cluster: self.cluster.clone(),
             destinations: Arc::clone(&destinations),
@@ -101,6 +112,7 @@ impl CommonParts {
             attention: Arc::clone(&self.attention),
             pages: Arc::clone(&self.pages),
             pusher,
+            records: Arc::clone(&self.records),
             counters: Arc::clone(&self.counters),
             expiry: OnceLock::new(),
             started: Instant::now(),
@@ -132,15 +144,23 @@ impl CommonParts {
         let notices = NoticeReceiver {
             cluster: self.cluster.clone(),
             later: self.options.later,
+            records: Arc::clone(&self.records),
             facts: Arc::clone(&self.facts),
             attention: Arc::clone(&self.attention),
             reviewer: Arc::clone(&self.reviewer),
             store: Arc::clone(&self.store),
             counters: Arc::clone(&self.counters),
         };
+        let inquiries = HomeInquiries {
+            cluster: self.cluster.clone(),
+            store: Arc::clone(&self.store),
+            destinations: Arc::clone(&self.destinations),
+            records: Arc::clone(&self.records),
+        };
         let responder = Arc::new(NotificationResponder {
             cluster: self.cluster.clone(),
             notices,
+            inquiries,
             reviewer: Arc::clone(&self.reviewer),
             store: Arc::clone(&self.store),
             attention: Arc::clone(&self.attention),

@@ -2,12 +2,13 @@
 //! and the order of fields never change.
 
 mod facts;
+mod record;
 
 use std::time::Duration;
 
 use madang_actors::views::PageNotification;
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{NotificationReason, NotificationSubject, RoomClass};
+use madang_model::row::{NotificationReason, NotificationSubject, PushDevice, RoomClass};
 use madang_model::serialize_row;
 use madang_rules::command::{MarkerMove, NotificationIntent};
 use serde::{Deserialize, Serialize};
@@ -17,6 +18,7 @@ pub(crate) use facts::{
     ALL_MESSAGES, FactsDetail, FactsQuery, MessagePreview, NO_PLAIN_MESSAGES, NotificationAbout,
     NotifyChoice, SharedAccount,
 };
+pub(crate) use record::{RecordedCause, RecordedNotification, RecordedResult, TestPushEnd, UserRecord};
 
 /// The most notices, changes or queries in one request or command.
 pub(crate) const PAGE_ITEMS_MAX: usize = 200;
@@ -144,6 +146,12 @@ pub(crate) enum NotificationRequest {
     /// To the user's home: a device shows this room, or none.
     #[serde(rename = "16")]
     Focus(UserId, SessionId, Option<RoomId>),
+    /// To the user's home: why were the last notifications sent or not? 0.6.0 refuses it.
+    #[serde(rename = "30")]
+    Record(UserId),
+    /// To the user's home: send a test to these devices. 0.6.0 refuses it.
+    #[serde(rename = "31")]
+    TestPush(UserId, Vec<PushDevice>),
 }
 
 /// The answer of a node.
@@ -164,6 +172,10 @@ pub(crate) enum NotificationReply {
     /// In the order of the request.
     #[serde(rename = "7")]
     Facts(Vec<Option<InboxCause>>),
+    #[serde(rename = "30")]
+    Record(UserRecord),
+    #[serde(rename = "31")]
+    Tested(TestPushEnd),
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! `madang user`: lists accounts, gives new passwords, suspends users and appoints staff.
 
 mod invitations;
+mod notifications;
 mod report;
 mod reset_link;
 mod text;
@@ -50,8 +51,16 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         output: Output,
     },
-    /// Show an account: devices, rooms, role, suspension.
+    /// Show an account: devices, rooms, role, suspension, and why its last notifications were sent or not.
     Show {
+        #[command(flatten)]
+        user: UserName,
+
+        #[command(flatten)]
+        output: Output,
+    },
+    /// Send a test push to a user's devices, and show the result of each.
+    TestPush {
         #[command(flatten)]
         user: UserName,
 
@@ -258,13 +267,8 @@ fn reason(text: &str) -> Result<String, String> {
 pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
     match action {
         UserAction::List { search, limit, next, output } => list(search, limit, next, output),
-        UserAction::Show { user: UserName { user }, output: Output { json, contact } } => {
-            let mut contact = contact.open()?;
-            let found = wait(async {
-                Ok(contact.account(async |node| client::show(&node, user.clone()).await).await?)
-            })?;
-            shown(json, &DetailsReport::new(found), text::details)
-        }
+        UserAction::Show { user: UserName { user }, output } => notifications::show(&user, output),
+        UserAction::TestPush { user: UserName { user }, output } => notifications::test_push(&user, output),
         UserAction::Password { user: UserName { user }, output: Output { json, contact } } => {
             let mut contact = contact.open()?;
             let renew = async |node| client::renew_password(&node, user.clone()).await;

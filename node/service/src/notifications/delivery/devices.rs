@@ -12,6 +12,7 @@ use madang_model::row::{PushAddress, PushDevice, QueuedPushRow};
 use super::destinations::PushDestinations;
 use super::push::{PushMessage, PushOutcome};
 use crate::notifications::metrics::{NotificationCounters, count};
+use crate::notifications::wire::RecordedResult;
 
 /// An older notification is not postponed any more, but uses its tries. So a service that never returns leaves no queue.
 const POSTPONED_WITHIN_MS: u64 = 24 * 3_600_000;
@@ -27,6 +28,8 @@ pub(crate) struct PushedDevices {
     pub(crate) again: Option<Duration>,
     /// To some nothing was sent; the shortest time until one of them may have a place.
     pub(crate) postponed: Option<Duration>,
+    /// The result of each device, for the record.
+    pub(crate) results: Vec<RecordedResult>,
 }
 
 impl PushedDevices {
@@ -78,17 +81,22 @@ impl DevicePusher {
             let outcome = tokio::select! {
                 biased;
                 outcome = self.destinations.send(push, is_still_due()) => outcome,
-                () = self.replaced(row, is_ready) => return (device, unknown),
+                () = self.replaced(row, is_ready) => {
+                    let result = RecordedResult::unanswered(device.session, self.cluster.now_ms());
+                    return (device, unknown, result);
+                }
             };
             under_way.fetch_sub(1, Ordering::Relaxed);
             if outcome == Ok(PushOutcome::Taken) && !is_page {
                 count(&self.counters.pushed);
             }
-            (device, outcome)
+            let result = RecordedResult::of(&device, &outcome, self.cluster.now_ms());
+            (device, outcome, result)
         });
         let may_wait = self.cluster.now_ms().abs_diff(row.at_ms) < POSTPONED_WITHIN_MS;
         let mut pushed = PushedDevices::default();
-        for (device, outcome) in join_all(pushes).await {
+        for (device, outcome, result) in join_all(pushes).await {
+            pushed.results.push(result);
             match outcome {
                 Ok(PushOutcome::Taken | PushOutcome::Refused { .. }) => pushed.reached.push(device.session),
                 Ok(PushOutcome::Gone) => pushed.gone.push(device),

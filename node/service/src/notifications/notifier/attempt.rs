@@ -10,6 +10,7 @@ use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, PushDevice, QueuedPushRow, ShownCounts, ShownInNotification,
     Switch,
 };
+use madang_protocol::server::notifications::{DeviceResult, NotificationOutcome};
 use madang_rules::account::notifications::add_entry;
 use madang_rules::command::{NotificationDelivery, NotificationOp};
 use tokio::time::{Instant, timeout};
@@ -18,6 +19,7 @@ use super::attention::AttentionSource;
 use super::due::DueRow;
 use super::expired::{SessionExpiry, take_expired};
 use super::mailbox::{AttemptOutcome, NotificationAttempt, PreparedReads};
+use super::outcomes;
 use super::retries::{pause_after, wait_left};
 use super::review::{InboxReviewer, ReviewScope, badge_of};
 use crate::notifications::content::{FactsReader, FactsSource, UserFacts};
@@ -27,7 +29,8 @@ use crate::notifications::delivery::{
 };
 use crate::notifications::metrics::{NotificationCounters, count};
 use crate::notifications::options::NotificationOptions;
-use crate::notifications::wire::DatedFacts;
+use crate::notifications::record::NotificationRecords;
+use crate::notifications::wire::{DatedFacts, RecordedResult};
 
 /// For so long after its start a node may reach no other shard. That counts as no try, or each start would lengthen the pause.
 const LINKED_WITHIN: Duration = Duration::from_secs(5);
@@ -56,6 +59,7 @@ pub(crate) struct AttemptRunner {
     pub(crate) attention: Arc<AttentionSource>,
     pub(crate) pages: Arc<OpenPages>,
     pub(crate) pusher: DevicePusher,
+    pub(crate) records: Arc<NotificationRecords>,
     pub(crate) counters: Arc<NotificationCounters>,
     /// Notifications wait until the service has set it.
     pub(crate) expiry: OnceLock<Box<dyn SessionExpiry>>,
@@ -165,9 +169,22 @@ impl AttemptRunner {
         let rings = decided.as_ref().is_some_and(|decided| decided.due.change.is_none());
         if !row.is_update && !rings {
             count(&self.counters.read_before);
+            self.record(row, outcomes::of_silence(row, &recipient, self.cluster.now_ms()), Vec::new());
         }
         let Some(decided) = decided else { return Ok(Some(PushAttempt::default())) };
-        Ok(Some(self.send(self.due_row(row, &recipient, &inbox), decided, &attempt).await))
+        let (mut pushed, shown) = self.send(self.due_row(row, &recipient, &inbox), decided, &attempt).await;
+        let outcome = outcomes::of_attempt(&pushed);
+        let results = std::mem::take(&mut pushed.results);
+        if rings {
+            self.record(row, outcome, results);
+        } else {
+            self.records.pushed(&row.user, results, self.cluster.now_ms());
+        }
+        Ok(Some((pushed, shown)))
+    }
+
+    fn record(&self, row: &QueuedPushRow, outcome: NotificationOutcome, results: Vec<RecordedResult>) {
+        self.records.attempted(&row.user, row.into(), outcome, results, self.cluster.now_ms());
     }
 
     fn due_row<'a>(
@@ -231,7 +248,11 @@ impl AttemptRunner {
         };
         let mut pushed =
             self.pusher.push_to_all(row, pushes, recipient.settings.devices.len(), is_still_due).await;
+        let result = |session, result| RecordedResult::plain(session, result, self.cluster.now_ms());
+        pushed.results.extend(on_pages.iter().map(|session| result(*session, DeviceResult::Shown)));
         for device in expired {
+            pushed.results.retain(|one| one.session != device.session);
+            pushed.results.push(result(device.session, DeviceResult::SessionExpired));
             if let Some(index) = pushed.reached.iter().position(|session| *session == device.session) {
                 pushed.reached.remove(index);
                 pushed.gone.push(device);
@@ -328,9 +349,12 @@ impl AttemptRunner {
     fn outcome(&self, row: &QueuedPushRow, (pushed, shown): PushAttempt, is_early: bool) -> AttemptOutcome {
         let again_after = self.next_attempt(row, &pushed, is_early);
         let again_after_ms = again_after.and_then(|wait| u64::try_from(wait.as_millis()).ok());
-        let PushedDevices { reached, gone, again, postponed } = pushed;
+        let PushedDevices { reached, gone, again, postponed, .. } = pushed;
         if again.is_some() {
             count(if again_after.is_some() { &self.counters.retried } else { &self.counters.given_up });
+        }
+        if again.is_some() && again_after.is_none() && !row.is_update {
+            self.record(row, NotificationOutcome::GivenUp, Vec::new());
         }
         let is_postponed = if again.is_some() { is_early } else { postponed.is_some() };
         let subject = row.subject.clone();

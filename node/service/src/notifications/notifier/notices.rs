@@ -12,6 +12,7 @@ use madang_model::id::ShardId;
 use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomClass, Switch,
 };
+use madang_protocol::server::notifications::NotificationOutcome;
 use madang_rules::command::{NotificationIntent, NotificationOp, PushTiming};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
@@ -20,9 +21,11 @@ use super::attention::AttentionSource;
 use super::changes::{NotificationStore, pages_by_shard, stored};
 use super::decision::{DecisionFacts, NotificationDecision, Urgency, decide};
 use super::mailbox::{NewNotification, NotifierMessage, PreparedReads};
+use super::outcomes;
 use super::review::InboxReviewer;
 use crate::notifications::content::{FactsReader, FactsSource, UserFacts, choice_of};
 use crate::notifications::metrics::{NotificationCounters, count};
+use crate::notifications::record::NotificationRecords;
 use crate::notifications::wire::{
     CompleteNotice, DELAYED_FOR, DelayedUsers, FactsDetail, InboxCause, InboxRecheck, NoticeText,
     UserAttention, UserNotice,
@@ -52,6 +55,7 @@ pub(crate) struct NoticeReceiver {
     pub(crate) cluster: Cluster,
     /// See [`crate::notifications::NotificationOptions::later`].
     pub(crate) later: Duration,
+    pub(crate) records: Arc<NotificationRecords>,
     pub(crate) facts: Arc<FactsSource>,
     pub(crate) attention: Arc<AttentionSource>,
     pub(crate) reviewer: Arc<InboxReviewer>,
@@ -153,6 +157,9 @@ impl NoticeReceiver {
             notice.reason == Reason::Message && matches!(notice.subject, NotificationSubject::Room(_));
         // It rings nowhere and enters no inbox, or the state machine would drop it as a repeat.
         if is_plain && (recipient.settings.devices.is_empty() || recipient.push.seq >= notice.seq) {
+            if recipient.push.seq < notice.seq {
+                self.record_dropped(&notice, NotificationOutcome::NoDevice);
+            }
             return Ok(None);
         }
         let has_blocks = reader.has_blocks(&notice.to).await?;
@@ -160,6 +167,7 @@ impl NoticeReceiver {
             && (reader.is_blocking(&notice.to, &notice.by).await?
                 || matches!(Box::pin(blocks_owner(cluster, &notice)).await, Ok(true)));
         if notice.since_ms > 0 && (is_blocked || notice.by == notice.to) {
+            self.record_dropped(&notice, NotificationOutcome::Blocked);
             let Some(older) = Box::pin(self.older_notice(notice, &recipient)).await? else { return Ok(None) };
             notice = older;
             text = None;
@@ -183,6 +191,13 @@ impl NoticeReceiver {
         // The room has counted the unread messages of all authors.
         let text = text.filter(|text| !has_blocks || text.about.unread <= 1);
         Ok(Some(RecipientRows { notice, text, recipient, is_shown, displaces, stays_delayed, is_blocked }))
+    }
+
+    /// Records a notice that ends before its decision. Nobody misses a notification of their own message.
+    fn record_dropped(&self, notice: &UserNotice, outcome: NotificationOutcome) {
+        if notice.by != notice.to {
+            self.records.decided(&notice.to, notice.into(), outcome, self.cluster.now_ms());
+        }
     }
 
     /// For a plain message that does not concern its user: the notice of the newest one that does, of those that it stands for.
@@ -214,6 +229,8 @@ impl NoticeReceiver {
         urgency: Urgency,
         read_at: Instant,
     ) -> Option<NewNotification> {
+        let cause = (&notice).into();
+        let now_ms = self.cluster.now_ms();
         let UserNotice { to, subject, reason, by, seq, at_ms, is_hot, class, since_ms: _ } = notice;
         let is_looking = attention == Some(UserAttention::Looking);
         let facts = DecisionFacts {
@@ -221,9 +238,15 @@ impl NoticeReceiver {
             is_looking,
             is_hot,
             is_shown,
-            ..DecisionFacts::of(&recipient, reason, class, self.cluster.now_ms())
+            ..DecisionFacts::of(&recipient, reason, class, now_ms)
         };
         let decision = decide(facts, self.later);
+        self.records.decided(
+            &to,
+            cause,
+            outcomes::of_decision(facts, decision.ring, &recipient, now_ms),
+            now_ms,
+        );
         if decision == NotificationDecision::NOTHING {
             return None;
         }

@@ -12,6 +12,7 @@ use tokio::sync::oneshot;
 
 use super::attention::AttentionSource;
 use super::changes::NotificationStore;
+use super::inquiries::HomeInquiries;
 use super::mailbox::NotifierMessage;
 use super::notices::NoticeReceiver;
 use super::review::InboxReviewer;
@@ -24,6 +25,7 @@ use crate::notifications::wire::{NotificationReply as Reply, NotificationRequest
 pub(crate) struct NotificationResponder {
     pub(crate) cluster: Cluster,
     pub(crate) notices: NoticeReceiver,
+    pub(crate) inquiries: HomeInquiries,
     pub(crate) reviewer: Arc<InboxReviewer>,
     pub(crate) store: Arc<NotificationStore>,
     pub(crate) attention: Arc<AttentionSource>,
@@ -68,6 +70,12 @@ impl NotificationResponder {
                 Request::ShowAll(page) => {
                     let connected = page.iter().map(|notification| self.pages.show_here(notification));
                     return Ok(Reply::AllConnected(connected.collect()));
+                }
+                Request::Record(user) => {
+                    return Box::pin(self.inquiries.record(&user)).await.map(Reply::Record);
+                }
+                Request::TestPush(user, devices) => {
+                    return Box::pin(self.inquiries.test(&user, &devices)).await.map(Reply::Tested);
                 }
                 Request::Review(reviews) => self.reviewer.receive_reviews(reviews).await?,
                 Request::Settle(user) => self.settle(user).await,

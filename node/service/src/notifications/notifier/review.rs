@@ -16,6 +16,7 @@ use madang_rules::command::{InboxCorrection, NotificationOp};
 use super::changes::{NotificationStore, pages_by_shard};
 use super::mailbox::NotifierMessage;
 use crate::notifications::content::{FactsReader, FactsSource, UserFacts, choice_of};
+use crate::notifications::record::NotificationRecords;
 use crate::notifications::wire::{ALL_MESSAGES, FactsDetail, InboxCause, InboxRecheck, NO_PLAIN_MESSAGES};
 
 /// How long an entry stays in an inbox.
@@ -77,6 +78,7 @@ pub(crate) struct InboxReviewer {
     pub(crate) cluster: Cluster,
     pub(crate) facts: Arc<FactsSource>,
     pub(crate) store: Arc<NotificationStore>,
+    pub(crate) records: Arc<NotificationRecords>,
 }
 
 impl InboxReviewer {
@@ -186,6 +188,11 @@ impl InboxReviewer {
         }
         if let ReviewScope::Room(room) = scope {
             corrections.extend(read_before_due(facts, room).await?);
+        }
+        for correction in &corrections {
+            if let InboxCorrection::Read(subject, seq) = correction {
+                self.records.read(facts.user, subject, *seq);
+            }
         }
         // A number that falls while the user reads is not sent: the user is looking at the room.
         let sends_counts = scope != ReviewScope::All && facts.read.is_empty();

@@ -146,6 +146,7 @@ struct Removal<'a> {
 
 impl Removal<'_> {
     async fn run(&self) -> Result<(), ServiceError> {
+        self.notifications.forget(self.user);
         // One page in each round, so that a long list does not hold up other accounts. What is done leaves the list.
         let (page, next) = ShardReaders::new(self.cluster).page_of_rooms(self.user, None).await?;
         // The format is not checked: this node may hear of a switch later than of the deletion, and a leader reads its own rows.

@@ -4,6 +4,8 @@ use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
 use madang_model::id::{LinkId, SessionId, UserId};
 use madang_model::row::{BotScopes, RoomLink, StaffRole};
+use madang_protocol::server::notifications::{NotificationReport, TestedDevices};
+use serde::de::DeserializeOwned;
 
 use super::credentials::{CredentialId, WaitingCredential};
 use super::wire::{AccountAnswer, AccountDetails, AccountPage, AccountRefusal, AccountRequest};
@@ -31,6 +33,16 @@ pub async fn show(node: &Operator, user: UserId) -> Answered<AccountDetails> {
         AccountAnswer::Show(details) => Ok(Ok(details)),
         other => refused(other),
     }
+}
+
+/// Why a user was notified or not.
+pub async fn notifications(node: &Operator, user: UserId) -> Answered<NotificationReport> {
+    from_json(ask(node, AccountRequest::Notifications(user)).await?)
+}
+
+/// Sends a test push to a user's devices.
+pub async fn test_push(node: &Operator, user: UserId) -> Answered<TestedDevices> {
+    from_json(ask(node, AccountRequest::TestPush(user)).await?)
 }
 
 /// Gives an account a new random password, and ends all its sessions. Answers the password.
@@ -148,6 +160,13 @@ pub async fn waiting_credentials(node: &Operator) -> Answered<Option<Vec<Waiting
 /// Revokes one of them.
 pub async fn revoke_credential(node: &Operator, id: CredentialId) -> Answered<()> {
     done(ask(node, AccountRequest::RevokeCredential(id)).await?)
+}
+
+fn from_json<T: DeserializeOwned>(answer: AccountAnswer) -> Answered<T> {
+    let AccountAnswer::Json(text) = answer else { return refused(answer) };
+    serde_json::from_str(&text).map(Ok).map_err(|error| ClusterError::Unavailable {
+        why: format!("the node runs another release than the command line: {error}"),
+    })
 }
 
 fn links(answer: AccountAnswer) -> Answered<Vec<RoomLink>> {

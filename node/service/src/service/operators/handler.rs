@@ -6,7 +6,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
+use madang_model::id::UserId;
 use madang_model::row::ResetLinkMaker;
+use serde::Serialize;
 
 use super::accounts::operator;
 use super::wire::{AccountAnswer, AccountRefusal, AccountRequest};
@@ -40,6 +42,8 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             Ok(AccountAnswer::List(service.all_accounts(&search, limit, next.as_deref()).await?))
         }
         AccountRequest::Show(user) => Ok(AccountAnswer::Show(service.account_details(&user).await?)),
+        AccountRequest::Notifications(user) => Ok(json(&service.notification_report(&user).await?)),
+        AccountRequest::TestPush(user) => test_push(service, &user).await,
         AccountRequest::RenewPassword(user) => {
             Ok(AccountAnswer::Password(service.renew_password_as(&user, operator()?.0).await?))
         }
@@ -90,6 +94,21 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
         AccountRequest::Invitations => Ok(AccountAnswer::Invitations(service.valid_invitations().await?)),
         AccountRequest::RevokeInvitation(link) => service.revoke_invitation_by_operator(link).await,
     }
+}
+
+async fn test_push(service: &Service, user: &UserId) -> Result<AccountAnswer, ServiceError> {
+    match service.test_push(user, None).await {
+        Err(ServiceError::RateLimited { retry_after_ms }) => {
+            let why =
+                format!("{user} has had too many test pushes: wait {} s", retry_after_ms.div_ceil(1_000));
+            Ok(AccountAnswer::Refused(AccountRefusal::Other(why)))
+        }
+        tested => Ok(json(&tested?)),
+    }
+}
+
+fn json(response: &impl Serialize) -> AccountAnswer {
+    AccountAnswer::Json(serde_json::json!(response).to_string())
 }
 
 /// The refusal for the operator. Errors: the cluster cannot answer now.

@@ -105,6 +105,12 @@ pub(super) enum AccountRequest {
     /// The link with which the first admin signs up. From format 16 on.
     #[serde(rename = "40")]
     FirstAdmin,
+    /// Why a user was notified or not.
+    #[serde(rename = "60")]
+    Notifications(UserId),
+    /// Sends a test push to a user's devices.
+    #[serde(rename = "61")]
+    TestPush(UserId),
 }
 
 /// The answer of a node.
@@ -133,6 +139,9 @@ pub(super) enum AccountAnswer {
     /// The code of a reset link, and when it expires.
     #[serde(rename = "9")]
     ResetLink(String, u64),
+    /// The JSON that a server key gets for the same request.
+    #[serde(rename = "60")]
+    Json(String),
 }
 
 /// Why a node refuses.
@@ -246,6 +255,9 @@ mod tests {
         check(&AccountRequest::Invite { for_ms: Some(5), uses_max: None }, "81a1389205c0");
         check(&AccountRequest::Invitations, "a139");
         check(&AccountRequest::FirstAdmin, "a23430");
+        check(&AccountRequest::Notifications(user.clone()), &format!("81a23630{jun}"));
+        check(&AccountRequest::TestPush(user.clone()), &format!("81a23631{jun}"));
+        check(&AccountAnswer::Json("1".into()), "81a23630a131");
         let link = LinkId([4; 16]);
         check(&AccountRequest::RevokeInvitation(link), &format!("81a23130c410{}", "04".repeat(16)));
         check(&AccountRequest::RemoveSecondFactor(user.clone()), &format!("81a23330{jun}"));

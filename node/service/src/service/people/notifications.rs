@@ -82,19 +82,9 @@ impl Service {
                 .is_some_and(|row| self.now_ms().saturating_sub(row.created_ms) < NEW_ACCOUNT_MS),
             show: row.show.into(),
             notify: row.notify.into(),
-            quiet_hours: row.quiet_hours.map(|hours| QuietTimes {
-                from: time_text(hours.from_minute),
-                to: time_text(hours.to_minute),
-                time_zone: hours.time_zone,
-            }),
+            quiet_hours: row.quiet_hours.map(quiet_times),
             paused_until_ms: row.paused.holds(self.now_ms()).then_some(row.paused.0),
-            device: mine.map(|device| match device.address {
-                PushAddress::Page => DeviceType::Page,
-                PushAddress::Web { .. } => DeviceType::Web,
-                PushAddress::Fcm(_) => DeviceType::Fcm,
-                PushAddress::Apns(_) => DeviceType::Apns,
-                PushAddress::Webhook(_) => DeviceType::Webhook,
-            }),
+            device: mine.map(|device| device_type(&device.address)),
             web_push_key: self.0.notifications.gateway().ways().web_push_key,
         })
     }
@@ -252,6 +242,24 @@ impl Service {
         let subject = NotificationSubject::ContactRequest(caller.user.clone());
         let reason = NotificationReason::ContactRequest;
         self.0.notifications.concern(other, subject, reason, &caller.user).await;
+    }
+}
+
+pub(super) fn quiet_times(hours: QuietHours) -> QuietTimes {
+    QuietTimes {
+        from: time_text(hours.from_minute),
+        to: time_text(hours.to_minute),
+        time_zone: hours.time_zone,
+    }
+}
+
+pub(super) fn device_type(address: &PushAddress) -> DeviceType {
+    match address {
+        PushAddress::Page => DeviceType::Page,
+        PushAddress::Web { .. } => DeviceType::Web,
+        PushAddress::Fcm(_) => DeviceType::Fcm,
+        PushAddress::Apns(_) => DeviceType::Apns,
+        PushAddress::Webhook(_) => DeviceType::Webhook,
     }
 }
 

@@ -217,7 +217,7 @@ fn duration(lasts_ms: u64) -> String {
 }
 
 /// People choose these texts: control characters in them must not reach the terminal.
-fn printable(text: &str) -> String {
+pub(super) fn printable(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
@@ -227,12 +227,12 @@ pub(in crate::cli) fn date(at_ms: u64) -> String {
 }
 
 /// A minute in UTC, such as 2026-12-23 07:05.
-fn minute(at_ms: u64) -> String {
+pub(super) fn minute(at_ms: u64) -> String {
     timestamp(at_ms).strftime("%Y-%m-%d %H:%M").to_string()
 }
 
 /// A time after the year 9999 is shown as the last one that the calendar has.
-fn timestamp(at_ms: u64) -> Timestamp {
+pub(super) fn timestamp(at_ms: u64) -> Timestamp {
     let at_ms = i64::try_from(at_ms).unwrap_or(i64::MAX);
     Timestamp::from_millisecond(at_ms).unwrap_or(Timestamp::MAX)
 }
