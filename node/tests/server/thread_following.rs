@@ -19,7 +19,7 @@ async fn next_notification(client: &mut Client) -> Value {
     loop {
         let push = client.push("notification").await;
         client.ask("notification_shown", json!({ "id": push["id"] })).await;
-        if push["reason"] != "invitation" {
+        if push["reason"] != "invitation" && push["reason"] != "login" {
             return json!([push["reason"], push["seq"]]);
         }
     }

@@ -10,6 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use madang_loadtest::local::SECRET;
+use madang_test_support::ask_until;
 use madang_tests::frozen::{Archive, Exchange, FrozenHost, KILLED, Question, STOPPED, Testimony, unpack};
 use madang_tests::node::binary;
 use madang_tests::people::LIMIT;
@@ -182,6 +183,32 @@ async fn opens_and_goes_on(format: u64) {
     let node = host.start(&data).await;
     assert_none("after the upgrade", &shown_otherwise(&node.url, &said).await);
     goes_on(&node.url, &said).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn threads_are_followed_and_unfollowed_only_once_the_upgrade_is_finished() {
+    let Some(Thawed { home, said, host }) = thaw(FORMAT_BEFORE) else { return };
+    let node = host.start(&home.path().join(STOPPED)).await;
+    let session = said.logins[0].question.ask(&node.url).await.body;
+    let ask = async |method: &str, path: &str, body: Value| {
+        let question = Question {
+            who: session["user"].to_string(),
+            token: session["token"].as_str().map(str::to_owned),
+            method: method.to_owned(),
+            path: format!("/v1/rooms/{}/messages{path}", said.room),
+            body,
+        };
+        question.ask(&node.url).await
+    };
+    let root = ask("POST", "", json!({ "cid": "root", "text": "Lunch?" })).await;
+    let path = format!("/{}/follow", root.body["seq"]);
+    for method in ["POST", "DELETE"] {
+        assert_eq!(ask(method, &path, Value::Null).await.status, 403);
+    }
+    host.operate(&["upgrade", "--finish", "--yes"]);
+    for method in ["POST", "DELETE"] {
+        ask_until(method, LIMIT, async || ask(method, &path, Value::Null).await.status == 200).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
