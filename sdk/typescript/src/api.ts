@@ -4037,6 +4037,16 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Follows the thread under a message, so that its replies notify the caller. */
+  follow_thread: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+    };
+    answer: ReadMark;
+  };
   /** Forwards a text or media message from a room that the caller has joined. */
   forward: {
     request: {
@@ -5304,6 +5314,16 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Unfollows the thread under a message, and marks it as read. */
+  unfollow_thread: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+    };
+    answer: ReadMark;
+  };
   /** Unmutes a member. */
   unmute: {
     request: {
@@ -5516,6 +5536,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   finish: true,
   first_admin: true,
   focus: true,
+  follow_thread: true,
   forward: true,
   history: true,
   inbox: true,
@@ -5587,6 +5608,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   threads: true,
   tunables: true,
   unarchive: true,
+  unfollow_thread: true,
   unread: true,
   unsave_message: true,
   vote: true,

@@ -85,6 +85,12 @@ test('the list of rooms counts what is unread, and follows other devices', async
   await counts(0, 0);
   await jun.call('unblock', { user: 'minji.r' });
   await counts(1, 1);
+  await jun.call('follow_thread', { room, seq });
+  assert.equal(mine(jun).threads[0].thread, seq);
+  await until(() => mine(phone).threads?.length === 1);
+  await jun.call('unfollow_thread', { room, seq });
+  assert.equal(mine(jun).threads, undefined);
+  await until(() => mine(phone).threads === undefined);
   await minji.call('delete', { room, seq });
   await counts(0, 0);
   await minji.call('set_room', { room, title: 'yard' });

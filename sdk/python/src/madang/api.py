@@ -251,7 +251,7 @@ StateAsked: TypeAlias = Literal['online', 'idle', 'invisible', 'visible']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
 
-REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
+REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "follow_thread", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unfollow_thread", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
 """The operations that are safe to retry."""
 REPEATABLE_WITH = {"create_bot_token": "secret", "edit": "cid", "server_room": "key"}
 """These are safe to retry if the request has that field."""
@@ -474,6 +474,10 @@ class Calls(ABC):
     async def focus(self, *, room: str | None = None) -> Empty:
         """Reports which room the user is looking at on this device."""
         return await self._call("focus", "POST", "/v1/me/focus", locals())
+
+    async def follow_thread(self, room: str, seq: int) -> ReadMark:
+        """Follows the thread under a message, so that its replies notify the caller."""
+        return await self._call("follow_thread", "POST", "/v1/rooms/{room}/messages/{seq}/follow", locals())
 
     async def forward(self, room: str, *, from_room: str, from_seq: int, after: str | None = None, cid: str | None = None) -> Sent:
         """Forwards a text or media message from a room that the caller has joined."""
@@ -959,6 +963,10 @@ class Calls(ABC):
         """Unblocks a user."""
         return await self._call("unblock", "DELETE", "/v1/me/blocks/{user}", locals())
 
+    async def unfollow_thread(self, room: str, seq: int) -> ReadMark:
+        """Unfollows the thread under a message, and marks it as read."""
+        return await self._call("unfollow_thread", "DELETE", "/v1/rooms/{room}/messages/{seq}/follow", locals())
+
     async def unmute(self, room: str, user: str) -> Empty:
         """Unmutes a member."""
         return await self._call("unmute", "DELETE", "/v1/rooms/{room}/mutes/{user}", locals())
@@ -1205,6 +1213,10 @@ class SyncCalls(ABC):
     def focus(self, *, room: str | None = None) -> Empty:
         """Reports which room the user is looking at on this device."""
         return self._call("focus", "POST", "/v1/me/focus", locals())
+
+    def follow_thread(self, room: str, seq: int) -> ReadMark:
+        """Follows the thread under a message, so that its replies notify the caller."""
+        return self._call("follow_thread", "POST", "/v1/rooms/{room}/messages/{seq}/follow", locals())
 
     def forward(self, room: str, *, from_room: str, from_seq: int, after: str | None = None, cid: str | None = None) -> Sent:
         """Forwards a text or media message from a room that the caller has joined."""
@@ -1689,6 +1701,10 @@ class SyncCalls(ABC):
     def unblock(self, user: str) -> Empty:
         """Unblocks a user."""
         return self._call("unblock", "DELETE", "/v1/me/blocks/{user}", locals())
+
+    def unfollow_thread(self, room: str, seq: int) -> ReadMark:
+        """Unfollows the thread under a message, and marks it as read."""
+        return self._call("unfollow_thread", "DELETE", "/v1/rooms/{room}/messages/{seq}/follow", locals())
 
     def unmute(self, room: str, user: str) -> Empty:
         """Unmutes a member."""

@@ -62,6 +62,7 @@ const ANSWERS_ROOM = new Set<OperationName>([
   'set_room',
   'unarchive',
 ]);
+const ANSWERS_READ_MARK = new Set<OperationName>(['follow_thread', 'mark_read', 'mark_unread', 'unfollow_thread']);
 const ROOMS_PAGE = 100;
 const BLOCKS_PAGE = 200;
 
@@ -212,7 +213,7 @@ export class RoomSync {
   answered(operation: OperationName, request: object, answer: object): void {
     const room = 'room' in request ? String(request.room) : '';
     if (ANSWERS_ROOM.has(operation)) this.#add(answer as Room);
-    else if (operation === 'mark_read' || operation === 'mark_unread') this.#counter.marked(room, answer as ReadMark);
+    else if (ANSWERS_READ_MARK.has(operation)) this.#counter.marked(room, answer as ReadMark);
     else if (operation === 'leave' || operation === 'decline') this.#remove(room);
     else if (operation === 'vote') {
       const { seq, answers } = request as Operations['vote']['request'];

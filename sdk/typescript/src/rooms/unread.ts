@@ -130,7 +130,7 @@ export class UnreadCounter {
     this.#early.delete(id);
   }
 
-  /** The push `read`, or the answer to `mark_read` or `mark_unread`. */
+  /** The push `read`, or the answer to an operation that changes markers, such as `mark_read`. */
   marked(id: string, mark: ReadMark): void {
     const room = this.#rooms.get(id);
     if (room === undefined) return;
