@@ -305,6 +305,37 @@ test('on a phone a thread covers its room, and the back button closes it', async
   await phone.context.close();
 });
 
+test('a thread is unfollowed and followed again, and the other device of the user knows', async () => {
+  const root = await host.post(`rooms/${room}/messages`, { cid: 'gate', text: 'Who paints the gate?' });
+  await guest.post(`rooms/${room}/messages`, { cid: 'gate-1', text: 'Not me', thread: root.seq });
+  const phone = await personAt(browser, node.url, { phone: true, locale: 'ko-KR' });
+  await phone.logIn(id('haru'));
+  const button = (person, name) => thread(person).getByRole('button', { name, exact: true });
+  for (const person of [haru, phone]) {
+    await person.page.goto(`${node.url}/#${room}`);
+    await person.rowOf('paints the gate').locator('[data-do=open-thread]').click();
+  }
+  await host.post(`rooms/${room}/messages`, { cid: 'gate-2', text: 'Green, please', thread: root.seq });
+  await replies(phone).getByText('Green, please').waitFor();
+  await button(haru, 'Unfollow').waitFor();
+  await checkView(phone, 'followed thread');
+  await phone.shot('thread-followed-ko');
+  const isListed = async () => (await guest.get('me/threads')).threads.some((each) => each.root.seq === root.seq);
+
+  await button(phone, '알림 끄기').click();
+  await button(phone, '알림 받기').waitFor();
+  await button(haru, 'Follow').waitFor();
+  assert.equal(await isListed(), false);
+  assert.equal(await thread(haru).getByText('New messages').count(), 0);
+  await haru.shot('thread-unfollowed-en');
+
+  await button(haru, 'Follow').click();
+  await button(phone, '알림 끄기').waitFor();
+  assert.equal(await isListed(), true);
+  assert.deepEqual(phone.problems, []);
+  await phone.context.close();
+});
+
 test('neither page logged an error', () => {
   assert.deepEqual([minji.problems, haru.problems], [[], []]);
 });

@@ -10,6 +10,7 @@ import { host } from '../host.js';
 import { UnreadCounter } from '../sdk.js';
 import { isPreviewed } from '../state/permissions.js';
 import { markerOf, openPlaces, placeKey, unreadAt, windowOf } from '../state/reading.js';
+import { followedThread } from '../state/rooms.js';
 import { isOnlyInThread } from '../state/thread.js';
 import { isBehind, PAGE } from '../state/timeline.js';
 
@@ -53,8 +54,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     onCounts(room, counts) {
       // On any device.
       for (const place of openPlaces(store.state))
-        if (place.room === room && markerOf(counts, place) < markerOf(known.get(room), place))
-          hold(place, markerOf(counts, place));
+        if (place.room === room && isMarkedUnread(place, known.get(room), counts)) hold(place, markerOf(counts, place));
       known.set(room, counts);
       store.dispatch({ type: 'read_moved', ...counts, room });
     },
@@ -314,6 +314,11 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     counter.marked(room, await call('mark_read', { room, seq: last_seq }));
   }
 
+  /** @type {(room: string, seq: number, follows: boolean) => Promise<void>} */
+  async function setFollowed(room, seq, follows) {
+    counter.marked(room, await call(follows ? 'follow_thread' : 'unfollow_thread', { room, seq }));
+  }
+
   /**
    * The next connection has begun. What it says of markers is no news unless it has `resumed`.
    * @param {boolean} resumed
@@ -345,9 +350,21 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     markUnread,
     markRoomUnread,
     markAllRead,
+    setFollowed,
     connected,
     stop,
   };
+}
+
+/**
+ * Whether the marker of a place has moved back. An unfollowed thread only falls back to the room's marker.
+ * @param {Place} place
+ * @param {ReadMark | undefined} before
+ * @param {ReadMark} now
+ */
+function isMarkedUnread(place, before, now) {
+  const isUnfollowed = followedThread(before, place.thread) && !followedThread(now, place.thread);
+  return !isUnfollowed && markerOf(now, place) < markerOf(before, place);
 }
 
 /** @type {(a: ReadonlySet<string>, b: ReadonlySet<string>) => boolean} */

@@ -73,6 +73,10 @@ export default {
   'thread.again': 'Try again',
   'thread.placeholder': 'Reply in thread',
   'thread.alsoInRoom': 'Also send to the room',
+  'thread.follow': 'Follow',
+  'thread.unfollow': 'Unfollow',
+  'thread.followed': 'You will be notified of new replies.',
+  'thread.unfollowed': 'Replies notify you only if they mention you.',
   'thread.close': 'Close thread',
 
   'message.markUnread': 'Mark as unread',

@@ -73,6 +73,10 @@ export default {
   'thread.again': '다시 시도',
   'thread.placeholder': '스레드에 답글 쓰기',
   'thread.alsoInRoom': '방에도 보내기',
+  'thread.follow': '알림 받기',
+  'thread.unfollow': '알림 끄기',
+  'thread.followed': '새 답글이 달리면 알려 드려요.',
+  'thread.unfollowed': '나를 언급한 답글만 알려 드려요.',
   'thread.close': '스레드 닫기',
 
   'message.markUnread': '읽지 않음으로 표시',

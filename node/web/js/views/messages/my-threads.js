@@ -30,7 +30,7 @@ export function threadsPanel(app) {
   });
 }
 
-/** Rows keep their place when they are read. A new reply, and words that are gone, load the list again. */
+/** Rows keep their place when they are read. A new reply, words that are gone, and a change of what is followed load the list again. */
 function keepCurrent(app, { el, reload, drop, values }) {
   let isDue = false;
   function reloadSoon() {
@@ -51,7 +51,8 @@ function keepCurrent(app, { el, reload, drop, values }) {
   const stop = app.store.subscribe((state, { type, event }) => {
     if (!el.isConnected) return stop();
     const isFollowed = type === 'event_heard' && followedThread(state.rooms.get(event.room)?.my, event.thread);
-    if (isFollowed || (type === 'read_moved' && followsMore(rooms, state.rooms))) reloadSoon();
+    const followsOthers = type === 'read_moved' && (followsMore(rooms, state.rooms) || followsMore(state.rooms, rooms));
+    if (isFollowed || followsOthers) reloadSoon();
     rooms = state.rooms;
   });
 }

@@ -1,10 +1,12 @@
 // @ts-check
 // A thread beside its room: its timeline and a composer.
 
-import { h, iconButton } from '../../dom.js';
-import { t } from '../../i18n/index.js';
+import { h, iconButton, plainButton } from '../../dom.js';
+import { errorText, t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
 import { isPreviewed, may } from '../../state/permissions.js';
+import { followedThread } from '../../state/rooms.js';
+import { toast } from '../shared/toast.js';
 import { composerView } from './composer.js';
 import { timelineView } from './timeline.js';
 
@@ -24,6 +26,7 @@ export function threadView(app, id, seq) {
   const closeButton = iconButton('close', t('thread.close'), () => app.threads.close(), {
     data: { do: 'close-thread' },
   });
+  const followButton = plainButton('follow-thread', '', toggleFollowing, { class: 'follow-thread' });
   const el = h(
     'aside',
     {
@@ -31,7 +34,7 @@ export function threadView(app, id, seq) {
       'aria-label': t('thread.title'),
       onkeydown: (key) => key.key === 'Escape' && app.threads.close(),
     },
-    h('header', { class: 'panel-head' }, h('h2', {}, t('thread.title')), closeButton),
+    h('header', { class: 'panel-head' }, h('h2', {}, t('thread.title')), isWritable && followButton, closeButton),
     timeline.el,
     isWritable && composer.el,
     alsoLine,
@@ -55,8 +58,24 @@ export function threadView(app, id, seq) {
     return { thread: seq, ...(also && { reply: seq }) };
   }
 
+  function isFollowed() {
+    return followedThread(app.store.state.rooms.get(id)?.my, seq) !== undefined;
+  }
+
+  async function toggleFollowing() {
+    const follows = !isFollowed();
+    try {
+      await app.sync.readMarks.setFollowed(id, seq, follows);
+      toast(t(follows ? 'thread.followed' : 'thread.unfollowed'));
+    } catch (error) {
+      toast(errorText(error));
+    }
+  }
+
   /** @param {State} state */
   function update(state) {
+    const label = t(isFollowed() ? 'thread.unfollow' : 'thread.follow');
+    if (followButton.textContent !== label) followButton.textContent = label;
     composer.update(state);
     // A message answers only one other.
     alsoLine.hidden = draftTarget(state, draftKey(id, seq)) !== null || !may(state.rooms.get(id), 'send');
