@@ -338,7 +338,8 @@ async fn any_node_asks_the_home_and_a_new_home_says_since_when_it_knows() {
     let home = nodes.iter().position(|node| node.cluster().leads(shard)).unwrap();
     nodes.remove(home).stop().await;
     ask_until("the record of the new home begins after the mention", LIMIT, async || {
-        shown_report(&nodes[0], "hana")["recorded_since_ms"].as_u64() > before["notifications"][0]["at_ms"].as_u64()
+        shown_report(&nodes[0], "hana")["recorded_since_ms"].as_u64()
+            > before["notifications"][0]["at_ms"].as_u64()
     })
     .await;
 
