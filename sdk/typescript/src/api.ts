@@ -786,6 +786,9 @@ export interface DeleteMark {
   user: string;
 }
 
+/** What has become of a notification for one device. The manual's page on push notifications explains each value. */
+export type DeviceResult = 'delivered' | 'shown' | 'token_refused' | 'service_down' | 'settings_refused' | 'request_refused' | 'waiting' | 'no_push_service' | 'session_expired' | 'address_taken';
+
 /** How a device is notified: over its open connection (`page`), by Web Push (`web`), by Firebase Cloud Messaging (`fcm`), by Apple's push service (`apns`), or by the operator's `webhook`. */
 export type DeviceType = 'page' | 'web' | 'fcm' | 'apns' | 'webhook';
 
@@ -1398,6 +1401,26 @@ export interface EventVoted {
   voters: number;
 }
 
+/** A notification, and why it was sent or not. */
+export interface ExplainedNotification {
+  /** When its cause happened. */
+  at_ms: number;
+  /** How many it stands for. Those of one room or thread that are held back for the same cause, one after another, are listed as the newest of them. */
+  count: number;
+  /** The result of each device that it was meant for. */
+  devices: Array<SessionResult>;
+  /** What has become of it. */
+  outcome: NotificationOutcome;
+  /** Why it concerns the user. */
+  reason: NotificationReason;
+  /** The room, if it is about one. */
+  room?: string;
+  /** Seq of the event in the room. */
+  seq?: number;
+  /** Who caused it. */
+  user: string;
+}
+
 /** The features of a room that can be turned on and off. */
 export interface Features {
   /** Presence: members see whether others are online. */
@@ -1587,6 +1610,16 @@ export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook' | 'read' | 'write'
 
 /** The language of the texts that the server adds to notifications. */
 export type Language = 'en' | 'ko';
+
+/** The last result of a device. */
+export interface LastDeviceResult {
+  /** When it happened. */
+  at_ms: number;
+  /** After a failure: the status of the push service's response, or why there was none. For people to read. */
+  detail?: string;
+  /** What has happened. */
+  result: DeviceResult;
+}
 
 /** What an invitation link shows to somebody without an account. */
 export interface LinkCard {
@@ -1946,6 +1979,9 @@ export interface Notification {
   user: string;
 }
 
+/** What has become of a notification. The manual's page on push notifications explains each value. */
+export type NotificationOutcome = 'sent' | 'not_delivered' | 'retrying' | 'given_up' | 'sending' | 'looking' | 'delayed' | 'merged' | 'read_before' | 'no_device' | 'paused' | 'quiet_hours' | 'room_silenced' | 'room_setting' | 'account_setting' | 'blocked' | 'inbox_only';
+
 /** What the push webhook receives. */
 export interface NotificationPost {
   data: NotificationPostData;
@@ -1989,6 +2025,23 @@ export interface NotificationPostData {
 /** Why something concerns the user. */
 export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody' | 'reply' | 'mention' | 'direct' | 'invitation' | 'contact_request' | 'report' | 'login' | 'account';
 
+/** A user's devices and settings, and what has become of the user's last notifications. */
+export interface NotificationReport {
+  /** The devices that are logged in, oldest first. */
+  devices: Array<NotifiedDevice>;
+  /** The last 20 notifications, newest first. */
+  notifications: Array<ExplainedNotification>;
+  /** Which messages notify in the rooms that have no choice of their own. */
+  notify: AccountNotify;
+  /** Until when notifications are paused, if they are. */
+  paused_until_ms?: number;
+  quiet_hours?: QuietTimes;
+  /** Since when `notifications` is complete. Absent if the record is unavailable, because the node that keeps it does not respond or runs an older release. */
+  recorded_since_ms?: number;
+  /** The rooms that have a choice of their own, or are silenced. */
+  rooms: Array<RoomNotifyChoice>;
+}
+
 /** The caller's settings for notifications. */
 export interface NotificationSettings {
   device?: DeviceType;
@@ -2003,6 +2056,16 @@ export interface NotificationSettings {
   show: Shows;
   /** The public key with which browsers subscribe to Web Push. Absent if this cluster has no Web Push. */
   web_push_key?: string;
+}
+
+/** A device that is logged in, and how it is notified. */
+export interface NotifiedDevice {
+  /** Its name; empty if none was given. */
+  device: string;
+  last?: LastDeviceResult;
+  /** Its session. */
+  session: string;
+  type?: DeviceType;
 }
 
 /** A command of a bot in a room. */
@@ -2902,6 +2965,15 @@ export interface RoomListeners {
 /** Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or `nothing`. It holds in a room of any size. */
 export type RoomNotify = 'all' | 'mentions' | 'nothing';
 
+/** What a user has chosen for the notifications of one room. */
+export interface RoomNotifyChoice {
+  notify?: RoomNotify;
+  /** Until when it is silenced, if it is. */
+  quiet_until_ms?: number;
+  /** The room. */
+  room: string;
+}
+
 /** One room. */
 export interface RoomReport {
   /** Deliveries per second on all nodes together if nothing were shed. A delivery is one event for one listener. */
@@ -3101,6 +3173,14 @@ export interface SessionInfo {
   session: string;
   /** When it was last used: now if it is connected, otherwise `seen_ms`. If the user has too many sessions, the one with the earliest time ends. */
   used_ms: number;
+}
+
+/** What has become of a notification for one device. */
+export interface SessionResult {
+  /** What has happened. */
+  result: DeviceResult;
+  /** The device's session. */
+  session: string;
 }
 
 /** A user's sessions. */
@@ -3307,6 +3387,12 @@ export interface Suspensions {
   next?: string;
   /** The users. */
   suspensions: Array<Suspension>;
+}
+
+/** The results of a test push. */
+export interface TestedDevices {
+  /** The devices that are subscribed, oldest first. `last` is the result of this test. */
+  devices: Array<NotifiedDevice>;
 }
 
 /** Summary of a thread. */
@@ -4874,6 +4960,14 @@ export interface Operations {
     request: Record<string, never>;
     answer: ServerKeys;
   };
+  /** Says why a user of the product was notified or not. */
+  server_notifications: {
+    request: {
+      /** The user. */
+      user: string;
+    };
+    answer: NotificationReport;
+  };
   /** Removes a member from a room, with the same effects as a kick. */
   server_remove_member: {
     request: {
@@ -4955,6 +5049,14 @@ export interface Operations {
       topic?: string;
     };
     answer: Room;
+  };
+  /** Sends a test push to each subscribed device of a user of the product, and returns their results. */
+  server_test_push: {
+    request: {
+      /** The user. */
+      user: string;
+    };
+    answer: TestedDevices;
   };
   /** Creates or updates the user who logs in with the product's tokens for this subject. */
   server_user: {
@@ -5493,6 +5595,7 @@ export const READS: readonly OperationName[] = [
   'secret_room',
   'sections',
   'server_keys',
+  'server_notifications',
   'server_rooms',
   'sessions',
   'sign_up_invitations',
@@ -5589,6 +5692,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   server_add_member: true,
   server_delete_user: true,
   server_keys: true,
+  server_notifications: true,
   server_remove_member: true,
   server_room: 'key',
   server_rooms: true,

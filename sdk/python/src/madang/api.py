@@ -88,6 +88,7 @@ EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['u
 EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventVoted = TypedDict("EventVoted", {"answers": NotRequired[list[int]], "at_ms": int, "counts": list[int], "kind": Literal['voted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str, "voters": int})
+ExplainedNotification = TypedDict("ExplainedNotification", {"at_ms": int, "count": int, "devices": "list[SessionResult]", "outcome": "NotificationOutcome", "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "user": str})
 Features = TypedDict("Features", {"presence": bool, "preview": NotRequired[bool], "reactions": bool, "receipts": bool, "threads": bool, "typing": bool})
 FeaturesChange = TypedDict("FeaturesChange", {"presence": NotRequired[bool], "preview": NotRequired[bool], "reactions": NotRequired[bool], "receipts": NotRequired[bool], "threads": NotRequired[bool], "typing": NotRequired[bool]})
 FileAddresses = TypedDict("FileAddresses", {"addresses": dict[str, str], "valid_ms": int})
@@ -103,6 +104,7 @@ InspectedRoom = TypedDict("InspectedRoom", {"members": "list[SharedRoomMember]",
 Invitation = TypedDict("Invitation", {"at_ms": int, "by": NotRequired[str], "room": "Room"})
 Invitations = TypedDict("Invitations", {"invitations": "list[Invitation]", "partial": NotRequired[bool], "stale": NotRequired[bool]})
 KeptMessages = TypedDict("KeptMessages", {"days": NotRequired[int], "messages": NotRequired[int]})
+LastDeviceResult = TypedDict("LastDeviceResult", {"at_ms": int, "detail": NotRequired[str], "result": "DeviceResult"})
 LinkCard = TypedDict("LinkCard", {"host": str, "members": int, "sign_up": bool, "title": str})
 LinkInfo = TypedDict("LinkInfo", {"by": str, "code": str, "created_ms": int, "link": str, "sign_up": NotRequired[bool], "until_ms": int, "uses": int, "uses_max": int | None})
 Links = TypedDict("Links", {"links": "list[LinkInfo]"})
@@ -124,7 +126,9 @@ NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
 Nodes = TypedDict("Nodes", {"limits": "ClientLimits", "nodes": list[str]})
+NotificationReport = TypedDict("NotificationReport", {"devices": "list[NotifiedDevice]", "notifications": "list[ExplainedNotification]", "notify": "AccountNotify", "paused_until_ms": NotRequired[int], "quiet_hours": NotRequired["QuietTimes"], "recorded_since_ms": NotRequired[int], "rooms": "list[RoomNotifyChoice]"})
 NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired["DeviceType"], "new_account": NotRequired[bool], "notify": "AccountNotify", "paused_until_ms": NotRequired[int], "quiet_hours": NotRequired["QuietTimes"], "show": "Shows", "web_push_key": NotRequired[str]})
+NotifiedDevice = TypedDict("NotifiedDevice", {"device": str, "last": NotRequired["LastDeviceResult"], "session": str, "type": NotRequired["DeviceType"]})
 OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "name": str, "usage": NotRequired[str]})
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
@@ -169,6 +173,7 @@ RoomEventsPost = TypedDict("RoomEventsPost", {"data": "RoomEventsPostData", "typ
 RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "webhook": str})
 RoomListener = TypedDict("RoomListener", {"by": str, "name": str})
 RoomListeners = TypedDict("RoomListeners", {"listeners": "list[RoomListener]"})
+RoomNotifyChoice = TypedDict("RoomNotifyChoice", {"notify": NotRequired["RoomNotify"], "quiet_until_ms": NotRequired[int], "room": str})
 RoomSection = TypedDict("RoomSection", {"folded": bool, "id": str, "name": str, "rooms": list[str]})
 RoomUnreadPost = TypedDict("RoomUnreadPost", {"data": "RoomUnreadPostData", "type": Literal['room.unread']})
 RoomUnreadPostData = TypedDict("RoomUnreadPostData", {"messages": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "users": "list[UnreadUser]", "webhook": str})
@@ -182,6 +187,7 @@ Sent = TypedDict("Sent", {"at_ms": int, "dup": bool, "seq": int})
 ServerKeyInfo = TypedDict("ServerKeyInfo", {"created_ms": int, "id": str, "name": str, "scopes": "list[KeyScope]", "seen_ms": int})
 ServerKeys = TypedDict("ServerKeys", {"keys": "list[ServerKeyInfo]"})
 SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "expired": NotRequired[bool], "online": bool, "secret_key": NotRequired[str], "seen_ms": int, "session": str, "used_ms": int})
+SessionResult = TypedDict("SessionResult", {"result": "DeviceResult", "session": str})
 Sessions = TypedDict("Sessions", {"sessions": "list[SessionInfo]"})
 SettingChange = TypedDict("SettingChange", {"at_ms": int, "by": str, "from": int, "name": str, "to": int})
 SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms": int, "invited": int, "kind": "RoomKind", "last_event_ms": int, "members": int, "owner": NotRequired[str], "room": str, "secret": NotRequired[bool], "seq": int, "title": str})
@@ -196,6 +202,7 @@ StatusAsked = TypedDict("StatusAsked", {"emoji": NotRequired[str], "expires_ms":
 StreamTicket = TypedDict("StreamTicket", {"ticket": str, "valid_ms": int})
 Suspension = TypedDict("Suspension", {"at_ms": int, "by": str, "reason": str, "until_ms": int, "user": str})
 Suspensions = TypedDict("Suspensions", {"next": NotRequired[str], "suspensions": "list[Suspension]"})
+TestedDevices = TypedDict("TestedDevices", {"devices": "list[NotifiedDevice]"})
 ThreadMark = TypedDict("ThreadMark", {"count": int, "deleted": NotRequired[int], "last_seq": int})
 ThreadReadMark = TypedDict("ThreadReadMark", {"mentions": int, "read_seq": int, "thread": int, "unread": int})
 Tunable = TypedDict("Tunable", {"default": int, "max": int, "min": int, "name": str, "value": int, "what": str})
@@ -247,11 +254,13 @@ Language: TypeAlias = Literal['en', 'ko']
 SavedContent: TypeAlias = Literal['messages', 'references']
 HasContent: TypeAlias = Literal['image', 'file', 'link']
 KeyScope: TypeAlias = Literal['users', 'rooms', 'send', 'webhook', 'read', 'write', 'moderate', 'accounts', 'bots']
+DeviceResult: TypeAlias = Literal['delivered', 'shown', 'token_refused', 'service_down', 'settings_refused', 'request_refused', 'waiting', 'no_push_service', 'session_expired', 'address_taken']
+NotificationOutcome: TypeAlias = Literal['sent', 'not_delivered', 'retrying', 'given_up', 'sending', 'looking', 'delayed', 'merged', 'read_before', 'no_device', 'paused', 'quiet_hours', 'room_silenced', 'room_setting', 'account_setting', 'blocked', 'inbox_only']
 StateAsked: TypeAlias = Literal['online', 'idle', 'invisible', 'visible']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
 
-REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "follow_thread", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unfollow_thread", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
+REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "follow_thread", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_notifications", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unfollow_thread", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
 """The operations that are safe to retry."""
 REPEATABLE_WITH = {"create_bot_token": "secret", "edit": "cid", "server_room": "key"}
 """These are safe to retry if the request has that field."""
@@ -811,6 +820,10 @@ class Calls(ABC):
         """Lists the server keys, without their secrets."""
         return await self._call("server_keys", "GET", "/v1/server-keys", locals())
 
+    async def server_notifications(self, user: str) -> NotificationReport:
+        """Says why a user of the product was notified or not."""
+        return await self._call("server_notifications", "GET", "/v1/server/users/{user}/notifications", locals())
+
     async def server_remove_member(self, room: str, user: str) -> Empty:
         """Removes a member from a room, with the same effects as a kick."""
         return await self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
@@ -830,6 +843,10 @@ class Calls(ABC):
     async def server_set_room(self, room: str, *, custom: Custom | None = None, title: str | None = None, topic: str | None = None) -> Room:
         """Changes a room's title, topic or custom data. Members receive the event `changed`."""
         return await self._call("server_set_room", "PATCH", "/v1/server/rooms/{room}", locals())
+
+    async def server_test_push(self, user: str) -> TestedDevices:
+        """Sends a test push to each subscribed device of a user of the product, and returns their results."""
+        return await self._call("server_test_push", "POST", "/v1/server/users/{user}/test-push", locals())
 
     async def server_user(self, *, subject: str, custom: Custom | None = None, issuer: str | None = None, may: list[Permission] | None = None, name: str | None = None, user: str | None = None) -> Profile:
         """Creates or updates the user who logs in with the product's tokens for this subject."""
@@ -1550,6 +1567,10 @@ class SyncCalls(ABC):
         """Lists the server keys, without their secrets."""
         return self._call("server_keys", "GET", "/v1/server-keys", locals())
 
+    def server_notifications(self, user: str) -> NotificationReport:
+        """Says why a user of the product was notified or not."""
+        return self._call("server_notifications", "GET", "/v1/server/users/{user}/notifications", locals())
+
     def server_remove_member(self, room: str, user: str) -> Empty:
         """Removes a member from a room, with the same effects as a kick."""
         return self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
@@ -1569,6 +1590,10 @@ class SyncCalls(ABC):
     def server_set_room(self, room: str, *, custom: Custom | None = None, title: str | None = None, topic: str | None = None) -> Room:
         """Changes a room's title, topic or custom data. Members receive the event `changed`."""
         return self._call("server_set_room", "PATCH", "/v1/server/rooms/{room}", locals())
+
+    def server_test_push(self, user: str) -> TestedDevices:
+        """Sends a test push to each subscribed device of a user of the product, and returns their results."""
+        return self._call("server_test_push", "POST", "/v1/server/users/{user}/test-push", locals())
 
     def server_user(self, *, subject: str, custom: Custom | None = None, issuer: str | None = None, may: list[Permission] | None = None, name: str | None = None, user: str | None = None) -> Profile:
         """Creates or updates the user who logs in with the product's tokens for this subject."""
