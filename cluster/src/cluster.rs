@@ -370,6 +370,12 @@ impl Cluster {
         sweeper::oldest_work_ms(&self.parts.router)
     }
 
+    /// For how long the compactions of this node's rows have been behind; 0: they keep up.
+    pub fn compaction_lag_ms(&self) -> u64 {
+        let lag = self.parts.router.groups.state().compaction_lag();
+        lag.as_millis().try_into().unwrap_or(u64::MAX)
+    }
+
     /// Reads on this node have shown nothing of the time after this, in any shard.
     pub fn heard_at(&self) -> Option<Instant> {
         let shards = self.parts.router.groups.all().filter(|group| group.shard().is_some());

@@ -233,6 +233,10 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "on {{ $labels.instance }} sweeping is {{ $value | humanizeDuration }} behind" }
+      - alert: MadangCompactionsBehind
+        expr: madang_backlog_age_seconds{backlog="compactions"} > 600
+        labels: { severity: warning }
+        annotations: { summary: "on {{ $labels.instance }} compactions are {{ $value | humanizeDuration }} behind" }
       - alert: MadangLogIncomplete
         expr: increase(madang_log_lines_dropped_total[10m]) > 0
         labels: { severity: info }

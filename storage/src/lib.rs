@@ -50,7 +50,7 @@ pub use log::{
     LogBatch, LogBounds, LogEntry, LogMetrics, LogOptions, LogStore, LogWriter, OnDurable, Sync, SyncTimes,
 };
 pub use memory::{MemoryLimits, SharedMemory};
-pub use rocks::{is_damage, is_disk_failure, is_failed_sync, passes_with_space};
+pub use rocks::{is_damage, is_disk_failure, is_failed_sync, passes_with_space, start_compaction_thread};
 pub use space::{DataDisk, SpaceSettings};
 pub use state::{
     CacheUpdates, CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader,

@@ -25,6 +25,10 @@ pub enum FaultSwitch {
     NoticedTooEarly,
     /// Messages that are held back for a room's summary are forgotten.
     HeldNoticesLost,
+    /// The rooms in flight of a fan-out stay few, however slow the push service is.
+    FixedRoomWindows,
+    /// A fan-out waits for a shard of users as long as that has a majority.
+    UnprobedShards,
     /// A notification that has gone out is not stored until those that left with it have a result too.
     SentWaitsForSlowest,
     /// A notification that was sent before it was stored is not reviewed afterwards.

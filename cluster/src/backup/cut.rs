@@ -1,7 +1,6 @@
 //! Keeps the rows of a node as they were at one moment, until the backup has them.
 
 use std::collections::BTreeMap;
-use std::io;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
 
@@ -10,6 +9,7 @@ use madang_model::row::FileHash;
 use madang_model::{GroupId, StorageError};
 use madang_rules::fault_switch::FaultSwitch;
 use madang_storage::{KeyRange, StateStore, StateView};
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
@@ -70,11 +70,10 @@ impl NodeCut {
     ) -> Result<Self, ClusterError> {
         let (jobs, waiting) = channel();
         let (marked, is_marked) = oneshot::channel();
-        let thread = std::thread::Builder::new().name("backup".to_owned());
         let (shown, fault) = (options.jobs.clone(), options.fault_switch);
         let progress =
             groups.keys().filter(|group| **group != GroupId::META.0).map(|group| (*group, 0)).collect();
-        let spawned = thread.spawn(move || {
+        let _ends_with_the_cut = WorkClass::Background.blocking(move || {
             serve(
                 CutThread { store, shown, run: None, progress, holes: BTreeMap::new() },
                 &waiting,
@@ -82,8 +81,6 @@ impl NodeCut {
                 fault,
             )
         });
-        let failed = |error: io::Error| ClusterError::Unavailable { why: format!("a thread: {error}") };
-        spawned.map_err(failed)?;
         is_marked.await.map_err(|_| gone())?;
         Ok(Self {
             id,

@@ -14,6 +14,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::id::ShardId;
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -182,7 +183,7 @@ impl CurrentReads {
             !std::mem::replace(&mut waiting.running, true)
         };
         if starts {
-            tokio::spawn(run(Arc::downgrade(&self.router), group, Arc::clone(barrier)));
+            WorkClass::Requests.spawn(run(Arc::downgrade(&self.router), group, Arc::clone(barrier)));
         }
         end.await.unwrap_or(BarrierEnd::Unconfirmed)
     }

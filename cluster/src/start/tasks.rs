@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use madang_model::id::ShardId;
+use madang_system::WorkClass;
 use tokio_util::sync::CancellationToken;
 
 use crate::backup::tracking;
@@ -51,12 +52,23 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "format switch", membership, format_version::run);
     start(router, "gateway addresses", router, gateway_addresses::run);
     start(router, "folder stamp", membership, old_copy::run);
-    start(router, "retention", router, retention::run);
     start(router, "full disks", router, full_disks::run);
     let state = Arc::clone(&parts.controller);
     start(router, "controller", router, move |router, stop| {
         controller::run(router, Arc::clone(&state), stop)
     });
+    start(router, "feed confirmation", router, feed_confirmation::run);
+    start(router, "split", router, split::run);
+    WorkClass::Background.start(|| start_upkeep(parts));
+    let weak = Arc::downgrade(router);
+    let of_shard = move |shard| weak.upgrade().iter().for_each(|router| start_of_shard(router, shard));
+    router.groups.known_shards().for_each(router.groups.options().supervisor(), of_shard).detach();
+}
+
+/// Starts the tasks that check and delete rows, for which nobody waits.
+fn start_upkeep(parts: &NodeParts) {
+    let router = &parts.router;
+    start(router, "retention", router, retention::run);
     let checks = Arc::clone(&parts.disk_checks);
     start(router, "disk check", router, move |router, stop| {
         disk_check::run(router, Arc::clone(&checks), stop)
@@ -67,12 +79,7 @@ pub(super) fn start_others(parts: &NodeParts) {
     });
     let backups = Arc::downgrade(&parts.backups);
     start(router, "backup journal", router, move |router, stop| tracking::run(router, backups.clone(), stop));
-    start(router, "feed confirmation", router, feed_confirmation::run);
-    start(router, "split", router, split::run);
     start(router, "leftovers", &router.groups, leftovers::run);
-    let weak = Arc::downgrade(router);
-    let of_shard = move |shard| weak.upgrade().iter().for_each(|router| start_of_shard(router, shard));
-    router.groups.known_shards().for_each(router.groups.options().supervisor(), of_shard).detach();
 }
 
 /// Starts the tasks of a gateway. It pulls every feed from the start, so that its first client finds a lease.
@@ -94,8 +101,10 @@ pub(super) fn start_of_gateway(parts: &NodeParts) {
 
 fn start_of_shard(router: &Arc<ClusterRouter>, shard: ShardId) {
     start(router, Delivering::NAME, router, move |router, stop| task::run::<Delivering>(router, shard, stop));
-    start(router, Sweeping::NAME, router, move |router, stop| task::run::<Sweeping>(router, shard, stop));
-    start(router, "audit log", router, move |router, stop| audit_log::run(router, shard, stop));
+    WorkClass::Background.start(|| {
+        start(router, Sweeping::NAME, router, move |router, stop| task::run::<Sweeping>(router, shard, stop));
+        start(router, "audit log", router, move |router, stop| audit_log::run(router, shard, stop));
+    });
     start(router, "remote feed", router, move |router, stop| remote_feed::run(router, shard, stop));
 }
 

@@ -16,6 +16,7 @@ use rustix::time::ClockId;
 use crate::clock::read;
 use crate::simulated::is_simulated;
 use crate::thread_load::{open_schedstat, ran_and_waited};
+use crate::work_class::WorkClass;
 
 static WATCHED: Mutex<Vec<Weak<WatchedThread>>> = Mutex::new(Vec::new());
 static NEXT_ID: AtomicU64 = AtomicU64::new(0);
@@ -31,24 +32,53 @@ pub enum EventLoop {
     Connections,
     /// Raft, links and rooms.
     Core,
+    /// The work of a class after requests.
+    Lower(WorkClass),
 }
 
 /// The load between two readings.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct EventLoopLoad {
-    /// For how much of the time work ran or waited for a processor: on the busiest thread, or on the average core.
+    /// For how much of the time work ran or waited for a processor: on the busiest thread, or on the average core. Background
+    /// work does not count, since it gives way.
     pub busy_percent: u8,
     /// The part of the threads' processor time that connections took.
     pub connections_percent: u8,
 }
 
-/// Reads the times of all watched threads.
+/// The load of one class of work between two readings.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ClassLoad {
+    /// The processor time of all its threads, in percent of one core.
+    pub cores_percent: u32,
+    /// For how much of the time the thread that waited longest for a processor did so.
+    pub waited_percent: u8,
+}
+
+/// Reads the load of the threads that requests depend on.
 #[derive(Debug)]
 pub struct EventLoopMeter {
     cores: u32,
-    read_at: Instant,
     process_ran: Duration,
-    threads: BTreeMap<u64, (Duration, Duration)>,
+    threads: ThreadTimes,
+}
+
+/// Reads the load of each class of work.
+#[derive(Debug)]
+pub struct ClassMeter(ThreadTimes);
+
+/// How long each watched thread had run and waited at the last reading.
+#[derive(Debug)]
+struct ThreadTimes {
+    read_at: Instant,
+    known: BTreeMap<u64, (Duration, Duration)>,
+}
+
+/// What a thread has done since the last reading.
+struct ThreadUse {
+    runs: EventLoop,
+    ran: Duration,
+    waited: Duration,
 }
 
 struct WatchedThread {
@@ -72,6 +102,13 @@ impl EventLoop {
             thread.get_or_init(watch);
         });
     }
+
+    fn class(self) -> WorkClass {
+        match self {
+            Self::Connections | Self::Core => WorkClass::Requests,
+            Self::Lower(class) => class,
+        }
+    }
 }
 
 impl EventLoopMeter {
@@ -79,45 +116,93 @@ impl EventLoopMeter {
     pub fn start() -> Self {
         let cores =
             std::thread::available_parallelism().map_or(1, |cores| cores.get().try_into().unwrap_or(1));
-        let mut meter =
-            Self { cores, read_at: Instant::now(), process_ran: Duration::ZERO, threads: BTreeMap::new() };
+        let mut meter = Self { cores, process_ran: Duration::ZERO, threads: ThreadTimes::new() };
         meter.take();
         meter
     }
 
     /// The time since the last reading.
     pub fn elapsed(&self) -> Duration {
-        self.read_at.elapsed()
+        self.threads.read_at.elapsed()
     }
 
     /// The load since the last call.
     pub fn take(&mut self) -> EventLoopLoad {
-        let elapsed = std::mem::replace(&mut self.read_at, Instant::now()).elapsed();
+        let (elapsed, threads) = self.threads.take();
         if is_simulated() {
             return EventLoopLoad::default();
         }
-        let before = std::mem::take(&mut self.threads);
         let [mut busiest, mut all_busy, mut all_ran, mut for_connections] = [Duration::ZERO; 4];
-        for thread in WATCHED.lock().unwrap_or_else(PoisonError::into_inner).iter().filter_map(Weak::upgrade)
-        {
-            let Some(times) = ran_and_waited(&thread.schedstat) else { continue };
-            self.threads.insert(thread.id, times);
-            let earlier = before.get(&thread.id).unwrap_or(&times);
-            let ran = times.0.saturating_sub(earlier.0);
-            let busy = ran + times.1.saturating_sub(earlier.1);
-            (busiest, all_busy, all_ran) = (busiest.max(busy), all_busy + busy, all_ran + ran);
-            if thread.runs == EventLoop::Connections {
-                for_connections += ran;
+        for ThreadUse { runs, ran, waited } in &threads {
+            all_ran += *ran;
+            if *runs == EventLoop::Connections {
+                for_connections += *ran;
+            }
+            if runs.class() != WorkClass::Background {
+                busiest = busiest.max(*ran + *waited);
+                all_busy += *ran + *waited;
             }
         }
         let earlier = std::mem::replace(&mut self.process_ran, read(ClockId::ProcessCPUTime));
-        if self.threads.is_empty() {
+        if threads.is_empty() {
             all_busy = self.process_ran.saturating_sub(earlier);
         }
         EventLoopLoad {
             busy_percent: percent(busiest.max(all_busy / self.cores), elapsed),
             connections_percent: percent(for_connections, all_ran),
         }
+    }
+}
+
+impl ClassMeter {
+    /// Measures from now on.
+    pub fn start() -> Self {
+        let mut threads = ThreadTimes::new();
+        threads.take();
+        Self(threads)
+    }
+
+    /// The loads since the last call, in the order of [`WorkClass::ALL`].
+    pub fn take(&mut self) -> [ClassLoad; 3] {
+        let (elapsed, threads) = self.0.take();
+        WorkClass::ALL.map(|class| {
+            let own = || threads.iter().filter(|thread| thread.runs.class() == class);
+            let ran: Duration = own().map(|thread| thread.ran).sum();
+            let waited = own().map(|thread| thread.waited).max().unwrap_or_default();
+            let cores_percent = ran.as_micros() * 100 / elapsed.as_micros().max(1);
+            ClassLoad {
+                cores_percent: cores_percent.try_into().unwrap_or(u32::MAX),
+                waited_percent: percent(waited, elapsed),
+            }
+        })
+    }
+}
+
+impl ThreadTimes {
+    fn new() -> Self {
+        Self { read_at: Instant::now(), known: BTreeMap::new() }
+    }
+
+    /// The time since the last call, and what each thread did in it. A thread counts from its second reading on.
+    fn take(&mut self) -> (Duration, Vec<ThreadUse>) {
+        let elapsed = std::mem::replace(&mut self.read_at, Instant::now()).elapsed();
+        let before = std::mem::take(&mut self.known);
+        let mut used = Vec::new();
+        if is_simulated() {
+            return (elapsed, used);
+        }
+        let watched = WATCHED.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        for thread in watched.iter().filter_map(Weak::upgrade) {
+            let Some((ran, waited)) = ran_and_waited(&thread.schedstat) else { continue };
+            self.known.insert(thread.id, (ran, waited));
+            let (ran_before, waited_before) = before.get(&thread.id).copied().unwrap_or((ran, waited));
+            used.push(ThreadUse {
+                runs: thread.runs,
+                ran: ran.saturating_sub(ran_before),
+                waited: waited.saturating_sub(waited_before),
+            });
+        }
+        (elapsed, used)
     }
 }
 
@@ -133,7 +218,7 @@ mod tests {
     fn the_work_of_a_watched_thread_is_seen_from_another() {
         EventLoop::Connections.watch_this_thread();
         let mut meter = EventLoopMeter::start();
-        let has_thread_times = !meter.threads.is_empty();
+        let has_thread_times = !meter.threads.known.is_empty();
         let until = read(ClockId::ThreadCPUTime) + Duration::from_millis(50);
         while read(ClockId::ThreadCPUTime) < until {}
         let load = std::thread::spawn(move || meter.take()).join().unwrap();

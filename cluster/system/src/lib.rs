@@ -6,7 +6,7 @@
 //!
 //! What differs between Linux and macOS is in `linux.rs` and `macos.rs`, of which one is the module `os`.
 //!
-//! Reading order: `simulated`, `socket`, `threads`, `clock`, `os`, `thread_load`, `event_loops`.
+//! Reading order: `simulated`, `socket`, `threads`, `clock`, `os`, `thread_load`, `event_loops`, `work_class`.
 
 mod clock;
 mod event_loops;
@@ -17,11 +17,13 @@ mod simulated;
 mod socket;
 mod thread_load;
 mod threads;
+mod work_class;
 
 pub use clock::{since_boot, suspended};
-pub use event_loops::{EventLoop, EventLoopLoad, EventLoopMeter};
-pub use os::{lower_own_priority, lower_priority_of_all_but, open_files_ceiling, reserve_blocks};
+pub use event_loops::{ClassLoad, ClassMeter, EventLoop, EventLoopLoad, EventLoopMeter};
+pub use os::{lower_priority_of_all_but, open_files_ceiling, reserve_blocks};
 pub use simulated::{SimulatedListener, SimulatedSocket, SimulatedSystem, is_simulated, run_thread_on};
 pub use socket::{BACKLOG, Socket, SocketListener};
 pub use thread_load::{ThreadLoad, ThreadLoadMeter};
-pub use threads::{BlockingJob, SystemThread, blocking, blocking_on};
+pub use threads::{BlockingJob, SystemThread, blocking};
+pub use work_class::{BackgroundApart, WorkClass};

@@ -6,16 +6,17 @@ use std::time::Duration;
 
 use rustix::fs::{FallocateFlags, fallocate};
 use rustix::io::Errno;
-use rustix::process::{Pid, Resource, getrlimit, setpriority_process};
+use rustix::process::{Pid, Resource, getpid, getpriority_process, getrlimit, setpriority_process};
 use rustix::thread::gettid;
 use rustix::time::ClockId;
 
 use crate::clock::read;
 use crate::threads::SystemThread;
 
-/// Lowers the priority of the calling thread. `niceness` is from 0 to 19.
-pub fn lower_own_priority(niceness: i32) -> io::Result<()> {
-    Ok(setpriority_process(Some(gettid()), niceness)?)
+/// Sets the priority of the calling thread `niceness` below that of the process's first thread.
+pub(crate) fn lower_own_priority(niceness: i32) -> io::Result<()> {
+    let of_process = getpriority_process(Some(getpid()))?;
+    Ok(setpriority_process(Some(gettid()), of_process + niceness)?)
 }
 
 /// Lowers the priority of all threads of this process but one, and of those that they start from now on. Nobody needs a

@@ -29,7 +29,7 @@ const TARGET_CXXFLAGS: Option<&str> = if cfg!(target_arch = "aarch64") {
 const OPEN_FILES_ALWAYS_ALLOWED: u64 = 10_240;
 
 /// Lowers the priority of the calling thread. Threads have no niceness here, but one of a few classes.
-pub fn lower_own_priority(_niceness: i32) -> io::Result<()> {
+pub(crate) fn lower_own_priority(_niceness: i32) -> io::Result<()> {
     // SAFETY: it takes two numbers and touches no memory of ours.
     match unsafe { libc::pthread_set_qos_class_self_np(libc::qos_class_t::QOS_CLASS_UTILITY, 0) } {
         0 => Ok(()),

@@ -6,7 +6,6 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use rustix::process::Pid;
-use tokio::runtime::Runtime;
 use tokio::task::{JoinError, JoinHandle};
 
 use crate::os::own_thread_id;
@@ -43,21 +42,10 @@ impl<T: 'static> Future for BlockingJob<T> {
 
 /// Runs a job that waits for the disk or computes for long. It runs to its end even if the handle is dropped.
 pub fn blocking<T: Send + 'static>(job: impl FnOnce() -> T + Send + 'static) -> BlockingJob<T> {
-    blocking_on(None, job)
+    BlockingJob(start(Box::new(move || Box::new(job()))), PhantomData)
 }
 
-/// The same on the threads of `runtime`, if there is one.
-pub fn blocking_on<T: Send + 'static>(
-    runtime: Option<&Runtime>,
-    job: impl FnOnce() -> T + Send + 'static,
-) -> BlockingJob<T> {
-    BlockingJob(start(runtime, Box::new(move || Box::new(job()))), PhantomData)
-}
-
-fn start(runtime: Option<&Runtime>, job: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
-    if let Some(runtime) = runtime {
-        return runtime.spawn_blocking(job);
-    }
+fn start(job: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
     match simulated(|system| system.blocking_delay()) {
         None => tokio::task::spawn_blocking(job),
         Some(delay) => tokio::spawn(async move {

@@ -12,7 +12,7 @@
 //! Guarantees: what [`ClusterFiles::complete`] answers is on stable storage on a majority, or in the bucket; a file
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
-//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `jobs`, `turns`,
+//! Reading order: `wire`, `nodes` (asks one or all nodes), `jobs`, `turns`,
 //! `transfer`, `majority`; `open_uploads`, `uploads`, `upload_writer`, `complete`, `pictures`, `copies`; `part_cache`, `fetches`,
 //! `reading`; `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`; `bucket`, `unnamed_objects`,
 //! `known_objects`, `bucket_reconciler`.
@@ -37,7 +37,6 @@ mod peer_requests;
 pub(crate) mod pictures;
 mod reading;
 mod reconciler;
-mod threads;
 mod transfer;
 mod turns;
 mod unnamed_objects;
@@ -54,6 +53,7 @@ use madang_cluster::{Cluster, FileCount, NodeFiles, ServiceId};
 use madang_model::id::FileId;
 use madang_model::row::FileHash;
 use madang_storage::FileStore;
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::task::JoinError;
@@ -61,7 +61,6 @@ use tokio::task::JoinError;
 use bucket::FilesInBucket;
 use jobs::FileJobs;
 use missing::MissingFiles;
-use threads::FileThreads;
 
 use crate::shares::FairTurn;
 
@@ -76,6 +75,9 @@ pub use reconciler::REMOVED_AFTER;
 pub use upload_writer::UploadWriter;
 pub use uploads::UploadProgress;
 pub use wire::UploadAbout;
+
+/// So many calls write or hash files at the same time, so that little waits for the disk in front of the raft log.
+const WORKING_MAX: usize = 2;
 
 /// How many parts all downloads together may read ahead, and how many all uploads may write ahead. Beyond that each goes
 /// on part by part.
@@ -106,7 +108,8 @@ struct FilesShared {
     preparing: FairTurn,
     /// The same for files above [`PICTURE_BYTES_MAX`].
     preparing_large: FairTurn,
-    threads: FileThreads,
+    /// The permits of [`WORKING_MAX`]. Never closed.
+    working: Arc<Semaphore>,
     copies: copies::CopyJobs,
     writers: uploads::Writers,
     open_uploads: open_uploads::OpenUploads,
@@ -175,7 +178,7 @@ impl ClusterFiles {
             completions: FileJobs::default(),
             preparing: FairTurn::default(),
             preparing_large: FairTurn::default(),
-            threads: FileThreads::start(),
+            working: Arc::new(Semaphore::new(WORKING_MAX)),
             copies: copies::CopyJobs::default(),
             writers: uploads::Writers::default(),
             open_uploads: open_uploads::OpenUploads::default(),
@@ -240,13 +243,18 @@ impl FilesShared {
         Self::done(madang_system::blocking(move || call(&store))).await
     }
 
-    /// Runs a call that writes or hashes much, on threads that leave the processor to others.
+    /// Runs a call that writes or hashes much, as background work.
     async fn working<T: Send + 'static>(
         &self,
         call: impl FnOnce(&FileStore) -> Result<T, FilesError> + Send + 'static,
     ) -> Result<T, FilesError> {
         let store = self.store.clone();
-        Self::done(self.threads.spawn(move || call(&store))).await
+        let permit = Arc::clone(&self.working).acquire_owned().await;
+        let job = WorkClass::Background.blocking(move || {
+            let _permit = permit;
+            call(&store)
+        });
+        Self::done(job).await
     }
 
     async fn done<T>(

@@ -16,10 +16,11 @@ use futures_util::future::{BoxFuture, join_all};
 use futures_util::stream::{self, BoxStream};
 use futures_util::{FutureExt, StreamExt, TryStreamExt};
 use madang_actors::wire;
-use madang_cluster::{Leader, PeerService, ServiceId};
+use madang_cluster::{Cluster, Leader, PeerService, ServiceId};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::slots::SlotMap;
+use madang_system::WorkClass;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::OnceCell;
@@ -106,6 +107,9 @@ struct LookupRequest {
     closed_with_admins: Option<Vec<UserId>>,
     /// The arguments and the keys.
     input: Bytes,
+    /// Whether background work asks. It is that at the other node too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_background: bool,
 }
 
 /// Where the result for a key comes from.
@@ -181,17 +185,10 @@ impl ShardReaders {
 
     /// The node that runs lookups for a shard. `None`: this one.
     pub(crate) fn node_for(&self, shard: ShardId) -> Option<u64> {
-        let cluster = self.cluster();
-        if cluster.votes(shard)
-            || self.is_unavailable(shard)
-            || cluster.fault_switch() == FaultSwitch::SingleReads
-        {
+        if self.is_unavailable(shard) {
             return None;
         }
-        match *cluster.leader(shard).ok()?.borrow() {
-            Leader::Node(node) => Some(node),
-            Leader::Here | Leader::Unknown => None,
-        }
+        remote_leader(self.cluster(), shard)
     }
 
     /// Sends each node its next keys. Afterwards at least the first of them waits for no node.
@@ -233,6 +230,7 @@ impl ShardReaders {
             blocked: self.blocked.get().cloned(),
             closed_with_admins: self.closed_with_admins.clone(),
             input: input?,
+            is_background: WorkClass::current() == WorkClass::Background,
         };
         let response = self.cluster().request(node, ServiceId::LOOKUPS, wire::write(&request).ok()?).await;
         let response =
@@ -240,6 +238,17 @@ impl ShardReaders {
         let results = wire::read(&response.ok()?).ok()?;
         self.cluster().note_forwarded();
         Some(results)
+    }
+}
+
+/// The leader of a shard in which this node has no vote. `None`: its lookups run here.
+pub(crate) fn remote_leader(cluster: &Cluster, shard: ShardId) -> Option<u64> {
+    if cluster.votes(shard) || cluster.fault_switch() == FaultSwitch::SingleReads {
+        return None;
+    }
+    match *cluster.leader(shard).ok()?.borrow() {
+        Leader::Node(node) => Some(node),
+        Leader::Here | Leader::Unknown => None,
     }
 }
 
@@ -282,19 +291,23 @@ impl<R: Fn() -> Option<ShardReaders> + Send + Sync + 'static> PeerService for Lo
     fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let readers = self.0();
         Box::pin(async move {
-            let mut readers = readers.ok_or("this node is stopping")?;
+            let readers = readers.ok_or("this node is stopping")?;
             let request: LookupRequest = wire::read(&payload).map_err(|error| error.to_string())?;
-            let lookup = inventory::iter::<ServedLookup>().find(|lookup| lookup.0 == request.name);
-            let lookup =
-                lookup.filter(|_| request.release == RELEASE).ok_or("this node runs another release")?;
-            readers.blocked = OnceCell::new_with(request.blocked);
-            readers.closed_with_admins = request.closed_with_admins;
-            let results = lookup.1(&readers, request.input).await.ok_or("the lookup cannot be read")?;
-            let maps = [readers.slots(), readers.cluster().slots()];
-            if maps.iter().any(|map| map.shards() != request.shards) || readers.completeness().is_stale() {
-                return Err("a shard has been split, or cannot be read as it is now".to_owned());
-            }
-            wire::write(&results).map_err(|error| error.to_string())
+            let class = if request.is_background { WorkClass::Background } else { WorkClass::Requests };
+            class.run(respond(readers, request)).await
         })
     }
+}
+
+async fn respond(mut readers: ShardReaders, request: LookupRequest) -> Result<Bytes, String> {
+    let lookup = inventory::iter::<ServedLookup>().find(|lookup| lookup.0 == request.name);
+    let lookup = lookup.filter(|_| request.release == RELEASE).ok_or("this node runs another release")?;
+    readers.blocked = OnceCell::new_with(request.blocked);
+    readers.closed_with_admins = request.closed_with_admins;
+    let results = lookup.1(&readers, request.input).await.ok_or("the lookup cannot be read")?;
+    let maps = [readers.slots(), readers.cluster().slots()];
+    if maps.iter().any(|map| map.shards() != request.shards) || readers.completeness().is_stale() {
+        return Err("a shard has been split, or cannot be read as it is now".to_owned());
+    }
+    wire::write(&results).map_err(|error| error.to_string())
 }

@@ -31,6 +31,7 @@ use madang_cluster::{ClusterError, Freshness};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject, PushDevice};
 use madang_supervision::TaskGuard;
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 
 use fan_out::FanOutParts;
@@ -68,7 +69,8 @@ impl Notifications {
         let homes = common.serve();
         let notifiers = Arc::new(common.for_notifiers());
         let fan_outs = Arc::new(common.for_fan_outs(parts.heats, homes.clone()));
-        let actors = Mutex::new(Some(start_actors(&parts.cluster, &fan_outs, &notifiers)));
+        let actors = WorkClass::Urgent.start(|| start_actors(&parts.cluster, &fan_outs, &notifiers));
+        let actors = Mutex::new(Some(actors));
         Self(Arc::new(RunningNotifications { homes, fan_outs, notifiers, gateway: parts.gateway, actors }))
     }
 
@@ -152,6 +154,12 @@ impl Notifications {
         let now_ms = self.0.notifiers.cluster.now_ms();
         let longest_ms = self.failing_services().into_iter().map(|(_, age_ms)| age_ms).max();
         self.0.notifiers.counters.read(longest_ms.map(|age_ms| now_ms.saturating_sub(age_ms)))
+    }
+
+    /// The age of the oldest work that waits for the threads of a class; 0: there is none.
+    pub(crate) fn lag_ms(&self, class: WorkClass) -> u64 {
+        let oldest_ms = self.0.notifiers.counters.oldest_of(class);
+        oldest_ms.map_or(0, |at_ms| self.0.notifiers.cluster.now_ms().saturating_sub(at_ms))
     }
 
     /// The push services whose last requests from this node have all failed, and for how many milliseconds.

@@ -26,6 +26,7 @@ use madang_cluster::{Cluster, DiskState, ServiceId};
 use madang_model::id::ShardId;
 use madang_search::{SearchError, SearchIndex};
 use madang_supervision::TaskGuard;
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 
 use crate::work_times::WorkTimes;
@@ -78,6 +79,8 @@ struct SearchCounters {
     searches: AtomicU64,
     indexed: AtomicU64,
     behind: AtomicU64,
+    /// The shards that the index reads from their beginning.
+    first_builds: AtomicU64,
 }
 
 /// A snapshot of the counters.
@@ -123,8 +126,10 @@ impl ClusterSearch {
                 .start_on("search follower", &shared, move |shared| follower::run(shared, shard))
                 .detach();
         };
-        *shared.new_shards.lock() = Some(cluster.known_shards().for_each(cluster.supervisor(), follow));
-        cluster.supervisor().start_on("search writer", &shared, upkeep::run).detach();
+        WorkClass::Background.start(|| {
+            *shared.new_shards.lock() = Some(cluster.known_shards().for_each(cluster.supervisor(), follow));
+            cluster.supervisor().start_on("search writer", &shared, upkeep::run).detach();
+        });
         Self(shared)
     }
 
@@ -144,10 +149,15 @@ impl ClusterSearch {
         self.0.work.oldest_ms(self.0.cluster.now_ms())
     }
 
+    /// Like [`Self::oldest_work_ms`], but 0 while a shard is read from its beginning. That takes long at any load.
+    pub(crate) fn lag_ms(&self) -> u64 {
+        if self.0.counters.first_builds.load(Ordering::Relaxed) > 0 { 0 } else { self.oldest_work_ms() }
+    }
+
     /// Takes a snapshot of the counters.
     pub fn metrics(&self) -> SearchMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-        let SearchCounters { searches, indexed, behind } = &self.0.counters;
+        let SearchCounters { searches, indexed, behind, .. } = &self.0.counters;
         SearchMetrics { searches: read(searches), indexed: read(indexed), behind: read(behind) }
     }
 }

@@ -9,6 +9,7 @@ use std::sync::Once;
 use std::time::{Duration, Instant};
 
 use madang_service::notifications::{PushMessage, PushOutcome};
+use madang_system::BackgroundApart;
 use parking_lot::Mutex;
 use reqwest::{Client, StatusCode, Url};
 use serde::Deserialize;
@@ -37,7 +38,7 @@ const SANDBOX: &str = "api.sandbox.push.apple.com";
 
 /// The way to iPhones.
 pub(super) struct ApnsClient {
-    http: Client,
+    http: BackgroundApart<Client>,
     service: Url,
     /// Apple's other environment, if `service` is one of Apple's.
     other: Option<Url>,
@@ -73,13 +74,15 @@ impl ApnsClient {
             }
         }
         let key = read_file("push.apns_key_file", &push.apns_key_file, TokenKey::es256_from_pem)?;
-        let http = crate::outgoing_http::http2_builder()
-            .http2_keep_alive_interval(PING_EVERY)
-            .http2_keep_alive_while_idle(true)
-            .pool_idle_timeout(IDLE_MAX)
-            .redirect(reqwest::redirect::Policy::none())
-            .no_proxy()
-            .build()?;
+        let http = BackgroundApart::try_new(|| {
+            crate::outgoing_http::http2_builder()
+                .http2_keep_alive_interval(PING_EVERY)
+                .http2_keep_alive_while_idle(true)
+                .pool_idle_timeout(IDLE_MAX)
+                .redirect(reqwest::redirect::Policy::none())
+                .no_proxy()
+                .build()
+        })?;
         let service = service_url("push.apns_url", &push.apns_url)?;
         Ok(Some(Self {
             http,
@@ -128,6 +131,7 @@ impl ApnsClient {
         url.set_path(&format!("/3/device/{device}"));
         let request = self
             .http
+            .get()
             .post(url)
             .bearer_auth(token)
             .header("apns-topic", &self.topic)

@@ -4,14 +4,18 @@
 
 use std::sync::Arc;
 
+use madang_system::BackgroundApart;
 use reqwest::Client;
 use reqwest::redirect::Policy;
 
 /// The requests that one connection carries at the same time: what FCM allows, and the least that RFC 9113 recommends.
 const STREAMS_MAX: usize = 100;
 
-/// HTTP clients for one service. A client connects when it is first used, so a quiet node has one connection.
-pub(super) struct ClientPool<C> {
+/// HTTP clients for one service. A client connects when it is first used, so a quiet node has few connections. A connection runs
+/// on the threads that have opened it, so background work has clients of its own.
+pub(super) struct ClientPool<C>(BackgroundApart<ClassClients<C>>);
+
+struct ClassClients<C> {
     first: Arc<C>,
     further: Vec<Arc<C>>,
 }
@@ -28,20 +32,24 @@ impl ClientPool<Client> {
 impl<C> ClientPool<C> {
     /// Builds clients for so many requests at the same time.
     pub(super) fn new<E>(requests_max: usize, build: impl Fn() -> Result<C, E>) -> Result<Self, E> {
-        let first = Arc::new(build()?);
-        let mut further = Vec::new();
-        for _ in 1..requests_max.div_ceil(STREAMS_MAX) {
-            further.push(Arc::new(build()?));
-        }
-        Ok(Self { first, further })
+        let clients = BackgroundApart::try_new(|| {
+            let first = Arc::new(build()?);
+            let mut further = Vec::new();
+            for _ in 1..requests_max.div_ceil(STREAMS_MAX) {
+                further.push(Arc::new(build()?));
+            }
+            Ok(ClassClients { first, further })
+        });
+        clients.map(Self)
     }
 
     /// The first client with a free stream. The caller holds it until its request has ended.
     pub(super) fn take(&self) -> Arc<C> {
-        let mut clients = std::iter::once(&self.first).chain(&self.further);
+        let ClassClients { first, further } = self.0.get();
+        let mut clients = std::iter::once(first).chain(further);
         // The pool holds one reference.
         let free = clients.find(|client| Arc::strong_count(client) <= STREAMS_MAX);
-        Arc::clone(free.unwrap_or(&self.first))
+        Arc::clone(free.unwrap_or(first))
     }
 }
 
@@ -71,7 +79,7 @@ mod tests {
     fn few_requests_share_the_first_client() {
         let pool = ClientPool::new(1_024, || Ok::<_, ()>(())).unwrap();
         let taken: Vec<_> = (0..STREAMS_MAX).map(|_| pool.take()).collect();
-        assert!(taken.iter().all(|client| Arc::ptr_eq(client, &pool.first)));
-        assert!(!Arc::ptr_eq(&pool.take(), &pool.first));
+        assert!(taken.iter().all(|client| Arc::ptr_eq(client, &pool.0.get().first)));
+        assert!(!Arc::ptr_eq(&pool.take(), &pool.0.get().first));
     }
 }

@@ -24,6 +24,7 @@ use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
 use madang_service::webhooks::WebhookDelivery;
 use madang_storage::FileStore;
 use madang_supervision::TaskSupervisor;
+use madang_system::WorkClass;
 
 use super::background::BackgroundTasks;
 use super::departure::{self, Departure};
@@ -345,7 +346,9 @@ async fn search(config: &Config, cluster: &Cluster) -> Result<ClusterSearch, Nod
         build_bytes_per_second: storage.search_build_bytes_per_second,
     };
     let open = move || SearchIndex::open(&folder, options, Instant::now());
-    Ok(ClusterSearch::start(cluster.clone(), blocking("opening the search index", open).await??, budgets))
+    // The threads of its library inherit the priority.
+    let index = WorkClass::Background.run(blocking("opening the search index", open)).await??;
+    Ok(ClusterSearch::start(cluster.clone(), index, budgets))
 }
 
 async fn operations(

@@ -9,8 +9,8 @@ use std::time::Duration;
 use anyhow::{Context, anyhow, bail, ensure};
 use madang_cluster::ClusterError;
 use madang_link::LinkError;
-use madang_storage::is_failed_sync;
-use madang_system::EventLoop;
+use madang_storage::{is_failed_sync, start_compaction_thread};
+use madang_system::{EventLoop, WorkClass};
 use tokio::runtime::{Builder, LocalOptions};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -92,6 +92,8 @@ pub fn serve(serve: Serve) -> anyhow::Result<()> {
 
 async fn run(serve: Serve) -> anyhow::Result<()> {
     let mut signals = ProcessSignals::new()?;
+    WorkClass::start_threads().context("starting threads")?;
+    WorkClass::Background.blocking(start_compaction_thread).await??;
     let config = serve.config.get();
     // A gateway keeps no data, so it may start again after a failed sync.
     let mut disk = DiskWatch::default();

@@ -54,6 +54,8 @@ features! {
         ExactSubscriptions,
         /// A notice says for which older messages it stands.
         MergedNotices,
+        /// A request between nodes may name its class of work, and a node reports the load of each.
+        WorkClasses,
         /// A notification for open pages has its text in the language of each device.
         TranslatedNotifications,
         /// A member follows and unfollows a thread by choice.

@@ -58,6 +58,7 @@ struct StateHandle {
     damage: Damage,
     condemned: Damage,
     disk: DataDisk,
+    compactions: rocks::CompactionLag,
     cache: RwLock<RowCache>,
     waiting: RwLock<WaitingRows>,
     waiting_bytes_max: usize,
@@ -88,6 +89,7 @@ impl StateHandle {
             damage,
             condemned,
             disk,
+            compactions: rocks::CompactionLag::default(),
             cache: RwLock::new(RowCache::new(options.row_cache_bytes, options.cache_updates)),
             waiting,
             waiting_bytes_max,
@@ -190,6 +192,11 @@ impl StateStore {
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
         let handle = StateHandle::new(db, damage, condemned, options);
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All, fills_cache: true })
+    }
+
+    /// For how long compactions have not kept up with flushes. It counts from the first call that finds them behind.
+    pub fn compaction_lag(&self) -> std::time::Duration {
+        self.handle.compactions.read(&self.handle.db)
     }
 
     /// The same store, whose reads fail with `NotInMemory` where they would need the disk.

@@ -57,6 +57,7 @@ mod session_costs;
 mod slow_disks;
 mod slow_lines;
 mod slow_pushes;
+mod slow_recipients;
 mod splits;
 mod stories;
 mod streamed_feeds;
@@ -106,6 +107,7 @@ const FILES: &[&[NamedScript]] = &[
     slow_disks::SCRIPTS,
     slow_lines::SCRIPTS,
     slow_pushes::SCRIPTS,
+    slow_recipients::SCRIPTS,
     splits::SCRIPTS,
     stories::SCRIPTS,
     streamed_feeds::SCRIPTS,

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use futures_util::StreamExt;
 use madang_bucket::{Bucket, BucketError, BucketRead, BucketUpload, SILENCE_MAX};
 use madang_model::row::{FileHash, StoredFile};
+use madang_system::WorkClass;
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -103,7 +104,7 @@ impl FilesShared {
     /// stored again: it may be about to be removed.
     pub(super) async fn put(self: &Arc<Self>, stored: StoredFile) -> Result<(), FilesError> {
         let files = Arc::clone(self);
-        let put = self.threads.run(async move { files.put_now(stored).await });
+        let put = WorkClass::Background.spawn(async move { files.put_now(stored).await });
         put.await.map_err(|error| FilesError::Unavailable { why: error.to_string() })?
     }
 

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_system::BackgroundApart;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, oneshot};
 
@@ -15,12 +16,14 @@ use super::wire::PAGE_ITEMS_MAX;
 /// How long a page that is not full waits for further items.
 const LINGER: Duration = Duration::from_millis(2);
 
-/// A coalescer for each node that is being asked.
-pub(crate) struct NodeCoalescers<T, R>(Mutex<BTreeMap<u64, Arc<RequestCoalescer<T, R>>>>);
+type ByNode<T, R> = BTreeMap<u64, Arc<RequestCoalescer<T, R>>>;
+
+/// A coalescer for each node that is being asked. Background work has its own, since callers wait for the one that sends.
+pub(crate) struct NodeCoalescers<T, R>(BackgroundApart<Mutex<ByNode<T, R>>>);
 
 impl<T, R> Default for NodeCoalescers<T, R> {
     fn default() -> Self {
-        Self(Mutex::default())
+        Self(BackgroundApart::default())
     }
 }
 
@@ -51,7 +54,7 @@ impl<T: Clone, R: Default + Clone> NodeCoalescers<T, R> {
     }
 
     fn of_node(&self, node: u64) -> Arc<RequestCoalescer<T, R>> {
-        let mut nodes = self.0.lock();
+        let mut nodes = self.0.get().lock();
         if !nodes.contains_key(&node) {
             // A gateway has a new id after each start, so those without a caller are forgotten.
             nodes.retain(|_, coalescer| Arc::strong_count(coalescer) > 1);
@@ -133,7 +136,7 @@ mod tests {
         for gateway in 1..100 {
             nodes.of_node(gateway);
         }
-        assert_eq!(Vec::from_iter(nodes.0.lock().keys().copied()), [0, 99]);
+        assert_eq!(Vec::from_iter(nodes.0.get().lock().keys().copied()), [0, 99]);
     }
 
     #[tokio::test]

@@ -15,7 +15,7 @@ mod push;
 mod results;
 mod test_push;
 
-pub(super) use destinations::{BUSY_PAUSE, PAUSE_MAX, PushDestinations};
+pub(super) use destinations::{BUSY_PAUSE, PAUSE_MAX, PushDestinations, is_addressed};
 pub(super) use devices::{DevicePusher, PushedDevices};
 pub(super) use message::{DueNotification, SharedWords, last_push};
 pub(super) use pages::OpenPages;

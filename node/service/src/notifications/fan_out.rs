@@ -3,8 +3,9 @@
 //! Invariant: the shard's stored position stays before every event whose notices are not stored yet. So a new leader
 //! repeats some notices and loses none. So does the leader of a new shard, which begins with the position of its parent.
 //!
-//! Reading order: `concerned` (whom an event concerns), `parts`, `mailbox`, `event_class`, `backlog` (what waits for one room), `machine` (what goes next), `actor`, `batch` (reads the
-//! rows, and makes the notices), `requests` (sends them). `still_unread` asks `concerned` for a product's webhook.
+//! Reading order: `concerned` (whom an event concerns), `parts`, `mailbox`, `event_class`, `backlog` (what waits for one room),
+//! `window`, `machine` (what goes next), `actor`, `batch` (reads the rows, and makes the notices), `requests` (sends them).
+//! `still_unread` asks `concerned` for a product's webhook.
 
 mod actor;
 mod backlog;
@@ -18,6 +19,7 @@ mod mailbox;
 mod parts;
 mod requests;
 pub(crate) mod still_unread;
+mod window;
 
 pub(super) use actor::run;
 pub(super) use parts::FanOutParts;

@@ -4,15 +4,18 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use madang_model::id::ShardId;
+use madang_system::WorkClass;
 use parking_lot::Mutex;
 
 /// Where work on notifications waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum NotificationStage {
     /// Events that are not yet turned into notifications.
-    Events,
+    Events(WorkClass),
     /// Notifications that are due and not yet sent.
     Deliveries,
+    /// Notifications that were postponed, since their push service had no place for them.
+    Postponed,
 }
 
 #[derive(Debug, Default)]
@@ -67,6 +70,16 @@ impl NotificationCounters {
         };
     }
 
+    /// Since when the oldest work of a class waits, unless it waits for a push service.
+    pub(crate) fn oldest_of(&self, class: WorkClass) -> Option<u64> {
+        let is_of_class = |stage| match stage {
+            NotificationStage::Events(of_events) => of_events == class,
+            NotificationStage::Deliveries => class == WorkClass::Background,
+            NotificationStage::Postponed => false,
+        };
+        self.oldest.lock().iter().filter(|((_, stage), _)| is_of_class(*stage)).map(|(_, at_ms)| *at_ms).min()
+    }
+
     /// `failing_since_ms`: since when a push service fails, which counts as work that waits.
     pub(crate) fn read(&self, failing_since_ms: Option<u64>) -> NotificationMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
@@ -99,10 +112,10 @@ mod tests {
             counters.note_oldest(ShardId(shard), stage, at_ms);
             counters.read(None).oldest_work_ms(1_000)
         };
-        assert_eq!(age_after(0, NotificationStage::Events, Some(700)), 300);
+        assert_eq!(age_after(0, NotificationStage::Events(WorkClass::Urgent), Some(700)), 300);
         assert_eq!(age_after(1, NotificationStage::Deliveries, Some(400)), 600);
-        assert_eq!(age_after(1, NotificationStage::Events, None), 600);
+        assert_eq!(age_after(1, NotificationStage::Events(WorkClass::Urgent), None), 600);
         assert_eq!(age_after(1, NotificationStage::Deliveries, None), 300);
-        assert_eq!(age_after(0, NotificationStage::Events, None), 0);
+        assert_eq!(age_after(0, NotificationStage::Events(WorkClass::Urgent), None), 0);
     }
 }

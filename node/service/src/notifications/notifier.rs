@@ -41,6 +41,7 @@ pub(super) use decision::{Urgency, is_wanted};
 pub(crate) use expired::SessionExpiry;
 pub(super) use homes::UserHomes;
 pub(super) use inquiries::HomeInquiries;
+pub(super) use machine::SENT_WITHIN;
 pub(super) use notices::{NoticeReceiver, blocks_owner};
 pub(super) use responder::{NotificationResponder, NotificationsForPeers};
 pub(super) use review::InboxReviewer;

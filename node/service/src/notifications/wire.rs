@@ -11,6 +11,7 @@ use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{NotificationReason, NotificationSubject, PushDevice, RoomClass};
 use madang_model::serialize_row;
 use madang_rules::command::{MarkerMove, NotificationIntent};
+use madang_system::WorkClass;
 use serde::{Deserialize, Serialize};
 
 pub use facts::InboxCause;
@@ -140,12 +141,15 @@ pub(crate) enum NotificationRequest {
     /// To the home of these users: what concerns them, and then [`Self::Review`].
     #[serde(rename = "14")]
     Notify(Vec<CompleteNotice>, Vec<InboxRecheck>),
-    /// To a node that has the rooms of these entries.
+    /// Only 0.6.0 sends this, to a node that has the rooms of these entries.
     #[serde(rename = "15")]
     Facts(Vec<FactsQuery>),
     /// To the user's home: a device shows this room, or none.
     #[serde(rename = "16")]
     Focus(UserId, SessionId, Option<RoomId>),
+    /// Like [`Self::Notify`], as background work. From format 16 on.
+    #[serde(rename = "20")]
+    NotifyInBackground(Vec<CompleteNotice>, Vec<InboxRecheck>),
     /// To the user's home: why were the last notifications sent or not? 0.6.0 refuses it.
     #[serde(rename = "30")]
     Record(UserId),
@@ -176,6 +180,18 @@ pub(crate) enum NotificationReply {
     Record(UserRecord),
     #[serde(rename = "31")]
     Tested(TestPushEnd),
+}
+
+impl NotificationRequest {
+    /// The class of work in which it is carried out.
+    pub(crate) fn class(&self) -> WorkClass {
+        match self {
+            Self::Take(..) | Self::Notify(..) => WorkClass::Urgent,
+            Self::NotifyInBackground(..) => WorkClass::Background,
+            // These take little, or a client waits for them.
+            _ => WorkClass::Requests,
+        }
+    }
 }
 
 #[cfg(test)]
@@ -315,6 +331,7 @@ mod tests {
             &NotificationRequest::Notify(vec![(notice, Some(text))], Vec::new()),
             &format!("81a2313492919297a36a756ea136a136a36a756e0102c293{about_bytes}a1320490"),
         );
+        check(&NotificationRequest::NotifyInBackground(Vec::new(), Vec::new()), "81a23230929090");
         let (blocked, detail) =
             (Arc::new([user.clone()].into()), FactsDetail::Text(ShownInNotification::All));
         let query = FactsQuery {

@@ -319,6 +319,10 @@ impl SearchShared {
     async fn read_up_to(&self, shard: ShardId, reader: &ShardReader, goal: u64) -> Result<(), FollowError> {
         let (run, mut place) = (self.cluster.jobs().start(Job::IndexBuild), self.place(shard));
         let known = place.pos;
+        let first_builds = u64::from(known == 0);
+        self.counters.first_builds.fetch_add(first_builds, Ordering::Relaxed);
+        let _built =
+            UndoneOnDrop(|| _ = self.counters.first_builds.fetch_sub(first_builds, Ordering::Relaxed));
         // Newer events come with the feed or the next round, and would be in the index twice.
         let wanted = known + 1..=goal;
         let (mut missed, mut events) = (MissedPages::after(reader, known), 0);

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, JobReports, Operator, PeerService, ServiceId};
+use madang_system::WorkClass;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -23,7 +24,7 @@ pub struct BackgroundJob {
 }
 
 /// Each needs an alert and a row in the manual, which `node/tests/server/monitoring.rs` checks.
-pub const BACKLOGS: [BackgroundJob; 4] = [
+pub const BACKLOGS: [BackgroundJob; 5] = [
     BackgroundJob {
         name: "notifications",
         oldest_work_ms: |service| service.notification_metrics().oldest_work_ms(service.now_ms()),
@@ -31,6 +32,7 @@ pub const BACKLOGS: [BackgroundJob; 4] = [
     BackgroundJob { name: "webhooks", oldest_work_ms: |service| service.0.webhooks.oldest_work_ms() },
     BackgroundJob { name: "search", oldest_work_ms: |service| service.0.search.oldest_work_ms() },
     BackgroundJob { name: "sweeping", oldest_work_ms: |service| service.0.cluster.oldest_sweep_ms() },
+    BackgroundJob { name: "compactions", oldest_work_ms: |service| service.0.cluster.compaction_lag_ms() },
 ];
 
 /// How the name of a backlog begins that says for how long a push service has failed. The service's name follows.
@@ -45,7 +47,19 @@ impl Service {
         BACKLOGS.iter().map(|job| (job.name.to_owned(), (job.oldest_work_ms)(self))).collect()
     }
 
-    /// The same for `madang status`, with the push services that fail.
+    /// The age of the oldest work of a class that waits for this node's processors. What waits for another service, or for its
+    /// budget, does not count. Requests have no backlog.
+    pub fn class_lag_ms(&self, class: WorkClass) -> u64 {
+        let of_notifications = self.notifications().lag_ms(class);
+        match class {
+            WorkClass::Requests | WorkClass::Urgent => of_notifications,
+            WorkClass::Background => {
+                of_notifications.max(self.0.search.lag_ms()).max(self.0.cluster.compaction_lag_ms())
+            }
+        }
+    }
+
+    /// The backlogs for `madang status`, with the push services that fail.
     fn backlogs_for_status(&self) -> BacklogAges {
         let failing = self.notifications().failing_services().into_iter();
         failing
@@ -100,7 +114,10 @@ mod tests {
 
     #[test]
     fn the_names_and_bytes_of_backlogs_never_change() {
-        assert_eq!(BACKLOGS.map(|job| job.name), ["notifications", "webhooks", "search", "sweeping"]);
+        assert_eq!(
+            BACKLOGS.map(|job| job.name),
+            ["notifications", "webhooks", "search", "sweeping", "compactions"]
+        );
         check(&BacklogAges::from([("search".to_owned(), 5)]), "81a673656172636805");
         check(&madang_cluster::JobReport { running: 1, done: 2, total: 3, bytes: 4 }, "9401020304");
     }

@@ -9,6 +9,7 @@ use madang_cluster::{Cluster, DirectoryEntry, Name, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, ReindexOp};
 use madang_supervision::TaskGuard;
+use madang_system::WorkClass;
 use tokio::time::sleep;
 
 use super::products::room_terms::terms_of;
@@ -30,7 +31,8 @@ impl Reindexing {
     /// Starts the task on the current runtime.
     pub(super) fn start(cluster: Cluster) -> Self {
         let supervisor = cluster.supervisor().clone();
-        Self { _running: supervisor.start("reindexing", move || run(cluster.clone())) }
+        let start = || supervisor.start("reindexing", move || run(cluster.clone()));
+        Self { _running: WorkClass::Background.start(start) }
     }
 }
 

@@ -1,15 +1,15 @@
 //! The facts about an entry or a notification: whether its cause still holds, and what its text says.
 //!
 //! [`FactsReader::facts`] is the one function that gives them, on whichever node it runs. A node that lacks the rows of the
-//! room sends its queries to the room's leader, many in one request. If that fails, the function runs here over
-//! remote reads.
+//! room runs it as a [lookup](crate::lookups), with the queries of many callers.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
-use madang_model::id::{ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{
     ContactRow, InboxEntry, MemberState, NotificationSubject as Subject, Relation, RoomClass, RoomLife,
     ShownInNotification, Switch, UserRow,
@@ -20,17 +20,24 @@ use tokio::sync::OnceCell;
 
 use super::causes::RoomFacts;
 use super::messages::is_open_invitation;
-use crate::lookups::lookup;
+use crate::lookups::{lookup, remote_leader};
 use crate::notifications::coalescer::NodeCoalescers;
-use crate::notifications::peers;
-use crate::notifications::wire::{
-    FactsDetail, FactsQuery, InboxCause, NotificationAbout, NotificationReply, NotificationRequest,
-    SharedAccount,
-};
+use crate::notifications::wire::{FactsDetail, FactsQuery, InboxCause, NotificationAbout, SharedAccount};
 use crate::readers::ShardReaders;
 use crate::unread_counts::SharedLogEnds;
 
 type ReadOnce<T> = OnceCell<Result<T, String>>;
+
+/// A query, with the room of its entry.
+type RoomQuery = (RoomId, FactsQuery);
+/// The result of [`FactsReader::facts`]; `None`: it has failed.
+type FoundFacts = Option<Option<InboxCause>>;
+
+lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<RoomQuery>)) -> Vec<FoundFacts> {
+    let source = FactsSource::new(readers.cluster().clone());
+    let reader = FactsReader::new(&source);
+    Ok(join_all(queries.iter().map(async |(_, query)| reader.facts(query).await.ok())).await)
+});
 
 lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
     Ok(readers.of_user(user).await?.user(user).await?.map(Arc::new))
@@ -39,8 +46,8 @@ lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
 /// What all readers of facts on a node share.
 pub(crate) struct FactsSource {
     cluster: Cluster,
-    /// The queries that wait for a request to another node. The result: the facts, unless the request has failed.
-    queries: NodeCoalescers<FactsQuery, Option<Option<InboxCause>>>,
+    /// The queries that wait for a lookup at another node.
+    queries: NodeCoalescers<RoomQuery, FoundFacts>,
     /// For the number of unread messages that a notification shows.
     log_ends: SharedLogEnds,
 }
@@ -48,6 +55,17 @@ pub(crate) struct FactsSource {
 impl FactsSource {
     pub(crate) fn new(cluster: Cluster) -> Self {
         Self { cluster, queries: NodeCoalescers::default(), log_ends: SharedLogEnds::default() }
+    }
+
+    /// The facts of each query, in order.
+    async fn look_up(&self, page: Vec<RoomQuery>) -> Option<Vec<FoundFacts>> {
+        let readers = ShardReaders::new(&self.cluster);
+        let shards: Vec<ShardId> = page.iter().map(|(room, _)| readers.slots().of_room(room)).collect();
+        let mut by_shard = BTreeMap::new();
+        for ((shard, _), found) in readers.look_up_all(&FACTS, &(), readers.by_shard(page)).await.ok()? {
+            by_shard.insert(shard, found.unwrap_or_default().into_iter());
+        }
+        Some(shards.iter().map(|shard| by_shard.get_mut(shard)?.next()?).collect())
     }
 }
 
@@ -130,22 +148,11 @@ impl<'a> FactsReader<'a> {
     }
 
     /// The facts from the leader of the entry's room. `None`: they are to be read from here.
-    pub(super) async fn facts_elsewhere(&self, query: &FactsQuery) -> Option<Option<InboxCause>> {
-        let cluster = &self.shared.cluster;
-        let shard = cluster.slots().of_room(query.entry.subject.room()?);
-        if cluster.votes(shard) {
-            return None;
-        }
-        let node = peers::leader_of(cluster, shard)?;
-        if node == cluster.node_id() {
-            return None;
-        }
-        let send =
-            async |page| match peers::try_request(cluster, node, NotificationRequest::Facts(page)).await? {
-                NotificationReply::Facts(found) => Some(found.into_iter().map(Some).collect()),
-                _ => None,
-            };
-        self.shared.queries.submit(node, query, send).await
+    pub(super) async fn facts_elsewhere(&self, query: &FactsQuery) -> FoundFacts {
+        let shared = self.shared;
+        let room = query.entry.subject.room()?;
+        let node = remote_leader(&shared.cluster, shared.cluster.slots().of_room(room))?;
+        shared.queries.submit(node, &(*room, query.clone()), |page| shared.look_up(page)).await
     }
 
     pub(super) fn log_ends(&self) -> &SharedLogEnds {

@@ -115,6 +115,7 @@ impl PushDestinations {
         let until = Instant::now() + self.limits.timeout;
         let place = match push.reason {
             NotificationReason::Everybody => destination.place_in_crowd(until).await,
+            reason if is_addressed(reason) => destination.urgent_place(until).await,
             _ => destination.place(until).await,
         };
         let postpone = || self.postpone(&key, &destination, push.at_ms);
@@ -196,6 +197,11 @@ impl PushDestinations {
         }
         Arc::clone(known.entry(key.clone()).or_insert_with(|| Arc::new(Destination::new(self.limits))))
     }
+}
+
+/// Whether a notification is meant for its user in person, such as a direct message or a mention. It is then urgent.
+pub(crate) fn is_addressed(reason: NotificationReason) -> bool {
+    reason > NotificationReason::Everybody
 }
 
 #[cfg(test)]

@@ -1,5 +1,8 @@
 //! Runs the fan-out of a shard: gives the machine the feed, and starts the tasks for its batches, gaps and position.
+//!
+//! The actor is urgent work, and does little itself. A batch runs in the class of its urgency.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -10,15 +13,16 @@ use madang_model::id::{RoomId, ShardId};
 use madang_rules::command::Op;
 use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
 use madang_rules::fault_switch::FaultSwitch;
+use madang_system::WorkClass;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::batch;
 use super::machine::{FanOutMachine, FeedGap};
-use super::mailbox::FanOutMessage;
+use super::mailbox::{BatchOutcome, FanOutMessage};
 use super::parts::FanOutParts;
+use super::{batch, requests};
 use crate::notifications::actor_task::finished;
 use crate::notifications::metrics::NotificationStage;
 use crate::shard_follower::MissedPages;
@@ -42,6 +46,15 @@ const TOO_OLD_MS: u64 = 24 * 3_600_000;
 const JUST_NOW_MS: u64 = 60_000;
 /// The rooms that a catch-up reads at the same time, and the pages that wait for the machine.
 const MISSED_AT_ONCE: usize = 32;
+/// The classes of work in which batches run.
+const NOTIFYING_CLASSES: [WorkClass; 2] = [WorkClass::Urgent, WorkClass::Background];
+
+/// What is known of a shard of users that was skipped.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SkippedShard {
+    Probing,
+    Returned,
+}
 
 struct FanOut {
     parts: Arc<FanOutParts>,
@@ -50,6 +63,7 @@ struct FanOut {
     tasks: JoinSet<FanOutMessage>,
     /// The pages of the catch-up that is under way, and its end.
     missed: Option<mpsc::Receiver<FanOutMessage>>,
+    skipped: BTreeMap<ShardId, SkippedShard>,
     /// When the first of the events came that are being gathered, and their number.
     gathered: Option<(Instant, usize)>,
     /// Whether rooms have found their window full. Then nothing is gathered: they go as soon as a batch ends.
@@ -76,6 +90,7 @@ pub(crate) async fn run(parts: Weak<FanOutParts>, shard: ShardId) {
         machine,
         tasks: JoinSet::new(),
         missed: None,
+        skipped: BTreeMap::new(),
         gathered: None,
         is_behind: false,
         tick_at: None,
@@ -95,7 +110,7 @@ pub(crate) async fn run(parts: Weak<FanOutParts>, shard: ShardId) {
             drop(stopping);
             return std::future::pending().await;
         }
-        let wake_at = actor.go_on().await;
+        let wake_at = actor.go_on();
         let missed = if actor.machine.takes_missed() { actor.missed.as_mut() } else { None };
         tokio::select! {
             batch = feed.recv(), if actor.gathered.is_none() => match batch {
@@ -130,7 +145,10 @@ impl FanOut {
         self.machine.set_leading(None);
         self.tasks = JoinSet::new();
         self.missed = None;
-        self.parts.counters.note_oldest(self.shard, NotificationStage::Events, None);
+        self.skipped.clear();
+        for class in NOTIFYING_CLASSES {
+            self.parts.counters.note_oldest(self.shard, NotificationStage::Events(class), None);
+        }
     }
 
     /// `None`: the feed has skipped events.
@@ -160,17 +178,24 @@ impl FanOut {
                 self.machine.end_catch_up(newest, self.parts.cluster.now_ms());
                 self.missed = None;
             }
-            FanOutMessage::Stored(outcome) => self.machine.end_batch(outcome, now),
+            FanOutMessage::Stored(mut outcome) => {
+                if self.parts.cluster.fault_switch() == FaultSwitch::FixedRoomWindows {
+                    outcome.took = Duration::MAX;
+                }
+                self.machine.end_batch(outcome, now);
+            }
+            FanOutMessage::Probed(shard, true) => _ = self.skipped.insert(shard, SkippedShard::Returned),
+            FanOutMessage::Probed(shard, false) => _ = self.skipped.remove(&shard),
             FanOutMessage::Saved(pos) => self.saved_pos = self.saved_pos.max(pos.unwrap_or_default()),
         }
     }
 
     /// Starts what is due. Returns when to come again.
-    async fn go_on(&mut self) -> Option<Instant> {
+    fn go_on(&mut self) -> Option<Instant> {
         let now = Instant::now();
         let busy_from = shard_share(BUSY_FROM_EVENTS, self.parts.cluster.slots().shards());
         if self.tick_at.is_some_and(|at| at <= now) {
-            self.tick(now).await;
+            self.tick(now);
         }
         let gathered_until =
             |(begun, count)| begun + if count < busy_from { GATHERED_FOR } else { GATHERED_IF_BUSY };
@@ -185,32 +210,28 @@ impl FanOut {
             self.machine.lose_held();
         }
         for rooms in self.machine.next_batches(now) {
+            let class = rooms.urgency.class();
             let batch = batch::run(Arc::clone(&self.parts), self.shard, rooms, self.machine.skipped());
-            self.tasks.spawn(batch.map(FanOutMessage::Stored));
+            let stored =
+                move |outcome| FanOutMessage::Stored(BatchOutcome { took: now.elapsed(), ..outcome });
+            class.start(|| self.tasks.spawn(batch.map(stored)));
         }
         self.is_behind = self.machine.has_ready();
         until.map(|until| until.min(now + GATHERED_FOR)).or(self.tick_at)
     }
 
-    async fn tick(&mut self, now: Instant) {
+    fn tick(&mut self, now: Instant) {
         let parts = Arc::clone(&self.parts);
         let shard = self.shard;
         let cluster = &parts.cluster;
         // What is younger is on time, and would seem to wait until the next tick.
-        let late = self
-            .machine
-            .oldest_ms()
-            .filter(|at_ms| Duration::from_millis(cluster.now_ms().saturating_sub(*at_ms)) >= TICK);
-        parts.counters.note_oldest(shard, NotificationStage::Events, late);
+        let is_late = |at_ms: &u64| Duration::from_millis(cluster.now_ms().saturating_sub(*at_ms)) >= TICK;
+        for class in NOTIFYING_CLASSES {
+            let late = self.machine.oldest_ms(class).filter(is_late);
+            parts.counters.note_oldest(shard, NotificationStage::Events(class), late);
+        }
         for gap in self.machine.gaps() {
-            // It does not wait, unless a node seems to have returned.
-            let is_lost = async { cluster.lacks_majority(gap.only?.0).await.then_some(()) };
-            if self.missed.is_none() && is_lost.await.is_none() {
-                let (sender, missed) = mpsc::channel(MISSED_AT_ONCE);
-                self.machine.begin_catch_up(gap);
-                self.missed = Some(missed);
-                self.tasks.spawn(catch_up(Arc::clone(&parts), shard, gap, sender));
-            }
+            self.close(gap);
         }
         let pos = self.machine.position();
         // Not during a split: a catch-up reads only the rooms that stay, and the new shard would take over its position.
@@ -223,6 +244,36 @@ impl FanOut {
         let has_unlogged = self.machine.forget_before(stored.map(Option::unwrap_or_default));
         self.tick_at =
             (has_unlogged || self.machine.has_work() || pos > self.saved_pos).then_some(now + TICK);
+    }
+
+    /// Begins the catch-up of a gap, unless another is under way. A shard that was skipped is probed first.
+    fn close(&mut self, gap: FeedGap) {
+        let parts = Arc::clone(&self.parts);
+        if let Some((users, _)) = gap.only {
+            match self.skipped.get(&users) {
+                Some(SkippedShard::Returned) => {}
+                Some(SkippedShard::Probing) => return,
+                None => {
+                    self.skipped.insert(users, SkippedShard::Probing);
+                    self.tasks.spawn(async move {
+                        FanOutMessage::Probed(users, requests::probe(&parts.cluster, users).await)
+                    });
+                    return;
+                }
+            }
+        }
+        if self.missed.is_some() {
+            return;
+        }
+        if let Some((users, _)) = gap.only {
+            self.skipped.remove(&users);
+        }
+        let (sender, missed) = mpsc::channel(MISSED_AT_ONCE);
+        self.machine.begin_catch_up(gap);
+        self.missed = Some(missed);
+        // A new leader finds direct messages that have just been sent. Most other gaps have what did not fit into memory.
+        let class = if gap == FeedGap::OF_NEW_TERM { WorkClass::Urgent } else { WorkClass::Background };
+        class.start(|| self.tasks.spawn(catch_up(parts, self.shard, gap, sender)));
     }
 }
 

@@ -9,6 +9,7 @@ use madang_model::row::{EventBody, NotificationReason};
 use madang_rules::command::MarkerMove;
 use madang_rules::event::RoomEvent;
 use madang_rules::slots::SlotRange;
+use madang_system::WorkClass;
 
 use super::concerned::{MemberScope, ToEverybody};
 use super::event_class::{MergeKey, is_urgent};
@@ -196,6 +197,12 @@ impl RoomBacklog {
             (None, Some(_)) => Some(if self.is_urgent { Urgency::First } else { Urgency::Normal }),
             (None, None) => self.crowds.front().map(|_| Urgency::Crowd),
         }
+    }
+
+    /// The class of work that it waits for.
+    pub(super) fn class(&self) -> WorkClass {
+        let urgency = self.in_flight.map(|(urgency, _)| urgency).or_else(|| self.urgency());
+        urgency.map_or(WorkClass::Background, Urgency::class)
     }
 
     /// Takes all events and reads, and the first crowd.

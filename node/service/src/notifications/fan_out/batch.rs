@@ -16,6 +16,7 @@ use super::actor::TICK;
 use super::backlog::{CrowdTask, EventTime, RemainingMembers, RoomWork};
 use super::concerned::{self, EndedFor, MemberScope, NoticeToMember, ToEverybody};
 use super::event_class::MergeKey;
+use super::machine::RoomsToNotify;
 use super::mailbox::BatchOutcome;
 use super::parts::FanOutParts;
 use super::requests;
@@ -44,7 +45,7 @@ struct RoomBatch<'a> {
 pub(super) async fn run(
     parts: Arc<FanOutParts>,
     shard: ShardId,
-    rooms: Vec<RoomWork>,
+    RoomsToNotify { urgency, rooms }: RoomsToNotify,
     skipped: Vec<SlotRange>,
 ) -> BatchOutcome {
     loop {
@@ -70,7 +71,7 @@ pub(super) async fn run(
         let is_served = |user: &UserId| !skipped.iter().any(|slots| slots.contains(Slot::of_user(user)));
         notices.retain(|(notice, _)| is_served(&notice.to));
         reviews.retain(|review| is_served(&review.user));
-        let (mut delayed, skipped) = requests::send(&parts, notices, reviews).await;
+        let (mut delayed, skipped) = requests::send(&parts, urgency.class(), notices, reviews).await;
         // A review, or any other event, may have ended the delay.
         let stays = |work: &RoomWork, user: &UserId| {
             work.crowd.is_none()

@@ -13,19 +13,17 @@ use madang_model::row::{Blocked, EventBody, MemberState, Relation};
 use madang_rules::command::MarkerMove;
 use madang_rules::event::{RoomEvent, ShardEvent};
 use madang_rules::slots::SlotRange;
+use madang_system::WorkClass;
 use tokio::time::Instant;
 
 use super::backlog::{EventTime, RoomBacklog, RoomWork};
 use super::concerned::may_concern;
 use super::event_class::is_urgent;
 use super::mailbox::{BatchOutcome, UserShard};
+use super::window::RoomWindow;
 use crate::notifications::content::messages::is_read_by_author;
 use crate::notifications::notifier::Urgency;
 
-/// The rooms in flight, and those of one batch, for each urgency. Each shard has its [`shard_share`] of the first.
-/// With more in flight, notifications would wait at a busy notifier, where they are dearer than here.
-const WINDOWS: [(Urgency, usize, usize); 3] =
-    [(Urgency::First, 768, 64), (Urgency::Normal, 128, 16), (Urgency::Crowd, 16, 1)];
 /// The events and reads that wait in memory; urgent ones may be as many again. Each shard has its [`shard_share`].
 const ITEMS_MAX: usize = 65_536;
 /// The newest changes outside the logs that are kept for a catch-up. Each shard has its [`shard_share`].
@@ -39,12 +37,18 @@ const HELD_FOR: Duration = Duration::from_secs(5);
 pub(super) struct FeedGap {
     /// Those behind this position, and behind the stored one.
     pub(super) after: u64,
-    /// Only the users of this shard lack them, since it had no majority.
+    /// Only the users of this shard lack them, since it stored nothing.
     pub(super) only: Option<UserShard>,
 }
 
 /// A change that is in no log, and may have ended causes of a user: in one room, or anywhere.
 type UnloggedChange = (UserId, Option<RoomId>, Option<MarkerMove>);
+
+/// Rooms whose notices are made and sent together.
+pub(super) struct RoomsToNotify {
+    pub(super) urgency: Urgency,
+    pub(super) rooms: Vec<RoomWork>,
+}
 
 pub(super) struct FanOutMachine {
     shards: u16,
@@ -56,17 +60,21 @@ pub(super) struct FanOutMachine {
     term: Option<FanOutTerm>,
 }
 
-#[derive(Default)]
 struct FanOutTerm {
     rooms: BTreeMap<Option<RoomId>, RoomBacklog>,
     items: usize,
     /// For each urgency, in the order of arrival. A room that has become more urgent is still in its old list too.
     ready: [VecDeque<Option<RoomId>>; 3],
-    in_flight: [usize; 3],
+    windows: [RoomWindow; 3],
     /// When what is held back in a room is released.
     releases: VecDeque<(Instant, Option<RoomId>)>,
     gaps: Vec<FeedGap>,
     catching_up: Option<FeedGap>,
+}
+
+impl FeedGap {
+    /// All that the last leader has left.
+    pub(super) const OF_NEW_TERM: Self = Self { after: 0, only: None };
 }
 
 impl FanOutMachine {
@@ -77,15 +85,14 @@ impl FanOutMachine {
     /// Begins or ends a term as the leader, in a cluster of so many shards.
     pub(super) fn set_leading(&mut self, shards: Option<u16>) {
         self.shards = shards.unwrap_or(self.shards);
-        self.term = shards
-            .map(|_| FanOutTerm { gaps: vec![FeedGap { after: 0, only: None }], ..FanOutTerm::default() });
+        self.term = shards.map(FanOutTerm::new);
     }
 
     pub(super) fn is_leading(&self) -> bool {
         self.term.is_some()
     }
 
-    /// Takes an event of the feed. `is_direct` is asked only while rooms have to wait.
+    /// Takes an event of the feed.
     pub(super) fn add(&mut self, event: &ShardEvent, now_ms: u64, is_direct: impl Fn(&RoomId) -> bool) {
         let change = match event {
             ShardEvent::Room(event) => return self.add_logged(event, is_direct),
@@ -123,21 +130,13 @@ impl FanOutMachine {
 
     fn add_logged(&mut self, event: &Arc<RoomEvent>, is_direct: impl Fn(&RoomId) -> bool) {
         self.newest = self.newest.max(event.row.pos);
-        let is_direct = self.is_behind() && is_direct(&event.room);
+        let is_direct = self.is_leading() && is_direct(&event.room);
         let goes_first = is_direct || is_urgent(&event.row.body);
         let items_max = shard_share(ITEMS_MAX, self.shards) * if goes_first { 2 } else { 1 };
         match &mut self.term {
             Some(term) if term.items < items_max => term.add_event(event, None, is_direct),
             _ => self.add_gap(FeedGap { after: event.row.pos.saturating_sub(1), only: None }),
         }
-    }
-
-    /// Whether a further room that is not urgent would have to wait.
-    fn is_behind(&self) -> bool {
-        let (urgency, window, _) = WINDOWS[1];
-        self.term.as_ref().is_some_and(|term| {
-            urgency.of(&term.ready).len() + urgency.of(&term.in_flight) >= shard_share(window, self.shards)
-        })
     }
 
     fn add_gap(&mut self, new: FeedGap) {
@@ -174,9 +173,8 @@ impl FanOutMachine {
     }
 
     pub(super) fn add_missed(&mut self, event: &Arc<RoomEvent>, is_direct: impl Fn(&RoomId) -> bool) {
-        let is_direct = self.is_behind() && is_direct(&event.room);
         let Some(term) = &mut self.term else { return };
-        term.add_event(event, term.catching_up.and_then(|gap| Some(gap.only?.1)), is_direct);
+        term.add_event(event, term.catching_up.and_then(|gap| Some(gap.only?.1)), is_direct(&event.room));
     }
 
     /// The catch-up has read the logs up to `newest`; `None`: it has failed, and is repeated.
@@ -193,33 +191,34 @@ impl FanOutMachine {
     }
 
     /// The batches that can begin.
-    pub(super) fn next_batches(&mut self, now: Instant) -> Vec<Vec<RoomWork>> {
+    pub(super) fn next_batches(&mut self, now: Instant) -> Vec<RoomsToNotify> {
         let Some(term) = &mut self.term else { return Vec::new() };
         let mut batches = Vec::new();
         while let Some((_, room)) = term.releases.pop_front_if(|(at, _)| *at <= now) {
             term.change(room, RoomBacklog::release);
         }
-        for (urgency, window, batch_max) in WINDOWS {
-            let mut batch = Vec::new();
-            while *urgency.of(&term.in_flight) < shard_share(window, self.shards)
+        for urgency in Urgency::ALL {
+            let mut rooms = Vec::new();
+            while urgency.of(&term.windows).has_space()
                 && let Some(room) = urgency.of_mut(&mut term.ready).pop_front()
             {
                 if term.rooms.get(&room).and_then(RoomBacklog::urgency) == Some(urgency) {
-                    term.change(room, |backlog| batch.push(backlog.begin(room, urgency)));
-                    *urgency.of_mut(&mut term.in_flight) += 1;
+                    term.change(room, |backlog| rooms.push(backlog.begin(room, urgency)));
+                    urgency.of_mut(&mut term.windows).begin_room();
                 }
-                if batch.len() == batch_max {
-                    batches.push(std::mem::take(&mut batch));
+                if rooms.len() == urgency.of(&term.windows).batch_max {
+                    batches.push(RoomsToNotify { urgency, rooms: std::mem::take(&mut rooms) });
                 }
             }
-            if !batch.is_empty() {
-                batches.push(batch);
+            if !rooms.is_empty() {
+                batches.push(RoomsToNotify { urgency, rooms });
             }
         }
         batches
     }
 
-    pub(super) fn end_batch(&mut self, BatchOutcome { rooms, delayed, skipped }: BatchOutcome, now: Instant) {
+    pub(super) fn end_batch(&mut self, outcome: BatchOutcome, now: Instant) {
+        let BatchOutcome { rooms, delayed, skipped, took } = outcome;
         for shard in skipped {
             self.add_gap(FeedGap { after: self.position(), only: Some(shard) });
         }
@@ -233,7 +232,8 @@ impl FanOutMachine {
         }
         for (room, crowds) in rooms {
             if let Some((urgency, _)) = term.rooms.get(&room).and_then(|backlog| backlog.in_flight) {
-                *urgency.of_mut(&mut term.in_flight) -= 1;
+                let waiting = urgency.of(&term.ready).len();
+                urgency.of_mut(&mut term.windows).end_room(took, waiting);
             }
             term.change(room, |backlog| {
                 crowds.into_iter().for_each(|crowd| backlog.add_crowd(crowd));
@@ -266,9 +266,10 @@ impl FanOutMachine {
         self.unlogged.front().is_some_and(|(pos, _)| *pos < self.newest)
     }
 
-    /// The time of the oldest event that waits, but not on purpose.
-    pub(super) fn oldest_ms(&self) -> Option<u64> {
-        self.term.as_ref()?.rooms.values().filter_map(|backlog| Some(backlog.oldest(false)?.at_ms)).min()
+    /// The time of the oldest event that waits in a class of work, but not on purpose.
+    pub(super) fn oldest_ms(&self, class: WorkClass) -> Option<u64> {
+        let rooms = self.term.as_ref()?.rooms.values().filter(|backlog| backlog.class() == class);
+        rooms.filter_map(|backlog| Some(backlog.oldest(false)?.at_ms)).min()
     }
 
     /// Whether rooms wait for a batch.
@@ -278,7 +279,8 @@ impl FanOutMachine {
 
     /// Whether batches are in flight, or can begin.
     pub(super) fn is_busy(&self) -> bool {
-        self.has_ready() || self.term.as_ref().is_some_and(|term| term.in_flight != [0; 3])
+        self.has_ready()
+            || self.term.as_ref().is_some_and(|term| !term.windows.iter().all(RoomWindow::is_empty))
     }
 
     /// Whether anything is left to do, now or later.
@@ -293,6 +295,19 @@ impl FanOutMachine {
 }
 
 impl FanOutTerm {
+    /// It begins with a catch-up from the stored position.
+    fn new(shards: u16) -> Self {
+        Self {
+            rooms: BTreeMap::new(),
+            items: 0,
+            ready: Default::default(),
+            windows: Urgency::ALL.map(|urgency| RoomWindow::new(urgency, shards)),
+            releases: VecDeque::new(),
+            gaps: vec![FeedGap::OF_NEW_TERM],
+            catching_up: None,
+        }
+    }
+
     fn add_event(&mut self, event: &Arc<RoomEvent>, only: Option<SlotRange>, is_direct: bool) {
         // Whoever writes in a room has read it, and who accepts an invitation needs it no more. With a forward, or a
         // server's message, the marker may have moved along, past a reaction.

@@ -8,6 +8,7 @@ use madang_model::row::{
 use madang_rules::command::MarkerMove;
 use madang_rules::event::{RoomEvent, ShardEvent};
 use madang_rules::slots::SlotRange;
+use madang_system::WorkClass;
 use tokio::time::Instant;
 
 use super::backlog::{CrowdTask, EventTime, RemainingMembers, RoomWork};
@@ -51,7 +52,7 @@ fn leader() -> FanOutMachine {
 }
 
 fn next(machine: &mut FanOutMachine) -> Vec<RoomWork> {
-    machine.next_batches(Instant::now()).into_iter().flatten().collect()
+    machine.next_batches(Instant::now()).into_iter().flat_map(|batch| batch.rooms).collect()
 }
 
 fn seqs(works: &[RoomWork]) -> Vec<u64> {
@@ -89,6 +90,20 @@ fn a_direct_message_passes_the_groups_and_what_does_not_fit_is_left_to_the_log()
     assert_eq!(next(&mut machine).len(), 16);
     send(&mut machine, message(DIRECT, 5_001));
     assert_eq!(seqs(&next(&mut machine)), [5_001]);
+}
+
+#[test]
+fn a_direct_message_shares_no_batch_with_a_group_also_while_nothing_waits() {
+    let mut machine = leader();
+    send(&mut machine, message(1, 1));
+    send(&mut machine, message(DIRECT, 2));
+    let batches = machine.next_batches(Instant::now());
+    let classes = Vec::from_iter(batches.iter().map(|batch| (batch.urgency.class(), seqs(&batch.rooms))));
+    assert_eq!(classes, [(WorkClass::Urgent, vec![2]), (WorkClass::Background, vec![1])]);
+    machine.end_batch(stored(DIRECT), Instant::now());
+    assert!(
+        machine.oldest_ms(WorkClass::Urgent).is_none() && machine.oldest_ms(WorkClass::Background).is_some()
+    );
 }
 
 fn with_extra(mut message: Arc<RoomEvent>, further: Extra) -> Arc<RoomEvent> {
@@ -156,11 +171,15 @@ fn a_message_for_a_delayed_notification_is_held_until_its_time_or_until_its_user
         send(&mut machine, message(1, 2));
         assert_eq!(next(&mut machine)[0].delayed, [user("mia")].into());
         machine.end_batch(stored(1), now);
-        assert_eq!((next(&mut machine).len(), machine.position(), machine.oldest_ms()), (0, 1, None));
+        assert_eq!(
+            (next(&mut machine).len(), machine.position(), machine.oldest_ms(WorkClass::Background)),
+            (0, 1, None)
+        );
         if is_read {
             read(&mut machine, "mia");
         }
-        let released = machine.next_batches(now + Duration::from_secs(if is_read { 0 } else { 5 })).remove(0);
+        let released =
+            machine.next_batches(now + Duration::from_secs(if is_read { 0 } else { 5 })).remove(0).rooms;
         assert_eq!((seqs(&released), released[0].delayed.len()), (vec![2], 0));
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use madang_model::id::{RoomId, ShardId};
 use madang_rules::event::RoomEvent;
@@ -10,7 +11,7 @@ use madang_rules::slots::SlotRange;
 use super::backlog::RemainingMembers;
 use crate::notifications::wire::DelayedUsers;
 
-/// A shard of users, with its slots, since it may be split while it has no majority.
+/// A shard of users, with its slots, since it may be split while it stores nothing.
 pub(super) type UserShard = (ShardId, SlotRange);
 
 pub(super) enum FanOutMessage {
@@ -20,6 +21,8 @@ pub(super) enum FanOutMessage {
     CaughtUp(Option<u64>),
     /// The notifiers have stored a batch.
     Stored(BatchOutcome),
+    /// A shard of users that was skipped stores notifications again, or (`false`) not yet.
+    Probed(ShardId, bool),
     /// This position is stored. `None`: that has failed.
     Saved(Option<u64>),
 }
@@ -30,6 +33,8 @@ pub(super) struct BatchOutcome {
     /// Each of its rooms, with the members that are still to be notified or reviewed.
     pub(super) rooms: BTreeMap<Option<RoomId>, Vec<RemainingMembers>>,
     pub(super) delayed: DelayedUsers,
-    /// The shards without a majority, whose users have got nothing.
+    /// The shards that store nothing, whose users may have got nothing.
     pub(super) skipped: Vec<UserShard>,
+    /// The time since the fan-out began it.
+    pub(super) took: Duration,
 }

@@ -1,9 +1,16 @@
-//! Brings notices and reviews to the notifiers of their users, and repeats a request until it is stored.
+//! Brings notices and reviews to the notifiers of their users, and repeats a request until it is stored, or its shard is found
+//! to store nothing.
 
 use std::time::Duration;
 
 use futures_util::future::{Either, join_all};
+use madang_cluster::Cluster;
+use madang_model::Since;
 use madang_model::id::ShardId;
+use madang_rules::command::Op;
+use madang_rules::fault_switch::FaultSwitch;
+use madang_system::WorkClass;
+use tokio::time::sleep;
 
 use super::mailbox::UserShard;
 use super::parts::FanOutParts;
@@ -12,10 +19,13 @@ use crate::notifications::wire::{CompleteNotice, DelayedUsers, InboxRecheck, Not
 
 /// How long until a notifier that has failed gets the request again.
 const REPEATED_AFTER: Duration = Duration::from_millis(250);
+/// A shard is probed so often while a request to it has no response.
+const PROBED_EVERY: Duration = Duration::from_secs(1);
 
-/// Returns the users whose notifications are delayed, and the shards that were skipped because they have no majority.
+/// Returns the users whose notifications are delayed, and the shards that were skipped because they store nothing.
 pub(super) async fn send(
     parts: &FanOutParts,
+    class: WorkClass,
     notices: Vec<CompleteNotice>,
     reviews: Vec<InboxRecheck>,
 ) -> (DelayedUsers, Vec<UserShard>) {
@@ -26,8 +36,16 @@ pub(super) async fn send(
         Either::Left((notice, _)) => &notice.to,
         Either::Right(review) => &review.user,
     });
-    let sent =
-        pages.into_iter().map(|(shard, page)| async move { (shard, send_page(parts, shard, page).await) });
+    let is_probed = parts.cluster.fault_switch() != FaultSwitch::UnprobedShards;
+    let sent = pages.into_iter().map(|(shard, page)| async move {
+        let request = request_of(&parts.cluster, class, page);
+        let stored = tokio::select! {
+            biased;
+            stored = send_page(parts, shard, request) => stored,
+            () = until_stalled(&parts.cluster, shard), if is_probed => None,
+        };
+        (shard, stored)
+    });
     let mut delayed = Vec::new();
     let mut skipped = Vec::new();
     for (shard, stored) in join_all(sent).await {
@@ -39,12 +57,28 @@ pub(super) async fn send(
     (delayed, skipped)
 }
 
-/// `None`: the shard has no majority.
-async fn send_page(
-    parts: &FanOutParts,
-    shard: ShardId,
+/// Whether a shard stores notifications, by a command that has none. A shard may have a leader and serve reads, while the disks
+/// of its followers hang or are full. One that is only slow passes, because a command waits as long as its shard commits.
+pub(super) async fn probe(cluster: &Cluster, shard: ShardId) -> bool {
+    !cluster.lacks_majority(shard).await
+        && cluster.propose(shard, Op::Notifications(Vec::new())).await.is_ok()
+}
+
+async fn until_stalled(cluster: &Cluster, shard: ShardId) {
+    loop {
+        sleep(PROBED_EVERY).await;
+        // Few requests get here, and each would have its size.
+        if !Box::pin(probe(cluster, shard)).await {
+            return;
+        }
+    }
+}
+
+fn request_of(
+    cluster: &Cluster,
+    class: WorkClass,
     page: Vec<Either<CompleteNotice, InboxRecheck>>,
-) -> Option<DelayedUsers> {
+) -> NotificationRequest {
     let mut notices = Vec::new();
     let mut reviews = Vec::new();
     for item in page {
@@ -53,7 +87,19 @@ async fn send_page(
             Either::Right(review) => reviews.push(review),
         }
     }
-    let request = NotificationRequest::Notify(notices, reviews);
+    if class == WorkClass::Background && cluster.supports(Since::WorkClasses) {
+        NotificationRequest::NotifyInBackground(notices, reviews)
+    } else {
+        NotificationRequest::Notify(notices, reviews)
+    }
+}
+
+/// `None`: the shard has no majority.
+async fn send_page(
+    parts: &FanOutParts,
+    shard: ShardId,
+    request: NotificationRequest,
+) -> Option<DelayedUsers> {
     loop {
         match parts.homes.request(shard, request.clone()).await {
             Ok(delayed) => return Some(delayed),
@@ -62,6 +108,6 @@ async fn send_page(
         if parts.cluster.lacks_majority(shard).await {
             return None;
         }
-        tokio::time::sleep(REPEATED_AFTER).await;
+        sleep(REPEATED_AFTER).await;
     }
 }

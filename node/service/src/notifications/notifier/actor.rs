@@ -1,4 +1,6 @@
 //! Runs the notifier of a shard: gives the machine its messages and the rows of the queue, and carries out its effects.
+//!
+//! The actor is urgent work. An attempt runs in the class of its urgency.
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
@@ -7,6 +9,7 @@ use std::time::Duration;
 use madang_actors::options::shard_share;
 use madang_cluster::Cluster;
 use madang_model::id::ShardId;
+use madang_system::WorkClass;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
@@ -26,7 +29,7 @@ use crate::notifications::options::NotificationOptions;
 const AT_ONCE_MIN: usize = 1_024;
 const AT_ONCE_MAX: usize = 8_192;
 /// So many more may be under way if they are not of a crowd. Each shard has its [`shard_share`].
-const URGENT_AT_ONCE: usize = 256;
+const FURTHER_OF_GROUPS: usize = 256;
 
 /// What the notifiers of a node work with.
 pub(crate) struct NotifierParts {
@@ -67,6 +70,7 @@ pub(crate) async fn run(parts: Weak<NotifierParts>, shard: ShardId) {
         }
         parts.store.unregister(shard);
         parts.counters.note_oldest(shard, NotificationStage::Deliveries, None);
+        parts.counters.note_oldest(shard, NotificationStage::Postponed, None);
     }
 }
 
@@ -131,7 +135,9 @@ impl Notifier {
         // The queue is read when half are done, and the other half must still fill a service's window.
         let at_once = (2 * self.parts.options.requests_max).clamp(AT_ONCE_MIN, AT_ONCE_MAX);
         let of_crowds = shard_share(at_once, shards);
-        AttemptLimits { of_crowds, in_all: of_crowds + shard_share(URGENT_AT_ONCE, shards) }
+        let of_groups = of_crowds + shard_share(FURTHER_OF_GROUPS, shards);
+        // However many others are under way, urgent ones can fill the service's window.
+        AttemptLimits { of_crowds, of_groups, in_all: of_groups + of_crowds / 2 }
     }
 
     /// A result is dropped if the term has ended meanwhile.
@@ -142,13 +148,14 @@ impl Notifier {
         match effect {
             NotifierEffect::Confirm(receipt) => _ = receipt.send(()),
             NotifierEffect::PollQueue(after) => self.queue.poll_in(after),
-            NotifierEffect::Attempt(attempt) => {
-                self.tasks.spawn(async move {
+            NotifierEffect::Attempt(urgency, attempt) => {
+                let task = async move {
                     let _under_way = CountedAttempt::begin(&parts.counters);
                     let key = attempt.key.clone();
                     let outcome = parts.attempts.attempt(shard, *attempt).await;
                     let _ = mailbox.send(NotifierMessage::Attempted(key, outcome));
-                });
+                };
+                urgency.class().start(|| self.tasks.spawn(task));
             }
             NotifierEffect::Store(changes) => {
                 self.tasks.spawn(async move {
@@ -160,8 +167,8 @@ impl Notifier {
                 });
             }
             NotifierEffect::Review((user, subject)) => {
-                self.tasks
-                    .spawn(async move { parts.reviewer.review_again(user, subject.room().copied()).await });
+                let task = async move { parts.reviewer.review_again(user, subject.room().copied()).await };
+                WorkClass::Background.start(|| self.tasks.spawn(task));
             }
         }
     }

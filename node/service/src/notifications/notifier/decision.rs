@@ -5,6 +5,7 @@ use std::time::Duration;
 use madang_cluster::RecipientSettings;
 use madang_model::row::{NotificationReason as Reason, RoomClass, RoomNotifications, Switch};
 use madang_rules::command::PushTiming;
+use madang_system::WorkClass;
 
 use super::quiet_hours::is_quiet;
 
@@ -20,6 +21,17 @@ pub(crate) enum Urgency {
 }
 
 impl Urgency {
+    /// From the first to the last.
+    pub(crate) const ALL: [Self; 3] = [Self::First, Self::Normal, Self::Crowd];
+
+    /// Its class of work.
+    pub(crate) fn class(self) -> WorkClass {
+        match self {
+            Self::First => WorkClass::Urgent,
+            Self::Normal | Self::Crowd => WorkClass::Background,
+        }
+    }
+
     pub(crate) fn of<T>(self, [first, normal, crowd]: &[T; 3]) -> &T {
         match self {
             Self::First => first,

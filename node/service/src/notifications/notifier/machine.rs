@@ -18,9 +18,10 @@ use super::mailbox::{
     AttemptOutcome, NewNotification, NotificationAttempt, NotificationKey, NotifierMessage, PreparedReads,
     StoredReceipt, UserChange,
 };
+use crate::notifications::delivery::is_addressed;
 
 /// A notification that has no result after so long is stored in the queue. The next events of its room wait until then.
-pub(super) const SENT_WITHIN: Duration = Duration::from_millis(500);
+pub(crate) const SENT_WITHIN: Duration = Duration::from_millis(500);
 /// How long a result waits for others, to share their command. The next leader can withdraw only what is stored, so none
 /// waits for a slower push service.
 pub(super) const STORED_WITHIN: Duration = Duration::from_millis(10);
@@ -29,7 +30,7 @@ pub(super) const WAITING_MAX: usize = 4_096;
 
 #[derive(Debug)]
 pub(super) enum NotifierEffect {
-    Attempt(Box<NotificationAttempt>),
+    Attempt(Urgency, Box<NotificationAttempt>),
     /// Propose these, and respond with [`NotifierMessage::Stored`].
     Store(Vec<UserChange>),
     Confirm(StoredReceipt),
@@ -73,6 +74,8 @@ enum AfterStore {
 pub(super) struct AttemptLimits {
     /// For crowds, and for the queue on disk.
     pub(super) of_crowds: usize,
+    /// For all but the most urgent.
+    pub(super) of_groups: usize,
     pub(super) in_all: usize,
 }
 
@@ -127,7 +130,8 @@ impl NotifierMachine {
     pub(super) fn begin_row(&mut self, row: QueuedPushRow, is_early: bool) {
         let key = (row.user.clone(), row.subject.clone());
         if !self.active.contains_key(&key) {
-            self.begin(key, Urgency::Crowd, Some(row), is_early);
+            let urgency = if is_addressed(row.reason) { Urgency::First } else { Urgency::Crowd };
+            self.begin(key, urgency, Some(row), is_early);
         }
     }
 
@@ -150,7 +154,7 @@ impl NotifierMachine {
         }
         for (urgency, limit) in [
             (Urgency::First, self.limits.in_all),
-            (Urgency::Normal, self.limits.in_all),
+            (Urgency::Normal, self.limits.of_groups),
             (Urgency::Crowd, self.limits.of_crowds),
         ] {
             while self.sending < limit
@@ -276,7 +280,7 @@ impl NotifierMachine {
             (active.unstored.as_ref().map(|(intent, _)| intent.clone()), active.prepared.take());
         let coming = self.coming.get(&key.0).cloned().unwrap_or_default();
         let attempt = NotificationAttempt { key, unstored, row, prepared, coming, is_early };
-        self.effects.push(NotifierEffect::Attempt(Box::new(attempt)));
+        self.effects.push(NotifierEffect::Attempt(urgency, Box::new(attempt)));
     }
 
     fn end_attempt(

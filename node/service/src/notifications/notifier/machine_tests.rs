@@ -36,7 +36,7 @@ fn intent(seq: u64) -> NotificationIntent {
 impl Notifier {
     fn with_limits(of_crowds: usize, in_all: usize) -> Self {
         let mut machine = NotifierMachine::default();
-        machine.limits = AttemptLimits { of_crowds, in_all };
+        machine.limits = AttemptLimits { of_crowds, of_groups: in_all, in_all };
         Self(machine, Instant::now())
     }
 
@@ -46,7 +46,7 @@ impl Notifier {
             format!("{user} {}", format!("{op:?}").split('(').next().unwrap())
         };
         let word = |effect| match effect {
-            NotifierEffect::Attempt(attempt) => {
+            NotifierEffect::Attempt(_, attempt) => {
                 format!("send {} ({} coming)", attempt.key.0, attempt.coming.len())
             }
             NotifierEffect::Store(changes) => {
@@ -159,6 +159,17 @@ fn what_is_urgent_goes_first_and_has_capacity_that_crowds_do_not_get() {
     );
     assert_eq!(notifier.sent("ara", 1), "send jun (1 coming)");
     assert_eq!(notifier.sent("mia", 1), "");
+}
+
+#[test]
+fn groups_cannot_take_the_capacity_of_what_is_urgent() {
+    let mut notifier = Notifier::with_limits(1, 2);
+    notifier.0.limits.of_groups = 1;
+    assert_eq!(
+        notifier.notify(1, &[("ara", Urgency::Normal), ("bom", Urgency::Normal)]),
+        "send ara (1 coming)"
+    );
+    assert_eq!(notifier.notify(1, &[("mia", Urgency::First)]), "send mia (1 coming)");
 }
 
 #[test]

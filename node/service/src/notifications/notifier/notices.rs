@@ -24,6 +24,7 @@ use super::mailbox::{NewNotification, NotifierMessage, PreparedReads};
 use super::outcomes;
 use super::review::InboxReviewer;
 use crate::notifications::content::{FactsReader, FactsSource, UserFacts, choice_of};
+use crate::notifications::delivery::is_addressed;
 use crate::notifications::metrics::{NotificationCounters, count};
 use crate::notifications::record::NotificationRecords;
 use crate::notifications::wire::{
@@ -114,7 +115,7 @@ impl NoticeReceiver {
             let attention = in_room.as_ref().and_then(|_| attention.next());
             let urgency = match one.notice.reason {
                 _ if is_crowd && is_to_many(&one.notice) => Urgency::Crowd,
-                reason if reason > Reason::Everybody => Urgency::First,
+                reason if is_addressed(reason) => Urgency::First,
                 _ => Urgency::Normal,
             };
             let stays_delayed = one.stays_delayed;

@@ -144,8 +144,8 @@ impl QueuePoller {
             let due =
                 queue.iter().map(|(due_ms, row)| row.at_ms.max(*due_ms)).filter(|at_ms| *at_ms <= now_ms);
             let held_ms = if queue.is_empty() { None } else { parts.destinations.oldest_held_ms() };
-            let oldest = due.chain(held_ms).min();
-            parts.counters.note_oldest(self.shard, NotificationStage::Deliveries, oldest);
+            parts.counters.note_oldest(self.shard, NotificationStage::Deliveries, due.min());
+            parts.counters.note_oldest(self.shard, NotificationStage::Postponed, held_ms);
             let was_ahead = !queue.is_empty() && cluster.was_clock_ahead(self.shard)?;
             self.tried_since = was_ahead.then(|| self.tried_since.take().unwrap_or_default());
         }

@@ -42,8 +42,9 @@ impl PeerService for NotificationsForPeers {
         let responder = self.0.upgrade();
         async move {
             let responder = responder.ok_or("this node is stopping")?;
-            let request = wire::read(&payload).map_err(|error| error.to_string())?;
-            let reply = responder.respond(request).await.map_err(|error| error.to_string())?;
+            let request: Request = wire::read(&payload).map_err(|error| error.to_string())?;
+            let reply = request.class().run(async move { responder.respond(request).await });
+            let reply = reply.await.map_err(|error| error.to_string())?;
             wire::write(&reply).map_err(|error| error.to_string())
         }
         .boxed()
@@ -54,7 +55,7 @@ impl NotificationResponder {
     pub(super) fn respond(&self, request: Request) -> BoxFuture<'_, Result<Reply, ClusterError>> {
         Box::pin(async move {
             match request {
-                Request::Notify(notices, reviews) => {
+                Request::Notify(notices, reviews) | Request::NotifyInBackground(notices, reviews) => {
                     return self.notices.receive(notices, reviews).await.map(Reply::Delayed);
                 }
                 Request::Take(_, notices) => {
