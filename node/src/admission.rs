@@ -6,8 +6,8 @@
 //!
 //! While the window has space, a request costs two locks: no timer runs, nothing is measured, and no node is asked.
 //!
-//! Reading order: [`machine`] (the decisions), [`control`] (permits), [`regulator`] (measures), [`report`] (what peers and
-//! operators learn).
+//! Reading order: [`starvation`], [`throttle`] and [`machine`] (the decisions), [`control`] (permits), [`regulator`] (measures),
+//! [`report`] (what peers and operators learn).
 
 mod control;
 mod machine;
@@ -15,8 +15,11 @@ mod machine;
 mod machine_tests;
 mod regulator;
 mod report;
+mod starvation;
+mod throttle;
 
 pub use control::AdmissionControl;
 pub(crate) use control::{Entered, PermitOrWait, RequestPermit, overloaded};
 pub(crate) use machine::RequestDemand;
 pub(crate) use report::{OverloadReport, OverloadReports, Remedy, request_reports};
+pub(crate) use starvation::{ClassReport, ClassReports};

@@ -4,6 +4,8 @@
 //! [`IN_FLIGHT_TARGET`]. Otherwise it grows, so a slow disk or link is no overload. Requests beyond it wait: the most
 //! important first, then those of the lightest user, then the oldest. A burst is served in full. Only a queue that stands
 //! makes the node refuse. From then on the queue is short, and whichever request would be its last is refused at once.
+//!
+//! While a lower class of work starves, a [`Throttle`] limits the rate too, and the node refuses what exceeds it.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,6 +14,9 @@ use std::time::Duration;
 use madang_protocol::Operation;
 use madang_protocol::operation::{AnswerSize, Priority};
 use tokio::time::Instant;
+
+use super::starvation::Starvation;
+use super::throttle::Throttle;
 
 /// The smallest window, in sends: what one connection may have in flight by default, and enough to fill raft's batches.
 pub(super) const WINDOW_MIN: u32 = 256;
@@ -108,6 +113,9 @@ pub(super) struct AdmissionMachine<T> {
     /// The recent requests of each user who had to wait, halved in each epoch. At most [`WAITING_MAX`] users.
     usage: BTreeMap<u64, u32>,
     idle_leaders: BTreeSet<u64>,
+    throttle: Throttle,
+    /// The last one that was reported.
+    starvation: Starvation,
     /// When the last request was refused; `None`: there is no overload.
     refused_at: Option<Instant>,
     /// When the client that was refused last will retry.
@@ -148,6 +156,8 @@ impl<T> AdmissionMachine<T> {
             arrivals: 0,
             usage: BTreeMap::new(),
             idle_leaders: BTreeSet::new(),
+            throttle: Throttle::default(),
+            starvation: Starvation::default(),
             refused_at: None,
             last_retry_at: now,
             ticked_at: now,
@@ -155,9 +165,9 @@ impl<T> AdmissionMachine<T> {
         }
     }
 
-    /// Lets a request begin if it need not wait. It overtakes none, since nothing waits while the window has space.
+    /// Lets a request begin if it need not wait. It overtakes none, since nothing waits while one may begin.
     pub(super) fn try_begin(&mut self, demand: RequestDemand) -> Option<WindowShare> {
-        (self.has_space() || demand.priority == Priority::Always).then(|| self.begin(demand))
+        (self.may_begin() || demand.priority == Priority::Always).then(|| self.begin(demand))
     }
 
     /// A request has arrived. The verdict may be that of another, whose place it takes.
@@ -172,6 +182,9 @@ impl<T> AdmissionMachine<T> {
         }
         if request.leader.is_some_and(|leader| self.idle_leaders.contains(&leader)) {
             return Some((request, Ok(WindowShare::default())));
+        }
+        if self.has_space() && self.is_spared(request.leader) {
+            return Some((request, Ok(self.enter_window(demand))));
         }
         let used = self.usage.remove(&request.user).unwrap_or(0).saturating_add(1);
         if self.usage.len() < WAITING_MAX {
@@ -209,6 +222,7 @@ impl<T> AdmissionMachine<T> {
 
     pub(super) fn on_tick(&mut self, now: Instant, processors: Processors) -> Verdicts<T> {
         self.resize(now, processors);
+        self.throttle.on_tick(now - self.ticked_at);
         if now >= self.epoch_began + EPOCH {
             (self.epoch, self.epoch_began, self.in_flight) = (self.epoch + 1, now, [0, self.in_flight[0]]);
             self.usage.retain(|_, used| {
@@ -222,12 +236,21 @@ impl<T> AdmissionMachine<T> {
         verdicts
     }
 
+    /// The reading of each second, `elapsed` after the last. Afterwards it may need ticks.
+    pub(super) fn on_starvation(&mut self, elapsed: Duration, starvation: Starvation) {
+        self.throttle.on_reading(elapsed, starvation.lag_ms);
+        if starvation.lag_ms.is_some() {
+            self.starvation = starvation;
+        }
+    }
+
     /// Whether it needs no tick until a request waits.
     pub(super) fn is_at_rest(&self) -> bool {
         self.waiting.is_empty()
             && self.window == WINDOW_MIN
             && self.idle_leaders.is_empty()
             && !self.is_refusing()
+            && !self.throttle.is_on()
     }
 
     pub(super) fn is_refusing(&self) -> bool {
@@ -262,7 +285,21 @@ impl<T> AdmissionMachine<T> {
         self.in_flight() < self.window
     }
 
-    fn begin(&mut self, RequestDemand { weight, .. }: RequestDemand) -> WindowShare {
+    fn may_begin(&self) -> bool {
+        self.has_space() && self.throttle.allows()
+    }
+
+    /// Whether a request to this leader takes nothing from the work that starves.
+    fn is_spared(&self, leader: Option<u64>) -> bool {
+        !self.starvation.is_here && leader.is_some_and(|leader| !self.starvation.elsewhere.contains(&leader))
+    }
+
+    fn begin(&mut self, demand: RequestDemand) -> WindowShare {
+        self.throttle.on_begun(demand.weight);
+        self.enter_window(demand)
+    }
+
+    fn enter_window(&mut self, RequestDemand { weight, .. }: RequestDemand) -> WindowShare {
         self.in_flight[0] += weight;
         self.since_tick.in_flight_max = self.since_tick.in_flight_max.max(self.in_flight());
         WindowShare { weight, epoch: self.epoch }
@@ -270,7 +307,7 @@ impl<T> AdmissionMachine<T> {
 
     fn fill_window(&mut self) -> Verdicts<T> {
         let mut verdicts = Vec::new();
-        while self.has_space()
+        while self.may_begin()
             && let Some((_, request)) = self.waiting.pop_first()
         {
             self.waiting_weight -= request.demand.weight;
@@ -305,7 +342,7 @@ impl<T> AdmissionMachine<T> {
     /// Refuses the requests that have waited too long.
     fn expire(&mut self, now: Instant) -> Verdicts<T> {
         self.refused_at = self.refused_at.filter(|at| now < *at + OVERLOAD_ENDS_AFTER);
-        if !self.is_refusing() && !self.queue_stands(now) {
+        if !self.is_refusing() && !self.throttle.is_on() && !self.queue_stands(now) {
             return Vec::new();
         }
         let expired = self.waiting.extract_if(.., |_, request| now >= request.arrived + OVERLOAD_WAIT_MAX);

@@ -11,6 +11,8 @@ use super::machine::{
     AdmissionMachine, AdmissionRequest, IN_FLIGHT_TARGET, Processors, RETRY_AFTER_MAX, RETRY_AFTER_MIN,
     RequestDemand, WAITING_MAX, WINDOW_MIN,
 };
+use super::starvation::Starvation;
+use super::throttle::RATE_MIN;
 
 /// What the model's processor does in a millisecond, in sends.
 const CAPACITY: u32 = 4;
@@ -185,5 +187,63 @@ fn retries_are_lined_up_at_the_pace_of_the_node() {
     for second in 1..8 {
         let retries = waits.iter().filter(|wait| wait.as_secs() == second).count();
         assert!(retries.abs_diff(2 * per_second) <= 10, "{retries} in second {second}");
+    }
+}
+
+/// Offers 1,000 sends a second to a leader, each of which ends at once. `starvation` gets the number that began in the last
+/// second. Returns that number for each second.
+fn begun_each_second(seconds: u64, leader: u64, mut starvation: impl FnMut(u64) -> Starvation) -> Vec<u64> {
+    let zero = Instant::now();
+    let mut machine = AdmissionMachine::new(zero);
+    let mut begun = vec![0];
+    for ms in 1..=seconds * 1_000 {
+        let now = zero + Duration::from_millis(ms);
+        let mut verdicts = Vec::from_iter(machine.on_request(send(leader, now), now));
+        if ms % 100 == 0 {
+            verdicts.extend(machine.on_tick(now, Processors::Free));
+        }
+        while let Some((request, share)) = verdicts.pop() {
+            assert!(now - request.arrived <= Duration::from_millis(250), "no request waits long");
+            let Ok(share) = share else { continue };
+            *begun.last_mut().unwrap() += 1;
+            verdicts.extend(machine.on_ended(share));
+        }
+        if ms % 1_000 == 0 {
+            machine.on_starvation(Duration::from_secs(1), starvation(*begun.last().unwrap()));
+            begun.push(0);
+        }
+    }
+    begun.pop();
+    begun
+}
+
+#[test]
+fn requests_give_way_until_the_work_that_follows_from_them_keeps_up() {
+    // Each send leaves one piece of work. The processor does 1,600 sends or pieces a second, and sends first.
+    let mut waiting = VecDeque::new();
+    let mut second = 0;
+    let mut lag_max_s = 0;
+    let begun = begun_each_second(900, 1, |begun| {
+        second += 1;
+        waiting.extend((0..begun).map(|_| second));
+        waiting.drain(..waiting.len().min(1_600 - usize::try_from(begun).unwrap()));
+        let lag_s: u64 = waiting.front().map_or(0, |oldest| second - oldest);
+        lag_max_s = lag_max_s.max(lag_s);
+        Starvation { lag_ms: (lag_s > 60).then_some(lag_s * 1_000), is_here: true, elsewhere: [].into() }
+    });
+    assert!(begun[..120].iter().all(|begun| *begun == 1_000), "nothing is refused within the bound");
+    assert!(lag_max_s <= 66, "{lag_max_s} s behind");
+    assert!(begun[600..].iter().sum::<u64>() / 300 >= 780, "the processor stays in use");
+}
+
+#[test]
+fn work_that_never_catches_up_leaves_some_requests_and_all_for_other_leaders() {
+    for (leader, is_here, expected) in [(2, false, RATE_MIN), (3, false, 1_000), (3, true, RATE_MIN)] {
+        let mut second = 0;
+        let begun = begun_each_second(150, leader, |_| {
+            second += 1;
+            Starvation { lag_ms: (second <= 60).then_some(second), is_here, elsewhere: [2].into() }
+        });
+        assert_eq!([begun[59], begun[149]], [expected.into(), 1_000], "leader {leader}, here: {is_here}");
     }
 }

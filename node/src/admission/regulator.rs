@@ -1,26 +1,26 @@
 //! Tells the [machine](super::machine) whether processors are busy, here and at the leaders. It runs only while the window is
 //! full or enlarged. A leader that does not say counts as neither busy nor idle.
+//!
+//! Each second it also reads the classes of work. A node on which one starves tells all others, since its requests enter there too.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::{BoxFuture, join};
+use futures_util::future::{BoxFuture, join, join_all};
 use madang_service::service::Service;
-use tokio::time::{Instant, sleep};
+use madang_system::{ClassMeter, WorkClass};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::control::AdmissionControl;
 use super::machine::Processors;
 use super::report::{Remedy, exchange};
+use super::starvation::{BUSY_PERCENT, IDLE_PERCENT};
 
 pub(super) const TICK: Duration = Duration::from_millis(100);
-/// How often the load is read for operators while the machine is at rest.
+/// How often the load and the classes of work are read, also while the machine is at rest.
 const MEASURE_EVERY: Duration = Duration::from_secs(1);
-/// From this load on, new work has to wait for a processor.
-const BUSY_PERCENT: u8 = 85;
-/// Below this load a node can take twice as much.
-const IDLE_PERCENT: u8 = 40;
 /// Above this share of the time, connections are the limit. Refusals alone take it to about a half.
 const CONNECTIONS_PERCENT: u8 = 66;
 /// A leader is asked until no request has waited for it for so long.
@@ -73,13 +73,40 @@ impl AdmissionControl {
                 self.tick_until_rest(&service).await;
             }
         };
-        let measure = async {
-            loop {
-                sleep(MEASURE_EVERY).await;
-                self.0.board.load();
+        stop.run_until_cancelled(join(run, self.watch_classes(&service))).await;
+    }
+
+    async fn watch_classes(&self, service: &Service) {
+        let shared = &self.0;
+        let mut meter = ClassMeter::start();
+        let mut read_at = Instant::now();
+        loop {
+            sleep(MEASURE_EVERY).await;
+            let lags_ms = WorkClass::ALL.map(|class| service.class_lag_ms(class));
+            let starvation = shared.board.read_classes(&shared.cluster, meter.take(), lags_ms);
+            let is_here = starvation.is_here;
+            let elapsed = std::mem::replace(&mut read_at, Instant::now()).elapsed();
+            let is_at_rest = {
+                let mut machine = shared.machine.lock();
+                machine.on_starvation(elapsed, starvation);
+                machine.is_at_rest()
+            };
+            if !is_at_rest {
+                shared.window_full.notify_one();
             }
-        };
-        stop.run_until_cancelled(join(run, measure)).await;
+            if is_here {
+                self.report_to_all().await;
+            }
+        }
+    }
+
+    /// A node that does not respond within a tick has the report all the same, or is away.
+    async fn report_to_all(&self) {
+        let cluster = &self.0.cluster;
+        let own = self.0.board.own_report();
+        let others = cluster.client_nodes().into_iter().filter(|node| *node != cluster.node_id());
+        let _unanswered =
+            timeout(TICK, join_all(others.filter_map(|node| exchange(cluster, node, own)))).await;
     }
 
     async fn tick_until_rest(&self, service: &Service) {

@@ -13,8 +13,9 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::wire::{self, WireError};
 use madang_cluster::{Cluster, ClusterError, Operator, PeerService, ServiceId};
+use madang_model::Since;
 use madang_protocol::operation::Priority;
-use madang_system::{EventLoopLoad, EventLoopMeter};
+use madang_system::{ClassLoad, EventLoopLoad, EventLoopMeter, WorkClass};
 use parking_lot::Mutex;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -25,6 +26,7 @@ use tokio::time::Instant;
 
 use super::control::AdmissionControl;
 use super::regulator::TICK;
+use super::starvation::{ClassReport, ClassReports, Starvation, starving_lag_ms};
 
 /// For how long another node's report is passed on.
 const REPORT_VALID_FOR: Duration = Duration::from_secs(2);
@@ -47,6 +49,9 @@ pub(crate) struct OverloadReport {
     pub(crate) busy_percent: u8,
     /// `None`: it refuses nothing.
     pub(crate) needs: Option<Remedy>,
+    /// From format 16 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) classes: Option<ClassReports>,
 }
 
 /// By node id.
@@ -59,10 +64,36 @@ pub(super) struct OverloadBoard {
     /// The recent average of its readings, from 0 to 1.
     busy: Gauge<f64, AtomicU64>,
     needs: Mutex<Option<Remedy>>,
+    /// `None`: other nodes may not know them yet.
+    classes: Mutex<Option<ClassReports>>,
+    class_gauges: ClassGauges,
     others: Mutex<BTreeMap<u64, (OverloadReport, Instant)>>,
     refused: Family<[(&'static str, &'static str); 1], Counter>,
     overloaded: Family<[(&'static str, &'static str); 1], Gauge>,
     waiting: Gauge,
+}
+
+type ClassGauge = Family<[(&'static str, &'static str); 1], Gauge<f64, AtomicU64>>;
+
+/// The fields of [`ClassReport`] as metrics.
+#[derive(Default)]
+struct ClassGauges {
+    cores: ClassGauge,
+    waited: ClassGauge,
+    lag: ClassGauge,
+    starving: ClassGauge,
+}
+
+impl ClassGauges {
+    fn set(&self, classes: &ClassReports) {
+        for (class, report) in WorkClass::ALL.iter().zip(classes) {
+            let label = [("class", class.name())];
+            self.cores.get_or_create(&label).set(f64::from(report.cores_percent) / 100.0);
+            self.waited.get_or_create(&label).set(f64::from(report.waited_percent) / 100.0);
+            self.lag.get_or_create(&label).set(Duration::from_millis(report.lag_ms).as_secs_f64());
+            self.starving.get_or_create(&label).set(f64::from(report.is_starving));
+        }
+    }
 }
 
 impl OverloadBoard {
@@ -74,12 +105,15 @@ impl OverloadBoard {
             meter,
             busy,
             needs,
+            classes: Mutex::default(),
+            class_gauges: ClassGauges::default(),
             others,
             refused,
             overloaded,
             waiting,
         });
         board.publish(None, 0);
+        board.class_gauges.set(&ClassReports::default());
         for priority in [Priority::Typing, Priority::List, Priority::Read, Priority::Write] {
             drop(board.refused.get_or_create(&label(priority)));
         }
@@ -99,7 +133,35 @@ impl OverloadBoard {
     }
 
     pub(super) fn own_report(&self) -> OverloadReport {
-        OverloadReport { busy_percent: self.load().busy_percent, needs: *self.needs.lock() }
+        let busy_percent = self.load().busy_percent;
+        OverloadReport { busy_percent, needs: *self.needs.lock(), classes: *self.classes.lock() }
+    }
+
+    /// Takes the loads and lags of this node's classes of work. Returns where work starves, here and on the nodes that have
+    /// reported.
+    pub(super) fn read_classes(
+        &self,
+        cluster: &Cluster,
+        loads: [ClassLoad; 3],
+        lags_ms: [u64; 3],
+    ) -> Starvation {
+        let busy_percent = self.load().busy_percent;
+        let mut own = ClassReports::default();
+        for ((report, load), lag_ms) in own.iter_mut().zip(loads).zip(lags_ms) {
+            *report = ClassReport::new(load, lag_ms, busy_percent);
+        }
+        self.class_gauges.set(&own);
+        *self.classes.lock() = cluster.supports(Since::WorkClasses).then_some(own);
+        let lag_ms = starving_lag_ms(&own);
+        let mut starvation = Starvation { lag_ms, is_here: lag_ms.is_some(), ..Starvation::default() };
+        for (node, (report, at)) in self.others.lock().iter() {
+            let lag_ms = report.classes.as_ref().and_then(starving_lag_ms);
+            if lag_ms.is_some() && at.elapsed() < REPORT_VALID_FOR {
+                starvation.lag_ms = starvation.lag_ms.max(lag_ms);
+                starvation.elsewhere.insert(*node);
+            }
+        }
+        starvation
     }
 
     pub(super) fn count_refusal(&self, priority: Priority) {
@@ -161,6 +223,18 @@ impl AdmissionControl {
             "How busy the processors were in about the last 10 s; from 0.85 on, requests may be refused";
         registry.register("busy_ratio", help, board.busy.clone());
         registry.register("waiting_requests", "Requests that wait to be admitted", board.waiting.clone());
+        let ClassGauges { cores, waited, lag, starving } = &board.class_gauges;
+        registry.register(
+            "class_cores",
+            "The cores that a class of work used in the last second",
+            cores.clone(),
+        );
+        let help = "For how much of the last second a thread of a class of work waited for a processor";
+        registry.register("class_waited_ratio", help, waited.clone());
+        let help = "Age of the oldest work that waits for the threads of a class";
+        registry.register("class_lag_seconds", help, lag.clone());
+        let help = "1 while a class of work is so far behind that requests give way to it";
+        registry.register("class_starving", help, starving.clone());
     }
 }
 
@@ -212,11 +286,18 @@ mod tests {
 
     #[test]
     fn the_bytes_of_reports_never_change() {
-        let reports = [None, Some(Remedy::Node), Some(Remedy::Gateway)]
-            .map(|needs| OverloadReport { busy_percent: 9, needs });
+        let reports = [None, Some(Remedy::Node), Some(Remedy::Gateway)].map(|needs| OverloadReport {
+            busy_percent: 9,
+            needs,
+            classes: None,
+        });
         let reports: OverloadReports = (1..).zip(reports).collect();
         let bytes = wire::write(&reports).unwrap();
         assert_eq!(bytes[..], b"\x83\x01\x92\x09\xc0\x02\x92\x09\xa4node\x03\x92\x09\xa7gateway"[..]);
         assert_eq!(wire::read::<OverloadReports>(&bytes).unwrap(), reports);
+        let class = ClassReport { cores_percent: 1, waited_percent: 2, lag_ms: 3, is_starving: true };
+        let report = OverloadReport { busy_percent: 9, needs: None, classes: Some([class; 3]) };
+        let expected = [&b"\x93\x09\xc0\x93"[..], &b"\x94\x01\x02\x03\xc3".repeat(3)].concat();
+        assert_eq!(wire::write(&report).unwrap()[..], expected[..]);
     }
 }

@@ -14,7 +14,7 @@ use super::status_text::{join_ids, time};
 /// The backlogs of a node that takes longer to respond are shown as unknown.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Younger work is not shown.
-const SHOWN_FROM_MS: u64 = 1_000;
+pub(super) const SHOWN_FROM_MS: u64 = 1_000;
 /// A push service has its second try before this time, so one failed request is no warning.
 const FAILING_FROM_MS: u64 = 8_000;
 

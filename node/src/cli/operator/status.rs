@@ -10,10 +10,9 @@ use serde::Serialize;
 
 use super::backlogs::{self, NodeBacklogs, NodeJobs};
 use super::contact::{ContactFlags, OperatorContact};
-use super::overload::{self, NodeLoads};
+use super::overload::{self, ClusterLoad};
 use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
-use crate::admission::OverloadReports;
 use crate::cli::output::{CommandEnd, note};
 use crate::cli::time_limit::TimeLimit;
 use crate::http::ClusterReport;
@@ -63,8 +62,8 @@ struct StatusReport {
     releases: NodeReleases,
     backlog_ages_ms: NodeBacklogs,
     jobs: NodeJobs,
-    busy_percent: NodeLoads,
-    overloaded: OverloadReports,
+    #[serde(flatten)]
+    load: ClusterLoad,
 }
 
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
@@ -135,7 +134,7 @@ async fn shown(
     // The status is shown also if this fails.
     let format = contact.format().await.ok();
     let contact = &*contact;
-    let (releases, (ages, jobs), (busy_percent, overloaded)) = join3(
+    let (releases, (ages, jobs), load) = join3(
         releases::of_all_nodes(contact, overview),
         backlogs::of_all_nodes(contact, overview),
         overload::of_all_nodes(contact, overview),
@@ -147,16 +146,16 @@ async fn shown(
             releases,
             backlog_ages_ms: ages,
             jobs,
-            busy_percent,
-            overloaded,
+            load,
         };
         return Ok(format!("{}\n", serde_json::to_string(&report)?));
     }
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
-    let backlogs = overload::loads_text(&busy_percent)
-        + overload::text(&overloaded, overview).as_str()
+    let backlogs = overload::loads_text(&load.busy_percent)
+        + overload::classes_text(&load.classes).as_str()
+        + overload::text(&load.overloaded, overview).as_str()
         + backlogs::text(&ages).as_str()
         + backlogs::jobs_text(&jobs).as_str();
     Ok(format!(
