@@ -343,10 +343,10 @@ async fn any_node_asks_the_home_and_a_new_home_says_since_when_it_knows() {
     })
     .await;
 
-    // The last node has the rows, and there is no home.
+    // The home ends without handing its shard over, so the last node has the rows and no leader.
     let follower = nodes.iter().position(|node| !node.cluster().leads(shard)).unwrap();
     let last = nodes.remove(follower);
-    nodes.remove(0).stop().await;
+    nodes[0].cluster().shutdown().await.unwrap();
     ask_until("the settings are shown without a record", LIMIT, async || {
         let (_, text) = operate(&last, &["show", "hana"]);
         text.contains("quiet hours") && text.contains("record of the last notifications is unavailable")

@@ -6,10 +6,10 @@ use futures_util::future::join_all;
 use madang_cluster::{Cluster, ClusterError};
 use madang_model::id::UserId;
 use madang_model::row::PushDevice;
-use madang_protocol::server::notifications::NotificationOutcome;
 
 use super::changes::NotificationStore;
 use super::homes::UserHomes;
+use super::outcomes;
 use super::review::badge_of;
 use crate::notifications::delivery::PushDestinations;
 use crate::notifications::peers::{self, OPTIONAL_WITHIN, leader_of};
@@ -39,13 +39,13 @@ impl HomeInquiries {
         // Another home has finished what this one has left from an earlier term.
         record.notifications.retain(|one| !is_pending(one.outcome) || one.noted_ms + led_ms >= now_ms);
         let reader = self.cluster.reader_now(shard)?;
+        let inbox = reader.inbox(user).await?;
         for one in &mut record.notifications {
-            // The state machine takes a notification out of the queue by itself, such as when its inbox entry is read.
             if is_pending(one.outcome)
                 && one.noted_ms + QUEUED_WITHIN_MS < now_ms
                 && reader.queued_push(user, &one.cause.subject).await?.is_empty()
             {
-                one.end(NotificationOutcome::ReadBefore);
+                one.end(outcomes::of_dropped(&one.cause, &inbox));
             }
         }
         Ok(record)

@@ -1,7 +1,9 @@
 //! Names what `decision` and `attempt` have done, for the record. Pure.
 
+use std::cmp::Ordering;
+
 use madang_cluster::RecipientSettings;
-use madang_model::row::{NotificationReason as Reason, QueuedPushRow, RoomClass};
+use madang_model::row::{InboxRow, NotificationReason as Reason, QueuedPushRow, RoomClass};
 use madang_protocol::server::notifications::NotificationOutcome as Outcome;
 use madang_rules::command::PushTiming;
 
@@ -56,6 +58,20 @@ pub(super) fn of_attempt(pushed: &PushedDevices) -> Outcome {
     }
 }
 
+/// The outcome of a notification that the state machine has dropped without an attempt: it repeats one that an earlier home has
+/// sent, or its entry in the inbox was read.
+pub(super) fn of_dropped(cause: &RecordedCause, inbox: &InboxRow) -> Outcome {
+    let shown = inbox
+        .delivered
+        .iter()
+        .find(|shown| shown.entry.subject == cause.subject && !shown.devices.is_empty());
+    match shown.map(|shown| shown.entry.at_ms.cmp(&cause.at_ms)) {
+        Some(Ordering::Equal) => Outcome::Sent,
+        Some(Ordering::Greater) => Outcome::Merged,
+        Some(Ordering::Less) | None => Outcome::ReadBefore,
+    }
+}
+
 /// What keeps a notification from ringing. Of several causes, the one that lasts longest is named.
 fn held_back(facts: DecisionFacts, recipient: &RecipientSettings, now_ms: u64) -> Option<Outcome> {
     let room = recipient.room.as_ref();
@@ -76,5 +92,44 @@ fn held_back(facts: DecisionFacts, recipient: &RecipientSettings, now_ms: u64) -
         Some(Outcome::Paused)
     } else {
         Some(Outcome::QuietHours)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::SessionId;
+    use madang_model::row::{DeliveredNotification, InboxEntry, NotificationSubject, Switch};
+
+    use super::*;
+    use crate::test_values::user;
+
+    #[test]
+    fn a_repeat_of_what_an_earlier_home_has_sent_does_not_count_as_read() {
+        let subject = NotificationSubject::Reports;
+        let cause = RecordedCause {
+            subject: subject.clone(),
+            reason: Reason::Report,
+            by: user("mia"),
+            seq: 0,
+            at_ms: 5,
+        };
+        let outcome = |at_ms| {
+            let entry = InboxEntry {
+                subject: subject.clone(),
+                reason: Reason::Report,
+                by: user("mia"),
+                seq: 0,
+                at_ms,
+                unread: Switch::On,
+            };
+            let shown = DeliveredNotification {
+                entry,
+                edits: 0,
+                devices: vec![SessionId([1; 16])],
+                counts: Default::default(),
+            };
+            of_dropped(&cause, &InboxRow { entries: Vec::new(), delivered: vec![shown] })
+        };
+        assert_eq!([4, 5, 6].map(outcome), [Outcome::ReadBefore, Outcome::Sent, Outcome::Merged]);
     }
 }

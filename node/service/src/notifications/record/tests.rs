@@ -29,6 +29,7 @@ fn a_busy_room_that_is_held_back_displaces_nothing() {
     for seq in 2..100 {
         records.decided(&user("jun"), message(2, seq), RoomSetting, 0);
     }
+    records.decided(&user("jun"), message(2, 98), RoomSetting, 0);
     records.decided(&user("jun"), message(2, 100), Paused, 0);
     assert_eq!(outcomes(&records), [(1, Blocked, 1), (99, RoomSetting, 98), (100, Paused, 1)]);
 }

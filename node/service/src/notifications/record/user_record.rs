@@ -37,6 +37,10 @@ impl UserRecord {
             && newest.outcome == outcome
             && newest.cause.reason == cause.reason
         {
+            // A new leader of the room repeats notices that are counted already.
+            if (cause.at_ms, cause.seq) < (newest.cause.at_ms, newest.cause.seq) {
+                return;
+            }
             count = newest.count.saturating_add(1);
             self.notifications.remove(index);
         }
