@@ -114,10 +114,9 @@ const SAME_IN_TWO_LAYERS: [&str; 21] = [
 /// How often a file may spawn a task or a thread that the `TaskSupervisor` does not know.
 const UNSUPERVISED: &[(&str, usize)] = &[
     // They end with one request, timer, batch or connection.
-    ("node/service/src/files.rs", 1),
+    ("node/service/src/files/bucket.rs", 1),
     ("node/service/src/files/jobs.rs", 2),
-    ("node/service/src/files/threads.rs", 2),
-    ("node/service/src/notifications/fan_out/actor.rs", 3),
+    ("node/service/src/notifications/fan_out/actor.rs", 4),
     ("node/service/src/notifications/notifier/actor.rs", 3),
     ("node/service/src/service/accounts/last_seen.rs", 1),
     ("node/service/src/service/gateway_cache.rs", 1),
@@ -130,7 +129,6 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("cluster/link/src/links.rs", 1),
     ("cluster/link/src/relay.rs", 1),
     ("cluster/link/src/session/incoming.rs", 1),
-    ("cluster/src/backup/cut.rs", 1),
     ("cluster/src/backup/node_backups.rs", 1),
     ("cluster/src/peer_requests.rs", 1),
     ("cluster/src/remote_reads/read_barrier.rs", 1),

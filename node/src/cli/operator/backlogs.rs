@@ -126,6 +126,7 @@ backlog of notifications: unknown
 backlog of webhooks: 2 min 5 s on node 1
 backlog of search: none
 backlog of sweeping: unknown
+backlog of compactions: unknown
 ";
         assert_eq!(text(&backlogs), expected);
         backlogs.insert(3, None);

@@ -51,13 +51,10 @@ impl RoomWindow {
     /// A room's batch `took` so long, and so many rooms are `waiting`. The window doubles at most within the time of a batch.
     pub(super) fn end_room(&mut self, took: Duration, waiting: usize) {
         self.in_flight -= 1;
-        let is_needed = self.in_flight + waiting >= self.size;
-        let is_half_empty = self.in_flight + waiting < self.size / 2;
-        if took > PROMPT_WITHIN || is_half_empty {
-            self.size = self.size_min.max(self.size - 1);
-        } else if is_needed {
-            self.size = self.size_max.min(self.size + 1);
-        }
+        let wanted = if took > PROMPT_WITHIN { self.size - 1 } else { self.size + 1 };
+        // A window that is not used says nothing about the processors.
+        let used = self.in_flight + waiting;
+        self.size = wanted.min(2 * used).clamp(self.size_min, self.size_max);
     }
 }
 
@@ -86,7 +83,7 @@ mod tests {
     fn it_grows_for_a_slow_push_service_up_to_its_limit_and_is_small_again_afterwards() {
         let mut window = RoomWindow::new(Urgency::Normal, 8);
         assert_eq!(rounds(&mut window, 5_000, 520)[..8], [16, 32, 64, 128, 256, 512, 1_024, 1_024]);
-        assert!(window.size < 128, "{window:?}");
+        assert_eq!(window.size, 16);
     }
 
     #[test]
