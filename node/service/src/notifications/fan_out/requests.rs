@@ -10,7 +10,7 @@ use madang_model::id::ShardId;
 use madang_rules::command::Op;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_system::WorkClass;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::mailbox::UserShard;
 use super::parts::FanOutParts;
@@ -21,6 +21,8 @@ use crate::notifications::wire::{CompleteNotice, DelayedUsers, InboxRecheck, Not
 const REPEATED_AFTER: Duration = Duration::from_millis(250);
 /// A shard is probed so often while a request to it has no response.
 const PROBED_EVERY: Duration = Duration::from_secs(1);
+/// The users of a shard that takes longer for a command are left out, until it is quicker.
+const COMMITTED_WITHIN: Duration = Duration::from_secs(3);
 
 /// Returns the users whose notifications are delayed, and the shards that were skipped because they store nothing.
 pub(super) async fn send(
@@ -58,10 +60,13 @@ pub(super) async fn send(
 }
 
 /// Whether a shard stores notifications, by a command that has none. A shard may have a leader and serve reads, while the disks
-/// of its followers hang or are full. One that is only slow passes, because a command waits as long as its shard commits.
+/// of its followers hang. A notifier that only waits for a processor passes, since commands go first.
 pub(super) async fn probe(cluster: &Cluster, shard: ShardId) -> bool {
-    !cluster.lacks_majority(shard).await
-        && cluster.propose(shard, Op::Notifications(Vec::new())).await.is_ok()
+    if cluster.lacks_majority(shard).await {
+        return false;
+    }
+    let empty = cluster.propose(shard, Op::Notifications(Vec::new()));
+    matches!(timeout(COMMITTED_WITHIN, empty).await, Ok(Ok(_)))
 }
 
 async fn until_stalled(cluster: &Cluster, shard: ShardId) {
