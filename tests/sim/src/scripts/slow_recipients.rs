@@ -8,7 +8,7 @@ use madang_model::id::ShardId;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_test_support::ask_until;
 use madang_tests::people::Person;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::crowds::subscribe;
 use crate::machine::Machine;
@@ -59,8 +59,8 @@ fn a_shard_that_cannot_commit_holds_up_only_its_own_users() -> Script {
             followers.iter().for_each(|node| *node.sync_takes.lock() = STALL);
 
             say_in_each(entry, &ann, &rooms[..ROOMS]).await;
-            let took = until_notified(cluster, &mina, ROOMS).await;
-            assert!(took < secs(6), "it took {took:?} to find that the shard is stalled");
+            let found = timeout(secs(6), until_notified(cluster, &mina, ROOMS)).await;
+            found.expect("it takes too long to find that the shard is stalled");
             let is_lost = entry.cluster().expect("a node").lacks_majority(shard).await;
             assert!(!is_lost, "the shard serves no reads either");
             say_in_each(entry, &ann, &rooms[ROOMS..]).await;
