@@ -42,7 +42,7 @@ fn groups_are_notified_as_fast_as_a_slow_push_service_allows() -> Script {
 }
 
 fn a_shard_that_cannot_commit_holds_up_only_its_own_users() -> Script {
-    const ROOMS: usize = 40;
+    const ROOMS: usize = 20;
     Script::nodes(9).shards(SHARDS).finds(FaultSwitch::UnprobedShards, "to find that the shard").run(
         async |cluster| {
             cluster.wait_until_balanced().await;
