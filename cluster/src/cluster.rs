@@ -271,7 +271,7 @@ impl Cluster {
     }
 
     /// Reads what has been applied to a shard so far, without asking the leader whether there is more: at
-    /// least what the shard's feed and earlier reads have shown on this node.
+    /// least what the shard's feed and earlier reads have shown on this node, or an earlier reader would.
     pub fn reader_now(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
         self.parts.reads.reader_now(shard)
     }

@@ -103,11 +103,14 @@ impl CurrentReads {
                 return Ok(ShardReader::here(local, elsewhere, end.freshness()).chosen_by(slots));
             }
         }
-        let reader = match is_refused_elsewhere(handle, &*elsewhere).await {
-            true => ShardReader::stale_there(elsewhere),
-            false => ShardReader::there(elsewhere),
-        };
-        Ok(reader.chosen_by(slots))
+        if is_refused_elsewhere(handle, &*elsewhere).await {
+            return Ok(ShardReader::stale_there(elsewhere).chosen_by(slots));
+        }
+        // A caller may take this as its barrier, and go on with `reader_now` without a read by this reader.
+        if handle.voter().is_some() {
+            handle.note_read_elsewhere();
+        }
+        Ok(ShardReader::there(elsewhere).chosen_by(slots))
     }
 
     /// See [`Cluster::lacks_majority`](crate::Cluster::lacks_majority).

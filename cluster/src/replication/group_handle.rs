@@ -155,7 +155,7 @@ impl GroupHandle {
         *known = (*known).max(Some(as_of));
     }
 
-    /// Another node has given this one rows or events of the group.
+    /// Another node has given this one rows or events of the group, or is about to.
     pub(crate) fn note_read_elsewhere(&self) {
         *self.read_elsewhere_at.lock() = Some(Instant::now());
     }
