@@ -40,7 +40,7 @@ async fn a_small_realistic_workload_notifies_phones_and_reads_the_backlogs() {
     assert_eq!(found.acks.count + found.unsent, 200, "every message that was due is counted: {text}");
     assert!(found.periods.iter().any(|period| period.to_phones > 0), "{text}");
     assert!(found.periods.iter().any(|period| period.notifications.count > 0), "{text}");
-    assert!(found.periods.iter().any(|period| period.backlog_s.len() == 4), "{text}");
+    assert!(found.periods.iter().any(|period| period.backlog_s.len() == 5), "{text}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
