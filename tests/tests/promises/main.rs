@@ -48,3 +48,4 @@ mod tls;
 mod traces;
 mod upgrade;
 mod webhooks;
+mod work_classes;
