@@ -32,11 +32,13 @@ type ReadOnce<T> = OnceCell<Result<T, String>>;
 type RoomQuery = (RoomId, FactsQuery);
 /// The result of [`FactsReader::facts`]; `None`: it has failed.
 type FoundFacts = Option<Option<InboxCause>>;
+/// [`FoundFacts`] between nodes. MessagePack has one value for `None` and `Some(None)`.
+type SentFacts = Result<Option<InboxCause>, ()>;
 
-lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<RoomQuery>)) -> Vec<FoundFacts> {
+lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<RoomQuery>)) -> Vec<SentFacts> {
     let source = FactsSource::new(readers.cluster().clone());
     let reader = FactsReader::new(&source);
-    Ok(join_all(queries.iter().map(async |(_, query)| reader.facts(query).await.ok())).await)
+    Ok(join_all(queries.iter().map(async |(_, query)| reader.facts(query).await.map_err(drop))).await)
 });
 
 lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
@@ -65,7 +67,7 @@ impl FactsSource {
         for ((shard, _), found) in readers.look_up_all(&FACTS, &(), readers.by_shard(page)).await.ok()? {
             by_shard.insert(shard, found.unwrap_or_default().into_iter());
         }
-        Some(shards.iter().map(|shard| by_shard.get_mut(shard)?.next()?).collect())
+        Some(shards.iter().map(|shard| by_shard.get_mut(shard)?.next()?.ok()).collect())
     }
 }
 
