@@ -33,6 +33,7 @@ mod forwarding;
 mod gateway_cache;
 mod gateways;
 mod growth;
+mod lagging_replica;
 mod late_split;
 mod lead_region;
 mod leaving_in_resume;
@@ -83,6 +84,7 @@ const FILES: &[&[NamedScript]] = &[
     gateway_cache::SCRIPTS,
     gateways::SCRIPTS,
     growth::SCRIPTS,
+    lagging_replica::SCRIPTS,
     late_split::SCRIPTS,
     lead_region::SCRIPTS,
     leaving_in_resume::SCRIPTS,

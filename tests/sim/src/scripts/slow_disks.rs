@@ -3,14 +3,12 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_cluster::Freshness;
 use madang_loadtest::client::SendMessage;
-use madang_model::id::{RoomId, ShardId};
 use madang_test_support::ask_until;
 use madang_tests::people::{LIMIT, Person};
 use tokio::time::{Instant, sleep};
 
-use crate::script::{Script, millis, say, secs};
+use crate::script::{Script, millis, secs};
 use crate::timeline::note_measured;
 
 const PEOPLE: usize = 8;
@@ -22,7 +20,6 @@ scripts![
     an_ack_takes_two_slow_syncs_with_few_entries_in_flight,
     an_ack_takes_two_slow_syncs_with_many_entries_in_flight,
     a_new_leader_is_elected_on_slow_disks,
-    a_replica_that_is_behind_serves_no_read_after_a_barrier,
     a_single_node_splits_and_restarts_on_a_slow_disk,
     three_nodes_split_and_restart_on_slow_disks,
 ];
@@ -55,27 +52,6 @@ fn a_new_leader_is_elected_on_slow_disks() -> Script {
         sleep(secs(30)).await;
         assert_eq!(cluster.elections(), elections, "elections go on after the shard was handed back");
         cluster.assert_next_send_acked_within(&minji, &room, secs(5)).await;
-    })
-}
-
-/// A session that opens takes a reader only as its barrier, and then reads the user's rooms several times without one.
-fn a_replica_that_is_behind_serves_no_read_after_a_barrier() -> Script {
-    Script::nodes(3).shards(1).run(async |cluster| {
-        let [minji] = cluster.people(["minji"]).await;
-        let room = cluster.room_of(&[&minji]).await;
-        let leader = cluster.leader_of_room(&room).await;
-        let follower = cluster.running().into_iter().find(|node| *node != leader).expect("a follower");
-        *follower.sync_takes.lock() = secs(20);
-        let mut acked = 0;
-        for _ in 0..5 {
-            acked = say(&minji, &leader.url(), &room, "hello").await;
-        }
-        let node = follower.cluster().expect("a node");
-        let barrier = node.reader(ShardId(0)).await.expect("a reader");
-        assert_eq!(barrier.freshness(), Freshness::Current);
-        let reader = node.reader_now(ShardId(0)).expect("a reader");
-        let head = reader.room(&RoomId::parse(&room).expect("an id")).await.expect("a read");
-        assert_eq!(head.map(|head| head.last_seq), Some(acked));
     })
 }
 
