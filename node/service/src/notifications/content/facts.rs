@@ -3,13 +3,13 @@
 //! [`FactsReader::facts`] is the one function that gives them, on whichever node it runs. A node that lacks the rows of the
 //! room runs it as a [lookup](crate::lookups), with the queries of many callers.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
-use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 use madang_model::row::{
     ContactRow, InboxEntry, MemberState, NotificationSubject as Subject, Relation, RoomClass, RoomLife,
     ShownInNotification, Switch, UserRow,
@@ -28,17 +28,15 @@ use crate::unread_counts::SharedLogEnds;
 
 type ReadOnce<T> = OnceCell<Result<T, String>>;
 
-/// A query, with the room of its entry.
-type RoomQuery = (RoomId, FactsQuery);
 /// The result of [`FactsReader::facts`]; `None`: it has failed.
 type FoundFacts = Option<Option<InboxCause>>;
 /// [`FoundFacts`] between nodes. MessagePack has one value for `None` and `Some(None)`.
 type SentFacts = Result<Option<InboxCause>, ()>;
 
-lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<RoomQuery>)) -> Vec<SentFacts> {
+lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<FactsQuery>)) -> Vec<SentFacts> {
     let source = FactsSource::new(readers.cluster().clone());
     let reader = FactsReader::new(&source);
-    Ok(join_all(queries.iter().map(async |(_, query)| reader.facts(query).await.map_err(drop))).await)
+    Ok(join_all(queries.iter().map(async |query| reader.facts(query).await.map_err(drop))).await)
 });
 
 lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
@@ -49,7 +47,7 @@ lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
 pub(crate) struct FactsSource {
     cluster: Cluster,
     /// The queries that wait for a lookup at another node.
-    queries: NodeCoalescers<RoomQuery, FoundFacts>,
+    queries: NodeCoalescers<FactsQuery, FoundFacts>,
     /// For the number of unread messages that a notification shows.
     log_ends: SharedLogEnds,
 }
@@ -59,15 +57,12 @@ impl FactsSource {
         Self { cluster, queries: NodeCoalescers::default(), log_ends: SharedLogEnds::default() }
     }
 
-    /// The facts of each query, in order.
-    async fn look_up(&self, page: Vec<RoomQuery>) -> Option<Vec<FoundFacts>> {
+    /// The facts of each query, in order. The leader of `shard` leads all their rooms. They are one key, so that it reads each
+    /// author once.
+    async fn look_up(&self, shard: ShardId, page: Vec<FactsQuery>) -> Option<Vec<FoundFacts>> {
         let readers = ShardReaders::new(&self.cluster);
-        let shards: Vec<ShardId> = page.iter().map(|(room, _)| readers.slots().of_room(room)).collect();
-        let mut by_shard = BTreeMap::new();
-        for ((shard, _), found) in readers.look_up_all(&FACTS, &(), readers.by_shard(page)).await.ok()? {
-            by_shard.insert(shard, found.unwrap_or_default().into_iter());
-        }
-        Some(shards.iter().map(|shard| by_shard.get_mut(shard)?.next()?.ok()).collect())
+        let found = readers.look_up_available(&FACTS, &(), [(shard, page)]).await.ok()?.pop()?;
+        Some(found.into_iter().map(Result::ok).collect())
     }
 }
 
@@ -152,9 +147,9 @@ impl<'a> FactsReader<'a> {
     /// The facts from the leader of the entry's room. `None`: they are to be read from here.
     pub(super) async fn facts_elsewhere(&self, query: &FactsQuery) -> FoundFacts {
         let shared = self.shared;
-        let room = query.entry.subject.room()?;
-        let node = remote_leader(&shared.cluster, shared.cluster.slots().of_room(room))?;
-        shared.queries.submit(node, &(*room, query.clone()), |page| shared.look_up(page)).await
+        let shard = shared.cluster.slots().of_room(query.entry.subject.room()?);
+        let node = remote_leader(&shared.cluster, shard)?;
+        shared.queries.submit(node, query, |page| shared.look_up(shard, page)).await
     }
 
     pub(super) fn log_ends(&self) -> &SharedLogEnds {
