@@ -300,8 +300,11 @@ impl<R: Fn() -> Option<ShardReaders> + Send + Sync + 'static> PeerService for Lo
 }
 
 async fn respond(mut readers: ShardReaders, request: LookupRequest) -> Result<Bytes, String> {
+    if request.release != RELEASE {
+        return Err("this node runs another release".to_owned());
+    }
     let lookup = inventory::iter::<ServedLookup>().find(|lookup| lookup.0 == request.name);
-    let lookup = lookup.filter(|_| request.release == RELEASE).ok_or("this node runs another release")?;
+    let lookup = lookup.ok_or("this node has no such lookup")?;
     readers.blocked = OnceCell::new_with(request.blocked);
     readers.closed_with_admins = request.closed_with_admins;
     let results = lookup.1(&readers, request.input).await.ok_or("the lookup cannot be read")?;

@@ -72,7 +72,7 @@ pub(super) async fn probe(cluster: &Cluster, shard: ShardId) -> bool {
 async fn until_stalled(cluster: &Cluster, shard: ShardId) {
     loop {
         sleep(PROBED_EVERY).await;
-        // Few requests get here, and each would have its size.
+        // Boxed, so that the future of each request is not as large as a probe, which few of them need.
         if !Box::pin(probe(cluster, shard)).await {
             return;
         }
