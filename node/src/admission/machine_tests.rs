@@ -238,12 +238,14 @@ fn requests_give_way_until_the_work_that_follows_from_them_keeps_up() {
 
 #[test]
 fn work_that_never_catches_up_leaves_some_requests_and_all_for_other_leaders() {
-    for (leader, is_here, expected) in [(2, false, RATE_MIN), (3, false, 1_000), (3, true, RATE_MIN)] {
+    let halved = [500, 250, RATE_MIN.into(), 1_000];
+    for (leader, is_here, expected) in [(2, false, halved), (3, false, [1_000; 4]), (3, true, halved)] {
         let mut second = 0;
-        let begun = begun_each_second(150, leader, |_| {
+        let begun = begun_each_second(500, leader, |_| {
             second += 1;
-            Starvation { lag_ms: (second <= 60).then_some(second), is_here, elsewhere: [2].into() }
+            Starvation { lag_ms: (second <= 400).then_some(second), is_here, elsewhere: [2].into() }
         });
-        assert_eq!([begun[59], begun[149]], [expected.into(), 1_000], "leader {leader}, here: {is_here}");
+        let rates = [110, 230, 399, 499].map(|second| begun[second]);
+        assert_eq!(rates, expected, "leader {leader}, here: {is_here}");
     }
 }
