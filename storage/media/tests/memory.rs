@@ -9,7 +9,7 @@ use std::io::{Cursor, Write};
 use std::path::Path;
 
 use cap::Cap;
-use image::{ImageFormat, RgbaImage};
+use image::{ColorType, DynamicImage, ImageFormat, RgbaImage};
 use madang_media::{MediaLimits, UploadedFile, prepare};
 
 #[global_allocator]
@@ -58,6 +58,17 @@ fn no_file_takes_more_memory_than_the_limit() {
         drop(image);
         fs::write(&path, png.into_inner()).unwrap();
         assert_eq!(previews(&path), expected, "{height}");
+    }
+
+    // Thin pictures, on both sides of the length that fits.
+    for color in [ColorType::L8, ColorType::Rgb8, ColorType::Rgba16] {
+        for length in [100_000, 150_000, 200_000, 250_000, 500_000, 1_000_000] {
+            for (width, height) in [(length, 1), (1, length)] {
+                DynamicImage::new(width, height, color).save_with_format(&path, ImageFormat::Png).unwrap();
+                let made = previews(&path);
+                assert!(length < 250_000 || made == 0, "{width} × {height} of {color:?}");
+            }
+        }
     }
 
     // A progressive JPEG takes less where its colours are stored for fewer pixels.

@@ -6,6 +6,11 @@ use image::{DynamicImage, ImageDecoder, ImageFormat, ImageReader, Limits};
 
 use super::{Picture, PreviewSize};
 
+/// Shrinking weighs each row and each column four times, and keeps each weight as a float and as an integer.
+const WEIGHT_BYTES_OF_LINE: u64 = 4 * (8 + 4);
+/// The single rows or columns that decoding and shrinking hold at the same time.
+const LINES_HELD: u64 = 4;
+
 /// The picture as it is stored in `file_bytes`, and its colour profile. None if it is damaged or needs too much memory.
 pub(super) fn decode(
     file: impl BufRead + Seek,
@@ -32,7 +37,11 @@ pub(super) fn decode(
     let side = u64::from(PreviewSize::Large.pixels_max());
     let narrow = whole.saturating_mul(side) / side.max(picture.longer_side());
     let before = if decoder.color_type().has_alpha() { whole } else { 0 };
-    if whole.saturating_add(narrow).saturating_add(before) > memory_bytes {
+    // A thin picture takes far more for its length than for its pixels.
+    let pixel_bytes = u64::from(decoder.color_type().bytes_per_pixel());
+    let sides = u64::from(picture.width) + u64::from(picture.height);
+    let lines = sides * (WEIGHT_BYTES_OF_LINE + LINES_HELD * pixel_bytes);
+    if [whole, narrow, before, lines].into_iter().fold(0, u64::saturating_add) > memory_bytes {
         return None;
     }
     let profile = decoder.icc_profile().ok().flatten();
