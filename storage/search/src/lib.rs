@@ -42,6 +42,7 @@ mod mentions;
 mod pattern;
 mod rewording;
 mod spelling;
+mod term_places;
 mod terms;
 mod trigrams;
 

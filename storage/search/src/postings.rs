@@ -314,7 +314,7 @@ impl DocCursor for Phrase {
 }
 
 /// Leaves in `kept` what is in `others` too. Both are in order.
-pub(crate) fn keep_common(kept: &mut Vec<u32>, others: &[u32]) {
+fn keep_common(kept: &mut Vec<u32>, others: &[u32]) {
     let mut others = others.iter().copied().peekable();
     kept.retain(|kept| {
         while others.next_if(|other| other < kept).is_some() {}

@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use crate::fold::{CharKind, END_SIGNS};
 use crate::korean::{is_ending, is_syllable};
-use crate::postings::keep_common;
-use crate::terms::{FoldedTerm, FoldedTerms, IndexTerms};
+use crate::term_places::TermPlaces;
+use crate::terms::{FoldedTerm, FoldedTerms};
 use crate::trigrams::Trigrams;
 
 /// So many characters are looked for before a text is cut into terms.
@@ -110,20 +110,8 @@ impl Spelling {
         if !self.may_be_in(folded) {
             return Vec::new();
         }
-        // For each slot, where the spelling would begin.
-        let mut starts = vec![Vec::new(); self.slots.len()];
-        let mut text = String::new();
-        for term in IndexTerms::new(folded) {
-            term.write_to(&mut text);
-            for (slot, starts) in self.slots.iter().zip(&mut starts) {
-                if slot.choices.iter().any(|choice| choice.has(&text)) {
-                    starts.extend(term.position.checked_sub(slot.offset));
-                }
-            }
-        }
-        let mut common = starts.pop().unwrap_or_default();
-        starts.iter().for_each(|starts| keep_common(&mut common, starts));
-        common.into_iter().map(|start| start as usize..start as usize + self.chars).collect()
+        let starts = TermPlaces::find(&self.slots, folded).starts();
+        starts.into_iter().map(|start| start..start + self.chars).collect()
     }
 
     /// Rules most texts out in a fraction of the time that their terms take.
@@ -134,15 +122,6 @@ impl Spelling {
             let mut chars = rest.chars().filter(|c| CharKind::of(*c) != CharKind::Gap);
             self.first_chars.iter().all(|c| chars.next() == Some(*c))
         })
-    }
-}
-
-impl TermChoice {
-    fn has(&self, term: &String) -> bool {
-        match self {
-            Self::Exact(exact) => exact == term,
-            Self::Between(range) => range.contains(term),
-        }
     }
 }
 
