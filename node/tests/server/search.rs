@@ -48,6 +48,31 @@ async fn words_are_found_within_addresses_and_across_formatting() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_page_of_long_messages_or_of_many_marks_ends_at_its_size_and_the_pages_miss_nothing() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    for (word, text) in [("하".repeat(120), "하".repeat(5_400)), ("a".to_owned(), "a ".repeat(2_000))] {
+        let room = minji.create_room("group", &[]).await;
+        let mut sent = Vec::new();
+        for number in 0..20 {
+            sent.insert(0, minji.send(&room, &format!("c{number}"), &text).await["seq"].clone());
+        }
+        let (mut fields, mut seqs) = (json!({ "text": word, "room": room, "limit": 100 }), Vec::new());
+        loop {
+            let page = minji.ask("search", fields.clone()).await;
+            let bytes = page.to_string().len();
+            assert!(bytes <= 270_000, "a page of {bytes} bytes");
+            seqs.extend(page["found"].as_array().unwrap().iter().map(|found| found["event"]["seq"].clone()));
+            if page["next"].is_null() {
+                break;
+            }
+            fields["next"] = page["next"].clone();
+        }
+        assert_eq!(seqs, sent);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn messages_of_ones_own_rooms_are_found_as_they_are_now() {
     let node = TestNode::start().await;
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);

@@ -48,6 +48,11 @@ impl MessageHits {
 }
 
 impl ClusterSearch {
+    /// How long one step of a search may compute.
+    pub(crate) fn query_within(&self) -> Duration {
+        self.0.budgets.query_within
+    }
+
     /// Searches all given rooms, wherever they are. Errors: why the search itself is refused.
     pub async fn search(&self, asked: MessageSearch) -> Result<MessageHits, String> {
         let mut waiting = asked.rooms.clone();

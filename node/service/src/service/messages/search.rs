@@ -1,5 +1,7 @@
 //! Search for messages in the rooms that the caller is in.
 
+mod marking;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,9 +10,9 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use futures_util::future::try_join_all;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{EventBody, MemberState};
+use madang_model::row::MemberState;
 use madang_protocol::Operation;
-use madang_protocol::search::{FoundEvent, FoundMessages, HasContent, SearchMessages};
+use madang_protocol::search::{FoundMessages, HasContent, SearchMessages};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use madang_search::{Rewording, WordMatcher, may_be_unfinished};
@@ -20,7 +22,8 @@ use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, Wor
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{SearchCursor, SearchForm, SearchStage};
 use crate::service::views::PROFILES;
-use crate::service::{Completeness, Service, ServiceError, page_cursor, responses};
+use crate::service::{Completeness, Service, ServiceError, page_cursor};
+use marking::{MarkedPage, PageLimits};
 
 /// How long a search waits for names, whose shards it does not need otherwise.
 const NAMES_WITHIN: Duration = Duration::from_secs(2);
@@ -43,6 +46,53 @@ impl Service {
             HasContent::File => SearchedContent::File,
             HasContent::Link => SearchedContent::Link,
         });
+        let (rooms, lacks_rooms) = self.searched_rooms(caller, room).await?;
+        let mut search = MessageSearch {
+            words,
+            rooms,
+            user: from,
+            has,
+            from_ms: after_ms,
+            to_ms: before_ms,
+            limit: u32::try_from(limit).unwrap_or(u32::MAX),
+            before,
+            options: WordOptions::default(),
+        };
+        let may_repeat = other_forms == Some(true);
+        let last_form = if may_repeat { SearchForm::Shorter } else { SearchForm::Unfinished };
+        let first = SearchStage { form: SearchForm::Typed, last_form, searched_for: None };
+        let mut stage = cursor.map_or(first, |cursor| cursor.stage);
+        let hits = self.hits_in_any_form(&mut search, &mut stage).await?;
+        let words = matcher(&in_form(&search, &stage))?;
+        let (events, completeness) = self.found_events(caller, &hits.hits).await?;
+        if (stage.form, stage.last_form) == (SearchForm::Loose, SearchForm::Shorter)
+            && let Some(message) = events.first().and_then(|(_, event)| indexed(event))
+            && let Some(typed) = Rewording::of(&search.words)
+        {
+            stage.searched_for = Some(typed.as_in(&message.text));
+        }
+        let is_settled = !hits.hits.is_empty() || (search.before.is_some() && stage.form == stage.last_form);
+        let searched_for = stage.searched_for.clone().filter(|_| is_settled);
+        if is_settled || hits.partial {
+            stage.last_form = stage.form;
+        }
+        let limits =
+            PageLimits { bytes_max: self.0.options.history_bytes_max, within: self.0.search.query_within() };
+        let marking = madang_system::blocking(move || MarkedPage::of(&events, &words, has, limits));
+        let page = marking.await.map_err(|error| ServiceError::Internal(error.to_string()))?;
+        let is_late = page.is_late || hits.stopped_at.is_some();
+        let partial = lacks_rooms || hits.partial || is_late || completeness.is_stale();
+        let behind = page.cut_behind.or(hits.next());
+        let next = behind.map(|behind| page_cursor::text(&SearchCursor { behind, stage }));
+        Ok(FoundMessages { found: page.found, next, partial, searched_for })
+    }
+
+    /// The one room, or all that the caller has joined. Also whether some may be missing.
+    async fn searched_rooms(
+        &self,
+        caller: &Caller,
+        room: Option<RoomId>,
+    ) -> Result<(Vec<RoomId>, bool), ServiceError> {
         let readers = self.readers();
         let mut lacks_rooms = false;
         let rooms: Vec<RoomId> = if let Some(room) = room {
@@ -67,39 +117,7 @@ impl Service {
         }
         // An outdated list may lack a room that was joined since.
         lacks_rooms |= readers.completeness().is_stale();
-        let mut search = MessageSearch {
-            words,
-            rooms,
-            user: from,
-            has,
-            from_ms: after_ms,
-            to_ms: before_ms,
-            limit: u32::try_from(limit).unwrap_or(u32::MAX),
-            before,
-            options: WordOptions::default(),
-        };
-        let may_repeat = other_forms == Some(true);
-        let last_form = if may_repeat { SearchForm::Shorter } else { SearchForm::Unfinished };
-        let first = SearchStage { form: SearchForm::Typed, last_form, searched_for: None };
-        let mut stage = cursor.map_or(first, |cursor| cursor.stage);
-        let hits = self.hits_in_any_form(&mut search, &mut stage).await?;
-        let words = matcher(&in_form(&search, &stage))?;
-        let (events, completeness) = self.found_events(caller, &hits.hits).await?;
-        let partial = lacks_rooms || hits.partial || hits.stopped_at.is_some() || completeness.is_stale();
-        let found = events.iter().filter_map(|event| matched(event, &words, has)).collect();
-        if (stage.form, stage.last_form) == (SearchForm::Loose, SearchForm::Shorter)
-            && let Some(message) = events.first().and_then(|event| indexed(event))
-            && let Some(typed) = Rewording::of(&search.words)
-        {
-            stage.searched_for = Some(typed.as_in(&message.text));
-        }
-        let is_settled = !hits.hits.is_empty() || (search.before.is_some() && stage.form == stage.last_form);
-        let searched_for = stage.searched_for.clone().filter(|_| is_settled);
-        if is_settled || hits.partial {
-            stage.last_form = stage.form;
-        }
-        let next = hits.next().map(|behind| page_cursor::text(&SearchCursor { behind, stage }));
-        Ok(FoundMessages { found, next, partial, searched_for })
+        Ok((rooms, lacks_rooms))
     }
 
     /// Searches as `stage` says. If that form has certainly found nothing on any page, the next one begins at the newest
@@ -203,14 +221,15 @@ impl Service {
         &self,
         caller: &Caller,
         hits: &[MessageHit],
-    ) -> Result<(Vec<Arc<RoomEvent>>, Completeness), ServiceError> {
+    ) -> Result<(Vec<(MessageHit, Arc<RoomEvent>)>, Completeness), ServiceError> {
         let mut seqs = BTreeMap::<RoomId, Vec<u64>>::new();
         hits.iter().for_each(|hit| seqs.entry(hit.room).or_default().push(hit.seq));
         let readers = self.readers();
         let found = readers.look_up_available(&FOUND_EVENTS, &caller.user, seqs).await?;
         let mut events: BTreeMap<_, _> =
             found.into_iter().flatten().map(|event| ((event.room, event.seq), event)).collect();
-        let events = hits.iter().filter_map(|hit| events.remove(&(hit.room, hit.seq))).collect();
+        let events =
+            hits.iter().filter_map(|hit| Some((*hit, events.remove(&(hit.room, hit.seq))?))).collect();
         Ok((events, readers.completeness()))
     }
 }
@@ -254,47 +273,4 @@ fn keep_names(search: &mut MessageSearch, names: &[(UserId, String)]) -> Result<
     let words = matcher(search)?;
     search.options.names.retain(|(user, _)| words.is_in_name_of(user.as_str()));
     Ok(())
-}
-
-/// The message, if it matches as it is now. The index may lag behind an edit, or be that of an older release.
-fn matched(event: &RoomEvent, words: &WordMatcher, has: Option<SearchedContent>) -> Option<FoundEvent> {
-    let message = indexed(event).filter(|message| has.is_none_or(|has| message.has.contains(&has.into())))?;
-    let mut marks = words.marks(&message.text, &message.mentions)?;
-    // The name of a file and the answers of a poll stand behind the text.
-    let EventBody::Message { text, .. } = &event.row.body else { return None };
-    let text_end = text.encode_utf16().count();
-    marks.retain_mut(|(start, end)| {
-        *end = text_end.min(*end);
-        start < end
-    });
-    Some(FoundEvent { event: responses::event(event), marks: marks.into_iter().map(Into::into).collect() })
-}
-
-#[cfg(test)]
-mod tests {
-    use madang_model::row::{Content, Extra, Media, MediaPlace};
-    use madang_search::WordReading;
-
-    use super::*;
-    use crate::test_values::{event, user};
-
-    #[test]
-    fn a_hit_counts_only_if_the_message_has_all_that_is_asked_for_now() {
-        let mut event = (*event(RoomId([7; 16]), 3, &user("jun"), "dinner at seven")).clone();
-        let (place, name) = (MediaPlace::Id("x".into()), "menu.png".to_owned());
-        let (mime, bytes, width, height, duration_ms) = (String::new(), None, None, None, None);
-        let media = Media { place, name, mime, bytes, width, height, duration_ms, waveform: Vec::new() };
-        let EventBody::Message { extra, .. } = &mut event.row.body else { panic!() };
-        *extra = Extra { content: Content::Image(media), ..Extra::default() }.boxed();
-        let marks = |words, has| {
-            let words = WordMatcher::new(words, &WordReading::default()).unwrap();
-            matched(&event, &words, has).map(|found| found.marks)
-        };
-        assert_eq!(marks("lunch", None), None);
-        assert_eq!(marks("lunch seven", None), None);
-        assert_eq!(marks("", Some(SearchedContent::Link)), None);
-        assert_eq!(marks("", Some(SearchedContent::Image)), Some(vec![]));
-        assert_eq!(marks("dinner menu", None), Some(vec![[0, 6]]));
-        assert_eq!(marks("\"seven menu\"", None), Some(vec![[10, 15]]));
-    }
 }
