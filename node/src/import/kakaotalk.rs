@@ -32,6 +32,7 @@ use madang_model::row::{RoomKind, RoomLife};
 use madang_service::service::VouchedIdentity;
 
 use super::files::NamedText;
+use super::memory::{check_memory, memory_max};
 use super::names::{self, one_line};
 use super::remarks::Remarks;
 use super::{
@@ -48,6 +49,10 @@ const PROGRAM: &str = "kakaotalk";
 const MESSAGE: &[u8] = b"madang imported message 1";
 /// Messages that are handed out at once.
 const PART: usize = 5_000;
+/// The memory that a line may take beside its text: as an entry, as a message, and with its hash.
+const LINE_BYTES: u64 = 550;
+/// How often a text is in memory at the same time, at most.
+const TEXT_COPIES: u64 = 3;
 
 /// What the files of phones call the person who saved them.
 pub const EXPORTER_NAMES: [&str; 5] = ["회원님", "나", "You", "you", "Me"];
@@ -68,6 +73,8 @@ impl KakaoTalkExport {
         files: Vec<NamedText>,
         options: &ReadOptions,
     ) -> Result<Self, ImportError> {
+        check_memory(files.iter().map(memory_of).sum(), memory_max(options.unpacked_bytes_max))
+            .map_err(|why| ImportError::BadLine { place: path.display().to_string(), why })?;
         let (mut chats, mut of_lines) = (Vec::new(), Remarks::default());
         for NamedText { name, text } in &files {
             match ChatTable::find(text) {
@@ -155,6 +162,11 @@ impl KakaoTalkExport {
         let all = room.members.iter().chain(self.messages.iter().map(|message| &message.by));
         all.filter(|name| known.insert(*name)).cloned().collect()
     }
+}
+
+/// A high estimate of the bytes that a file takes while the whole chat is in memory.
+fn memory_of(file: &NamedText) -> u64 {
+    TEXT_COPIES * file.text.len() as u64 + LINE_BYTES * file.text.lines().count() as u64
 }
 
 /// The entries that are imported. The others are counted.
