@@ -60,6 +60,8 @@ features! {
         TranslatedNotifications,
         /// A member follows and unfollows a thread by choice.
         ThreadFollowing,
+        /// A shard lists its accounts by their ids.
+        AccountIds,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

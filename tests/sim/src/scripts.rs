@@ -41,6 +41,7 @@ mod life;
 mod lost_shard;
 mod mail;
 mod majority;
+mod many_accounts;
 mod merged_messages;
 mod new_replicas;
 mod notification_costs;
@@ -92,6 +93,7 @@ const FILES: &[&[NamedScript]] = &[
     lost_shard::SCRIPTS,
     mail::SCRIPTS,
     majority::SCRIPTS,
+    many_accounts::SCRIPTS,
     merged_messages::SCRIPTS,
     new_replicas::SCRIPTS,
     notification_costs::SCRIPTS,

@@ -59,6 +59,12 @@ reads! {
         scope: of_shard(), many_rows: true,
         read: |local| all_names(local, prefix, after.as_ref(), *limit);
 
+    /// The ids of this shard's accounts as names, in order, after `after`. It reads past deleted accounts.
+    pub fn account_ids(after: Option<&Name>, limit: usize) -> Vec<Name>,
+        wire: "8" AccountIds { after: Option<Name>, limit: usize } => Names,
+        scope: of_shard(), many_rows: true,
+        read: |local| account_ids(local, after.as_ref(), *limit);
+
     /// Deleted accounts of this shard that are still in rooms or in lists of others, ordered by their ids, after
     /// `after`.
     pub fn deleted_accounts(after: Option<&UserId>, limit: usize) -> Vec<UserId>,
@@ -77,6 +83,25 @@ reads! {
         wire: "111" NeverIn { room: RoomId, after: Option<UserId>, limit: usize } => "111" NeverIn,
         scope: of_shard(), many_rows: true,
         read: |local| never_in(local, room, after.as_ref(), *limit);
+}
+
+fn account_ids(local: &LocalReader, after: Option<&Name>, limit: usize) -> Result<Vec<Name>, ClusterError> {
+    let mut after = after.map(|(id, _)| id.clone());
+    let mut ids = Vec::new();
+    while ids.len() < limit {
+        let accounts =
+            local.list(table::USER, &[], after.as_deref().map(str::as_bytes), limit, |key, bytes| {
+                Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?.is_deleted()))
+            })?;
+        after = accounts.last().filter(|_| accounts.len() == limit).map(|(user, _)| user.as_str().to_owned());
+        let listed = accounts.into_iter().filter(|(user, is_deleted)| !is_deleted && !user.is_server());
+        ids.extend(listed.map(|(user, _)| (user.as_str().to_owned(), user)));
+        if after.is_none() {
+            break;
+        }
+    }
+    ids.truncate(limit);
+    Ok(ids)
 }
 
 fn deleted_accounts(

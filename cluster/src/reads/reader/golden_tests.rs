@@ -47,6 +47,7 @@ fn queries_between_nodes() {
     check(&Query::Rooms(shared), &format!("81a2343081a2343092{id}05"));
     let left = RoomsQuery::Left(user.clone(), vec![(room, 5)]);
     check(&Query::Rooms(left), &format!("81a2343081a2353992a56d696e6a699192{id}05"));
+    check(&ContactsQuery::AccountIds { after: None, limit: 5 }, "81a13892c005");
     let all = ContactsQuery::AllNames { prefix: "m".to_owned(), after: None, limit: 5 };
     check(&Query::People(all), "81a2363081a13793a16dc005");
     let deleted = |after| Query::People(ContactsQuery::DeletedAccounts { limit: 5, after });

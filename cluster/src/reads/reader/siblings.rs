@@ -69,6 +69,11 @@ impl SiblingReaders {
             .await
     }
 
+    /// [`ShardReader::account_ids`] of all the shards together.
+    pub async fn account_ids(&self, after: Option<Name>, limit: usize) -> Result<Vec<Name>, ClusterError> {
+        self.read(Query::People(ContactsQuery::AccountIds { after, limit }), limit).await
+    }
+
     async fn read(&self, query: Query, limit: usize) -> Result<Vec<Name>, ClusterError> {
         if let Some(joined) = &self.joined
             && !self.others.is_empty()

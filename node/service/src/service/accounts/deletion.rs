@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Role, RoomLife, RoomRow};
@@ -28,7 +29,7 @@ use crate::validity::{self, AccountValidity};
 
 /// How often a leader looks for deleted accounts.
 const TURN: Duration = Duration::from_secs(1);
-/// Accounts that are read at once.
+/// Accounts that are removed at the same time.
 const ACCOUNTS_AT_ONCE: usize = 16;
 
 impl Service {
@@ -79,8 +80,6 @@ impl AccountRemoval {
 }
 
 async fn run(cluster: Cluster, notifications: Notifications) {
-    // Where the next round goes on in each shard.
-    let mut behind: BTreeMap<ShardId, UserId> = BTreeMap::new();
     // The shards that had no deleted account, and their changes since.
     let mut without: BTreeMap<ShardId, ShardChanges> = BTreeMap::new();
     loop {
@@ -94,10 +93,8 @@ async fn run(cluster: Cluster, notifications: Notifications) {
                 without.insert(shard, changes);
                 continue;
             }
-            match remove_some(&cluster, &notifications, shard, behind.remove(&shard)).await {
-                Ok(Some(last)) => _ = behind.insert(shard, last),
-                Ok(None) => {}
-                Err(error) => tracing::debug!(%error, %shard, "deleted accounts leave their rooms later"),
+            if let Err(error) = remove_all(&cluster, &notifications, shard).await {
+                tracing::debug!(%error, %shard, "deleted accounts leave their rooms later");
             }
         }
     }
@@ -109,21 +106,27 @@ async fn changes_if_none(cluster: &Cluster, shard: ShardId) -> Result<Option<Sha
     Ok(cluster.reader_now(shard)?.deleted_accounts(None, 1).await?.is_empty().then_some(changes))
 }
 
-/// Removes the next accounts after `after`. Returns the last one if there may be more. Those that have to wait for a
-/// room's shard do not hold up the others.
-async fn remove_some(
+/// Takes each deleted account of a shard one round further. One that fails is left to the next turn.
+async fn remove_all(
     cluster: &Cluster,
     notifications: &Notifications,
     shard: ShardId,
-    after: Option<UserId>,
-) -> Result<Option<UserId>, ServiceError> {
-    let mut users = cluster.reader_now(shard)?.deleted_accounts(after.as_ref(), ACCOUNTS_AT_ONCE).await?;
-    for user in &users {
-        if let Err(error) = (Removal { cluster, notifications, shard, user }).run().await {
+) -> Result<(), ServiceError> {
+    let mut after = None;
+    while cluster.leads(shard) {
+        let mut users = cluster.reader_now(shard)?.deleted_accounts(after.as_ref(), ACCOUNTS_AT_ONCE).await?;
+        let removals: Vec<_> =
+            users.iter().map(|user| Removal { cluster, notifications, shard, user }).collect();
+        let outcomes = join_all(removals.iter().map(Removal::run)).await;
+        for error in outcomes.into_iter().filter_map(Result::err) {
             tracing::debug!(%error, %shard, "a deleted account leaves its rooms later");
         }
+        if users.len() < ACCOUNTS_AT_ONCE {
+            break;
+        }
+        after = users.pop();
     }
-    Ok(if users.len() < ACCOUNTS_AT_ONCE { None } else { users.pop() })
+    Ok(())
 }
 
 /// Who could own a room next; the greater, the better.

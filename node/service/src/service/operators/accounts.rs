@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use madang_cluster::Name;
+use madang_model::Since;
 use madang_model::id::{LinkId, SessionId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
@@ -262,16 +263,18 @@ async fn found(
 ) -> Result<(Vec<UserId>, Option<Name>), ServiceError> {
     let mut users: Vec<UserId> = Vec::new();
     let mut at_once = limit;
+    let by_id = search.is_empty() && readers.cluster().supports(Since::AccountIds);
+    let index = if by_id { NameIndex::Ids } else { NameIndex::All };
     loop {
         // A user may have several names.
         at_once = (4 * at_once).min(PAGE_MAX);
-        let names = readers.names(NameIndex::All, search, after.as_ref(), at_once).await?;
+        let names = readers.names(index, search, after.as_ref(), at_once).await?;
         let is_last = names.len() < at_once;
         for name in names {
             if users.len() == limit {
                 return Ok((users, after));
             }
-            // Every user has the user name among the names, which is enough to list all.
+            // Until an upgrade is finished, the ids are picked from among all names.
             let is_listed = !search.is_empty() || name.0 == name.1.as_str();
             if is_listed && !users.contains(&name.1) {
                 users.push(name.1.clone());

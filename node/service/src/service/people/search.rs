@@ -27,6 +27,8 @@ pub(crate) enum NameIndex {
     Public,
     /// All names.
     All,
+    /// The id of each account, whatever the prefix.
+    Ids,
 }
 
 lookup!(FIRST_NAMES(
@@ -36,6 +38,7 @@ lookup!(FIRST_NAMES(
     Ok(match index {
         NameIndex::Public => reader.names(prefix, after.as_ref(), *count).await?,
         NameIndex::All => reader.all_names(prefix, after.as_ref(), *count).await?,
+        NameIndex::Ids => reader.account_ids(after.as_ref(), *count).await?,
     })
 });
 
@@ -74,6 +77,7 @@ impl ShardReaders {
                     Ok::<_, ServiceError>(match index {
                         NameIndex::Public => group.names(prefix, after, count).await?,
                         NameIndex::All => group.all_names(prefix, after, count).await?,
+                        NameIndex::Ids => group.account_ids(after, count).await?,
                     })
                 };
                 reads.push(self.if_available(group.first_shard(), names));
