@@ -9,11 +9,15 @@
 //! such as a read barrier, is spawned in [`WorkClass::Requests`].
 
 use std::cell::Cell;
+use std::future::poll_fn;
 use std::io;
 use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::sync::OnceLock;
+use std::task::Poll;
+use std::time::{Duration, Instant};
 
+use futures_util::future::BoxFuture;
 use tokio::runtime::{Builder, EnterGuard, Handle, Runtime};
 use tokio::task::{JoinHandle, JoinSet};
 
@@ -26,6 +30,8 @@ use crate::threads::{BlockingJob, blocking};
 const BACKGROUND_NICENESS: i32 = 5;
 /// The urgent class has one thread for so many cores.
 const CORES_OF_URGENT_THREAD: usize = 4;
+/// Work that has kept its thread busy for so long is no longer quick.
+const QUICK_WORK_MAX: Duration = Duration::from_millis(3);
 
 static THREADS: OnceLock<ClassThreads> = OnceLock::new();
 
@@ -40,8 +46,8 @@ pub enum WorkClass {
     Requests,
     /// Notifications of direct rooms, mentions and invitations.
     Urgent,
-    /// Notifications of groups, reviews of inboxes, the search index, compactions, checks, sweeps, backups, and the writing
-    /// and hashing of files.
+    /// Notifications of groups, reviews of inboxes, the search index, compactions, checks, sweeps, backups, the writing and
+    /// hashing of files, and the rest of a list that takes long.
     Background,
 }
 
@@ -117,6 +123,25 @@ impl WorkClass {
             Some(Err(error)) if error.is_panic() => resume_unwind(error.into_panic()),
             // The runtime has shut down, since the process ends.
             _ => std::future::pending().await,
+        }
+    }
+
+    /// Does work in the calling task as long as it is quick, and [runs](Self::run) the rest in this class. It moves when it
+    /// waits or yields.
+    pub async fn run_unless_quick<T: Send + 'static>(self, mut work: BoxFuture<'static, T>) -> T {
+        if self.other_runtime().is_none() {
+            return work.await;
+        }
+        let mut spent = Duration::ZERO;
+        let quick = poll_fn(|context| {
+            let began = Instant::now();
+            let polled = work.as_mut().poll(context);
+            spent += began.elapsed();
+            if polled.is_pending() && spent > QUICK_WORK_MAX { Poll::Ready(None) } else { polled.map(Some) }
+        });
+        match quick.await {
+            Some(result) => result,
+            None => self.run(work).await,
         }
     }
 

@@ -3,6 +3,7 @@
 #![cfg(test)]
 
 use std::sync::mpsc::channel;
+use std::time::Duration;
 
 use futures_util::FutureExt;
 use madang_system::{WorkClass, blocking};
@@ -15,6 +16,7 @@ async fn each_class_has_its_own_threads() {
     what_a_task_starts_stays_in_its_class().await;
     urgent_work_goes_on_while_no_background_thread_does().await;
     work_ends_and_panics_with_its_caller().await;
+    work_leaves_its_thread_once_it_has_kept_it_busy().await;
     #[cfg(target_os = "linux")]
     threads_of_libraries_inherit_the_lower_priority().await;
 }
@@ -62,6 +64,17 @@ async fn work_ends_and_panics_with_its_caller() {
     dropped.await.unwrap_err();
     let caller = tokio::spawn(WorkClass::Urgent.run(async { panic!("a fault") }));
     assert!(caller.await.unwrap_err().is_panic());
+}
+
+async fn work_leaves_its_thread_once_it_has_kept_it_busy() {
+    let work = async {
+        let first = WorkClass::current();
+        std::thread::sleep(Duration::from_millis(10));
+        tokio::task::yield_now().await;
+        [first, WorkClass::current()]
+    };
+    let classes = WorkClass::Background.run_unless_quick(work.boxed()).await;
+    assert_eq!(classes, [WorkClass::Requests, WorkClass::Background]);
 }
 
 #[cfg(target_os = "linux")]

@@ -9,10 +9,14 @@ use futures_util::future::{BoxFuture, ready};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::{Access, BotAccess, KeyRule, WayIn, WrittenRequest, for_each_operation};
+use madang_protocol::operation::{
+    Access, BotAccess, KeyRule, Priority, WayIn, WrittenRequest, for_each_operation,
+};
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
+use madang_service::shares::UserShares;
+use madang_system::WorkClass;
 
 use super::access::{acting_caller, check_access, check_source};
 use super::public_call::PublicCall;
@@ -30,6 +34,9 @@ use crate::rate_limit::UserRateLimits;
 use crate::telemetry::{OperationTimes, traces};
 use crate::web_previews::WebPreviews;
 use crate::webhooks::WebhookPace;
+
+/// The searches and lists of one user that run at the same time on a node. Further ones wait.
+const LISTS_OF_USER_MAX: usize = 8;
 
 /// What the operations depend on.
 pub struct OperationParts {
@@ -82,6 +89,7 @@ pub struct Operations {
     pub(super) may_lack_admin: Arc<AtomicBool>,
     times: OperationTimes,
     admission: AdmissionControl,
+    lists: Arc<UserShares>,
 }
 
 pub(crate) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
@@ -109,6 +117,7 @@ impl Operations {
             may_lack_admin: Arc::new(AtomicBool::new(true)),
             times: OperationTimes::default(),
             admission: parts.admission,
+            lists: Arc::new(UserShares::new(LISTS_OF_USER_MAX)),
         }
     }
 
@@ -222,10 +231,28 @@ impl Operations {
         if !request.operation().only_reads() {
             return self.handle(caller, request);
         }
+        let operation = request.operation();
+        // A preview only waits for another server, and has shares of its own.
+        let is_list = operation.priority() == Priority::List && operation != Operation::WebPreview;
+        let user = is_list.then(|| caller.user.clone());
         let operations = self.clone();
-        async move {
+        let read = async move {
             let read = || operations.handle(caller.clone(), request.clone());
             operations.service.read_across_splits(read).await
+        };
+        match user {
+            Some(user) => self.run_list(user, read.boxed()),
+            None => read.boxed(),
+        }
+    }
+
+    /// A search or list costs as much as its user has data. So it waits for one of the user's places, and leaves the thread of
+    /// the connections once it takes long. The product's backend stands for all its users, and waits for none.
+    fn run_list(&self, user: UserId, list: ResponseFuture) -> ResponseFuture {
+        let shares = Arc::clone(&self.lists);
+        async move {
+            let _place = if user.is_server() { None } else { shares.place(&user).await };
+            WorkClass::Background.run_unless_quick(list).await
         }
         .boxed()
     }
