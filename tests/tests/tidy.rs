@@ -138,7 +138,7 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("node/src/session/actor/admission.rs", 1),
     ("node/src/edge/upgrade.rs", 2),
     ("node/src/edge/waiting.rs", 1),
-    ("node/src/edge/workers.rs", 1),
+    ("node/src/edge/workers.rs", 2),
     ("node/src/http/files/pictures.rs", 1),
     ("node/src/identity/key_source.rs", 1),
     ("node/src/telemetry/bounded_write.rs", 1),

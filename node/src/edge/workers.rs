@@ -1,5 +1,6 @@
 //! Accepts the connections of clients and serves them: on a thread for each core, or on the caller's thread.
 
+use std::future::ready;
 use std::io;
 use std::net::{SocketAddr, TcpListener};
 use std::time::Duration;
@@ -20,13 +21,25 @@ use super::config::EdgeConfig;
 /// The pause after a failure to accept, for example for lack of file descriptors.
 const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
+/// Sockets that are accepted, and that no worker has counted yet. They take open files too. Further ones wait in the kernel.
+const UNCOUNTED_MAX: usize = 120;
+/// With a low limit of sockets they are one of so many at most.
+const UNCOUNTED_SHARE: usize = 8;
+
 /// Makes the service of one worker and address, which serves a connection to its end.
 pub(super) type WorkerService = BoxServiceFactory<(), Socket, (), DispatchError, ()>;
 
 /// The workers of a running edge.
-pub(super) enum EdgeWorkers {
+pub(super) struct EdgeWorkers {
+    acceptor: Acceptor,
+    /// A task for each connection that speaks HTTP.
+    tasks: TaskTracker,
+    end_within: Duration,
+}
+
+enum Acceptor {
     Threads { server: ServerHandle, running: JoinHandle<io::Result<()>> },
-    Tasks { paused: CancellationToken, tasks: TaskTracker, end_within: Duration },
+    Tasks { paused: CancellationToken },
 }
 
 impl EdgeWorkers {
@@ -38,26 +51,34 @@ impl EdgeWorkers {
         if config.workers == 0 || madang_system::is_simulated() {
             return Self::tasks(config, service);
         }
+        let tasks = TaskTracker::new();
+        let workers = config.workers.min(512);
+        let uncounted_max = UNCOUNTED_MAX.min(config.sockets_max / UNCOUNTED_SHARE);
         let mut addrs = Vec::new();
         let mut builder = Server::build()
-            .workers(config.workers.min(512))
-            // Our own limit comes first and refuses connections. This one would let them wait without an
-            // answer.
-            .max_concurrent_connections(config.sockets_max.saturating_add(1))
+            .workers(workers)
+            // For the server a connection ends once a worker has counted it, and has given it a task.
+            .max_concurrent_connections((uncounted_max / workers).max(1))
             .shutdown_timeout(config.http_drain_timeout.as_secs())
             .disable_signals();
         for addr in &config.listen {
             let listener = bind(*addr)?;
             let (addr, service) = (listener.local_addr()?, service.clone());
             addrs.push(addr);
+            let tasks = tasks.clone();
             builder = builder.listen(format!("madang-{addr}"), listener, move || {
-                apply_fn_factory(service(addr), |stream: TcpStream, service| service.call(stream.into()))
+                let tasks = tasks.clone();
+                apply_fn_factory(service(addr), move |stream: TcpStream, service| {
+                    drop(tasks.spawn_local(service.call(stream.into())));
+                    ready(Ok::<_, DispatchError>(()))
+                })
             })?;
         }
         let server = builder.run();
         let handle = server.handle();
         let running = tokio::spawn(config.supervisor.clone().vital("port for clients", server));
-        Ok((addrs, Self::Threads { server: handle, running }))
+        let acceptor = Acceptor::Threads { server: handle, running };
+        Ok((addrs, Self { acceptor, tasks, end_within: config.http_drain_timeout }))
     }
 
     fn tasks(
@@ -83,32 +104,29 @@ impl EdgeWorkers {
                         }
                     }
                 }
-                connections.close();
             }));
         }
-        Ok((addrs, Self::Tasks { paused, tasks, end_within: config.http_drain_timeout }))
+        Ok((
+            addrs,
+            Self { acceptor: Acceptor::Tasks { paused }, tasks, end_within: config.http_drain_timeout },
+        ))
     }
 
     /// Accepts nothing more.
     pub(super) async fn pause(&self) {
-        match self {
-            Self::Threads { server, .. } => server.pause().await,
-            Self::Tasks { paused, .. } => paused.cancel(),
+        match &self.acceptor {
+            Acceptor::Threads { server, .. } => server.pause().await,
+            Acceptor::Tasks { paused } => paused.cancel(),
         }
     }
 
     /// Lets running requests finish, for a limited time, and ends.
     pub(super) async fn stop(self) -> io::Result<()> {
-        match self {
-            Self::Threads { server, running } => {
-                server.stop(true).await;
-                running.await.map_err(io::Error::other)?
-            }
-            Self::Tasks { tasks, end_within, .. } => {
-                let _ = tokio::time::timeout(end_within, tasks.wait()).await;
-                Ok(())
-            }
-        }
+        self.tasks.close();
+        let _ = tokio::time::timeout(self.end_within, self.tasks.wait()).await;
+        let Acceptor::Threads { server, running } = self.acceptor else { return Ok(()) };
+        server.stop(true).await;
+        running.await.map_err(io::Error::other)?
     }
 }
 
