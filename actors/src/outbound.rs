@@ -69,6 +69,8 @@ impl Close {
     pub const IDLE: Self = Self::new(3001, "idle");
     /// The client reads its events too slowly.
     pub const SLOW_READER: Self = Self::new(3002, "slow_reader");
+    /// The node is full, and this client's user or address holds the most connections.
+    pub const TOO_MANY_CONNECTIONS: Self = Self::new(3003, "too_many_connections");
     /// The session failed because of an error in the server.
     pub const INTERNAL: Self = Self::new(4003, "internal");
     /// The token is not valid.
@@ -113,6 +115,9 @@ struct OutboundState {
     holds_commands: Cell<bool>,
     /// Whether anything was queued since this was last read.
     spoke: Cell<bool>,
+    /// How often [`Outbound::count_stall`] was called since the last write.
+    stalls: Cell<u16>,
+    is_cut_off: Cell<bool>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -144,6 +149,8 @@ impl Outbound {
             expected: Cell::new(0),
             holds_commands: Cell::new(false),
             spoke: Cell::new(false),
+            stalls: Cell::new(0),
+            is_cut_off: Cell::new(false),
         }))
     }
 
@@ -207,6 +214,30 @@ impl Outbound {
             self.0.phase.set(OutboundPhase::Open);
             self.close_after_queue(close);
         }
+    }
+
+    /// Closes the connection without waiting for the client, because others need its place or its memory. A client whose
+    /// socket is full does not learn why.
+    pub fn cut_off(&self, close: Close) {
+        self.close_at_once(close);
+        self.0.is_cut_off.set(true);
+        self.wake();
+    }
+
+    /// Whether [`Self::cut_off`] was called.
+    pub fn is_cut_off(&self) -> bool {
+        self.0.is_cut_off.get()
+    }
+
+    /// Counts that frames were found waiting. Returns how often they were since the last write.
+    pub fn count_stall(&self) -> u16 {
+        self.0.stalls.update(|stalls| stalls.saturating_add(1));
+        self.0.stalls.get()
+    }
+
+    /// Shows each queued frame. Those that several queues share have the same address.
+    pub fn for_each_frame(&self, mut visit: impl FnMut(&[u8])) {
+        self.0.queue.borrow().iter().for_each(|frame| visit(frame));
     }
 
     /// Why the connection is being closed; `None`: it is not.
@@ -349,6 +380,7 @@ impl Outbound {
         }
         drop(queue);
         self.0.front_sent.set(sent);
+        self.0.stalls.set(0);
         self.taken();
     }
 }

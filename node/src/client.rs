@@ -12,6 +12,7 @@ mod origin;
 mod source;
 mod this_machine;
 
+pub(crate) use address::counted_address;
 pub use address::{ClientAddress, NotANetwork, ProxyNetwork, TrustedProxies};
 pub use origin::{NotAnOrigin, WebOrigin};
 pub use source::RequestSource;

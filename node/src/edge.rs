@@ -67,6 +67,7 @@ mod inbound;
 mod objects;
 mod pending_replies;
 mod session;
+mod unread_output;
 mod websocket_io;
 
 pub use madang_actors::outbound::{Close, Outbound, Pushed, frame};

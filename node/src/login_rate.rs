@@ -5,7 +5,7 @@
 
 mod local_failures;
 
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -159,7 +159,6 @@ type AddressLimiter<C> =
 /// What shares one count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum AddressKey {
-    /// One IPv4 address, or one /64 network of IPv6: a client with one address there can use all of them.
     Address(IpAddr),
     /// All further addresses once `addresses_max` are counted.
     Overflow,
@@ -167,13 +166,7 @@ enum AddressKey {
 
 impl AddressKey {
     fn of(remote: IpAddr) -> Self {
-        Self::Address(match remote.to_canonical() {
-            IpAddr::V6(v6) => {
-                let [a, b, c, d, ..] = v6.segments();
-                IpAddr::V6(Ipv6Addr::new(a, b, c, d, 0, 0, 0, 0))
-            }
-            v4 @ IpAddr::V4(_) => v4,
-        })
+        Self::Address(crate::client::counted_address(remote))
     }
 }
 

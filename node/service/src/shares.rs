@@ -1,4 +1,9 @@
 //! Gives each user a share of the places that a node has for some work, so that one user cannot take them all.
+//!
+//! A place that ends by itself is waited for: [`UserShares`]. One that lasts is taken from whoever holds the most:
+//! [`ShareLedger`].
+
+mod ledger;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -6,6 +11,8 @@ use std::sync::{Arc, Weak};
 use madang_model::id::UserId;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+
+pub use ledger::{HeldPlace, ShareHolder, ShareLedger};
 
 /// A semaphore for each user who holds a place or waits for one. Take a user's place before the node's.
 pub struct UserShares {

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 use std::fmt;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -78,6 +78,17 @@ impl ClientAddress {
     /// Whether the request has a loopback address, a local host name and no header of a proxy.
     pub fn is_this_machine(self) -> bool {
         matches!(self, Self::Peer(ip) if ip.to_canonical().is_loopback())
+    }
+}
+
+/// What counts as one client: an IPv4 address, or a /64 network of IPv6, since a client with one address there can use all.
+pub(crate) fn counted_address(address: IpAddr) -> IpAddr {
+    match address.to_canonical() {
+        IpAddr::V6(v6) => {
+            let [a, b, c, d, ..] = v6.segments();
+            IpAddr::V6(Ipv6Addr::new(a, b, c, d, 0, 0, 0, 0))
+        }
+        v4 @ IpAddr::V4(_) => v4,
     }
 }
 

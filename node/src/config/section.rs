@@ -215,12 +215,16 @@ section! {
         /// Prometheus reach it. Empty: none. At `listen`, `/metrics` needs `peer.secret`, except for requests from this
         /// machine to a new server that is not in real use yet.
         metrics_listen: String = String::new(), ValueShape::Text("address:port"), Restart, Machine, Common;
-        /// The maximum number of concurrent WebSocket connections. Further clients are refused and told to retry later.
+        /// The maximum number of concurrent WebSocket connections. Further clients are refused and told to retry later,
+        /// unless a user or address that holds many gives way.
         /// Client sockets of all kinds together are limited to about twice this number, and further ones are closed at
         /// once. The node raises its limit on open files as far as it is allowed to (`ulimit -Hn`, LimitNOFILE=), and
         /// reserves 1,800 of them for other uses. If too few remain, it accepts fewer connections, and reports that
         /// when it starts.
         connections_max: usize = 18_200, number("connections", 1, 10_000_000), Restart, Machine, Common;
+        /// How much may wait in this node's memory for clients to read it, in all connections and responses together. Beyond
+        /// it the slowest readers are disconnected.
+        unread_bytes_max: usize = 256 * 1024 * 1024, number("bytes", 16 * MIB, 1024 * GIB), Restart, Machine;
         /// How many WebSocket handshakes the node accepts per second, on average. This protects connected clients when
         /// many others reconnect at once. 0: no limit.
         handshakes_per_second: u32 = 3_000, number("handshakes per second", 0, 1_000_000), Restart, Machine;

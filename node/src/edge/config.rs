@@ -52,6 +52,8 @@ pub struct EdgeConfig {
     pub frame_bytes_max: usize,
     /// The most bytes that may wait for one connection; with more, the client is closed as a slow reader.
     pub outbound_bytes_max: usize,
+    /// The same for all connections and responses together; with more, the slowest readers are cut off.
+    pub unread_bytes_max: usize,
     /// The kernel's send buffer for one connection (`SO_SNDBUF`). A larger one only hides slow readers.
     pub send_buffer_bytes: usize,
     /// Origins other than the node's own whose pages may connect, like `https://chat.example.com`.
@@ -103,6 +105,7 @@ impl Default for EdgeConfig {
             turn_listener: None,
             frame_bytes_max: 64 * 1024,
             outbound_bytes_max: 256 * 1024,
+            unread_bytes_max: 256 * 1024 * 1024,
             send_buffer_bytes: 64 * 1024,
             allowed_origins: Vec::new(),
             peer_origins: None,

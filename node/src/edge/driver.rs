@@ -156,6 +156,15 @@ where
             }
             return Poll::Ready(());
         };
+        if flushed == Flushed::Partly {
+            this.wire.note_stall();
+        }
+        if this.wire.outbound().is_cut_off() {
+            if flushed == Flushed::Partly {
+                this.wire.discard_unsent();
+            }
+            return Poll::Ready(());
+        }
         this.poll_ending(cx, &flushed).map(drop)
     }
 }

@@ -11,7 +11,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use madang_actors::outbound::{Close, Outbound, Pushed, frame};
+use madang_model::id::UserId;
+use madang_service::shares::ShareHolder;
 
+use super::open_connections::ConnectionShare;
 use super::pending_replies;
 use crate::client::{ClientAddress, RequestSource};
 
@@ -86,6 +89,8 @@ struct LinkShared {
     label: Cell<Option<ConnectionLabel>>,
     /// See [`SessionLink::translated`].
     session: OnceCell<SessionLink>,
+    /// Set once the connection is admitted.
+    share: OnceCell<Rc<ConnectionShare>>,
     remote: ClientAddress,
     source: RequestSource,
 }
@@ -96,6 +101,7 @@ impl SessionLink {
             outbound,
             label: Cell::new(None),
             session: OnceCell::new(),
+            share: OnceCell::new(),
             remote,
             source,
         }))
@@ -104,14 +110,54 @@ impl SessionLink {
     /// The link of a session whose frames the handler translates before it sends them here. What the node itself says to
     /// the session, such as where to go when it drains, goes there too.
     pub fn translated(&self) -> Self {
-        let session =
-            || Self::new(Outbound::new(self.0.outbound.limit_bytes()), self.0.remote, self.0.source);
+        let session = || {
+            let session =
+                Self::new(Outbound::new(self.0.outbound.limit_bytes()), self.0.remote, self.0.source);
+            if let Some(share) = self.0.share.get() {
+                session.set_share(Rc::clone(share));
+            }
+            session
+        };
         self.0.session.get_or_init(session).clone()
     }
 
     /// The link on which the session is spoken to: this one, unless it is [translated](Self::translated).
     pub(super) fn of_session(&self) -> &Self {
         self.0.session.get().unwrap_or(self)
+    }
+
+    /// From now on the connection counts towards this user's share of the node, and not that of its address.
+    pub fn count_for(&self, user: &UserId) {
+        if let Some(share) = self.0.share.get() {
+            share.pass_to(ShareHolder::user(user));
+        }
+    }
+
+    pub(super) fn set_share(&self, share: Rc<ConnectionShare>) {
+        self.0.share.get_or_init(|| share);
+    }
+
+    pub(super) fn has_lost_place(&self) -> bool {
+        self.0.share.get().is_some_and(|share| share.is_lost())
+    }
+
+    /// The bytes that wait for the client.
+    pub(super) fn waiting_bytes(&self) -> usize {
+        self.all_queues().map(Outbound::waiting_bytes).sum()
+    }
+
+    /// The queues in which something waits for the client.
+    pub(super) fn queues(&self) -> impl Iterator<Item = &Outbound> {
+        self.all_queues().filter(|queue| queue.waiting_bytes() > 0)
+    }
+
+    /// See [`Outbound::cut_off`].
+    pub(super) fn cut_off(&self, close: Close) {
+        self.all_queues().for_each(|queue| queue.cut_off(close));
+    }
+
+    fn all_queues(&self) -> impl Iterator<Item = &Outbound> {
+        std::iter::once(self).chain(self.0.session.get()).map(Self::outbound)
     }
 
     /// Sets the label for the [`LastFrameWriter`].

@@ -8,6 +8,7 @@
 
 use std::io;
 use std::pin::Pin;
+use std::rc::Rc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 use super::connection::Connection;
 use super::connection_limit::ConnectionPermit;
 use super::refusal::ConnectionRefusal;
+use super::unread_output::{CountedResponse, ThreadOutput};
 
 /// Reads of unwanted input before other work of the thread gets its turn.
 const READS_PER_TURN: usize = 64;
@@ -29,6 +31,9 @@ pub(super) struct HttpConnection {
     connection: Connection,
     place: ConnectionPermit,
     write_timeout: WriteTimeout,
+    output: Rc<ThreadOutput>,
+    /// What the writer holds, as long as the socket has not taken all of it.
+    unread: Option<CountedResponse>,
     /// The rest of the final response, if the connection is closing.
     final_response: Option<Bytes>,
 }
@@ -45,10 +50,15 @@ struct WriteTimeout {
 
 impl HttpConnection {
     /// `patience` must be enough for an idle connection, a request and its response together.
-    pub(super) fn new(connection: Connection, place: ConnectionPermit, patience: Duration) -> Self {
+    pub(super) fn new(
+        connection: Connection,
+        place: ConnectionPermit,
+        patience: Duration,
+        output: Rc<ThreadOutput>,
+    ) -> Self {
         let end = Instant::now() + patience;
         let patience = WriteTimeout { limit: patience, end, read: 0, timer: None };
-        Self { connection, place, write_timeout: patience, final_response: None }
+        Self { connection, place, write_timeout: patience, output, unread: None, final_response: None }
     }
 
     /// Returns the bare connection, and the permit that it needs until it is counted elsewhere.
@@ -78,6 +88,16 @@ impl HttpConnection {
         }
         cx.waker().wake_by_ref();
         Poll::Pending
+    }
+
+    /// Counts the writer's buffer as unread output, from a write that leaves some of it to the one that takes the rest.
+    fn count_unread(&mut self, offered: usize, written: usize) {
+        match &self.unread {
+            _ if written == offered => self.unread = None,
+            None => self.unread = Some(self.output.count_response(offered, self.place.connection.clone())),
+            Some(unread) if written > 0 => unread.note_write(),
+            Some(_) => {}
+        }
     }
 
     /// Passes on `outcome`, or a timeout if the connection has waited too long.
@@ -160,9 +180,11 @@ impl AsyncWrite for HttpConnection {
             return this.check_timeout(said, cx);
         }
         let written = Pin::new(&mut this.connection).poll_write(cx, bytes);
-        if let Poll::Ready(Ok(1..)) = written {
+        let taken = if let Poll::Ready(Ok(taken)) = written { taken } else { 0 };
+        if taken > 0 {
             this.write_timeout.restart();
         }
+        this.count_unread(bytes.len(), taken);
         this.check_timeout(written, cx)
     }
 

@@ -1,8 +1,8 @@
 //! The open WebSocket connections, and those that listen over HTTP. Counts and limits them for the whole node, and
 //! keeps their links per worker thread, so that a draining node can disconnect clients in batches and a stopping one
-//! can close all.
+//! can close all. On a full node, whoever holds the most connections gives way to a newcomer.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use madang_actors::admission::{Admission, AdmissionTurn};
 use madang_actors::outbound::Close;
+use madang_service::shares::{HeldPlace, ShareHolder, ShareLedger};
 use madang_supervision::TaskSupervisor;
 use parking_lot::Mutex;
 use slab::Slab;
@@ -21,15 +22,19 @@ use super::drain::ReconnectDelay;
 use super::handler::{LastFrameWriter, SessionLink};
 use super::handshake_rate::ConnectionAdmission;
 use super::returning_clients::ReturningClients;
-use crate::client::ClientAddress;
+use super::unread_output::ThreadOutput;
+use crate::client::{ClientAddress, counted_address};
 
 /// Connections closed before other work of the thread gets its turn.
 const CLOSES_PER_TURN: usize = 64;
 
 /// The state of the node, shared by all workers.
 pub(super) struct Connections {
+    /// With those that have given way, and are not closed yet.
     open: AtomicUsize,
-    /// Those of them that listen over HTTP.
+    places: Mutex<ShareLedger<ConnectionKey>>,
+    given_way: AtomicU64,
+    /// Those of the open ones that listen over HTTP.
     over_http: AtomicUsize,
     open_max: usize,
     admission: ConnectionAdmission,
@@ -46,8 +51,17 @@ pub(super) struct Connections {
     emptied: Notify,
 }
 
-/// Requests to the workers. They are so rare that the queue needs no limit.
+/// Where a connection is: the indices of its worker, and in that worker's list.
+#[derive(Clone, Copy)]
+struct ConnectionKey {
+    worker: usize,
+    index: usize,
+}
+
+/// Requests to the workers. They are rare, or one for a connection, so the queue needs no limit.
 enum WorkerOrder {
+    /// Close the connection at this index, which has lost its place.
+    GiveWay(usize),
     /// Disconnect `count` clients.
     SendAway { count: usize, goodbye: Arc<dyn LastFrameWriter>, respite: ReconnectDelay },
     /// Return the number of connections that are not closing yet.
@@ -79,6 +93,8 @@ impl Connections {
     pub(super) fn new(open_max: usize, admission: ConnectionAdmission) -> Self {
         Self {
             open: AtomicUsize::new(0),
+            places: Mutex::default(),
+            given_way: AtomicU64::new(0),
             over_http: AtomicUsize::new(0),
             open_max,
             admission,
@@ -106,6 +122,10 @@ impl Connections {
     /// The number of handshakes that wait for their turn now, and of clients that were told to try again.
     pub(super) fn put_off(&self) -> (usize, u64) {
         (self.waiting.load(Ordering::Relaxed), self.put_off.load(Ordering::Relaxed))
+    }
+
+    pub(super) fn given_way(&self) -> u64 {
+        self.given_way.load(Ordering::Relaxed)
     }
 
     pub(super) fn socket_writes(&self) -> u64 {
@@ -183,16 +203,23 @@ impl Connections {
         }
     }
 
-    fn try_enter(&self, client: ClientAddress) -> Result<(), AdmissionRefusal> {
+    fn try_enter(&self, client: ClientAddress, key: ConnectionKey) -> Result<HeldPlace, AdmissionRefusal> {
         let is_new = |returning: &mut ReturningClients| !returning.admits(client.ip(), Instant::now());
         if self.returning.lock().as_mut().is_some_and(is_new) || self.refusing.load(Ordering::SeqCst) {
             return Err(AdmissionRefusal::Draining);
         }
-        let one_more = |open| (open < self.open_max).then_some(open + 1);
-        match self.open.try_update(Ordering::AcqRel, Ordering::Acquire, one_more) {
-            Ok(_) => Ok(()),
-            Err(_) => Err(AdmissionRefusal::Limit),
+        let holder = ShareHolder::address(counted_address(client.ip()));
+        let mut places = self.places.lock();
+        if places.held() >= self.open_max {
+            let displaced = places.make_room_for(holder).ok_or(AdmissionRefusal::Limit)?;
+            self.given_way.fetch_add(1, Ordering::Relaxed);
+            if let Some(worker) = self.workers.lock().get(displaced.worker) {
+                // A worker that has died has no connections.
+                let _ = worker.send(WorkerOrder::GiveWay(displaced.index));
+            }
         }
+        self.open.fetch_add(1, Ordering::AcqRel);
+        Ok(places.add(holder, key))
     }
 
     /// How long a connection that was already counted waits for its turn.
@@ -208,7 +235,8 @@ impl Connections {
         }
     }
 
-    fn leave(&self) {
+    fn leave(&self, place: HeldPlace) {
+        self.places.lock().remove(place);
         if self.open.fetch_sub(1, Ordering::AcqRel) == 1 {
             self.emptied.notify_waiters();
         }
@@ -223,17 +251,30 @@ thread_local! {
 /// The state of one worker thread.
 pub(super) struct Worker {
     connections: Arc<Connections>,
+    /// Its index among the node's workers.
+    number: usize,
     open: RefCell<Slab<SessionLink>>,
 }
 
 impl Worker {
-    /// Creates the worker state and starts the task that carries out its requests.
-    pub(super) fn start(connections: Arc<Connections>, supervisor: TaskSupervisor) -> Rc<Self> {
-        let worker = Rc::new(Self { connections, open: RefCell::default() });
+    /// Creates the worker state and starts the tasks that carry out its requests and watch its `output`.
+    pub(super) fn start(
+        connections: Arc<Connections>,
+        output: Rc<ThreadOutput>,
+        supervisor: TaskSupervisor,
+    ) -> Rc<Self> {
+        let (sender, mut orders) = mpsc::unbounded_channel();
+        let number = {
+            let mut workers = connections.workers.lock();
+            workers.push(sender);
+            workers.len() - 1
+        };
+        let worker = Rc::new(Self { connections, number, open: RefCell::default() });
         let weak = Rc::downgrade(&worker);
         CURRENT.set(Weak::clone(&weak));
-        let (sender, mut orders) = mpsc::unbounded_channel();
-        worker.connections.workers.lock().push(sender);
+        let watched = Weak::clone(&weak);
+        let watch = output.watch(move || Some(watched.upgrade()?.with_unread_output()));
+        drop(actix_rt::spawn(supervisor.clone().vital("unread output", watch)));
         drop(actix_rt::spawn(supervisor.vital("edge worker", async move {
             while let Some(order) = orders.recv().await {
                 let Some(worker) = weak.upgrade() else { return };
@@ -259,12 +300,15 @@ impl Worker {
         link: SessionLink,
         kind: ConnectionKind,
     ) -> Result<(Permit, Duration), AdmissionRefusal> {
-        self.connections.try_enter(link.remote())?;
+        let key = ConnectionKey { worker: self.number, index: self.open.borrow().vacant_key() };
+        let place = Cell::new(self.connections.try_enter(link.remote(), key)?);
+        let share = Rc::new(ConnectionShare { connections: Arc::clone(&self.connections), place });
+        link.set_share(Rc::clone(&share));
         if kind == ConnectionKind::Http {
             self.connections.over_http.fetch_add(1, Ordering::AcqRel);
         }
         let key = self.open.borrow_mut().insert(link);
-        let permit = Permit { worker: self.clone(), key, kind };
+        let permit = Permit { worker: self.clone(), key, kind, share };
         let wait = self.connections.take_turn()?;
         Ok((permit, wait))
     }
@@ -286,6 +330,13 @@ impl Worker {
 
     async fn carry_out(&self, order: WorkerOrder) {
         match order {
+            WorkerOrder::GiveWay(index) => {
+                // The index may be that of a newer connection by now.
+                let link = self.open.borrow().get(index).cloned();
+                if let Some(link) = link.filter(SessionLink::has_lost_place) {
+                    link.cut_off(Close::TOO_MANY_CONNECTIONS);
+                }
+            }
             WorkerOrder::Count(count) => {
                 let _ = count.send(self.count());
             }
@@ -299,6 +350,12 @@ impl Worker {
             }
             WorkerOrder::CloseAll(close) => self.close(close, usize::MAX, |_| ()).await,
         }
+    }
+
+    fn with_unread_output(&self) -> Vec<SessionLink> {
+        let open = self.open.borrow();
+        let links = open.iter().map(|(_, link)| link);
+        links.filter(|link| link.waiting_bytes() > 0 && !link.outbound().is_cut_off()).cloned().collect()
     }
 
     fn count(&self) -> usize {
@@ -325,11 +382,32 @@ impl Worker {
     }
 }
 
+/// A connection's place among those of the node.
+pub(super) struct ConnectionShare {
+    connections: Arc<Connections>,
+    place: Cell<HeldPlace>,
+}
+
+impl ConnectionShare {
+    /// A place that has ended or given way stays lost.
+    pub(super) fn pass_to(&self, holder: ShareHolder) {
+        let mut places = self.connections.places.lock();
+        if let Some(key) = places.remove(self.place.get()) {
+            self.place.set(places.add(holder, key));
+        }
+    }
+
+    pub(super) fn is_lost(&self) -> bool {
+        !self.connections.places.lock().has(self.place.get())
+    }
+}
+
 /// One open connection; dropping it removes it from the count.
 pub(super) struct Permit {
     worker: Rc<Worker>,
     key: usize,
     kind: ConnectionKind,
+    share: Rc<ConnectionShare>,
 }
 
 impl Drop for Permit {
@@ -338,6 +416,6 @@ impl Drop for Permit {
         if self.kind == ConnectionKind::Http {
             self.worker.connections.over_http.fetch_sub(1, Ordering::AcqRel);
         }
-        self.worker.connections.leave();
+        self.worker.connections.leave(self.share.place.get());
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -17,6 +17,8 @@ use actix_service::{
     fn_service, map_config,
 };
 use actix_web::dev::AppConfig;
+use futures_util::FutureExt;
+use futures_util::future::{AbortHandle, Abortable};
 use madang_actors::outbound::Close;
 use madang_system::Socket;
 use tokio::sync::Mutex;
@@ -32,6 +34,7 @@ use super::http_connection::HttpConnection;
 use super::open_connections::{Connections, Worker};
 use super::request_turns::{RequestLoad, ThreadTurns};
 use super::tls::Tls;
+use super::unread_output::{OutputBudget, ThreadOutput};
 use super::upgrade::Upgrader;
 use super::websocket_io::ThreadIo;
 use super::workers::{EdgeWorkers, WorkerService};
@@ -63,8 +66,11 @@ impl EdgeServer {
         let stopping = CancellationToken::new();
         let parts = (config.clone(), connections.clone(), places.clone(), stopping.clone());
         let load = Arc::new(RequestLoad::new(config.busy_after_requests));
+        let budget = OutputBudget::new(config.unread_bytes_max, config.workers.max(1));
+        let budget_of_workers = Arc::clone(&budget);
         let service = move |addr| {
             let (config, connections, places, stopping) = parts.clone();
+            let output = ThreadOutput::new(Arc::clone(&budget_of_workers));
             let app = app().into_factory().map_err(|error| error.into().error_response());
             let requests_end = stopping.clone();
             let http = HttpService::build()
@@ -74,26 +80,43 @@ impl EdgeServer {
                 .client_disconnect_timeout(config.close_timeout)
                 .local_addr(addr)
                 .on_connect_ext(DispatchedConnection::offer_handover)
-                .upgrade(upgrades(config.clone(), connections.clone(), load.clone(), sessions.clone()))
+                .upgrade(upgrades(
+                    config.clone(),
+                    connections.clone(),
+                    load.clone(),
+                    output.clone(),
+                    sessions.clone(),
+                ))
                 .finish(map_config(app, |()| AppConfig::default()));
-            let enter = move |(socket, handover): (Socket, Handover)| {
-                // A socket without a permit is closed here, before anything is allocated for it.
-                let placed = places.take(connections.websockets()).map(|place| (socket, place));
-                enter(placed, handover, config.http_write_timeout(), config.tls.clone(), stopping.clone())
+            let enter = move |(socket, handover, abort): (Socket, Handover, AbortHandle)| {
+                let peer = socket.peer_addr().map_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED), |peer| peer.ip());
+                // A socket without a permit is closed here, before any buffer is allocated for it.
+                let placed = places.take(peer, abort, connections.websockets()).map(|place| (socket, place));
+                enter(
+                    placed,
+                    handover,
+                    config.http_write_timeout(),
+                    config.tls.clone(),
+                    output.clone(),
+                    stopping.clone(),
+                )
             };
             with_handover(boxed::factory(fn_service(enter).and_then(http)))
         };
         let (addrs, workers) = EdgeWorkers::start(&config, service)?;
-        Ok(EdgeHandle { addrs, connections, places, stopping, workers: Mutex::new(Some(workers)) })
+        Ok(EdgeHandle { addrs, connections, places, budget, stopping, workers: Mutex::new(Some(workers)) })
     }
 }
 
-/// Lets each connection outlive its HTTP dispatcher.
-fn with_handover(http: BoxServiceFactory<(), (Socket, Handover), (), DispatchError, ()>) -> WorkerService {
+/// Lets each connection outlive its HTTP dispatcher, and gives it the handle by which others can close it.
+fn with_handover(
+    http: BoxServiceFactory<(), (Socket, Handover, AbortHandle), (), DispatchError, ()>,
+) -> WorkerService {
     boxed::factory(apply_fn_factory(http, |socket: Socket, http| {
         let handover = Handover::default();
-        let dispatcher = http.call((socket, handover.clone()));
-        handover.serve(dispatcher)
+        let (abort, aborted) = AbortHandle::new_pair();
+        let dispatcher = http.call((socket, handover.clone(), abort));
+        Abortable::new(handover.serve(dispatcher), aborted).map(|served| served.unwrap_or(Ok(())))
     }))
 }
 
@@ -103,6 +126,7 @@ async fn enter(
     handover: Handover,
     patience: Duration,
     tls: Option<Arc<Tls>>,
+    output: Rc<ThreadOutput>,
     stopping: CancellationToken,
 ) -> Result<(DispatchedConnection, Protocol, Option<SocketAddr>), DispatchError> {
     let (socket, place) = placed.ok_or(DispatchError::DisconnectTimeout)?;
@@ -115,7 +139,7 @@ async fn enter(
         },
         None => Connection::Plain(socket),
     };
-    let connection = HttpConnection::new(connection, place, patience);
+    let connection = HttpConnection::new(connection, place, patience, output);
     Ok((DispatchedConnection::new(connection, handover), Protocol::Http1, peer))
 }
 
@@ -124,6 +148,7 @@ fn upgrades(
     config: EdgeConfig,
     connections: Arc<Connections>,
     load: Arc<RequestLoad>,
+    output: Rc<ThreadOutput>,
     factory: SessionFactory,
 ) -> impl ServiceFactory<
     (Request, Framed<DispatchedConnection, h1::Codec>),
@@ -133,9 +158,9 @@ fn upgrades(
     InitError = (),
 > {
     fn_factory(move || {
-        let worker = Worker::start(connections.clone(), config.supervisor.clone());
+        let worker = Worker::start(connections.clone(), output.clone(), config.supervisor.clone());
         let turns = ThreadTurns::new(&config, load.clone());
-        let io = Rc::new(ThreadIo { writes: worker.socket_writes(), turns });
+        let io = Rc::new(ThreadIo { writes: worker.socket_writes(), turns, output: output.clone() });
         let upgrader = Rc::new(Upgrader { config: config.clone(), worker, io, factory: factory.clone() });
         async move {
             Ok(fn_service(move |(request, framed): (Request, Framed<DispatchedConnection, h1::Codec>)| {
@@ -150,6 +175,7 @@ pub struct EdgeHandle {
     addrs: Vec<SocketAddr>,
     connections: Arc<Connections>,
     places: Arc<ConnectionLimit>,
+    budget: Arc<OutputBudget>,
     /// Ends idle connections and slow handshakes.
     stopping: CancellationToken,
     workers: Mutex<Option<EdgeWorkers>>,
@@ -170,6 +196,16 @@ impl EdgeHandle {
     /// too many.
     pub fn http_sockets(&self) -> (usize, u64) {
         (self.places.taken(), self.places.refused())
+    }
+
+    /// How many connections and sockets were closed for a newcomer, because their user or address held the most.
+    pub fn given_way(&self) -> u64 {
+        self.connections.given_way() + self.places.given_way()
+    }
+
+    /// The bytes that wait for clients to read them, and how many clients were cut off because those were too many.
+    pub fn unread_output(&self) -> (usize, u64) {
+        self.budget.read()
     }
 
     /// The number of handshakes that wait for their turn now, and of clients that were told to try again.

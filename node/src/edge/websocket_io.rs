@@ -16,6 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use super::connection::Connection;
 use super::frame_guard::{EndedFrame, Guard, PassedBytes};
 use super::request_turns::ThreadTurns;
+use super::unread_output::ThreadOutput;
 
 /// Bytes per read. The buffer belongs to the thread, so idle connections need none.
 const READ_BYTES: usize = 16 * 1024;
@@ -39,6 +40,7 @@ pub(super) struct ThreadIo {
     /// Counts the writes of all connections of the node.
     pub(super) writes: Arc<AtomicU64>,
     pub(super) turns: Rc<ThreadTurns>,
+    pub(super) output: Rc<ThreadOutput>,
 }
 
 struct Inbound {
@@ -165,6 +167,11 @@ impl WebSocketIo {
         }
         cx.waker().wake_by_ref();
         Ok(Flushed::Partly)
+    }
+
+    /// Tells the thread that frames are left in the queue.
+    pub(super) fn note_stall(&self) {
+        self.thread.output.note_stall();
     }
 
     /// Closes our side of the stream.

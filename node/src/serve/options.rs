@@ -487,6 +487,7 @@ pub(super) fn edge(config: &Config, room: SocketLimits) -> EdgeConfig {
         },
         frame_bytes_max: config.limits.frame_bytes_max,
         outbound_bytes_max: config.limits.outbound_bytes_max,
+        unread_bytes_max: http.unread_bytes_max,
         request_turn: request_turn(config),
         send_buffer_bytes: http.send_buffer_bytes,
         allowed_origins: http.allowed_origins.clone(),

@@ -44,7 +44,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         client
     }
 
-    async fn request_over(socket: S, head: &str, behind: &[u8]) -> (Self, String) {
+    pub(crate) async fn request_over(socket: S, head: &str, behind: &[u8]) -> (Self, String) {
         let mut client = Self { socket };
         let bytes = [head.as_bytes(), b"\r\n", behind].concat();
         client.socket.write_all(&bytes).await.unwrap();

@@ -13,6 +13,7 @@ mod fan_out;
 mod frames;
 mod handshake;
 mod lasting;
+mod shares;
 mod slow_reader;
 mod tls;
 mod tls_strangers;

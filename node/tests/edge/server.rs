@@ -8,6 +8,7 @@ use std::time::Duration;
 use actix_web::{App, HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
+use madang_model::id::UserId;
 use madang_node::client::TrustedProxies;
 use madang_node::edge::{
     Close, Closed, ConnectionLabel, EdgeConfig, EdgeHandle, EdgeServer, ListeningConnection, Pushed,
@@ -99,6 +100,15 @@ impl SessionHandler for Obedient {
             }
             "label" => {
                 link.label(ConnectionLabel(rest.parse().unwrap()));
+                link.text(rest)
+            }
+            // Holds the whole thread, until whoever listens there hangs up.
+            "block" => {
+                let _ = std::net::TcpStream::connect(rest).unwrap().peek(&mut [0]);
+                return;
+            }
+            "user" => {
+                link.count_for(&UserId::parse(rest).unwrap());
                 link.text(rest)
             }
             "writes" => link.text(&writes_of_this_thread()),

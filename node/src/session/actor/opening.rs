@@ -69,6 +69,7 @@ impl SessionShared {
             return;
         };
         hub.hold(key);
+        self.link.count_for(&caller.user);
         self.parts.presence.opened(&caller.user, caller.session);
         self.parts.hubs.user_came(&caller.user);
         self.parts.operations.service().device_connected(&caller);
