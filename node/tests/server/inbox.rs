@@ -33,7 +33,7 @@ const ENDS: &[(&str, &str, &str, bool)] = &[
     ("everybody", "sender", "edit", false),
     ("reply", "sender", "delete", false),
     ("thread", "user", "mark_read", true),
-    ("thread", "user", "unfollow_thread", false),
+    ("thread", "user", "unfollow_thread", true),
     ("thread", "sender", "delete", false),
     ("direct", "user", "mark_read", true),
     ("direct", "sender", "delete", false),

@@ -220,7 +220,7 @@ impl<'a> RoomFacts<'a> {
         let mut unread = Vec::new();
         for event in events.iter().chain(&mentions) {
             if (event.seq < entry.seq || event.row.at_ms < entry.at_ms) && !judged.has_read(event) {
-                unread.extend(self.cause(judged, event).await?);
+                unread.extend(self.cause(judged, event).await?.filter(InboxCause::is_unread));
             }
         }
         Ok(unread)
@@ -265,12 +265,12 @@ impl<'a> RoomFacts<'a> {
         let Some(reason) = reason.filter(|reason| counts_plain || *reason != Reason::Message) else {
             return Ok(None);
         };
-        if messages::is_unfollowed(judged.member, event, reason)
-            || self.source.is_shut_out_for(judged.query, by).await
-        {
+        if self.source.is_shut_out_for(judged.query, by).await {
             return Ok(None);
         }
-        let unread = if judged.has_read(event) { Switch::Off } else { Switch::On };
+        // If it counted as gone, devices would show that its notification was taken back.
+        let is_read = judged.has_read(event) || messages::is_unfollowed(judged.member, event, reason);
+        let unread = if is_read { Switch::Off } else { Switch::On };
         let subject = entry.subject.clone();
         let by = by.clone();
         let seq = event.seq;
