@@ -15,6 +15,7 @@ use crate::client::Client;
 use crate::node::{LIMIT, TestNode};
 use crate::notifications::say;
 use crate::server_keys::{connected, device, issue, refuses, with_issuer};
+use crate::server_rooms::order;
 
 /// Every address of a device has this in it.
 const SECRET: &str = "s3cr3t";
@@ -187,6 +188,22 @@ async fn delivered_token_refused_service_down_no_device_and_paused_are_told_apar
         }
     }
     assert_eq!(shown_report(&node, "hana")["notifications"][0]["outcome"], "sent");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_message_of_the_products_server_is_shown_like_any_other() {
+    let (node, _service) = node_with(|_| {}).await;
+    let hana = Shop::at(&node).await.customer(&node, "hana", Some("works")).await;
+    let key = issue(&node, "orders", &[BotScope::Rooms, BotScope::Send]).await;
+    let mut server = connected(&node, &key.token).await;
+    let room = order(&mut server, &[&hana.name]).await;
+    server.ask("server_send", json!({ "room": room, "cid": "c1", "text": WORDS })).await;
+    ask_until("the command shows it", LIMIT, async || {
+        let report = shown_report(&node, &hana.name);
+        let all = report["notifications"].as_array().expect("a report");
+        all.iter().any(|one| one["user"] == "_server" && one["reason"] == "message")
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -146,6 +146,7 @@ pub struct ExplainedNotification {
     /// Why it concerns the user.
     pub reason: Reason,
     /// Who caused it.
+    #[serde(deserialize_with = "user_or_server")]
     #[schema(value_type = String)]
     pub user: UserId,
     /// The room, if it is about one.
@@ -179,4 +180,9 @@ pub struct SessionResult {
 pub struct TestedDevices {
     /// The devices that are subscribed, oldest first. `last` is the result of this test.
     pub devices: Vec<NotifiedDevice>,
+}
+
+/// Only the command line reads a report. No client may name the server, but it can be the cause of a notification.
+fn user_or_server<'de, D: serde::Deserializer<'de>>(from: D) -> Result<UserId, D::Error> {
+    UserId::stored(&String::deserialize(from)?).map_err(serde::de::Error::custom)
 }
