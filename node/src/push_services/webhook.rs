@@ -54,6 +54,10 @@ impl PushWebhook {
             Ok(answer) if matches!(answer.status.as_u16(), 401 | 403) => {
                 answer.denied("push.webhook_url and push.webhook_secret_file")
             }
+            // The receiver works, and does not take this address or this text.
+            Ok(answer) if matches!(answer.status.as_u16(), 400 | 413 | 422) => {
+                answer.device_denied("the receiver at push.webhook_url")
+            }
             Ok(answer) => answer.standard_outcome(),
             Err(outcome) => outcome,
         }

@@ -75,8 +75,13 @@ async fn everything_but_a_success_and_410_is_tried_again() {
     })
     .await;
     let after = Some(Duration::from_secs(7));
+    let of_device = |status: &str| PushOutcome::DeviceDenied {
+        why: format!("if other devices fail too, check the receiver at push.webhook_url: {status}"),
+    };
     for (status, outcome) in [
         (202, PushOutcome::Taken),
+        (400, of_device("400 Bad Request")),
+        (422, of_device("422 Unprocessable Entity")),
         (410, PushOutcome::Gone),
         (404, later(after, "404 Not Found")),
         (307, later(after, "307 Temporary Redirect")),
