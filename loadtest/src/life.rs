@@ -73,7 +73,7 @@ pub struct Workload {
     /// Milliseconds that the push service takes for nine of ten responses
     #[arg(long, default_value = "100", value_name = "MS", value_parser = whole_ms(0..=10_000))]
     pub push_ms: Duration,
-    /// Milliseconds that it takes at most for the others
+    /// Milliseconds that it takes at most for the others; up to --push-ms, none is slower
     #[arg(long, default_value = "500", value_name = "MS", value_parser = whole_ms(0..=10_000))]
     pub push_tail_ms: Duration,
     /// Only send: no typing and no read receipts, and nobody comes or goes
