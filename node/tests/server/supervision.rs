@@ -57,10 +57,11 @@ const CATCH_UP: [(&str, Due); 19] = [
 ];
 
 /// The tasks that end the node, in an order in which none takes a later one along.
-const VITAL: [&str; 13] = [
+const VITAL: [&str; 14] = [
     "drain",
     "root of the actors",
     "hub",
+    "unread output",
     "edge worker",
     "port for clients",
     "META follower",

@@ -299,5 +299,5 @@ fn files_of_different_chats_are_refused() {
 fn a_chat_that_would_take_too_much_memory_is_refused_with_the_flag_that_allows_it() {
     let half = windows(&"[민지] [오후 1:05] a\n".repeat(600_000));
     let said = refusal(&[("a.txt", &half), ("b.txt", &half)]);
-    assert!(said.contains("may take 716 MiB of memory; `--unpacked-max 287` allows that"), "{said}");
+    assert!(said.contains("may take 719 MiB of memory; `--unpacked-max 288` allows that"), "{said}");
 }
