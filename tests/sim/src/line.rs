@@ -7,6 +7,8 @@ use tokio::time::Instant;
 
 /// The queue holds what the line carries in this time, and one more segment of each connection.
 pub(crate) const QUEUE_LASTS: Duration = Duration::from_millis(50);
+/// A relayed link gives way to a direct one after five probes, which are two seconds and a handshake apart.
+pub(crate) const RELAY_ENDS_WITHIN: Duration = Duration::from_secs(20);
 
 /// The default has no limit, and the latency of the plan.
 #[derive(Clone, Copy, Debug, Default)]

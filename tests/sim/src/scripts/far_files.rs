@@ -1,7 +1,6 @@
 //! Promise: a file crosses a far or slow line once, at the line's rate, and people talk meanwhile.
 
 use std::future::ready;
-use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_loadtest::client::{HttpClient, UploadStep};
@@ -9,14 +8,12 @@ use madang_test_support::wait_for;
 use madang_tests::people::Person;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::line::Line;
+use crate::line::{Line, RELAY_ENDS_WITHIN};
 use crate::machine::Machine;
 use crate::operator::PATIENCE;
 use crate::script::{Script, SimCluster, millis, say, secs};
 
 const FAR: Line = Line::new(millis(150), 20_000);
-/// A relayed link gives way to a direct one after five probes, which are two seconds and a handshake apart.
-const RELAY_ENDS_WITHIN: Duration = Duration::from_secs(20);
 const PICTURE: &[u8] = include_bytes!("../../../../node/web/icon-192.png");
 
 scripts![

@@ -12,7 +12,7 @@ use madang_tests::people::{LIMIT, Person};
 use serde_json::json;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::line::Line;
+use crate::line::{Line, RELAY_ENDS_WITHIN};
 use crate::machine::Machine;
 use crate::script::{Script, ScriptSetup, SimCluster, is_ready, metric, millis, paste, post, say, secs};
 use crate::timeline::note_measured;
@@ -78,6 +78,9 @@ fn a_feed_skips_nothing_through_a_cut_line_and_the_restart_of_each_node() -> Scr
         for node in cluster.nodes::<3>().into_iter().filter(|node| node.node().is_none()) {
             cluster.start_and_wait(node).await;
         }
+        // The link to the node that was down may be relayed. It would end with its relay, and leave the gateway only a node that
+        // has just started, and has no earlier events.
+        sleep(RELAY_ENDS_WITHIN).await;
         let peers = gateway.cluster().expect("a gateway").peers();
         for (number, node) in cluster.nodes::<3>().into_iter().enumerate() {
             // A node restarts here in less time than a far gateway needs to link to it.
