@@ -33,6 +33,8 @@ pub enum FaultSwitch {
     SentWaitsForSlowest,
     /// A notification that was sent before it was stored is not reviewed afterwards.
     SentUnreviewed,
+    /// A notification that has waited for its push service goes to the devices that the user had before.
+    SentToEndedDevice,
     /// Badges and inboxes lack the notifications that are not stored yet.
     SentUnlisted,
     /// An operation reads the rows of other nodes one by one.

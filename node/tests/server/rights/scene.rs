@@ -48,7 +48,9 @@ pub(super) struct Scene<'a> {
     /// Tokens, and all that was set up, by name.
     kept: Value,
     outside: PushService,
-    /// The paths and bodies of the requests to `outside`.
+    /// Has the keys of all push addresses.
+    browser: Arc<Browser>,
+    /// The paths and bodies of the requests to `outside`. Pushes are decrypted.
     received: Arc<Mutex<Vec<(String, String)>>>,
 }
 
@@ -61,17 +63,25 @@ impl<'a> Scene<'a> {
         number: usize,
     ) -> Self {
         let received: Arc<Mutex<Vec<_>>> = Arc::default();
-        let noted = Arc::clone(&received);
+        let browser = Arc::new(Browser::new());
+        let (noted, keys) = (Arc::clone(&received), Arc::clone(&browser));
         let outside = PushService::start(move |request| {
-            noted
-                .lock()
-                .unwrap()
-                .push((request.path.clone(), String::from_utf8_lossy(&request.body).into_owned()));
+            let is_push = request.header("content-encoding") == "aes128gcm";
+            let body = if is_push { keys.decrypt(&request.body) } else { request.body.clone() };
+            noted.lock().unwrap().push((request.path.clone(), String::from_utf8_lossy(&body).into_owned()));
             (201, Vec::new(), String::new())
         })
         .await;
-        let mut scene =
-            Self { node, invitation, product, number, kept: json!({ "root": root }), outside, received };
+        let mut scene = Self {
+            node,
+            invitation,
+            product,
+            number,
+            kept: json!({ "root": root }),
+            outside,
+            browser,
+            received,
+        };
         scene.gather().await;
         scene.set_things_up().await;
         scene.set_up_for_products().await;
@@ -149,10 +159,8 @@ impl<'a> Scene<'a> {
         let webhook = self.in_room(json!({ "name": "CI", "address": self.outside.url("/events") }));
         self.kept["webhook"] = self.ask("phone", "create_webhook", webhook).await["url"].take();
         for who in ["phone", "ara"] {
-            let (endpoint, browser) = (self.outside.url(&format!("/{who}")), Browser::new());
+            let (endpoint, browser) = (self.outside.url(&format!("/{who}")), &self.browser);
             let address = json!({ "type": "web", "endpoint": endpoint, "p256dh": browser.p256dh(), "auth": browser.auth() });
-            // Nothing of the group rings, so that a push is that of an invitation.
-            self.ask(who, "set_my_room", self.in_room(json!({ "notify": "nothing" }))).await;
             self.ask(who, "subscribe", address).await;
         }
         self.kept["ticket"] = self.ask("phone", "stream_ticket", json!({})).await["ticket"].take();
@@ -313,21 +321,18 @@ impl<'a> Scene<'a> {
         has_heard()
     }
 
-    /// Ara is invited too, twice: by her second push the first one of the phone would be there.
+    /// Ara is invited too, twice: by her second push the first one of the phone would be there. Only the pushes of these
+    /// invitations count, since one that left before the loss may still arrive.
     async fn phone_rings(&self, expected: bool) -> bool {
-        self.received.lock().unwrap().retain(|(path, _)| path == "/events");
-        for cid in ["1", "2"] {
-            self.received.lock().unwrap().retain(|(path, _)| path != "/ara");
-            self.ask(
-                "guest",
-                "create_room",
-                json!({ "kind": "group", "title": cid, "members": self.callees() }),
-            )
-            .await;
-            wait_until("the pushes", LIMIT, || self.got("/ara", "") && (!expected || self.got("/phone", "")))
-                .await;
+        let mut rooms = Vec::new();
+        for title in ["1", "2"] {
+            let group = json!({ "kind": "group", "title": title, "members": self.callees() });
+            let room = text(&self.ask("guest", "create_room", group).await["room"]);
+            let have_come = || self.got("/ara", &room) && (!expected || self.got("/phone", &room));
+            wait_until("the pushes", LIMIT, have_come).await;
+            rooms.push(room);
         }
-        self.got("/phone", "")
+        rooms.iter().any(|room| self.got("/phone", room))
     }
 
     fn callees(&self) -> Vec<String> {

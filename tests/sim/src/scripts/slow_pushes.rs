@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_test_support::ask_until;
 use madang_tests::people::Person;
 use reqwest::Method;
@@ -21,6 +22,7 @@ const REQUESTS_AT_ONCE: usize = 8;
 
 scripts![
     a_slow_push_service_gets_each_notification_once,
+    a_device_that_is_logged_out_gets_nothing_that_has_waited,
     a_push_service_gets_nothing_during_its_pause,
     an_outage_is_a_backlog_and_its_end_wakes_what_waits,
     each_node_notices_an_outage_and_its_end_also_after_a_restart
@@ -43,6 +45,23 @@ fn a_slow_push_service_gets_each_notification_once() -> Script {
             phones.mention(&phones.rooms).await;
             phones.assert_each_arrives_once(round * MEMBERS * ROOMS).await;
         }
+    })
+}
+
+fn a_device_that_is_logged_out_gets_nothing_that_has_waited() -> Script {
+    let setup = Script::nodes(1).shards(1).push_webhook().set("push.concurrency_max", REQUESTS_AT_ONCE);
+    setup.finds(FaultSwitch::SentToEndedDevice, "requests after the logouts").run(async |cluster| {
+        let (phones, url) = (PhoneRooms::new(cluster).await, cluster.any().url());
+        cluster.delay_pushes(secs(3));
+        phones.mention(&phones.rooms[..1]).await;
+        sleep(secs(1)).await;
+        for member in &phones.members {
+            request(member, &url, Method::POST, "/v1/logout", json!({})).await.expect("a logout");
+        }
+        let before = cluster.push_requests().taken.len();
+        assert!((1..MEMBERS).contains(&before), "{before} have left, so none waits");
+        sleep(secs(30)).await;
+        assert_eq!(cluster.push_requests().taken.len() - before, 0, "requests after the logouts");
     })
 }
 

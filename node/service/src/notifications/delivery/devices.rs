@@ -69,7 +69,7 @@ impl DevicePusher {
         row: &QueuedPushRow,
         pushes: Vec<(PushDevice, PushMessage)>,
         device_count: usize,
-        is_still_due: impl Fn() -> F,
+        is_still_due: impl Fn(PushDevice) -> F,
     ) -> PushedDevices {
         let is_still_due = &is_still_due;
         let under_way = &AtomicUsize::new(pushes.len());
@@ -80,7 +80,7 @@ impl DevicePusher {
             let is_ready = move || under_way.load(Ordering::Relaxed) < device_count;
             let outcome = tokio::select! {
                 biased;
-                outcome = self.destinations.send(push, is_still_due()) => outcome,
+                outcome = self.destinations.send(push, is_still_due(device.clone())) => outcome,
                 () = self.replaced(row, is_ready) => {
                     let result = RecordedResult::unanswered(device.session, self.cluster.now_ms());
                     return (device, unknown, result);

@@ -13,6 +13,7 @@ use madang_model::row::{
 use madang_protocol::server::notifications::{DeviceResult, NotificationOutcome};
 use madang_rules::account::notifications::add_entry;
 use madang_rules::command::{NotificationDelivery, NotificationOp};
+use madang_rules::fault_switch::FaultSwitch;
 use tokio::time::{Instant, timeout};
 
 use super::attention::AttentionSource;
@@ -73,8 +74,8 @@ struct DecidedNotification {
     badge: u32,
     /// The devices that get the last notification of their session instead.
     expired: Vec<PushDevice>,
-    /// When the facts were read that came with its notice; `None`: it had none.
-    read_ms: Option<u64>,
+    /// When the oldest of its facts were read.
+    read_ms: u64,
 }
 
 impl AttemptRunner {
@@ -203,7 +204,7 @@ impl AttemptRunner {
         facts: &UserFacts<'_>,
         known: Option<DatedFacts>,
     ) -> Result<Option<DecidedNotification>, ClusterError> {
-        let read_ms = known.as_ref().map(|known| known.read_ms);
+        let read_ms = known.as_ref().map_or(facts.source.made_ms, |known| known.read_ms);
         let Some(mut due) = due_row.decide(facts, known.map(|known| known.cause)).await? else {
             return Ok(None);
         };
@@ -240,11 +241,12 @@ impl AttemptRunner {
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
         let mut pushes: Vec<_> = others.map(|device| (device.clone(), words.push(inbox, device))).collect();
         pushes.extend(expired.iter().map(|device| (device.clone(), last_push(&row.user, device, row.at_ms))));
-        // A message that was deleted, edited or read during the wait does not go out. The next attempt finds what is left of it.
-        let read_ms = read_ms.unwrap_or_else(|| self.cluster.now_ms());
-        let is_still_due = || async {
+        // A message that was deleted, edited or read during the wait does not go out, and nothing to a device that has been
+        // logged out. The next attempt finds what is left.
+        let due = &due;
+        let is_still_due = |device: PushDevice| async move {
             read_ms.abs_diff(self.cluster.now_ms()) <= FACTS_HOLD_MS
-                || Box::pin(self.is_as_decided(due_row, &due)).await
+                || Box::pin(self.is_as_decided(due_row, due, device)).await.unwrap_or(false)
         };
         let mut pushed =
             self.pusher.push_to_all(row, pushes, recipient.settings.devices.len(), is_still_due).await;
@@ -263,11 +265,26 @@ impl AttemptRunner {
         (pushed, shown)
     }
 
-    async fn is_as_decided(&self, due_row: DueRow<'_>, due: &DueNotification) -> bool {
+    async fn is_as_decided(
+        &self,
+        due_row: DueRow<'_>,
+        due: &DueNotification,
+        device: PushDevice,
+    ) -> Result<bool, ClusterError> {
+        let QueuedPushRow { user, subject, .. } = due_row.row;
         let source = FactsReader::new(&self.facts);
-        let facts = UserFacts::new(&source, &due_row.row.user, &[]);
-        let Ok(Some(now)) = due_row.decide(&facts, None).await else { return false };
-        now.id == due.id && now.edits == due.edits
+        let facts = UserFacts::new(&source, user, &[]);
+        if self.cluster.fault_switch() != FaultSwitch::SentToEndedDevice {
+            let settings = facts.home().await?.callee(user, subject.room()).await?.settings;
+            if settings.show != due_row.recipient.settings.show
+                || !settings.devices.contains(&device)
+                || addresses::still_own(&self.cluster, user, vec![device]).await?.is_empty()
+            {
+                return Ok(false);
+            }
+        }
+        let now = due_row.decide(&facts, None).await?;
+        Ok(now.is_some_and(|now| now.id == due.id && now.edits == due.edits))
     }
 
     /// What the devices show after an attempt; `None`: the same as before.
