@@ -41,7 +41,7 @@ pub use section::{
     ProductSettings, PushSettings, Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
 };
 pub use setting::{Applies, Prominence, Section, SettingInfo, SettingScope, Strictest, ValueShape};
-pub use unknown::{UnknownKey, unknown_flag};
+pub use unknown::{UnknownKeys, unknown_flag};
 pub use warnings::{automatic_despite, setting_warnings, unusable_settings, unused_shards};
 
 #[cfg(test)]

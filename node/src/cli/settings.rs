@@ -111,7 +111,7 @@ fn any_setting(pair: &str) -> anyhow::Result<Flag> {
     };
     match Config::settings().find(|setting| setting.key == key) {
         Some(setting) => Ok(Flag { key: setting.key, flag: "--set", value: value.to_owned() }),
-        None => bail!(ConfigError::UnknownKeys(vec![crate::config::unknown_flag(key, "--set")])),
+        None => bail!(ConfigError::UnknownKeys(crate::config::unknown_flag(key, "--set"))),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use crate::config::unknown::UnknownKey;
+use crate::config::unknown::UnknownKeys;
 
 /// Why loading the settings failed.
 #[derive(Debug, thiserror::Error)]
@@ -12,8 +12,8 @@ pub enum ConfigError {
     #[error("cannot read the configuration: {0}")]
     Unreadable(String),
     /// Unknown keys.
-    #[error("{}", lines(.0))]
-    UnknownKeys(Vec<UnknownKey>),
+    #[error("{0}")]
+    UnknownKeys(UnknownKeys),
     /// Values of the wrong type or out of range, or values that contradict each other.
     #[error("{}", lines(.0))]
     Invalid(Vec<String>),

@@ -10,7 +10,7 @@ use super::check::UsedSettings;
 use super::file::SettingsFile;
 use super::section::Config;
 use super::setting::SettingInfo;
-use super::unknown::UnknownKey;
+use super::unknown::UnknownKeys;
 use super::value;
 use super::variable::Variable;
 use crate::config::error::{ConfigError, Origin};
@@ -129,7 +129,7 @@ impl Layers {
 #[derive(Default)]
 struct CollectedSettings {
     values: BTreeMap<&'static str, (&'static SettingInfo, Value, Origin)>,
-    unknown: Vec<UnknownKey>,
+    unknown: UnknownKeys,
     warnings: Vec<String>,
 }
 
@@ -139,7 +139,7 @@ impl CollectedSettings {
         for (key, value) in leaves(file.values()?) {
             match Config::settings().find(|setting| setting.key == key) {
                 Some(setting) => self.add(setting, value, origin.clone()),
-                None => self.unknown.push(unknown::describe(&key, &origin, file.line_of(&key))),
+                None => self.unknown.add(|| unknown::describe(&key, &origin, file.line_of(&key))),
             }
         }
         Ok(())
@@ -153,7 +153,7 @@ impl CollectedSettings {
             match variable::read(name, text) {
                 Variable::Setting(setting) => self.add_text(setting, text, origin),
                 Variable::Unknown => {
-                    self.unknown.push(unknown::describe(&variable::key(name), &origin, None))
+                    self.unknown.add(|| unknown::describe(&variable::key(name), &origin, None))
                 }
                 Variable::WithoutSection(setting) => meant.push((name, setting, origin)),
                 Variable::Foreign => {}

@@ -433,11 +433,11 @@ section! {
         active_max: usize = 10_000, number("rooms", 16, 10_000_000), Restart, Machine;
         /// A room that has not been used for this long is unloaded from memory. No data is lost.
         idle_hibernate_ms: u64 = 300_000, number("milliseconds", 1_000, 24 * HOUR_MS), Restart, Machine;
-        /// How long the order of a user's list of rooms is cached, to serve its next page quickly. Without this cache,
-        /// each later page takes as long as the first. 0: no cache.
+        /// How long the order of a user's list of rooms or threads is cached, to serve its next page quickly. Without
+        /// this cache, each later page takes as long as the first. 0: no cache.
         list_order_ms: u64 = 60_000, number("milliseconds", 0, 24 * HOUR_MS), Restart, Machine;
-        /// The memory limit for that cache, which needs 32 bytes for each room in each list. The least recently used
-        /// list is evicted.
+        /// The memory limit for that cache, which needs 32 bytes for each room in each list, and 81 for a thread. The least
+        /// recently used list is evicted.
         list_order_bytes_max: u64 = 16 * 1024 * 1024, number("bytes", 0, 64 * GIB), Restart, Machine;
     }
 }

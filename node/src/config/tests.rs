@@ -207,6 +207,15 @@ fn an_unknown_key_is_refused_with_its_place_and_the_nearest_name() {
 }
 
 #[test]
+fn of_many_unknown_keys_only_the_first_are_described() {
+    let lines: Vec<String> = (0..20_000).map(|number| format!("key_{number} = 1")).collect();
+    let (_dir, path) = file(&lines.join("\n"));
+    let message = refusal(layers(Some(path), &[], &[]));
+    assert_eq!(message.lines().count(), 51);
+    assert!(message.ends_with("and 19950 more; is this a file of madang's settings?"), "{message}");
+}
+
+#[test]
 fn an_unknown_variable_is_refused_by_its_name() {
     let message = refusal(layers(None, &[("MADANG_RAFT__HEARTBEAT", "5")], &[]));
     assert_eq!(

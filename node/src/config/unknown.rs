@@ -2,24 +2,60 @@
 
 use std::fmt;
 
-use super::error::Origin;
+use super::error::{Origin, lines};
 use super::section::Config;
 use super::setting::SettingInfo;
 
 /// Less similar names (0 to 1) are not suggested: they would only confuse.
 const LIKENESS_MIN: f64 = 0.6;
 
+/// Longer keys are like no setting, and comparing them would take long.
+const COMPARED_BYTES_MAX: usize = 256;
+/// Further unknown keys are only counted: each description searches the file and all settings.
+const DESCRIBED_MAX: usize = 50;
+
+/// All keys that are not settings.
+#[derive(Debug, Default)]
+pub struct UnknownKeys {
+    first: Vec<UnknownKey>,
+    more: usize,
+}
+
+impl UnknownKeys {
+    pub(super) fn add(&mut self, describe: impl FnOnce() -> UnknownKey) {
+        if self.first.len() < DESCRIBED_MAX {
+            self.first.push(describe());
+        } else {
+            self.more += 1;
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.first.is_empty()
+    }
+}
+
+impl fmt::Display for UnknownKeys {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&lines(&self.first))?;
+        if self.more > 0 {
+            write!(f, "\nand {} more; is this a file of madang's settings?", self.more)?;
+        }
+        Ok(())
+    }
+}
+
 /// A key that is not a setting.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct UnknownKey {
+pub(super) struct UnknownKey {
     /// The key as it was given.
-    pub key: String,
+    key: String,
     /// The file, variable or flag that set it.
-    pub origin: Origin,
+    origin: Origin,
     /// The line in the file, from 1.
-    pub line: Option<usize>,
+    line: Option<usize>,
     /// The setting with the most similar name.
-    pub nearest: Option<&'static str>,
+    nearest: Option<&'static str>,
 }
 
 impl fmt::Display for UnknownKey {
@@ -62,6 +98,9 @@ pub(super) fn describe(key: &str, origin: &Origin, line: Option<usize>) -> Unkno
 /// similar one, by its whole key or by its name without the section. Among equally similar ones the first wins,
 /// which is the one for clients.
 fn nearest(key: &str) -> Option<&'static str> {
+    if key.len() > COMPARED_BYTES_MAX {
+        return None;
+    }
     let plain = |key: &str| key.to_lowercase().replace(['.', '-'], "_");
     if let Some(same) = Config::settings().find(|setting| plain(setting.key) == plain(key)) {
         return Some(same.key);
@@ -85,6 +124,6 @@ fn nearest(key: &str) -> Option<&'static str> {
 }
 
 /// Describes an unknown key that was given with a flag.
-pub fn unknown_flag(key: &str, flag: &'static str) -> UnknownKey {
-    describe(key, &Origin::Flag(flag), None)
+pub fn unknown_flag(key: &str, flag: &'static str) -> UnknownKeys {
+    UnknownKeys { first: vec![describe(key, &Origin::Flag(flag), None)], more: 0 }
 }
