@@ -25,3 +25,8 @@ pub(crate) fn print(text: &str) -> anyhow::Result<()> {
         _ => Ok(()),
     }
 }
+
+/// A text that a user has chosen, without the characters that would command the terminal or turn its line around.
+pub(super) fn printable(text: &str) -> String {
+    text.replace(madang_text::unicode::disturbs_layout, " ")
+}

@@ -11,6 +11,8 @@ use madang_rules::reconcile::Losses;
 use madang_rules::slots::SlotMap;
 use madang_storage::{KeyRange, prefix_end};
 
+use crate::cli::output::printable;
+
 /// Takes the parts of the full copy in their order, and then the changes.
 pub(super) struct ShardHoles {
     slots: SlotMap,
@@ -96,7 +98,7 @@ impl ShardHoles {
             (Some(SlotBy::Room), Some((room, rest))) => {
                 let title = self.rooms.entry(RoomId(*room)).or_default();
                 if table == id::ROOM {
-                    *title = RoomRow::decode(value).map(|row| row.title).unwrap_or_default();
+                    *title = RoomRow::decode(value).map(|row| printable(&row.title)).unwrap_or_default();
                 }
                 (table == id::MEMBER).then_some(rest)
             }

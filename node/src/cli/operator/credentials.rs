@@ -12,7 +12,7 @@ use super::contact::{ContactFlags, OperatorContact};
 use super::user::{Output, date, said, shown};
 use super::{tables, wait};
 use crate::cli::confirmation;
-use crate::cli::output::{CommandEnd, print};
+use crate::cli::output::{CommandEnd, print, printable};
 use crate::plural::counted;
 
 const NONE_WAITS: &str = "No credentials wait.\n";
@@ -144,7 +144,7 @@ fn table(credentials: &[CredentialReport]) -> String {
         let cells =
             [id.as_str(), *kind, name, room_title, by, &created, posts_to.as_deref().unwrap_or_default()];
         // Users have written some of them.
-        cells.iter().map(|cell| cell.replace(char::is_control, " ")).collect()
+        cells.iter().map(|cell| printable(cell)).collect()
     });
     tables::of(&["id", "kind", "name", "room", "by", "created", "posts to"], &[], rows)
 }

@@ -12,9 +12,10 @@ use madang_service::service::operators::client;
 use serde::Serialize;
 
 use super::report::DetailsReport;
-use super::text::{self, minute, printable, timestamp};
+use super::text::{self, minute, timestamp};
 use super::{Output, shown};
 use crate::cli::operator::{tables, wait};
+use crate::cli::output::printable;
 use crate::cli::output::{CommandEnd, note};
 
 /// Fills cells without a value.

@@ -12,6 +12,7 @@ use super::report::{
 };
 use crate::cli::operator::status_text::time;
 use crate::cli::operator::tables;
+use crate::cli::output::printable;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
@@ -216,11 +217,6 @@ fn duration(lasts_ms: u64) -> String {
     }
 }
 
-/// People choose these texts: control characters in them must not reach the terminal.
-pub(super) fn printable(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
-}
-
 /// A day in UTC, such as 2026-12-23.
 pub(in crate::cli) fn date(at_ms: u64) -> String {
     timestamp(at_ms).strftime("%Y-%m-%d").to_string()
@@ -263,7 +259,7 @@ mod tests {
     fn a_list_says_how_it_goes_on_and_a_name_cannot_write_to_the_terminal() {
         let account = AccountReport {
             user: UserId::parse("jun").unwrap(),
-            display_name: "J\u{1b}[2Jun".to_owned(),
+            display_name: "J\u{1b}[2J\u{202e}n".to_owned(),
             created_ms: 0,
             devices: 2,
             role: Some("admin"),
@@ -273,7 +269,7 @@ mod tests {
         let report = AccountsReport { accounts: vec![account], next: Some("abc".to_owned()) };
         let expected = " \
  user  name     created     devices  role   suspended  login
- jun   J [2Jun  1970-01-01        2  admin  -          elsewhere
+ jun   J [2J n  1970-01-01        2  admin  -          elsewhere
 
 More: madang user list 'ju' --next abc
 ";
