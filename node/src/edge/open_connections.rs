@@ -27,6 +27,8 @@ use crate::client::{ClientAddress, counted_address};
 
 /// Connections closed before other work of the thread gets its turn.
 const CLOSES_PER_TURN: usize = 64;
+/// How often the log says that the node is full.
+const FULL_WARNING_EVERY: Duration = Duration::from_secs(60);
 
 /// The state of the node, shared by all workers.
 pub(super) struct Connections {
@@ -34,6 +36,7 @@ pub(super) struct Connections {
     open: AtomicUsize,
     places: Mutex<ShareLedger<ConnectionKey>>,
     given_way: AtomicU64,
+    warned_full_at: Mutex<Option<Instant>>,
     /// Those of the open ones that listen over HTTP.
     over_http: AtomicUsize,
     open_max: usize,
@@ -95,6 +98,7 @@ impl Connections {
             open: AtomicUsize::new(0),
             places: Mutex::default(),
             given_way: AtomicU64::new(0),
+            warned_full_at: Mutex::default(),
             over_http: AtomicUsize::new(0),
             open_max,
             admission,
@@ -211,6 +215,7 @@ impl Connections {
         let holder = ShareHolder::address(counted_address(client.ip()));
         let mut places = self.places.lock();
         if places.held() >= self.open_max {
+            self.warn_full();
             let displaced = places.make_room_for(holder).ok_or(AdmissionRefusal::Limit)?;
             self.given_way.fetch_add(1, Ordering::Relaxed);
             if let Some(worker) = self.workers.lock().get(displaced.worker) {
@@ -220,6 +225,19 @@ impl Connections {
         }
         self.open.fetch_add(1, Ordering::AcqRel);
         Ok(places.add(holder, key))
+    }
+
+    fn warn_full(&self) {
+        let mut warned_at = self.warned_full_at.lock();
+        if warned_at.is_some_and(|at| at.elapsed() < FULL_WARNING_EVERY) {
+            return;
+        }
+        *warned_at = Some(Instant::now());
+        tracing::warn!(
+            limit = self.open_max,
+            "this node has as many connections as `http.connections_max` and its open files allow: whoever holds the \
+             most gives way, or else newcomers are refused. Raise the limit, or add a gateway"
+        );
     }
 
     /// How long a connection that was already counted waits for its turn.
