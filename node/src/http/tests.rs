@@ -389,6 +389,20 @@ async fn the_page_comes_compressed_tagged_and_locked_down() {
 }
 
 #[actix_web::test]
+async fn the_api_docs_are_compressed_once_and_each_file_is_its_own() {
+    let fixture = fixture();
+    for path in ["/v1/openapi.json", "/v1/docs/", "/v1/docs/index.css", "/v1/docs/swagger-initializer.js"] {
+        let first =
+            fixture.ask(TestRequest::get().uri(path).insert_header(("accept-encoding", "gzip"))).await;
+        let mut unpacked = Vec::new();
+        std::io::copy(&mut flate2::read::GzDecoder::new(&first.body[..]), &mut unpacked).unwrap();
+        assert!(unpacked == fixture.ask(TestRequest::get().uri(path)).await.body[..], "{path}");
+    }
+    let kept = crate::web::gzip::gzipped("openapi.json", bytes::Bytes::new()).await.unwrap();
+    assert!(kept.len() > 10_000, "the document was not kept");
+}
+
+#[actix_web::test]
 async fn only_named_origins_may_frame_and_only_the_frame_of_the_element() {
     let mut config = Config::default();
     let origins = ["https://shop.example", "https://a;sandbox", "http://b.example:81"];

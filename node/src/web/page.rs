@@ -4,17 +4,13 @@
 //! only with https or on localhost, so the node makes gzip at a file's first request, and keeps it.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
-use std::io::Write;
 
 use actix_web::http::header::{self, AcceptEncoding, ETag, Encoding, EntityTag, HeaderValue, IfNoneMatch};
 use actix_web::web::Bytes;
 use actix_web::{HttpMessage, HttpRequest, HttpResponse, web};
-use flate2::Compression;
-use flate2::write::GzEncoder;
 use rust_embed::{EmbeddedFile, RustEmbed};
-use tokio::sync::Mutex;
 
+use super::gzip::gzipped;
 use crate::client::WebOrigin;
 use crate::http::not_found;
 use crate::http::state::HttpState;
@@ -48,9 +44,6 @@ const POLICY_ORIGINS_BYTES_MAX: usize = 2_000;
 /// Scripts and styles may only come from the node itself. [`policy`] adds the other nodes.
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
                    form-action 'self'";
-
-/// The embedded files that were requested as gzip, by the hash of their content.
-static GZIPPED: Mutex<BTreeMap<[u8; 32], Bytes>> = Mutex::const_new(BTreeMap::new());
 
 /// Registers `/`, `/cluster`, `/staff`, `/embed` and every path that no other service has taken.
 pub(crate) fn routes(config: &mut web::ServiceConfig) {
@@ -189,28 +182,10 @@ async fn compressed(
     if chosen == Encoding::brotli() {
         Some(("br", bytes_of(&brotli?)))
     } else if chosen == Encoding::gzip() {
-        Some(("gzip", gzipped(file).await?))
+        Some(("gzip", gzipped(&hex(&file.metadata.sha256_hash()), bytes_of(file)).await?))
     } else {
         None
     }
-}
-
-async fn gzipped(file: &EmbeddedFile) -> Option<Bytes> {
-    let hash = file.metadata.sha256_hash();
-    // The lock is held while compressing, because after an upgrade all pages ask for the same file at once.
-    let mut known = GZIPPED.lock().await;
-    if let Some(bytes) = known.get(&hash) {
-        return Some(bytes.clone());
-    }
-    let plain = bytes_of(file);
-    let compress = move || {
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-        encoder.write_all(&plain).ok()?;
-        encoder.finish().ok()
-    };
-    let bytes = Bytes::from(madang_system::blocking(compress).await.ok()??);
-    known.insert(hash, bytes.clone());
-    Some(bytes)
 }
 
 fn bytes_of(file: &EmbeddedFile) -> Bytes {
