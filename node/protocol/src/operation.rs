@@ -569,6 +569,8 @@ macro_rules! for_each_operation {
                     Service::delete { closed: DeletesMessage, way_in: No, bots: Send, in_room, repeatable };
                 /// Lists the earlier versions of an edited message, oldest first.
                 ///
+                /// The list has no pages. It has up to 100 texts, which is 1.6 MiB with the default `limits.text_bytes_max`.
+                ///
                 /// Who: Moderators and above.
                 /// Errors: `not_found`; `forbidden`.
                 Edits "edits" [GET "/v1/rooms/{room}/messages/{seq}/edits" 200] (AtMessage => Edits)
@@ -684,7 +686,8 @@ macro_rules! for_each_operation {
                 /// Lists the threads that the caller follows, in all rooms.
                 ///
                 /// Threads with unread replies come first. Both groups are ordered by their newest reply. Deleted replies do
-                /// not count, and a thread without others is left out.
+                /// not count, and a thread without others is left out. The cost of the first page grows with the caller's rooms
+                /// and threads. Later pages keep its order, and cost as much as the threads in their own rooms.
                 Threads "threads" [GET "/v1/me/threads" 200] (FollowedThreadsPage => FollowedThreads)
                     Service::threads { closed: Nothing, way_in: No, bots: Read, size: Pages(50) };
                 /// Adds a message to the caller's saved messages.

@@ -18,6 +18,7 @@ pub mod fuzz;
 mod gateway_cache;
 pub mod import;
 mod json_size;
+mod kept_orders;
 pub mod messages;
 mod opening;
 pub mod operators;
@@ -82,6 +83,7 @@ use accounts::session_expiry::EndingSessions;
 use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
 use gateway_cache::GatewayCache;
+use kept_orders::KeptOrders;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
@@ -97,6 +99,7 @@ pub use accounts::stream_tickets::TicketStream;
 pub use cluster_rules::{AccountPolicy, ClusterRules, NewcomerRules};
 pub use files::uploads::{NewUpload, UploadState};
 pub use gateway_cache::GatewayCacheMetrics;
+pub use kept_orders::ListOrderOptions;
 pub use messages::changes::Quote;
 pub use messages::own::OwnReactions;
 pub use messages::polls::OwnVote;
@@ -105,7 +108,7 @@ pub use messages::send::PendingCommand;
 pub use opening::{ConfirmedRooms, ListedRooms, SecondRead};
 pub use products::keys::{IssuedServerKey, ServerKeyView};
 pub use readers::Completeness;
-pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
+pub use rooms::list_order::RoomOrderMetrics;
 pub use rooms::moderation::Expiry;
 pub use rooms::room_list::{RoomList, UserRoomList};
 pub use rooms::webhooks::WebhookMessage;
@@ -143,7 +146,7 @@ pub struct ServiceOptions {
     /// How the last activity of devices is stored.
     pub seen: SeenOptions,
     /// How long the order of a room list is kept for its next page.
-    pub room_orders: RoomOrderOptions,
+    pub list_orders: ListOrderOptions,
     /// The size of all files of the cluster at most, each counted once; 0: no limit.
     pub cluster_bytes_max: u64,
     /// This node's settings of what admins can change too.
@@ -227,6 +230,7 @@ struct ServiceShared {
     _filling: DefaultRoomFilling,
     _review: ReportedFileReview,
     room_orders: RoomOrders,
+    kept_orders: KeptOrders,
     list_counts: Arc<ListCounts>,
     files: ClusterFiles,
     completing: FileTurns,
@@ -261,7 +265,7 @@ impl Service {
         let _reindexing = Reindexing::start(cluster.clone());
         let _removal = AccountRemoval::start(cluster.clone(), notifications.clone());
         let _review = ReportedFileReview::start(cluster.clone(), options.reported_files);
-        let room_orders = RoomOrders::new(options.room_orders);
+        let kept_orders = KeptOrders::new(options.list_orders);
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {
             cache: GatewayCache::start(&cluster, followed, options.cache_bytes),
             _expiry: accounts::session_expiry::start(&cluster, shared.clone()),
@@ -281,7 +285,8 @@ impl Service {
             identities: KnownIdentities::default(),
             met_demands: MetDemands::default(),
             system_named: OnceCell::new(),
-            room_orders,
+            room_orders: RoomOrders::new(kept_orders.clone()),
+            kept_orders,
             list_counts: Arc::default(),
             files,
             completing: FileTurns::default(),

@@ -17,7 +17,7 @@ use madang_service::auth::PasswordOptions;
 use madang_service::live::LiveOptions;
 use madang_service::notifications::NotificationOptions;
 use madang_service::service::{
-    AccountPolicy, ClusterRules, CommunityOptions, NewcomerRules, NodeSetting, RoomOrderOptions, SeenOptions,
+    AccountPolicy, ClusterRules, CommunityOptions, ListOrderOptions, NewcomerRules, NodeSetting, SeenOptions,
     ServiceOptions,
 };
 use madang_service::webhooks::WebhookOptions;
@@ -385,7 +385,7 @@ pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
         },
         cluster_bytes_max: config.files.cluster_bytes_max,
         cache_bytes: config.gateway.cache_bytes,
-        room_orders: RoomOrderOptions {
+        list_orders: ListOrderOptions {
             kept_ms: config.rooms.list_order_ms,
             kept_bytes_max: config.rooms.list_order_bytes_max,
         },

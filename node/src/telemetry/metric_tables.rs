@@ -366,7 +366,7 @@ const LINES: &[MetricRow<u64>] = &[counter(
 const ROOM_LISTS: &[MetricRow<RoomOrderMetrics>] = &[
     bytes(
         "room_list_orders",
-        "Orders of lists of rooms that are kept for the next page",
+        "Orders of lists of rooms and threads that are kept for the next page",
         MetricSource::Gauge(|lists| lists.kept_bytes),
     ),
     counter("room_list_orders_made", "Orders of lists of rooms made for a first page", |lists| lists.made),

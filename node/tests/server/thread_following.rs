@@ -126,3 +126,41 @@ async fn only_members_follow_and_only_roots_are_followed() {
     assert_eq!(minji.refused("follow_thread", at(root)).await, "feature_off");
     assert_eq!(minji.ask("unfollow_thread", at(root)).await["threads"], Value::Null);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_page_of_threads_reads_only_its_own_rooms_and_shows_none_that_was_left() {
+    const ROOMS: usize = 60;
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    for _ in 0..ROOMS {
+        let room = minji.create_room("open", &[]).await;
+        jun.ask("join", json!({ "room": room })).await;
+        let root = jun.send(&room, "root", "Lunch?").await["seq"].clone();
+        minji.ask("send", json!({ "room": room, "cid": "reply", "text": "Yes", "thread": root })).await;
+    }
+    let rooms = |page: &Value| -> Vec<Value> {
+        page["threads"].as_array().unwrap().iter().map(|thread| thread["root"]["room"].clone()).collect()
+    };
+    let all = rooms(&jun.ask("threads", json!({ "limit": 100 })).await);
+    let first = jun.ask("threads", json!({ "limit": 2 })).await;
+    assert_eq!((all.len(), rooms(&first).as_slice()), (ROOMS, &all[..2]));
+
+    let rows_read = || -> usize {
+        let metrics = node.metrics_text();
+        metrics.lines().find_map(|line| line.strip_prefix("madang_rows_read_total ")?.parse().ok()).unwrap()
+    };
+    let later = json!({ "limit": 2, "next": first["next"] });
+    // The count includes the notifications of the replies, until they are done.
+    ask_until("a page reads fewer rows than the user has rooms", LIMIT, async || {
+        let before = rows_read();
+        assert_eq!(rooms(&jun.ask("threads", later.clone()).await), all[2..4]);
+        rows_read() - before < ROOMS
+    })
+    .await;
+
+    minji.ask("kick", json!({ "room": all[2], "user": "jun" })).await;
+    let second = jun.ask("threads", later).await;
+    assert_eq!(rooms(&second), all[3..4]);
+    let rest = jun.ask("threads", json!({ "limit": 100, "next": second["next"] })).await;
+    assert_eq!((rooms(&rest).as_slice(), &rest["next"]), (&all[4..], &Value::Null));
+}

@@ -62,6 +62,10 @@ features! {
         ThreadFollowing,
         /// A shard lists its accounts by their ids.
         AccountIds,
+        /// The files of a user's bots count towards that user's quota, also after a bot's deletion.
+        BotFiles,
+        /// A cursor of the list of threads names the order that it belongs to.
+        ThreadOrders,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

@@ -196,6 +196,32 @@ impl PageCursor for DirectoryEntry {
     }
 }
 
+/// The cursor of the threads that a user follows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct ThreadsCursor {
+    /// Its text has [`THREAD_RANK_BYTES`].
+    pub(super) behind: DirectoryEntry,
+    /// Names the order of the earlier pages. Only from format 16 on.
+    pub(super) as_of_ms: Option<u64>,
+}
+
+/// The length of the text by which threads are sorted.
+pub(super) const THREAD_RANK_BYTES: usize = 33;
+
+impl PageCursor for ThreadsCursor {
+    fn write(&self) -> Vec<u8> {
+        let mut bytes = self.behind.write();
+        bytes.extend(self.as_of_ms.into_iter().flat_map(u64::to_be_bytes));
+        bytes
+    }
+
+    fn read(bytes: &mut &[u8]) -> Option<Self> {
+        let room = RoomId(take(bytes)?);
+        let rank = String::from_utf8(take::<THREAD_RANK_BYTES>(bytes)?.into()).ok()?;
+        Some(Self { behind: (rank, room), as_of_ms: number(bytes) })
+    }
+}
+
 impl PageCursor for RoomId {
     fn write(&self) -> Vec<u8> {
         self.0.to_vec()
@@ -395,6 +421,9 @@ mod tests {
             assert!(parse::<ShelfCursor>(Some(&text(&in_order))).is_err());
             comes_back(ShelfCursor { after: room, before: room });
             comes_back(("마당".to_owned(), room));
+            for as_of_ms in [None, Some(last_message_ms)] {
+                comes_back(ThreadsCursor { behind: ("1".repeat(THREAD_RANK_BYTES), room), as_of_ms });
+            }
             comes_back(AuditCursor { at_ms: last_message_ms, shard, number: last_message_ms / 3 });
             comes_back(SharedRoomsCursor { newest: room, before: RoomId([shard.to_be_bytes()[0]; 16]) });
             let call = EverybodyMentionKey { at_ms: last_message_ms, room, seq: last_message_ms / 5 };
@@ -416,6 +445,7 @@ mod tests {
             is_read_or_refused::<RoomsCursor>(&text);
             is_read_or_refused::<DirectoryEntry>(&text);
             is_read_or_refused::<ShelfCursor>(&text);
+            is_read_or_refused::<ThreadsCursor>(&text);
             is_read_or_refused::<FoundBy>(&text);
             is_read_or_refused::<UserId>(&text);
             is_read_or_refused::<Name>(&text);

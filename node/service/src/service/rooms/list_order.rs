@@ -10,33 +10,22 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
 
 use madang_cluster::ShardReader;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventRow, UserRoomRow};
 use madang_rules::event::RoomEvent;
-use moka::policy::EvictionPolicy;
-use moka::sync::Cache;
 use tokio::task::coop;
 
 use crate::lookups::lookup;
 use crate::service::ServiceError;
+use crate::service::kept_orders::{KeptOrders, ListOrder};
 use crate::service::page_cursor::RoomKey;
-use crate::service::readers::{Completeness, ShardReaders};
+use crate::service::readers::ShardReaders;
 
 /// Rooms with messages since the first page that are put back to their earlier position at most. Any more come
 /// at the end: they may appear twice, but none is missing.
 const PUT_BACK_MAX: usize = 128;
-
-/// The limits of the cached orders.
-#[derive(Debug, Clone, Copy)]
-pub struct RoomOrderOptions {
-    /// How long an order is cached after its last page. 0: not at all.
-    pub kept_ms: u64,
-    /// Bytes of all cached orders together.
-    pub kept_bytes_max: u64,
-}
 
 /// Metrics of the orders.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -63,9 +52,9 @@ pub(crate) struct RoomOrder {
     pub(crate) rest_before: Option<RoomId>,
 }
 
-/// The cached orders, by user and time.
+/// Makes the orders, and counts that work.
 pub(crate) struct RoomOrders {
-    kept: Cache<(UserId, u64), Arc<RoomOrder>>,
+    kept: KeptOrders,
     made: AtomicU64,
     made_again: AtomicU64,
     rows_read: AtomicU64,
@@ -87,26 +76,20 @@ impl RoomOrder {
         let rooms = self.keys.iter().map(|key| key.room).enumerate().skip(start);
         rooms.filter(|(_, room)| left_out.binary_search(room).is_err()).take(limit).unzip()
     }
+}
 
-    /// The approximate size in bytes.
-    fn weight(&self) -> u32 {
-        const BASE: usize = 256;
-        u32::try_from(BASE + self.keys.len() * size_of::<RoomKey>() + size_of_val(self.shelved.as_slice()))
-            .unwrap_or(u32::MAX)
+impl ListOrder for RoomOrder {
+    fn as_of_ms(&self) -> u64 {
+        self.as_of_ms
+    }
+
+    fn bytes(&self) -> usize {
+        size_of_val(self.keys.as_slice()) + size_of_val(self.shelved.as_slice())
     }
 }
 
 impl RoomOrders {
-    pub(crate) fn new(options: RoomOrderOptions) -> Self {
-        // A cache with a capacity of 0 keeps nothing.
-        let bytes_max = if options.kept_ms == 0 { 0 } else { options.kept_bytes_max };
-        let kept = Cache::builder()
-            .max_capacity(bytes_max)
-            .weigher(|_, order: &Arc<RoomOrder>| order.weight())
-            .time_to_idle(Duration::from_millis(options.kept_ms.max(1)))
-            // The next page is requested soon or never, so the frequency of use says nothing.
-            .eviction_policy(EvictionPolicy::lru())
-            .build();
+    pub(crate) fn new(kept: KeptOrders) -> Self {
         Self { kept, made: AtomicU64::new(0), made_again: AtomicU64::new(0), rows_read: AtomicU64::new(0) }
     }
 
@@ -118,7 +101,7 @@ impl RoomOrders {
         as_of_ms: Option<u64>,
     ) -> Result<Arc<RoomOrder>, ServiceError> {
         if let Some(as_of_ms) = as_of_ms
-            && let Some(kept) = self.kept.get(&(user.clone(), as_of_ms))
+            && let Some(kept) = self.kept.get(user, as_of_ms)
         {
             return Ok(kept);
         }
@@ -127,20 +110,10 @@ impl RoomOrders {
         Ok(Arc::new(self.make(readers, user, as_of_ms).await?))
     }
 
-    /// Caches an order for the next page.
-    pub(crate) fn keep(&self, readers: &ShardReaders, user: &UserId, order: &Arc<RoomOrder>) {
-        // An outdated or incomplete order must not be used for pages that are current.
-        if readers.completeness() == Completeness::Current {
-            self.kept.insert((user.clone(), order.as_of_ms), Arc::clone(order));
-        }
-    }
-
     pub(crate) fn metrics(&self) -> RoomOrderMetrics {
-        // Removes expired entries first, so that the size is exact.
-        self.kept.run_pending_tasks();
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         RoomOrderMetrics {
-            kept_bytes: self.kept.weighted_size(),
+            kept_bytes: self.kept.bytes(),
             made: read(&self.made),
             made_again: read(&self.made_again),
             rows_read: read(&self.rows_read),

@@ -1,6 +1,7 @@
 //! A user's room list.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use futures_util::StreamExt;
 use madang_actors::views::RoomView;
@@ -47,7 +48,7 @@ impl Service {
         }
         let last = end.checked_sub(1).and_then(|last| order.keys.get(last));
         let mut next = last.filter(|_| order.keys.len() > end).map(|behind| {
-            orders.keep(&readers, user, &order);
+            self.0.kept_orders.keep(&readers, user, Arc::clone(&order));
             page_cursor::text(&RoomsCursor { behind: *behind, as_of_ms: order.as_of_ms })
         });
         if next.is_none()
