@@ -51,6 +51,14 @@ impl Caller {
         self.key.is_some() || self.is_server()
     }
 
+    /// Whether the user is a bot, by its own token or by a server key.
+    pub(crate) fn is_bot(&self) -> bool {
+        match &self.key {
+            Some(key) => key.is_for_bot,
+            None => self.scopes.is_some() && !self.is_server(),
+        }
+    }
+
     /// The command by which this caller runs an operation on a room.
     pub(crate) fn command(&self, op: RoomOp) -> RoomOp {
         match &self.key {

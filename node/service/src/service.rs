@@ -72,6 +72,7 @@ use crate::notifications::Notifications;
 pub(crate) use crate::readers;
 use crate::replaceable::Replaceable;
 use crate::search::{ClusterSearch, SearchMetrics};
+use crate::shares::BotHolders;
 use crate::splits;
 use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
@@ -231,6 +232,7 @@ struct ServiceShared {
     _review: ReportedFileReview,
     room_orders: RoomOrders,
     kept_orders: KeptOrders,
+    bot_holders: BotHolders,
     list_counts: Arc<ListCounts>,
     files: ClusterFiles,
     completing: FileTurns,
@@ -287,6 +289,7 @@ impl Service {
             system_named: OnceCell::new(),
             room_orders: RoomOrders::new(kept_orders.clone()),
             kept_orders,
+            bot_holders: BotHolders::default(),
             list_counts: Arc::default(),
             files,
             completing: FileTurns::default(),

@@ -1,9 +1,11 @@
 //! Gives each user a share of the places that a node has for some work, so that one user cannot take them all.
 //!
-//! A place that ends by itself is waited for: [`UserShares`]. One that lasts is taken from whoever holds the most:
+//! A place that ends by itself is waited for: [`UserShares`], and for requests [`UserTurns`]. One that lasts is taken from whoever holds the most:
 //! [`ShareLedger`].
 
+mod holders;
 mod ledger;
+mod turns;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -12,7 +14,9 @@ use madang_model::id::UserId;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
+pub(crate) use holders::{BotHolders, holder_of};
 pub use ledger::{HeldPlace, ShareHolder, ShareLedger};
+pub use turns::{EXPORTS_MAX, UserTurns};
 
 /// A semaphore for each user who holds a place or waits for one. Take a user's place before the node's.
 pub struct UserShares {

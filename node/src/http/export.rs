@@ -14,9 +14,11 @@ use futures_util::stream;
 use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::service::caller::Caller;
+use madang_service::shares::EXPORTS_MAX;
 use serde::Serialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
+use tokio::sync::OwnedSemaphorePermit;
 
 use super::state::HttpState;
 use super::{handle, problem};
@@ -52,6 +54,8 @@ const MESSAGES: usize = 200;
 /// How often a page is tried that a node cannot answer now, and how long to wait if nobody says.
 const TRIES: u32 = 10;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
+/// When a client should ask again whose user has too many exports under way.
+const NEXT_EXPORT_AFTER_MS: u64 = 5_000;
 
 /// An object whose fields stay as they are written. A tree would change the numbers in `custom`.
 type WrittenFields = BTreeMap<String, Box<RawValue>>;
@@ -101,10 +105,16 @@ async fn begin(request: &HttpRequest, state: &HttpState) -> Result<(Bytes, Runni
     let operations = state.files.clone().ok_or_else(missing)?;
     let _permit = state.admit(Operation::Search, &asked_by, request).await?;
     let caller = operations.exported(&token, &asked_by).await?;
+    let _place = operations.turns().export(&caller.user).ok_or_else(too_many)?;
     let (dispatch, parts) = (Arc::clone(&state.dispatch), PARTS.into_iter().collect());
     let step = ExportStep::Parts { parts, next: None };
-    let mut export = RunningExport { dispatch, operations, asked_by, caller, step };
+    let mut export = RunningExport { dispatch, operations, asked_by, caller, step, _place };
     Ok((export.page().await?, export))
+}
+
+fn too_many() -> ApiError {
+    let why = format!("{EXPORTS_MAX} exports of this user are under way: wait until one has ended");
+    ApiError::new(ErrorKind::RateLimited, why).retry_after_ms(NEXT_EXPORT_AFTER_MS)
 }
 
 /// An export under way.
@@ -114,6 +124,7 @@ struct RunningExport {
     asked_by: ClientCaller,
     caller: Caller,
     step: ExportStep,
+    _place: OwnedSemaphorePermit,
 }
 
 /// What comes next.

@@ -15,8 +15,7 @@ use madang_protocol::operation::{
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
-use madang_service::shares::UserShares;
-use madang_system::WorkClass;
+use madang_service::shares::UserTurns;
 
 use super::access::{acting_caller, check_access, check_source};
 use super::public_call::PublicCall;
@@ -34,9 +33,6 @@ use crate::rate_limit::UserRateLimits;
 use crate::telemetry::{OperationTimes, traces};
 use crate::web_previews::WebPreviews;
 use crate::webhooks::WebhookPace;
-
-/// The searches and lists of one user that run at the same time on a node. Further ones wait.
-const LISTS_OF_USER_MAX: usize = 8;
 
 /// What the operations depend on.
 pub struct OperationParts {
@@ -89,7 +85,7 @@ pub struct Operations {
     pub(super) may_lack_admin: Arc<AtomicBool>,
     times: OperationTimes,
     admission: AdmissionControl,
-    lists: Arc<UserShares>,
+    turns: Arc<UserTurns>,
 }
 
 pub(crate) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
@@ -117,7 +113,7 @@ impl Operations {
             may_lack_admin: Arc::new(AtomicBool::new(true)),
             times: OperationTimes::default(),
             admission: parts.admission,
-            lists: Arc::new(UserShares::new(LISTS_OF_USER_MAX)),
+            turns: Arc::default(),
         }
     }
 
@@ -226,33 +222,34 @@ impl Operations {
         .boxed()
     }
 
-    /// An operation that only reads is repeated if a shard is split under it.
+    /// Sends have a queue of their own. Every other request waits for its user's turn.
     fn begin_allowed(&self, caller: Caller, request: Request) -> ResponseFuture {
+        let operation = request.operation();
+        if operation.access() == Access::Ordered {
+            return self.handle(caller, request);
+        }
+        // A preview only waits for another server, and has shares of its own.
+        let is_list = operation.only_reads()
+            && operation.priority() == Priority::List
+            && operation != Operation::WebPreview;
+        let response = self.handle_across_splits(caller.clone(), request);
+        let (turns, service) = (Arc::clone(&self.turns), self.service.clone());
+        async move {
+            let user = service.share_holder(&caller).await;
+            if is_list { turns.list(&user, response).await } else { turns.request(&user, response).await }
+        }
+        .boxed()
+    }
+
+    /// An operation that only reads is repeated if a shard is split under it.
+    fn handle_across_splits(&self, caller: Caller, request: Request) -> ResponseFuture {
         if !request.operation().only_reads() {
             return self.handle(caller, request);
         }
-        let operation = request.operation();
-        // A preview only waits for another server, and has shares of its own.
-        let is_list = operation.priority() == Priority::List && operation != Operation::WebPreview;
-        let user = is_list.then(|| caller.user.clone());
         let operations = self.clone();
-        let read = async move {
+        async move {
             let read = || operations.handle(caller.clone(), request.clone());
             operations.service.read_across_splits(read).await
-        };
-        match user {
-            Some(user) => self.run_list(user, read.boxed()),
-            None => read.boxed(),
-        }
-    }
-
-    /// A search or list costs as much as its user has data. So it waits for one of the user's places, and leaves the thread of
-    /// the connections once it takes long. The product's backend stands for all its users, and waits for none.
-    fn run_list(&self, user: UserId, list: ResponseFuture) -> ResponseFuture {
-        let shares = Arc::clone(&self.lists);
-        async move {
-            let _place = if user.is_server() { None } else { shares.place(&user).await };
-            WorkClass::Background.run_unless_quick(list).await
         }
         .boxed()
     }
@@ -357,6 +354,11 @@ impl Operations {
     /// Decides which requests begin. Transports ask it before they call an operation.
     pub fn admission(&self) -> &AdmissionControl {
         &self.admission
+    }
+
+    /// What the requests of one user wait for, also those that are no operations.
+    pub fn turns(&self) -> &Arc<UserTurns> {
+        &self.turns
     }
 
     /// Sends mail.

@@ -17,7 +17,7 @@ impl Operations {
     /// Begins an upload, after the content filter has seen the file's name.
     pub(crate) async fn begin_upload(&self, caller: &Caller, new: NewUpload) -> Result<FileId, ApiError> {
         self.filter.check(&caller.user, &ShownText::file_name(new.room, &new.name)).await?;
-        self.service.begin_upload(caller, new).await.map_err(|error| file_error(&error))
+        self.in_turn(caller, Box::pin(self.service.begin_upload(caller, new))).await
     }
 
     /// Begins to take in a profile picture, unless the user has sent too many.
@@ -27,13 +27,23 @@ impl Operations {
         bytes: u64,
     ) -> Result<(FileId, UploadWriter), ApiError> {
         self.paces.check_picture(&caller.user)?;
-        self.service.begin_picture(bytes).await.map_err(|error| file_error(&error))
+        self.in_turn(caller, Box::pin(self.service.begin_picture(bytes))).await
     }
 
     /// Refuses a logo before its bytes arrive. It counts like a profile picture.
     pub(crate) async fn begin_logo(&self, caller: &Caller, bytes: u64) -> Result<(), ApiError> {
         self.paces.check_picture(&caller.user)?;
         self.service.check_logo(caller, bytes).await.map_err(|error| file_error(&error))
+    }
+
+    /// Does a step of a transfer in the caller's turn.
+    pub(crate) async fn in_turn<T>(
+        &self,
+        caller: &Caller,
+        step: impl Future<Output = Result<T, ServiceError>> + Unpin,
+    ) -> Result<T, ApiError> {
+        let user = self.service.share_holder(caller).await;
+        self.turns().request(&user, step).await.map_err(|error| file_error(&error))
     }
 }
 

@@ -24,7 +24,8 @@ pub(super) async fn preview(
         });
     }
     let Some(previews) = operations.web_previews() else { return Ok(WebPreview { preview: None }) };
-    let page = previews.page(&caller.user, &link).await.map_err(|_| ServiceError::Overloaded)?;
+    let holder = operations.service.share_holder(caller).await;
+    let page = previews.page(&holder, &link).await.map_err(|_| ServiceError::Overloaded)?;
     let card = page.map(|page| WebPageCard {
         url: page.url.clone(),
         site: page.site.clone(),

@@ -4,8 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_model::id::UserId;
-use moka::policy::EvictionPolicy;
-use moka::sync::Cache;
+use madang_service::shares::UserShares;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
@@ -23,28 +22,18 @@ const _: () = assert!(PAGES_PER_USER_MAX * 4 <= PAGES_MAX);
 /// How long a request waits for its permits, until the client is told to come back later.
 const PERMITTED_WITHIN: Duration = Duration::from_secs(5);
 
-/// Users are forgotten after this time. No request takes as long.
-const USER_KEPT: Duration = Duration::from_secs(60);
-const USERS_MAX: u64 = 100_000;
-
 pub(super) struct RequestLimits {
     pages: Arc<Semaphore>,
     pictures: Arc<Semaphore>,
-    users: Cache<UserId, Arc<Semaphore>>,
+    users: UserShares,
 }
 
 impl RequestLimits {
     pub(super) fn new() -> Self {
-        let users = Cache::builder()
-            .max_capacity(USERS_MAX)
-            // A new user must get in, however many there are.
-            .eviction_policy(EvictionPolicy::lru())
-            .time_to_idle(USER_KEPT)
-            .build();
         Self {
             pages: Arc::new(Semaphore::new(PAGES_MAX)),
             pictures: Arc::new(Semaphore::new(PICTURES_MAX)),
-            users,
+            users: UserShares::new(PAGES_PER_USER_MAX),
         }
     }
 
@@ -59,8 +48,8 @@ impl RequestLimits {
         user: &UserId,
         until: Instant,
     ) -> Result<OwnedSemaphorePermit, TooManyRequests> {
-        let of_user = self.users.get_with_by_ref(user, || Arc::new(Semaphore::new(PAGES_PER_USER_MAX)));
-        permit(of_user, until).await
+        let place = timeout_at(until, self.users.place(user)).await;
+        place.ok().flatten().ok_or(TooManyRequests)
     }
 
     /// Permits to fetch a page.

@@ -18,7 +18,7 @@ async fn token(owner: &mut Client, bot: &str, scopes: &[&str]) -> String {
     owner.ask("create_bot_token", fields).await["token"].as_str().unwrap().to_owned()
 }
 
-async fn bot(owner: &mut Client, name: &str, scopes: &[&str]) -> String {
+pub(crate) async fn bot(owner: &mut Client, name: &str, scopes: &[&str]) -> String {
     owner.ask("create_bot", json!({ "bot": name, "display_name": "Build bot" })).await;
     token(owner, name, scopes).await
 }

@@ -1,12 +1,13 @@
 //! Uploading and reading files over HTTP, and sending them.
 
+use madang_test_support::ask_until;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, RANGE};
 use reqwest::{Method, Response, StatusCode};
 use serde_json::{Value, json};
 
 use crate::checked_http::Http;
 use crate::client::Client;
-use crate::node::TestNode;
+use crate::node::{LIMIT, TestNode};
 
 /// A PNG of 2 × 1 pixels.
 const PNG: &[u8] = &[
@@ -355,6 +356,33 @@ async fn a_forward_counts_for_who_forwards_it() {
     let file = json_of(upload(&node, &jun, &own, "own", "", &[9; 300]).await).await["file"].clone();
     send(&mut jun, &own, "own", "file", &file).await;
     assert_eq!(jun.refused("forward", forward).await, "too_large");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_files_of_bots_count_for_their_owner_also_after_a_bot_is_deleted() {
+    let node = TestNode::start_with(|config| config.files.user_bytes_max = 1_000).await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    let mut bots = Vec::new();
+    for name in ["first", "second"] {
+        let mut client = Client::open(&node).await;
+        client.token = crate::bots::bot(&mut minji, name, &["read", "send", "rooms"]).await;
+        client.connect(&client.token.clone()).await;
+        client.ask("join", json!({ "room": room })).await;
+        bots.push(client);
+    }
+    let file = json_of(upload(&node, &bots[0], &room, "a", "", &[1; 600]).await).await["file"].clone();
+    let sent = send(&mut bots[0], &room, "a", "file", &file).await;
+    let status = async |who: &Client| upload(&node, who, &room, "b", "", &[2; 600]).await.status();
+    assert_eq!([status(&minji).await, status(&bots[1]).await], [StatusCode::PAYLOAD_TOO_LARGE; 2]);
+
+    minji.ask("delete_bot", json!({ "bot": "first" })).await;
+    assert_eq!([status(&minji).await, status(&bots[1]).await], [StatusCode::PAYLOAD_TOO_LARGE; 2]);
+
+    minji.ask("delete", json!({ "room": room, "seq": sent["seq"] })).await;
+    ask_until("the file has left the quota", LIMIT, async || status(&bots[1]).await == StatusCode::CREATED)
+        .await;
+    assert_eq!(status(&minji).await, StatusCode::PAYLOAD_TOO_LARGE);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -26,6 +26,9 @@ pub(super) fn decide(
         BotOp::List { bot, bots_max } => list(scope, user, bot, *bots_max),
         BotOp::Unlist(bot) => Ok(unlist(scope, user, bot)?),
         BotOp::EndTokensOf(key) => Ok(revocation::tell_bots(scope, user, &RevokedTokens::MadeBy(*key))?),
+        BotOp::AddUploader { bot, instead_of, uploaders_max } => {
+            add_uploader(scope, user, (bot, instead_of.as_ref()), *uploaders_max)
+        }
         // Such an account is new: see `sign_up`.
         BotOp::Create { .. } => Ok(()),
         BotOp::AddToken { .. } | BotOp::SetCommands(_) if row.bot_owner().is_none() => {
@@ -89,6 +92,25 @@ fn list(
     Ok(scope.rows.save(table::BOTS, user, &row)?)
 }
 
+fn add_uploader(
+    scope: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    (bot, instead_of): (&UserId, Option<&UserId>),
+    uploaders_max: u16,
+) -> Result<(), CommandStop> {
+    let mut row = load(scope, owner)?;
+    if row.uploaders.contains(bot) {
+        return Ok(());
+    }
+    row.uploaders.retain(|listed| Some(listed) != instead_of);
+    if row.uploaders.len() >= usize::from(uploaders_max) {
+        let what = "bots with files, deleted ones included".to_owned();
+        return Err(Refusal::TooMany { what, max: u64::from(uploaders_max) }.into());
+    }
+    row.uploaders.push(bot.clone());
+    Ok(scope.rows.save(table::BOTS, owner, &row)?)
+}
+
 /// Takes a bot off its owner's list. Repeats change nothing.
 pub(crate) fn unlist(
     scope: &mut CommandScope<'_, '_>,
@@ -100,7 +122,7 @@ pub(crate) fn unlist(
     row.bots.retain(|listed| listed != bot);
     match row.bots.len() {
         same if same == before => Ok(()),
-        0 => {
+        0 if row.uploaders.is_empty() => {
             scope.rows.remove(table::BOTS, owner);
             Ok(())
         }

@@ -143,3 +143,18 @@ fn a_bot_accepts_every_invitation() {
     }
     assert_eq!(shard.effects(), [Effect::Accepted { room, bot: user("ci"), room_seq: 3 }]);
 }
+
+#[test]
+fn a_deleted_uploader_keeps_its_place_until_another_one_takes_it() {
+    let mut shard = with_bot();
+    let add = |bot, instead_of: Option<&str>| {
+        let instead_of = instead_of.map(user);
+        AccountOp::Bot(BotOp::AddUploader { bot: user(bot), instead_of, uploaders_max: 1 })
+    };
+    shard.ok("minji", add("ci", None));
+    shard.ok("minji", add("ci", None));
+    shard.ok("minji", AccountOp::Bot(BotOp::Unlist(user("ci"))));
+    assert!(matches!(shard.tell("minji", add("cd", None)), Err(Refusal::TooMany { max: 1, .. })));
+    shard.ok("minji", add("cd", Some("ci")));
+    assert!(matches!(shard.tell("minji", add("ci", None)), Err(Refusal::TooMany { max: 1, .. })));
+}

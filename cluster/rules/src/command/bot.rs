@@ -51,6 +51,16 @@ pub enum BotOp {
     /// End the tokens that this server key has made for the user's bots. From format 16 on.
     #[serde(rename = "6")]
     EndTokensOf(SessionId),
+    /// Count the files of a bot towards the user's quota. From format 16 on.
+    #[serde(rename = "7")]
+    AddUploader {
+        /// The bot.
+        bot: UserId,
+        /// A deleted bot without files, which gives up its place.
+        instead_of: Option<UserId>,
+        /// The most bots whose files are counted.
+        uploaders_max: u16,
+    },
 }
 
 impl BotOp {

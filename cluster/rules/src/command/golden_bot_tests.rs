@@ -14,6 +14,7 @@ fn commands_on_bots_keep_their_bytes() {
     check(BotOp::List { bot: user(), bots_max: 3 }, "81a13192a56d696e6a6903");
     check(BotOp::Unlist(user()), "81a132a56d696e6a69");
     check(BotOp::EndTokensOf(SessionId([2; 16])), &format!("81a136c410{}", "02".repeat(16)));
+    check(BotOp::AddUploader { bot: user(), instead_of: None, uploaders_max: 3 }, "81a13793a56d696e6a69c003");
     let (owner, names) = (user(), vec!["b".to_owned()]);
     check(BotOp::Create { owner, display_name: "B".into(), names }, "81a13393a56d696e6a69a14291a162");
     let scopes = [BotScope::Read].into_iter().collect();

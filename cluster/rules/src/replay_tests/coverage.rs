@@ -101,6 +101,7 @@ kinds! {
     "hear of a suspended owner": Op::Effect(Effect::OwnerSuspended { .. }),
     "hear of revoked tokens": Op::Effect(Effect::TokensRevoked { .. }),
     "end the tokens of a key": Op::User { op: AccountOp::Bot(BotOp::EndTokensOf(_)), .. },
+    "count the files of a bot": Op::User { op: AccountOp::Bot(BotOp::AddUploader { .. }), .. },
     "erase reactions and votes": Op::Sweep(SweepOp::Erase { .. }),
     "end the quotes of a report": Op::Sweep(SweepOp::EndQuotes { .. }),
     "hear of an accepted invitation": Op::Effect(Effect::Accepted { .. }),

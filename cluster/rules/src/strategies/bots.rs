@@ -16,6 +16,8 @@ pub(super) fn op() -> impl Strategy<Value = BotOp> {
         3 => (user(), 1..4_u16).prop_map(|(bot, bots_max)| BotOp::List { bot, bots_max }),
         1 => user().prop_map(BotOp::Unlist),
         1 => session().prop_map(BotOp::EndTokensOf),
+        1 => (user(), prop::option::of(user()), 1..3_u16)
+            .prop_map(|(bot, instead_of, uploaders_max)| BotOp::AddUploader { bot, instead_of, uploaders_max }),
         4 => (user(), names)
             .prop_map(|(owner, names)| BotOp::Create { owner, display_name: "b".into(), names }),
         2 => (session(), 1..4_u16).prop_map(|(session, tokens_max)| BotOp::AddToken {

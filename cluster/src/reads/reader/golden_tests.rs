@@ -198,7 +198,10 @@ fn queries_about_webhooks_and_bots() {
         WebhooksResponse::Targets(vec![(room, webhook)]),
         "81a331313081a1339192c41001010101010101010101010101010101c41002020202020202020202020202020202",
     );
-    response(WebhooksResponse::Bots(BotsRow { bots: vec![user] }), "81a331313081a1349191a56d696e6a69");
+    response(
+        WebhooksResponse::Bots(BotsRow { bots: vec![user], uploaders: Vec::new() }),
+        "81a331313081a1349191a56d696e6a69",
+    );
     response(WebhooksResponse::BotSuspensions(vec![SuspendedRow::default()]), "81a331313081a135919300a000");
 }
 

@@ -34,8 +34,8 @@ reads! {
         scope: of_shard(), many_rows: *limit > FEW_ROWS,
         read: |local| targets(local, *after, *limit);
 
-    /// See [`Self::bots`].
-    fn bots_row(user: &UserId) -> BotsRow,
+    /// A user's bots, and those that have uploaded files.
+    pub fn bots_row(user: &UserId) -> BotsRow,
         wire: "4" Bots(user: UserId) => "4" Bots,
         scope: of_user(user), many_rows: false,
         read: |local| Ok(local.load(table::BOTS, user)?.unwrap_or_default());

@@ -18,6 +18,7 @@ use super::jobs::{FileJob, detach};
 use super::nodes::{Holders, too_few};
 use super::wire::{FileReply, FileRequest, UploadAbout};
 use super::{ClusterFiles, FilesError, FilesShared, PICTURE_BYTES_MAX};
+use crate::shares;
 
 /// How long until other nodes are asked again whether they have stored a file.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
@@ -151,7 +152,8 @@ impl FilesShared {
 
     async fn prepare(&self, path: PathBuf, about: &UploadAbout) -> Result<CompleteUpload, FilesError> {
         let is_large = about.bytes > PICTURE_BYTES_MAX;
-        let _turn = if is_large { &self.preparing_large } else { &self.preparing }.take(&about.user).await;
+        let holder = shares::holder_of(&self.cluster, &about.user).await;
+        let _turn = if is_large { &self.preparing_large } else { &self.preparing }.take(&holder).await;
         let (name, declared_type) = (about.name.clone(), about.declared_type.clone());
         self.working(move |store| {
             let upload = UploadedFile { path: &path, name: &name, declared_type: &declared_type };

@@ -70,21 +70,21 @@ impl OpenUploads {
 }
 
 impl ClusterFiles {
-    /// Counts an upload before it begins. The user's unfinished uploads may have `bytes_max` together.
+    /// Counts an upload before it begins. The unfinished uploads of the quota's holder may have `bytes_max` together.
     pub(crate) async fn reserve_upload(
         &self,
         file: FileId,
-        about: &UploadAbout,
+        (holder, about): (&UserId, &UploadAbout),
         bytes_max: u64,
     ) -> Result<(), UploadExcess> {
-        let (room, user, bytes, at_ms) = (about.room, about.user.clone(), about.bytes, about.at_ms);
+        let (room, user, bytes, at_ms) = (about.room, holder.clone(), about.bytes, about.at_ms);
         let (open, new) = (&self.0.open_uploads, OpenUpload { file, room, user, bytes, at_ms });
         if open.add(new.clone(), bytes_max).is_ok() {
             return Ok(());
         }
         // This node is not told when an upload expires, or ends at nodes that hold a room which it does not.
         let mut looks = Vec::new();
-        for upload in open.begun_before(&about.user, at_ms.saturating_sub(BEGUN_WITHIN_MS)) {
+        for upload in open.begun_before(holder, at_ms.saturating_sub(BEGUN_WITHIN_MS)) {
             looks.push(self.forget_if_gone(upload.room, upload.file));
         }
         join_all(looks).await;

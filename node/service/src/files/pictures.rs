@@ -12,6 +12,7 @@ use madang_storage::FileStore;
 
 use super::nodes::Holders;
 use super::{ClusterFiles, FilesError, UploadWriter};
+use crate::shares;
 
 const HEIC: &str = "this is a HEIC picture, which most browsers do not show: send it as JPEG";
 const NO_PICTURE: &str = "this cannot be shown: send a JPEG, PNG, GIF or WebP of up to 64 megapixels";
@@ -37,7 +38,8 @@ impl ClusterFiles {
         shard: ShardId,
     ) -> Result<PictureRow, FilesError> {
         let (stored, mime) = {
-            let _turn = self.0.preparing.take(by).await;
+            let holder = shares::holder_of(&self.0.cluster, by).await;
+            let _turn = self.0.preparing.take(&holder).await;
             self.0.working(move |store| keep_thumbnail(store, &picture)).await?
         };
         if self.0.bucket.is_some() {

@@ -2,6 +2,7 @@
 //! that names them exists.
 
 pub(crate) mod forwards;
+mod quota;
 pub(crate) mod reading;
 pub(crate) mod reported;
 pub(crate) mod uploads;

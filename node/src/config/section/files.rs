@@ -14,7 +14,7 @@ section! {
     Files = "files" {
         /// The maximum size of one file. 0: uploads are switched off.
         file_bytes_max: u64 = GIB, number("bytes", 0, FILE_BYTES_MAX), Restart, Rule(Lowest), Common;
-        /// The quota for all files of one user. 0: no limit.
+        /// The quota for all files of one user and her bots, deleted bots included. 0: no limit.
         user_bytes_max: u64 = 20 * GIB, number("bytes", 0, USER_BYTES_MAX), Restart, Rule(LowestLimit), Common;
         /// The quota for all files in the cluster. Each file is counted once, however many nodes store it. 0: no limit.
         cluster_bytes_max: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart, Rule(LowestLimit);

@@ -3,13 +3,14 @@
 //! Files come from strangers, so no answer can run anything in a browser: the type is known to be harmless, the
 //! policy allows nothing, and everything but pictures, sound and videos is a download.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use actix_web::body::SizedStream;
 use actix_web::http::header::{self, ByteRangeSpec, EntityTag, Header, IfNoneMatch, Range};
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
-use futures_util::{Stream, stream};
+use futures_util::{Stream, StreamExt, stream};
 use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use madang_model::row::{FileRow, PreviewSize, StoredFile};
 use madang_protocol::operation::BotAccess;
@@ -17,6 +18,7 @@ use madang_protocol::{ApiError, ErrorKind};
 use madang_service::auth::FileAddress;
 use madang_service::files::FileReader;
 use madang_service::service::caller::Caller;
+use madang_service::shares::UserTurns;
 use serde::Deserialize;
 
 use super::{ADMITTED_LIKE, FileResponse, answer, headers, operations, room_and_file, session};
@@ -61,7 +63,8 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
     let _permit = admit(request, state, &asked).await?;
     let (room, file) = room_and_file(path)?;
     let caller = who(request, state, &asked, (room, file)).await?;
-    let service = operations(state)?.service();
+    let operations = operations(state)?;
+    let service = operations.service();
     let row = service.file(&caller, room, file).await.map_err(|error| file_error(&error))?;
     let (stored, mime) = choose(&row, &asked.size)?;
     let tag = EntityTag::new_strong(stored.hash.to_string());
@@ -87,7 +90,7 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
         None => (0, stored.bytes, HttpResponse::Ok()),
     };
     // Opened first: once the head of the answer is sent, an error can only break the line.
-    let reader = service.open_file(room, stored, from..to).await.map_err(|error| file_error(&error))?;
+    let reader = operations.in_turn(&caller, Box::pin(service.open_file(room, stored, from..to))).await?;
     let shown = ["image/", "audio/", "video/"].iter().any(|kind| mime.starts_with(kind));
     let kind = if shown && asked.download.is_empty() { "inline" } else { "attachment" };
     if let Some(disposition) = headers::disposition(kind, &row.details.name) {
@@ -100,7 +103,16 @@ async fn send(request: &HttpRequest, path: &(String, String), state: &HttpState)
         .insert_header((header::CONTENT_SECURITY_POLICY, POLICY))
         .insert_header(ANY_PAGE)
         .content_type(mime);
-    Ok(response.body(SizedStream::new(to - from, parts(reader))))
+    let body = in_turns(parts(reader), Arc::clone(operations.turns()), service.share_holder(&caller).await);
+    Ok(response.body(SizedStream::new(to - from, body)))
+}
+
+/// Reads each part in a turn of the user. A client that is slow to take it holds no turn.
+fn in_turns<T>(parts: impl Stream<Item = T>, turns: Arc<UserTurns>, user: UserId) -> impl Stream<Item = T> {
+    stream::unfold((Box::pin(parts), turns, user), async |(mut parts, turns, user)| {
+        let part = turns.request(&user, parts.next()).await?;
+        Some((part, (parts, turns, user)))
+    })
 }
 
 /// A signed address is put off instead of refused: a browser does not retry, but shows a broken picture.

@@ -1,5 +1,6 @@
 //! Opens a session: subscribes it to its user's rooms, pushes what it missed, and answers `connect` with a cursor.
 
+use std::pin::pin;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -69,7 +70,6 @@ impl SessionShared {
             return;
         };
         hub.hold(key);
-        self.link.count_for(&caller.user);
         self.parts.presence.opened(&caller.user, caller.session);
         self.parts.hubs.user_came(&caller.user);
         self.parts.operations.service().device_connected(&caller);
@@ -78,7 +78,10 @@ impl SessionShared {
         *self.place.borrow_mut() = Some(HubRegistration { key, caller: caller.clone(), _token_watch });
         let live = Rc::clone(self);
         self.link.spawn(async move {
-            if let Err(error) = live.open(id, (&caller, rooms), cursor.as_deref(), permit).await {
+            let holder = live.parts.operations.service().share_holder(&caller).await;
+            live.link.count_for(&holder);
+            let opening = pin!(live.open(id, (&caller, rooms), cursor.as_deref(), permit));
+            if let Err(error) = live.parts.operations.turns().request(&holder, opening).await {
                 tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                 let close = match error {
                     ServiceError::Unauthenticated(_) => Close::REVOKED,

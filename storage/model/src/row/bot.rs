@@ -4,13 +4,22 @@ use serde::{Deserialize, Serialize};
 
 use super::Row;
 use crate::id::UserId;
+use crate::serialize_row;
 
 /// The bots of a user, kept in the user's shard. There are few, so one row holds them.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct BotsRow {
     /// The bots, oldest first. The account of the newest one may still have to be created.
     pub bots: Vec<UserId>,
+    /// The bots that have uploaded files, oldest first. A deleted one stays, as its files do. From format 16 on.
+    #[serde(default)]
+    pub uploaders: Vec<UserId>,
 }
+
+serialize_row! { BotsRow {
+    bots;
+    uploaders if !uploaders.is_empty(),
+} }
 
 impl Row for BotsRow {}
 

@@ -6,7 +6,8 @@ use crate::id::{LinkId, RoomId};
 
 #[test]
 fn bots_and_their_tokens_keep_their_bytes() {
-    check(BotsRow { bots: vec![user()] }, "9191a56d696e6a69");
+    check(BotsRow { bots: vec![user()], uploaders: Vec::new() }, "9191a56d696e6a69");
+    check(BotsRow { bots: Vec::new(), uploaders: vec![user()] }, "929091a56d696e6a69");
     let state = AccountState::Bot { owner: user() };
     let (display_name, password_hash) = ("B".into(), String::new());
     let bot = UserRow {

@@ -242,6 +242,15 @@ impl Service {
         }
     }
 
+    /// The user whose share of the node the caller uses. A user's bot counts as its owner.
+    pub async fn share_holder(&self, caller: &Caller) -> UserId {
+        if !caller.is_bot() {
+            return caller.user.clone();
+        }
+        // Boxed, so that this rare path does not enlarge the future of every request.
+        Box::pin(self.0.bot_holders.of(&self.0.cluster, &caller.user)).await
+    }
+
     /// The tokens of a bot of the caller, oldest first.
     pub async fn bot_tokens(&self, caller: &Caller, OfBot { bot }: OfBot) -> Result<BotTokens, ServiceError> {
         self.check_owns(caller, &bot).await?;

@@ -10,6 +10,7 @@ use madang_rules::command::{FileOp, Refusal, RoomOp};
 use madang_rules::room::secret::SECRET_FILE_NAME;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
+use super::quota::FileQuota;
 use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
@@ -57,14 +58,16 @@ impl Service {
             return Err(ServiceError::RefusedBecause { refusal: Refusal::SecretRoom, why });
         }
         self.0.cluster.check_space(self.0.cluster.slots().of_room(&room))?;
-        let bytes_left = self.check_file_limits(caller, bytes).await?;
+        self.check_file_size(bytes)?;
+        let FileQuota { holder, bytes_left } = self.check_file_sums(caller, bytes).await?;
         for text in [&mut name, &mut declared_type] {
             text.truncate(text.floor_char_boundary(NAME_BYTES_MAX));
         }
         let file = FileId(fresh_id(self.now_ms()));
         let (user, at_ms) = (caller.user.clone(), self.now_ms());
         let about = UploadAbout { room, user, bytes, name, declared_type, at_ms, metadata };
-        self.0.files.reserve_upload(file, &about, bytes_left).await.map_err(|excess| match excess {
+        let reserved = self.0.files.reserve_upload(file, (&holder, &about), bytes_left).await;
+        reserved.map_err(|excess| match excess {
             UploadExcess::Count(limit) => {
                 ServiceError::TooLarge { what: "the number of your unfinished uploads", limit }
             }
@@ -135,47 +138,12 @@ impl Service {
         Ok(())
     }
 
-    async fn check_file_limits(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
-        let file_bytes_max = self.file_bytes_max();
-        if bytes > file_bytes_max {
-            return Err(ServiceError::TooLarge {
-                what: "the size of the file in bytes",
-                limit: file_bytes_max,
-            });
+    fn check_file_size(&self, bytes: u64) -> Result<(), ServiceError> {
+        let limit = self.file_bytes_max();
+        if bytes > limit {
+            return Err(ServiceError::TooLarge { what: "the size of the file in bytes", limit });
         }
-        self.check_file_sums(caller, bytes).await
-    }
-
-    /// Refuses if so many bytes more would exceed what the caller's files, or all files, may take. Concurrent uploads
-    /// may exceed the sums a little: they only bound the disk. Answers what the caller's files leave of the quota.
-    pub(crate) async fn check_file_sums(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
-        let (user_bytes_max, cluster_bytes_max) = (self.user_bytes_max(), self.0.options.cluster_bytes_max);
-        let mut bytes_left = u64::MAX;
-        if user_bytes_max > 0 {
-            let used = self.readers().of_user(&caller.user).await?.file_bytes_of(&caller.user).await?;
-            if used.saturating_add(bytes) > user_bytes_max {
-                let what = "the size of all your files together";
-                return Err(ServiceError::TooLarge { what, limit: user_bytes_max });
-            }
-            bytes_left = user_bytes_max.saturating_sub(used);
-        }
-        if cluster_bytes_max > 0 {
-            let used = self.read_across_splits(|| self.bytes_of_all_files()).await?;
-            if used.saturating_add(bytes) > cluster_bytes_max {
-                let what = "the size of all files on this server together";
-                return Err(ServiceError::TooLarge { what, limit: cluster_bytes_max });
-            }
-        }
-        Ok(bytes_left)
-    }
-
-    /// Only the sum of all shards means something: a new shard's files stay in the total of its parent.
-    pub(crate) async fn bytes_of_all_files(&self) -> Result<u64, ServiceError> {
-        let (readers, mut bytes) = (self.readers(), 0_u64);
-        for shard in readers.shards() {
-            bytes = bytes.wrapping_add(readers.of(shard).await?.file_bytes().await?);
-        }
-        Ok(bytes)
+        Ok(())
     }
 }
 
