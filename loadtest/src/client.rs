@@ -46,7 +46,7 @@ pub use error::{ClientError, CloseReason, ServerError};
 pub use follow::{Follower, PushedEvent};
 pub use frame::{Answer, Heard, ServerPush};
 pub use history::{PAGE_MAX, read_log_backwards, read_log_forwards};
-pub use http::{ClientFile, HttpClient, Session, UploadStep};
+pub use http::{ClientFile, DocumentedRoute, HttpClient, Routes, Session, UploadStep};
 pub use lane::{LaneSend, SendLane};
 pub use model::{
     ClientEvent, ClientEventKind, ClientFoundPage, ClientHistoryPage, ClientMembership, ClientPage,

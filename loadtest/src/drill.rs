@@ -40,6 +40,7 @@ pub mod life;
 pub mod lists;
 pub mod live;
 pub mod members;
+pub mod neighbour;
 pub mod notifications;
 pub mod proportion;
 pub mod recovery;

@@ -48,6 +48,7 @@ pub mod replay;
 pub mod report;
 pub mod run_outcome;
 pub mod scenario;
+pub mod scripted_request;
 pub mod search;
 pub mod spike;
 pub mod user_socket;

@@ -16,4 +16,5 @@ mod report;
 
 mod run;
 
+pub(crate) use photo::photo;
 pub use run::{MediaArgs, run};

@@ -8,8 +8,8 @@ use clap::{Args, Subcommand};
 use super::row::RowArgs;
 use crate::drill::{
     DrillFigures, DrillReport, DrillSetting, aged, cost, everybody, failover, far, gateways, grow, headline,
-    idle, life, lists, live, members, notifications, proportion, recovery, rolling, scale, slow, split,
-    steady, storm,
+    idle, life, lists, live, members, neighbour, notifications, proportion, recovery, rolling, scale, slow,
+    split, steady, storm,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
@@ -50,6 +50,14 @@ enum DrillName {
     Storm(DrillCommand<storm::StormArgs>),
     /// Measure what members of a busy room cost who never read from their connections
     Slow(DrillCommand<slow::SlowArgs>),
+    /// Have one account call every operation as fast as it may, while others chat, and measure the harm of each
+    ///
+    /// The account has much data, and sends the largest input. The nodes have their default limits, which also hold for
+    /// this machine's address. Each round repeats an operation, or one and its undoing, and lasts until the nodes are
+    /// quiet again. It begins with what earlier rounds have left of the account's bursts. `CPU` is that of all
+    /// nodes for each request that is done or has failed, without what the others' messages take. `memory` is
+    /// the most that a node has grown in the round. The others send 100 messages a second.
+    Neighbour(DrillCommand<neighbour::NeighbourArgs>),
     /// Send many notifications through a push service that is slow and often fails
     Notifications(DrillCommand<notifications::NotificationsArgs>),
     /// Fill a node, kill it with -9 while clients send, and measure how long its restart takes at each size
@@ -132,6 +140,7 @@ impl DrillArgs {
             DrillName::Idle(command) => command.run(row, knobs, idle::run).await,
             DrillName::Storm(command) => command.run(row, knobs, storm::run).await,
             DrillName::Slow(command) => command.run(row, knobs, slow::run).await,
+            DrillName::Neighbour(command) => command.run(row, knobs, neighbour::run).await,
             DrillName::Notifications(command) => command.run(row, knobs, notifications::run).await,
             DrillName::Recovery(command) => command.run(row, knobs, recovery::run).await,
             DrillName::Split(command) => command.run(row, knobs, split::run).await,

@@ -1,6 +1,7 @@
 //! The operations of the protocol over HTTP.
 
 mod files;
+mod routes;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,6 +18,7 @@ use super::operations::{NewRoomOptions, SendMessage, history_fields};
 use super::{transport, trust};
 
 pub use files::{ClientFile, UploadStep};
+pub use routes::{DocumentedRoute, Routes};
 
 /// Answer to `sign_up` and `login`.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

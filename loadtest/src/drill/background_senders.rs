@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
@@ -25,6 +25,7 @@ const TEXT: &str = "Is anybody else having trouble today?";
 struct Said {
     due: Instant,
     took: Duration,
+    is_refused: bool,
 }
 
 /// What one of them said.
@@ -39,6 +40,8 @@ struct Monologue {
 pub(super) struct Talked {
     /// How long acks took, for each span of time that was asked for.
     pub(super) acks: Vec<LatencySummary>,
+    /// The messages that were refused with `overloaded`, for each span.
+    pub(super) refused: Vec<u64>,
     /// Where the log of each of their rooms ends.
     pub(super) ends: BTreeMap<String, u64>,
 }
@@ -77,23 +80,35 @@ impl Talkers {
         Ok(Self { hush, running })
     }
 
-    /// They end; how long acks took of what was due in each of these spans of time.
-    pub(super) async fn end(mut self, spans: &[(Instant, Instant)]) -> anyhow::Result<Talked> {
+    /// They end; how long acks took of what was due in each of these spans of time. Errors: also if one was refused.
+    pub(super) async fn end(self, spans: &[(Instant, Instant)]) -> anyhow::Result<Talked> {
+        let talked = self.end_with_refusals(spans).await?;
+        let refused: u64 = talked.refused.iter().sum();
+        ensure!(refused == 0, "{refused} messages of the talkers were refused with `overloaded`");
+        Ok(talked)
+    }
+
+    /// The same for a drill in which refusals are a figure.
+    pub(super) async fn end_with_refusals(mut self, spans: &[(Instant, Instant)]) -> anyhow::Result<Talked> {
         self.hush.send_replace(true);
-        let mut all = vec![Latencies::default(); spans.len()];
-        let mut talked = Talked::default();
+        let (mut ends, mut all) = (BTreeMap::new(), Vec::new());
         while let Some(talk) = self.running.join_next().await {
             let Monologue { room, last_seq, said } = talk.context("a talker")??;
-            talked.ends.insert(room, last_seq);
-            for Said { due, took } in said {
-                for ((from, to), latencies) in spans.iter().zip(&mut all) {
-                    if (*from..*to).contains(&due) {
-                        latencies.record(took);
-                    }
+            ends.insert(room, last_seq);
+            all.extend(said);
+        }
+        let mut talked = Talked { ends, ..Talked::default() };
+        for (from, to) in spans {
+            let (mut acks, mut refused) = (Latencies::default(), 0);
+            for said in all.iter().filter(|said| (*from..*to).contains(&said.due)) {
+                match said.is_refused {
+                    true => refused += 1,
+                    false => acks.record(said.took),
                 }
             }
+            talked.acks.push(acks.summary());
+            talked.refused.push(refused);
         }
-        talked.acks = all.iter().map(Latencies::summary).collect();
         Ok(talked)
     }
 }
@@ -111,8 +126,12 @@ async fn talk(
         tokio::time::sleep_until(due.into()).await;
         let cid = said.len().to_string();
         let message = SendMessage { room: &room, cid: &cid, text: TEXT, after: None };
-        last_seq = connection.send(message, PATIENCE).await.context("a talker's message")?.seq;
-        said.push(Said { due, took: due.elapsed() });
+        let sent = connection.send(message, PATIENCE).await;
+        let is_refused = sent.as_ref().is_err_and(|error| error.is("overloaded"));
+        if !is_refused {
+            last_seq = sent.context("a talker's message")?.seq;
+        }
+        said.push(Said { due, took: due.elapsed(), is_refused });
         due += TALK_EVERY;
     }
     Ok(Monologue { room, last_seq, said })

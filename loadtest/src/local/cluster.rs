@@ -79,8 +79,7 @@ impl LocalCluster {
         let nodes = (1..).zip(&addresses).map(node).collect();
         let http = http_builder()?.timeout(ASK_WITHIN).build()?;
         let peers = addresses.iter().map(|address| address.peer.to_string()).collect();
-        let settings =
-            settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let settings = owned(settings);
         let mut cluster = Self { madang: madang.to_owned(), nodes, addresses, peers, settings, http, home };
         if files == KeepFiles::Yes {
             cluster.keep_files();
@@ -92,6 +91,17 @@ impl LocalCluster {
     pub fn keep_files(&mut self) {
         self.home.disable_cleanup(true);
         eprintln!("the nodes' data and logs stay in {}", self.home.path().display());
+    }
+
+    /// From their next start on all nodes have these settings in place of those that they were prepared with.
+    pub(crate) fn replace_settings(&mut self, settings: &[(&str, &str)]) {
+        for node in &mut self.nodes {
+            for (variable, _) in &self.settings {
+                node.relaunch(|launch| launch.without(variable));
+            }
+            node.relaunch(|launch| launch.with(settings.iter().copied()));
+        }
+        self.settings = owned(settings);
     }
 
     /// From their next start on all nodes speak TLS with clients, each with a certificate of its own, which the
@@ -408,4 +418,8 @@ impl LocalCluster {
     fn node(&mut self, index: usize) -> anyhow::Result<&mut LocalNode> {
         self.nodes.get_mut(index).with_context(|| format!("there is no node {}", index + 1))
     }
+}
+
+fn owned(settings: &[(&str, &str)]) -> Vec<(String, String)> {
+    settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()
 }

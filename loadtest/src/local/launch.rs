@@ -79,8 +79,14 @@ impl Launch {
 
     /// With nothing said about who may sign up.
     #[must_use]
-    pub fn with_default_sign_up(mut self) -> Self {
-        self.settings.retain(|(name, _)| name != SIGN_UP);
+    pub fn with_default_sign_up(self) -> Self {
+        self.without(SIGN_UP)
+    }
+
+    /// With the default of the setting that has this variable.
+    #[must_use]
+    pub(super) fn without(mut self, variable: &str) -> Self {
+        self.settings.retain(|(name, _)| name != variable);
         self
     }
 

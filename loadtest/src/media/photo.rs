@@ -12,7 +12,7 @@ const BLOCK_WORDS: usize = 5;
 const VALUES: u64 = 0x7777_7777;
 
 /// A photo of about so many bytes. Each seed above 0 gives another one.
-pub(super) fn photo(bytes: usize, seed: u64) -> Vec<u8> {
+pub(crate) fn photo(bytes: usize, seed: u64) -> Vec<u8> {
     let squares = (bytes / SQUARE_BYTES).max(1);
     // Four to three.
     let down = (squares * 3 / 4).isqrt().max(1);

@@ -171,6 +171,14 @@ mod further_runs {
     }
 
     #[test]
+    fn the_bad_neighbour_has_a_round_for_every_operation_and_each_does_what_its_lines_say() {
+        let report = drill("neighbour --size 40 --round-ms 1");
+        let rounds = report["rounds"].as_array().unwrap();
+        let threads = rounds.iter().find(|round| round["operations"] == "threads").unwrap();
+        assert_eq!((&threads["done"], &threads["errors"]), (&json!(4), &json!({})), "{threads}");
+    }
+
+    #[test]
     fn the_listeners_of_the_drill_gateways_miss_nothing() {
         let report = drill("gateways --gateways 2 --few 50 --many 200 --turns 1 --warm-up 1 --duration 2");
         for (turn, connections) in [(&report["turns"][0], 100), (&report["turns"][1], 400)] {

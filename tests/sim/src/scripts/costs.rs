@@ -13,6 +13,7 @@ use std::net::TcpListener;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_loadtest::scripted_request::filled;
 use madang_model::id::UserId;
 use madang_model::row::BotScope;
 use madang_protocol::Operation;
@@ -20,7 +21,7 @@ use madang_service::service::operators::client::{create_key, delete};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use self::caller::{Caller, filled};
+use self::caller::Caller;
 use self::table::{Growth, Line, Step, Table};
 use crate::node::MAILED;
 use crate::script::{Script, ScriptSetup, SimCluster, millis};
@@ -173,16 +174,16 @@ impl<'a> Round<'a> {
             Step::Request(request) => request,
         };
         self.saved["mailed"] = json!(MAILED.lock().expect("no panic").as_str());
-        let numbers: Vec<usize> = (0..if request.is_repeated { self.size } else { 1 }).collect();
+        let numbers: Vec<usize> = (0..if line.is_repeated { self.size } else { 1 }).collect();
         for numbers in numbers.chunks(REQUESTS_AT_ONCE) {
             let (caller, saved) = (self.caller, &self.saved);
             let responses = join_all(numbers.iter().map(|number| caller.call(request, *number, saved))).await;
             for (number, response) in numbers.iter().zip(responses) {
-                match (response, request.saved_as) {
+                match (response, request.saved_name(*number)) {
                     (Ok(response), name) => {
                         self.saved[LAST_RESPONSE] = response.clone();
                         if let Some(name) = name {
-                            self.saved[table::numbered(name, *number)] = response;
+                            self.saved[name] = response;
                         }
                     }
                     (Err(why), _) => return complain(format!("{line} fails at size {}: {why}", self.size)),
@@ -192,7 +193,7 @@ impl<'a> Round<'a> {
     }
 
     async fn delete_account(&self, line: &Line, user: &str) {
-        let user = UserId::parse(&filled(user, 0, &self.saved).expect("a user")).expect("a user id");
+        let user = UserId::parse(&filled(user, 0, &[&self.saved]).expect("a user")).expect("a user id");
         if !matches!(delete(&self.cluster.operator(), user).await, Ok(Ok(()))) {
             complain(format!("{line} fails at size {}", self.size));
         }

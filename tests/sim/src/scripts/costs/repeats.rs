@@ -30,7 +30,7 @@ pub(super) async fn check(cluster: SimCluster, table: &Table) {
         round.take_step(line).await;
         round.wait_until_quiet(line).await;
         let (Step::Request(request), Some(_)) = (&line.step, line.growth) else { continue };
-        let operation = Operation::from_name(request.operation).expect("an operation");
+        let operation = Operation::from_name(&request.operation).expect("an operation");
         let is_repeated = match operation.repeatable() {
             Repeatable::No => operation == CONTROL,
             Repeatable::Yes => true,

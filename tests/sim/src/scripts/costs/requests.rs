@@ -10,7 +10,7 @@ use madang_service::auth::SessionToken;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use super::caller::{Caller, filled};
+use super::caller::Caller;
 use super::table::{Line, Step, Table};
 use super::{LAST_RESPONSE, QUIET_FOR, QUIET_TRIES_MAX, Round, TIMES};
 use crate::script::{Script, ScriptSetup, SimCluster};
@@ -77,9 +77,8 @@ fn named_shards(round: &Round<'_>, line: &Line) -> BTreeSet<ShardId> {
     let (slots, saved) = (round.cluster.slots(), &round.saved);
     let mut shards = BTreeSet::from([slots.staff_shard(), slots.of_user(&UserId::of_server())]);
     let Step::Request(request) = &line.step else { return shards };
-    let fields =
-        filled(request.fields, 0, saved).ok().and_then(|text| text.parse::<Value>().ok()).unwrap_or_default();
-    let token = request.caller.map_or(&fields["token"], |caller| &saved[caller]["token"]);
+    let fields = request.filled_fields(0, &[saved]).map(Value::Object).unwrap_or_default();
+    let token = request.caller.as_ref().map_or(&fields["token"], |caller| &saved[caller]["token"]);
     shards.extend(
         token
             .as_str()

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::time::Duration;
 
+use madang_loadtest::scripted_request::{ScriptedRequest, cut, word};
+
 #[derive(Default)]
 pub(super) struct Table {
     /// How often an `each` line runs in the small world.
@@ -17,6 +19,7 @@ pub(super) struct Line {
     /// Its place in the file, from 1.
     number: usize,
     pub(super) step: Step,
+    pub(super) is_repeated: bool,
     /// `None`: the line only prepares something.
     pub(super) growth: Option<Growth>,
     /// `None`: it concerns only the nodes of the users and rooms that it names.
@@ -31,20 +34,10 @@ pub(super) struct Reach {
 }
 
 pub(super) enum Step {
-    Request(TableRequest),
+    Request(ScriptedRequest),
     Wait(Duration),
     /// The operator deletes this account.
     Delete(&'static str),
-}
-
-/// All texts but the operation may have placeholders.
-pub(super) struct TableRequest {
-    pub(super) is_repeated: bool,
-    /// The name of the saved response that has the token. `None`: the request has no token.
-    pub(super) caller: Option<&'static str>,
-    pub(super) operation: &'static str,
-    pub(super) fields: &'static str,
-    pub(super) saved_as: Option<&'static str>,
 }
 
 #[derive(Clone, Copy)]
@@ -86,31 +79,20 @@ impl Line {
             _ if growth == "flat" => Growth::Flat,
             _ => panic!("line {number} must end with `=> flat` or `=> grows with WHAT: WHY`"),
         });
+        let is_repeated = word(step).0 == "each";
         let step = match word(step) {
             ("wait", seconds) => Step::Wait(Duration::from_secs(seconds.parse().expect(line))),
             ("delete", user) => Step::Delete(user),
-            ("each", request) => {
-                Step::Request(TableRequest { is_repeated: true, ..TableRequest::parse(request) })
-            }
-            _ => Step::Request(TableRequest::parse(step)),
+            ("each", request) => Step::Request(ScriptedRequest::parse(request)),
+            _ => Step::Request(ScriptedRequest::parse(step)),
         };
-        Self { number, step, growth, reach }
+        Self { number, step, is_repeated, growth, reach }
     }
 
     /// Whether it counts the rows of this operation.
     pub(super) fn counts(&self, operation: &str) -> bool {
         self.growth.is_some()
             && matches!(&self.step, Step::Request(request) if request.operation == operation)
-    }
-}
-
-impl TableRequest {
-    fn parse(text: &'static str) -> Self {
-        let (text, saved_as) = cut(text, " -> ");
-        let (caller, rest) = word(text);
-        let (operation, fields) = word(rest);
-        let fields = if fields.is_empty() { "{}" } else { fields };
-        Self { is_repeated: false, caller: (caller != "-").then_some(caller), operation, fields, saved_as }
     }
 }
 
@@ -127,7 +109,7 @@ impl Growth {
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = match &self.step {
-            Step::Request(request) => request.operation,
+            Step::Request(request) => request.operation.as_str(),
             Step::Wait(_) => "wait",
             Step::Delete(_) => "delete",
         };
@@ -142,19 +124,4 @@ impl fmt::Display for Growth {
             Self::With(what) => write!(f, "grows with {what}"),
         }
     }
-}
-
-/// Fills in the number of the repetition.
-pub(super) fn numbered(text: &str, number: usize) -> String {
-    text.replace("<n>", &number.to_string())
-}
-
-/// The first word, and the rest.
-fn word(text: &str) -> (&str, &str) {
-    let (first, rest) = cut(text, " ");
-    (first, rest.unwrap_or_default())
-}
-
-fn cut<'a>(text: &'a str, mark: &str) -> (&'a str, Option<&'a str>) {
-    text.split_once(mark).map_or((text, None), |(before, after)| (before.trim(), Some(after.trim())))
 }
