@@ -42,6 +42,8 @@ pub(super) struct Talked {
     pub(super) acks: Vec<LatencySummary>,
     /// The messages that were refused with `overloaded`, for each span.
     pub(super) refused: Vec<u64>,
+    /// The same at any time, also outside the spans.
+    refused_in_all: usize,
     /// Where the log of each of their rooms ends.
     pub(super) ends: BTreeMap<String, u64>,
 }
@@ -83,7 +85,7 @@ impl Talkers {
     /// They end; how long acks took of what was due in each of these spans of time. Errors: also if one was refused.
     pub(super) async fn end(self, spans: &[(Instant, Instant)]) -> anyhow::Result<Talked> {
         let talked = self.end_with_refusals(spans).await?;
-        let refused: u64 = talked.refused.iter().sum();
+        let refused = talked.refused_in_all;
         ensure!(refused == 0, "{refused} messages of the talkers were refused with `overloaded`");
         Ok(talked)
     }
@@ -97,7 +99,8 @@ impl Talkers {
             ends.insert(room, last_seq);
             all.extend(said);
         }
-        let mut talked = Talked { ends, ..Talked::default() };
+        let refused_in_all = all.iter().filter(|said| said.is_refused).count();
+        let mut talked = Talked { ends, refused_in_all, ..Talked::default() };
         for (from, to) in spans {
             let (mut acks, mut refused) = (Latencies::default(), 0);
             for said in all.iter().filter(|said| (*from..*to).contains(&said.due)) {

@@ -78,7 +78,8 @@ impl Requester {
             return Ok(Value::Null);
         }
         let route = self.routes.get(operation);
-        if let Some(connection) = connection.filter(|_| route.is_none_or(|route| route.is_command)) {
+        let is_command = route.is_none_or(|route| route.is_command);
+        if is_command && let Some(connection) = connection {
             if script.saved_as.is_some() {
                 return connection.call(operation, fields, PATIENCE).await;
             }

@@ -141,11 +141,11 @@ impl<'a> RoundLoad<'a> {
         filled: &FilledRequest<'_>,
         number: usize,
     ) -> Result<Value, ClientError> {
-        let is_of_account = request.caller.as_deref() == Some(ACCOUNT);
-        let Some(slot) = self.connections.get(number % self.connections.len()).filter(|_| is_of_account)
-        else {
+        if request.caller.as_deref() != Some(ACCOUNT) {
             return self.requester.send(filled, number, None).await;
-        };
+        }
+        let slot = self.connections.get(number % self.connections.len());
+        let slot = slot.ok_or_else(|| ClientError::Local("the account has no connection".to_owned()))?;
         let connection = {
             let mut connection = slot.lock().await;
             // The node closes a connection that falls behind with reading.
