@@ -46,9 +46,12 @@ fn configures(change: &RoomChange) -> bool {
         slow_mode_s,
         places_max,
         retention,
+        is_frozen,
+        signals,
     } = change;
     let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
-    !features.is_empty() || !rights.is_empty() || is_limited
+    let is_for_crowd = is_frozen.is_some() || signals.is_some();
+    !features.is_empty() || !rights.is_empty() || is_limited || is_for_crowd
 }
 
 /// The audited action behind an event that a key has caused as `user`. It names the member whom the event is about, or else
@@ -71,6 +74,7 @@ pub(super) fn event_by_key(
         EventBody::Unbanned { target } => (ServerAct::MemberUnbanned, target, seq),
         EventBody::Muted { target, until: Until::OVER } => (ServerAct::MemberUnmuted, target, seq),
         EventBody::Muted { target, .. } => (ServerAct::MemberMuted, target, seq),
+        EventBody::Named { target } => (ServerAct::RoomChanged, target, seq),
         EventBody::Archived => (ServerAct::RoomArchived, user, seq),
         EventBody::Unarchived => (ServerAct::RoomUnarchived, user, seq),
         EventBody::Edited { target, .. }

@@ -7,9 +7,12 @@ mod account_guard;
 mod account_link;
 mod bot;
 mod contacts;
+mod crowd;
 mod file;
 #[cfg(test)]
 mod golden_bot_tests;
+#[cfg(test)]
+mod golden_crowd_tests;
 #[cfg(test)]
 mod golden_import_tests;
 #[cfg(test)]
@@ -61,6 +64,7 @@ pub use account_guard::{Announcement, GuardOp};
 pub use account_link::AccountLinkOp;
 pub use bot::BotOp;
 pub use contacts::ContactOp;
+pub use crowd::CrowdOp;
 pub use file::FileOp;
 pub use import::{ImportOp, ImportedMessage};
 pub use live::LiveOp;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    AnnotationsRow, AuditAction, AuditRow, Content, Effect, EventBody, EventRow, Extra, OutboxRow, RoomRow,
-    Row, Until, table,
+    AnnotationsRow, AuditAction, AuditRow, Content, Effect, EventBody, EventRow, Extra, MemberRow, OutboxRow,
+    RoomRow, Row, Until, table,
 };
 use serde::{Deserialize, Serialize};
 
@@ -148,6 +148,15 @@ impl CommandScope<'_, '_> {
     pub(super) fn annotate_last_event(&mut self, overlay: Option<Box<AnnotationsRow>>) {
         if let Some(ShardEvent::Room(event)) = self.events.last_mut() {
             Arc::make_mut(event).overlay = overlay;
+        }
+    }
+
+    /// Puts a member's name on the feed's copy of the event that was logged last.
+    pub(super) fn name_last_event(&mut self, member: &MemberRow) {
+        if let Some(name) = member.name()
+            && let Some(ShardEvent::Room(event)) = self.events.last_mut()
+        {
+            Arc::make_mut(event).name = Some(name);
         }
     }
 

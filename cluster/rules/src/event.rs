@@ -5,12 +5,13 @@ use std::sync::{Arc, OnceLock};
 
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
-    AccountNotifications, AnnotationsRow, Blocked, EventBody, EventRow, Extra, MemberState,
+    AccountNotifications, AnnotationsRow, Blocked, EventBody, EventRow, Extra, MemberName, MemberState,
     NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch, UnreadCounts, Until,
 };
 use serde::{Deserialize, Serialize};
 
 use super::command::{MarkerMove, is_zero};
+use crate::watch_change::WatchChange;
 
 /// The events of one write to the state, in order.
 #[derive(Debug, Clone)]
@@ -252,6 +253,9 @@ pub struct RoomEvent {
     /// Changes of older events caused by this one. Only in the feed.
     #[serde(default)]
     pub changes: Vec<LogChange>,
+    /// In an open room, the present name of [`EventRow::named_user`]. From format 16 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<Box<MemberName>>,
     /// Whom an edited or deleted message named until then, without its content. Only in the feed of this node's replica.
     #[serde(skip)]
     pub named_before: Option<Box<Extra>>,
@@ -269,6 +273,7 @@ impl RoomEvent {
             row,
             overlay: None,
             changes: Vec::new(),
+            name: None,
             named_before: None,
             shown: RenderedEvent::default(),
         }
@@ -279,9 +284,14 @@ impl RoomEvent {
         EventRun { room: self.room, after_seq: self.seq.saturating_sub(1), seq: self.seq, pos: self.row.pos }
     }
 
-    /// Whether somebody must not get the events after this one.
+    /// Whether a member or a watcher must not get the events after this one.
     pub fn ends_membership(&self) -> bool {
-        self.row.removed_user().is_some() || matches!(self.row.body, EventBody::RoomDeleted)
+        self.row.removed_user().is_some() || self.watch_change().is_some_and(|change| change.ends_watches())
+    }
+
+    /// What it means for those who watch the room.
+    pub fn watch_change(&self) -> Option<WatchChange> {
+        WatchChange::of(&self.row)
     }
 
     /// Applies a later change to this copy.

@@ -32,6 +32,7 @@ pub mod split;
 pub mod staff;
 pub mod sweep;
 pub mod time;
+pub mod watch_change;
 
 #[cfg(test)]
 mod own_webhooks_tests;

@@ -5,6 +5,8 @@ mod buttons;
 mod by_key;
 #[cfg(test)]
 mod by_key_tests;
+#[cfg(test)]
+mod crowd_tests;
 mod edits;
 mod erasure;
 #[cfg(test)]
@@ -42,6 +44,7 @@ mod mute_tests;
 pub mod newcomers;
 #[cfg(test)]
 mod newcomers_tests;
+mod nicknames;
 mod picture;
 mod pins;
 mod polls;
@@ -84,7 +87,7 @@ use madang_model::row::{FileState, MemberState, ReadPrivacy, RoomKind, RoomLife}
 
 use self::threads::ReplyCount;
 use super::command_scope::{CommandScope, CommandStop};
-use crate::command::{BotEntry, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
+use crate::command::{BotEntry, CrowdOp, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
 
 pub(super) use archive::{bury, free_places};
 pub use edits::EDITS_MAX;
@@ -102,7 +105,7 @@ pub use pins::PINS_MAX;
 pub use reactions::REACTION_KINDS_MAX;
 pub use receipts::{RECEIPTS_MEMBERS_MAX, shares_positions as tells_receipts};
 pub use server::keyed_room;
-pub(super) use server::list_server_room;
+pub(super) use server::{list_server_room, set_server_defaults};
 pub(super) use settings::take_over;
 pub(super) use sweep::sweep_members;
 pub use webhooks::WEBHOOKS_MAX;
@@ -215,6 +218,7 @@ fn by_member(
         RoomOp::SetRole(target, role) => roles::set_role(scope, &mut context, target, *role),
         RoomOp::JoinByLink(secret) => links::join(scope, &mut context, secret),
         RoomOp::Moderation(op) => moderate(scope, &mut context, op),
+        RoomOp::Crowd(op) => apply_crowd_op(scope, &mut context, op),
         RoomOp::File(FileOp::Add { file, details }) => files::add(scope, &context, file, details),
         RoomOp::File(FileOp::Report { seq }) => {
             files::report(scope, &context, *seq, FileState::Reported { seq: *seq })
@@ -255,6 +259,29 @@ fn moderate(
         ModerationOp::Archive => archive::turn_to(scope, context, RoomLife::Archived),
         ModerationOp::Unarchive => archive::turn_to(scope, context, RoomLife::Live),
         ModerationOp::Delete => archive::turn_to(scope, context, RoomLife::Deleted),
+    }
+}
+
+/// Applies an operation for a room with a crowd.
+fn apply_crowd_op(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    op: &CrowdOp,
+) -> Result<(), CommandStop> {
+    if context.room_row.kind != RoomKind::Open && !matches!(op, CrowdOp::Restrain { .. }) {
+        return Err(Refusal::NotOpen.into());
+    }
+    match op {
+        CrowdOp::SetNickname(nickname) => nicknames::set(scope, context, nickname.as_ref()),
+        CrowdOp::ResetNickname(target) => nicknames::reset(scope, context, target),
+        CrowdOp::CopyDisplayName(name) => nicknames::copy_display_name(scope, context, name),
+        CrowdOp::MakeWatchLink { secret, for_ms, terms } => {
+            links::make_watch_link(scope, context, *secret, *for_ms, *terms)
+        }
+        CrowdOp::Restrain { slow_mode_s, is_frozen } => {
+            settings::restrain(scope, context, *slow_mode_s, *is_frozen)
+        }
+        CrowdOp::TakeOver { owner, terms } => server::take_from_owner(scope, context, owner, terms),
     }
 }
 

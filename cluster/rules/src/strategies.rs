@@ -5,6 +5,7 @@
 mod accounts;
 mod bots;
 mod commands;
+mod crowds;
 mod files;
 mod imports;
 mod moderation;

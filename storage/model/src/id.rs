@@ -52,6 +52,8 @@ pub const CID_BYTES_MAX: usize = 64;
 pub const EMOJI_BYTES_MAX: usize = 64;
 
 const SERVER_NAME: &str = "_server";
+/// What the names of guests begin with.
+const GUEST_PREFIX: &str = "_guest-";
 
 /// A user's login name. It never changes and is never given to another user. Shape: see [`IdError::User`].
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -91,8 +93,22 @@ impl UserId {
         self.as_str() == SERVER_NAME
     }
 
-    /// Parses what a node wrote, which may name [`Self::of_server`].
+    /// Whoever watches without an account. All guests at one address have the same `number`. It is never stored, and
+    /// nothing that a client writes can name it.
+    pub fn of_guest(number: u64) -> Self {
+        Self(format!("{GUEST_PREFIX}{number:016x}").into())
+    }
+
+    /// Whether it is [`Self::of_guest`].
+    pub fn is_guest(&self) -> bool {
+        self.as_str().starts_with(GUEST_PREFIX)
+    }
+
+    /// Parses what a node wrote, which may name [`Self::of_server`] or a guest.
     pub fn stored(text: &str) -> Result<Self, IdError> {
+        if let Some(number) = text.strip_prefix(GUEST_PREFIX) {
+            return u64::from_str_radix(number, 16).map(Self::of_guest).map_err(|_| IdError::User);
+        }
         if text == SERVER_NAME { Ok(Self::of_server()) } else { Self::parse(text) }
     }
 
@@ -305,6 +321,15 @@ impl de::Visitor<'_> for Bytes16 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_node_can_name_a_guest() {
+        let guest = UserId::of_guest(7);
+        assert!(guest.is_guest() && !UserId::of_server().is_guest());
+        assert_eq!(UserId::typed(guest.as_str()), Err(IdError::User));
+        assert_eq!(UserId::stored("_guest-x"), Err(IdError::User));
+        assert_eq!(UserId::stored("_guest-0000000000000007"), Ok(guest));
+    }
 
     #[test]
     fn user_ids_keep_to_their_alphabet() {

@@ -19,10 +19,13 @@ mod cached;
 mod community;
 mod contacts;
 mod content;
+mod crowd;
 mod event;
 mod file;
 #[cfg(test)]
 mod golden_bot_tests;
+#[cfg(test)]
+mod golden_crowd_tests;
 #[cfg(test)]
 mod golden_message_tests;
 #[cfg(test)]
@@ -85,6 +88,7 @@ pub use contacts::{
 pub use content::{
     AutomaticAuthor, Content, Everybody, Extra, Forward, InThread, Media, MediaPlace, Mentions, Switch,
 };
+pub use crowd::{MemberName, Nickname, NicknameRow, WatchTerms};
 pub use event::{EditDetails, EditedTo, EventBody, EventRow};
 pub use file::{
     FileDetails, FileHash, FileKind, FilePreview, FileRow, FileState, FileTotalRow, PictureRow, PreviewSize,

@@ -66,6 +66,8 @@ features! {
         BotFiles,
         /// A cursor of the list of threads names the order that it belongs to.
         ThreadOrders,
+        /// Open rooms have watchers, signals and nicknames, and moderators freeze rooms.
+        Crowds,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

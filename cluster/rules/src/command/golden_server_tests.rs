@@ -128,7 +128,7 @@ fn what_keys_do_as_members_keeps_its_bytes() {
     check(ServerAccountOp::SetPermits { key: key(), permits }, "81a13892a16b96a136a137a138a139a23130a23131");
     check(ServerAccountOp::CompleteUser { custom: None, permits: Some(vec![]) }, "81a2313092c090");
     check(ServerAccountOp::AuditBot { key: key(), act }, "81a13992a16ba134");
-    let setup = Some(RoomSetup { terms: vec![0], places_max: Some(5) });
+    let setup = Some(RoomSetup { terms: vec![0], places_max: Some(5), open_as: None });
     check(
         ServerRoomOp::Create {
             room_key: None,

@@ -169,6 +169,18 @@ pub enum Refusal {
     #[serde(rename = "45")]
     #[error("this is switched off in this room")]
     FeatureOff,
+    /// Moderators have frozen the room.
+    #[serde(rename = "46")]
+    #[error("this room is frozen: only its moderators can write until they end that")]
+    Frozen,
+    /// The operation needs an open room.
+    #[serde(rename = "47")]
+    #[error("this works only in an open room")]
+    NotOpen,
+    /// Another member has this nickname.
+    #[serde(rename = "48")]
+    #[error("another member of this room has that nickname: choose a different one")]
+    NicknameTaken,
     /// The other user does not accept this from the sender. The reason is not disclosed.
     #[serde(rename = "60")]
     #[error("that user does not accept this from you")]

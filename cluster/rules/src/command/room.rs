@@ -4,7 +4,7 @@ use madang_model::id::{Cid, LinkId, LinkSecret, UserId};
 use madang_model::row::{Extra, ReadPrivacy, Role, RoomKind};
 use serde::{Deserialize, Serialize};
 
-use super::{FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, SecretOp, ServerRoomOp, WebhookOp};
+use super::{CrowdOp, FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, SecretOp, ServerRoomOp, WebhookOp};
 
 /// An operation on a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -154,6 +154,9 @@ pub enum RoomOp {
     /// it first.
     #[serde(rename = "165")]
     UnlessMuted(Box<RoomOp>),
+    /// An operation for a room with a crowd.
+    #[serde(rename = "171")]
+    Crowd(CrowdOp),
     /// An operation on a secret room.
     #[serde(rename = "250")]
     Secret(SecretOp),
@@ -321,6 +324,7 @@ impl RoomOp {
             Self::ByServer { op, .. } => op.approx_bytes(),
             Self::ByKey { key, op } | Self::ByOwningKey { key, op } => key.len() + op.approx_bytes(),
             Self::UnlessMuted(op) => op.approx_bytes(),
+            Self::Crowd(_) => 256,
             _ => 0,
         }
     }

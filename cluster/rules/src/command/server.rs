@@ -103,14 +103,18 @@ pub enum ServerAccountOp {
 pub struct RoomSetup {
     /// Under what the room is listed. The node derives them from the product's data.
     pub terms: Vec<u64>,
-    /// The most members; `None`: as many as any group.
+    /// The most members; `None`: as many as any room of its kind.
     pub places_max: Option<u64>,
+    /// Set for an open room: its title as the directory sorts it. From format 16 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub open_as: Option<String>,
 }
 
 /// What a server does to a room. It needs no place in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ServerRoomOp {
-    /// Create a group that nobody owns, with its members. If it was deleted, the answer is that there is no such room.
+    /// Create a group or an open room that nobody owns, with its members. If it was deleted, the answer is that there is
+    /// no such room.
     #[serde(rename = "1")]
     Create {
         /// The product's name for it: see [`keyed_room`](crate::room::keyed_room).

@@ -8,8 +8,8 @@ use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::table::{TableKey, id};
 use madang_model::row::{
-    EventBody, EventRow, ExpiredLog, Feature, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife,
-    RoomRow, Row, SecretMember, SentRow, SweepRow, Switch, UserRoomRow, table,
+    EventBody, EventRow, ExpiredLog, Feature, MemberRow, MemberState, NicknameRow, Rights, Role, RoomKind,
+    RoomLife, RoomRow, Row, SecretMember, SentRow, SweepRow, Switch, UserRoomRow, table,
 };
 
 use super::room_history::RoomHistory;
@@ -25,6 +25,8 @@ struct RoomTraces {
     /// The entries of users' lists: state and seq.
     listed: BTreeMap<UserId, (Option<MemberState>, u64)>,
     sort_title: Option<String>,
+    /// Whether a key has made the room or taken it over.
+    is_ownerless: bool,
 }
 
 type RoomMembers = BTreeMap<UserId, MemberRow>;
@@ -53,7 +55,15 @@ pub(super) fn rebuild(all: &mut Reconciler<'_>, losses: &Losses) -> Result<(), S
         traces.sort_title = Some(String::from_utf8_lossy(title).into_owned());
         all.remove(table::DIRECTORY.by_bytes(), key)
     })?;
-    rooms.iter().try_for_each(|(room, traces)| rebuild_room(all, losses, room, traces))?;
+    for (room, traces) in &mut rooms {
+        traces.is_ownerless = all.load(table::SERVER_ROOM, room)?.is_some_and(|row| row.is_ownerless);
+        rebuild_room(all, losses, room, traces)?;
+    }
+    for room in losses.rooms.keys() {
+        if losses.of_room(room, id::NICKNAME) || losses.of_room(room, id::MEMBER) {
+            rebuild_nicknames(all, room)?;
+        }
+    }
     all.each(id::ROOM, |all, key, row| {
         let (room, row) = (split_room(key)?.0, RoomRow::decode(row)?);
         match (row.kind, row.life) {
@@ -86,6 +96,18 @@ fn rebuild_sends(all: &mut Reconciler<'_>, room: &RoomId) -> Result<(), StorageE
         }
         let seq = u64::from_be_bytes(key.try_into().map_err(|_| unreadable(key))?);
         all.save(table::SENT, (room, &event.user, cid), &SentRow { seq, at_ms: event.at_ms, hash: None })
+    })
+}
+
+/// Lists the nicknames that the members' rows have. That of a lost row is in no log, so it becomes free.
+fn rebuild_nicknames(all: &mut Reconciler<'_>, room: &RoomId) -> Result<(), StorageError> {
+    all.each_of(table::NICKNAME, room, |all, key, _| {
+        all.write((id::NICKNAME, (room, key).key_bytes()), None)
+    })?;
+    all.each_of(table::MEMBER, room, |all, user, member| {
+        let Some(nickname) = member.nickname else { return Ok(()) };
+        let row = NicknameRow { user: split_user(user)?.0 };
+        all.save(table::NICKNAME, (room, nickname.key), &row)
     })
 }
 
@@ -236,7 +258,8 @@ fn lost_members(
     let (mut sure, mut listed_only) = (RoomMembers::new(), RoomMembers::new());
     let owners = history.people.iter().filter_map(|(user, logged)| Some((logged.role?, user)));
     let owner = owners.max().filter(|((role, _), _)| *role == Role::Owner).map(|(_, user)| user);
-    let owner = owner.filter(|_| members.values().all(|row| row.role != Role::Owner));
+    let lacks_owner = !traces.is_ownerless && members.values().all(|row| row.role != Role::Owner);
+    let owner = if lacks_owner { owner } else { None };
     for user in history.people.keys().chain(traces.listed.keys()) {
         let logged = history.people.get(user).copied().unwrap_or_default();
         let listed = traces.listed.get(user).copied().filter(|(_, seq)| *seq >= logged.state.1);

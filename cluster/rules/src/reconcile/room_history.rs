@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use madang_model::id::UserId;
 use madang_model::row::{BanRow, EventBody, EventRow, MemberState, Role, RoomKind, RoomLife, RoomRow, Until};
 
-use crate::room::take_over;
+use crate::room::{set_server_defaults, take_over};
 
 /// The room after the events that were added.
 pub(super) struct RoomHistory {
@@ -37,6 +37,9 @@ impl RoomHistory {
         match &event.body {
             EventBody::Created { kind, title } => {
                 self.row = RoomRow::new(*kind, title.clone(), String::new(), event.at_ms);
+                if *kind == RoomKind::Open && event.user.is_server() {
+                    set_server_defaults(&mut self.row);
+                }
                 self.enter(&event.user, Some(MemberState::Joined), seq);
                 self.person(&event.user).role = (*kind != RoomKind::Direct).then_some((Role::Owner, seq));
             }

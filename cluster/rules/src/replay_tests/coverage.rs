@@ -8,7 +8,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use crate::command::{
-    AccountOp, BotOp, ContactOp, FileOp, ImportOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp,
+    AccountOp, BotOp, ContactOp, CrowdOp, FileOp, ImportOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp,
     NotificationOp, Op, OwnWebhookOp, PresenceOp, ReindexOp, RoomOp, SecretOp, ServerAccountOp, ServerRoomOp,
     StaffOp, StandsIn, SweepOp, WebhookOp,
 };
@@ -75,6 +75,12 @@ kinds! {
     "archive": Op::Room { op: RoomOp::Moderation(ModerationOp::Archive), .. },
     "unarchive": Op::Room { op: RoomOp::Moderation(ModerationOp::Unarchive), .. },
     "delete a room": Op::Room { op: RoomOp::Moderation(ModerationOp::Delete), .. },
+    "set a nickname": Op::Room { op: RoomOp::Crowd(CrowdOp::SetNickname(_)), .. },
+    "reset a nickname": Op::Room { op: RoomOp::Crowd(CrowdOp::ResetNickname(_)), .. },
+    "copy a display name": Op::Room { op: RoomOp::Crowd(CrowdOp::CopyDisplayName(_)), .. },
+    "make a watch link": Op::Room { op: RoomOp::Crowd(CrowdOp::MakeWatchLink { .. }), .. },
+    "restrain a room": Op::Room { op: RoomOp::Crowd(CrowdOp::Restrain { .. }), .. },
+    "take a room over": Op::Room { op: RoomOp::Crowd(CrowdOp::TakeOver { .. }), .. },
     "sign up": Op::User { op: AccountOp::SignUp { .. }, .. },
     "sign up with an invitation": Op::User { op: AccountOp::SignUpInvited { .. }, .. },
     "list a bot": Op::User { op: AccountOp::Bot(BotOp::List { .. }), .. },

@@ -48,6 +48,7 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     check_votes(base);
     check_open_live(base, &log);
     check_doors(base);
+    check_nicknames(base);
     super::secret::check(base);
 }
 
@@ -90,6 +91,23 @@ fn check_doors(base: &MemoryBase) {
             "who is inside has left nothing behind"
         );
     }
+}
+
+/// The table of nicknames lists exactly those in the members' rows. It has one row for a key, so no two members of a room
+/// have the same.
+fn check_nicknames(base: &MemoryBase) {
+    let mut held = Vec::new();
+    for (key, member) in rows(base, table::MEMBER) {
+        let Some(nickname) = member.nickname else { continue };
+        let (room, user) = key.split_at(16);
+        held.push(([room, nickname.key.to_be_bytes().as_slice()].concat(), user.to_vec()));
+    }
+    held.sort();
+    let mut listed = Vec::new();
+    for (key, row) in rows(base, table::NICKNAME) {
+        listed.push((key, row.user.as_str().as_bytes().to_vec()));
+    }
+    assert_eq!(listed, held);
 }
 
 fn check_people(room_row: &RoomRow, of_server: &ServerRoomRow, people: &[&MemberRow]) {

@@ -11,7 +11,7 @@ use madang_model::row::{
 };
 
 use crate::command::{
-    Authority, Command, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, StampedBy, SweepOp,
+    Authority, Command, CrowdOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, StampedBy, SweepOp,
     WebhookOp,
 };
 use crate::event::RoomEvent;
@@ -111,7 +111,9 @@ impl<'a> Before<'a> {
         let role = inside.map(|row| row.role);
         let has = |right: Right| role.is_some_and(|role| role >= room_row.rights.least(right));
         let keeps_order = role.is_some_and(|role| role >= Role::Moderator);
-        let speaks = has(Right::Send) && inside.is_some_and(|row| !row.muted.holds(event.row.at_ms));
+        let is_unmuted = inside.is_some_and(|row| !row.muted.holds(event.row.at_ms));
+        let takes_part = is_unmuted && (keeps_order || !room_row.is_frozen);
+        let speaks = has(Right::Send) && takes_part;
         let allowed = match &event.row.body {
             EventBody::Joined => self.may_enter(user, op, event.row.at_ms),
             EventBody::Left => me.is_some(),
@@ -134,7 +136,10 @@ impl<'a> Before<'a> {
             EventBody::Deleted { target, .. } => {
                 role.is_some() && (self.sender(*target) == *user || has(Right::DeleteOthers))
             }
-            EventBody::Pressed { .. } => inside.is_some_and(|row| !row.muted.holds(event.row.at_ms)),
+            EventBody::Pressed { .. } => is_unmuted,
+            EventBody::Named { target } if target == user => takes_part && room_row.life == RoomLife::Live,
+            // `check_links` knows whose link it was.
+            EventBody::WatchLinkRevoked { .. } => role.is_some(),
             EventBody::Commit { .. } => role.is_some() && room_row.is_secret,
             EventBody::Devices => role.is_some() && matches!(op, Op::Effect(_)),
             EventBody::SecretChange { .. } => speaks && room_row.is_secret,
@@ -151,12 +156,19 @@ impl<'a> Before<'a> {
             EventBody::Invited { target } => has(Right::Invite) && !self.is_banned(target, event.row.at_ms),
             EventBody::Kicked { target }
             | EventBody::Banned { target, .. }
+            | EventBody::Named { target }
             | EventBody::Muted { target, .. } => {
                 keeps_order && self.member(target).is_none_or(|other| role > Some(other.role))
             }
             EventBody::Unbanned { .. } => keeps_order,
             EventBody::Role { role: given, .. } => {
                 role.is_some_and(|role| role >= Role::Admin && (role == Role::Owner || *given < role))
+            }
+            EventBody::Changed(change) if is_restraint(op) => {
+                let RoomChange { slow_mode_s, is_frozen, .. } = **change;
+                keeps_order
+                    && is_unmuted
+                    && **change == RoomChange { slow_mode_s, is_frozen, ..RoomChange::default() }
             }
             EventBody::Changed(change) => {
                 let described = change.title.is_some() || change.topic.is_some() || change.picture.is_some();
@@ -220,7 +232,11 @@ impl<'a> Before<'a> {
         };
         let is_open = matches!(event.row.body, EventBody::Voted { answers: Some(_), .. });
         let voter = self.member(user).filter(|row| row.state == MemberState::Joined);
-        voter.is_some_and(|row| answers.is_empty() || !row.muted.holds(event.row.at_ms))
+        let is_frozen = self.room_row.as_ref().is_some_and(|room_row| room_row.is_frozen);
+        let takes_part = |row: &MemberRow| {
+            !row.muted.holds(event.row.at_ms) && (!is_frozen || row.role >= Role::Moderator)
+        };
+        voter.is_some_and(|row| answers.is_empty() || takes_part(&row))
             && event.row.user == if is_open { user.clone() } else { self.sender(*target) }
     }
 
@@ -241,6 +257,8 @@ impl<'a> Before<'a> {
                     | EventBody::Expired { .. }
                     | EventBody::Listening { .. }
                     | EventBody::Devices
+                    | EventBody::Named { .. }
+                    | EventBody::WatchLinkRevoked { .. }
             )
     }
 
@@ -260,7 +278,8 @@ impl<'a> Before<'a> {
                 let counted = self.base.0.contains_key(&(table::id::LINK_USE, used));
                 let maker = self.member(&link.by).filter(|maker| maker.state == MemberState::Joined);
                 let invites = self.room_row.as_ref().map(|room_row| room_row.rights.least(Right::Invite));
-                link.until.holds(now_ms)
+                link.watch.is_none()
+                    && link.until.holds(now_ms)
                     && (counted || link.uses_max.is_none_or(|max| link.uses < max))
                     && maker.map(|maker| maker.role) >= invites
             })
@@ -287,17 +306,19 @@ impl<'a> Before<'a> {
         let Op::Room { user, op, .. } = &command.op else { return };
         let Some(room_row) = &self.room_row else { return };
         let inside = self.member(user).filter(|row| row.state == MemberState::Joined);
-        let role = inside.map(|row| row.role);
+        let is_owning_key = user.is_server() && matches!(op, RoomOp::ByOwningKey { .. });
+        let role = if is_owning_key { Some(Role::Owner) } else { inside.map(|row| row.role) };
         let has = |link: &RoomLink, links: &[RoomLink]| links.iter().any(|other| other.id == link.id);
         for link in after.iter().filter(|link| !has(link, &before)) {
-            assert!(
-                role >= Some(room_row.rights.least(Right::Invite)) && link.by == *user,
-                "{user} made {link:?}"
-            );
+            let is_allowed = match link.watch {
+                Some(_) => role >= Some(Role::Admin) && room_row.has_preview(),
+                None => role >= Some(room_row.rights.least(Right::Invite)),
+            };
+            assert!(is_allowed && link.by == *user, "{user} made {link:?}");
             assert_eq!(room_row.life, RoomLife::Live);
         }
         for link in before.iter().filter(|link| !has(link, &after)) {
-            let takes = matches!(op, RoomOp::Moderation(ModerationOp::RevokeLink(_)))
+            let takes = matches!(op.without_key(), RoomOp::Moderation(ModerationOp::RevokeLink(_)))
                 && (role >= Some(Role::Admin) || role.is_some() && link.by == *user);
             let (at_ms, last_ms) = (command.at_ms, room_row.last_event_ms);
             let was_ahead = command.by == StampedBy::Cluster && last_ms > at_ms + BACK_MAX_MS;
@@ -305,6 +326,11 @@ impl<'a> Before<'a> {
             assert!(takes || spent, "{user} with {role:?} took {link:?} away");
         }
     }
+}
+
+fn is_restraint(op: &Op) -> bool {
+    let Op::Room { op, .. } = op else { return false };
+    matches!(op.without_key(), RoomOp::Crowd(CrowdOp::Restrain { .. }))
 }
 
 /// Panics if an erasure has logged an event that names somebody, or that adds something.

@@ -11,7 +11,7 @@ use madang_model::row::{Role, table};
 
 use super::MemberContext;
 use super::send::SendCommand;
-use crate::command::{FileOp, MessageOp, ModerationOp, Refusal, Reply, RoomOp, WebhookOp};
+use crate::command::{CrowdOp, FileOp, MessageOp, ModerationOp, Refusal, Reply, RoomOp, WebhookOp};
 use crate::command_scope::{CommandScope, CommandStop};
 
 /// Applies one operation.
@@ -50,6 +50,12 @@ fn check_owner_can(op: &RoomOp) -> Result<(), Refusal> {
         | RoomOp::Kick(_)
         | RoomOp::SetRole(..)
         | RoomOp::File(FileOp::Add { .. })
+        | RoomOp::Crowd(
+            CrowdOp::ResetNickname(_)
+            | CrowdOp::MakeWatchLink { .. }
+            | CrowdOp::Restrain { .. }
+            | CrowdOp::TakeOver { .. },
+        )
         | RoomOp::Webhook(WebhookOp::Remove(_)) => Ok(()),
         _ => Err(Refusal::Forbidden),
     }

@@ -23,7 +23,8 @@ fn a_key_owns_only_what_a_key_has_made_and_has_no_row_there() {
     let archive = by_key(RoomOp::Moderation(ModerationOp::Archive));
     assert_eq!(TestRoom::of(RoomKind::Group, &[]).run("_server", archive.clone()), Err(Refusal::NoRoom));
 
-    let (mut room, setup) = (TestRoom::default(), Some(RoomSetup { terms: vec![0, 1], places_max: None }));
+    let mut room = TestRoom::default();
+    let setup = Some(RoomSetup { terms: vec![0, 1], places_max: None, open_as: None });
     let (title, topic, members) = (String::new(), String::new(), vec![user("jun")]);
     let by_server = |op| RoomOp::ByServer { key: "shop".into(), op };
     room.ok(

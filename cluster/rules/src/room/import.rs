@@ -52,7 +52,8 @@ pub(super) fn decide(
             if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
                 return Err(Refusal::DirectRoom.into());
             }
-            if context.room_row.joined + context.room_row.invited == 0 {
+            let is_empty = context.room_row.joined + context.room_row.invited == 0;
+            if is_empty && !is_taken_over(scope, &context)? {
                 let is_opened = *kind == RoomKind::Open && context.room_row.kind != RoomKind::Open;
                 if is_opened && matches!(op, ImportOp::AdmitTeam { .. }) {
                     context.room_row.features.set(Feature::Preview, Switch::On);
@@ -71,10 +72,16 @@ pub(super) fn decide(
             let mut context = MemberContext::load(scope, room, user)?;
             context.not_secret()?;
             context.not_direct()?;
-            enter(scope, &mut context, members, Role::Owner)?;
+            let role_of_first = if is_taken_over(scope, &context)? { Role::Member } else { Role::Owner };
+            enter(scope, &mut context, members, role_of_first)?;
             save_with_places(scope, &mut context).map(|()| None)
         }
     }
+}
+
+/// Whether a key has taken the room from its owner. A repeated import must not give it another one.
+fn is_taken_over(scope: &CommandScope<'_, '_>, context: &MemberContext<'_>) -> Result<bool, CommandStop> {
+    Ok(context.room_row.kind == RoomKind::Open && server::row_of(scope, context)?.is_ownerless)
 }
 
 fn begin(

@@ -4,7 +4,8 @@ use madang_model::StorageError;
 use madang_model::id::{LinkId, LinkSecret, RoomId};
 use madang_model::row::table::TableKey;
 use madang_model::row::{
-    LinksRow, MemberRow, Right, RoomAuditAction, RoomLink, RoomRow, SweepRow, Until, table,
+    EventBody, Feature, LinksRow, MemberRow, Right, RoomAuditAction, RoomLink, RoomRow, SweepRow, Until,
+    WatchTerms, table,
 };
 use sha2::{Digest, Sha256};
 
@@ -31,24 +32,75 @@ pub fn link_id(secret: &LinkSecret) -> LinkId {
 /// Whether the link admits new members. It depends on its expiry, its uses, and whether its creator still has
 /// the right to invite.
 pub fn admits(room_row: &RoomRow, link: &RoomLink, maker: Option<&MemberRow>, now_ms: u64) -> bool {
-    let action = RoomAction::Use(Right::Invite);
+    link.watch.is_none() && holds(room_row, link, maker, now_ms)
+}
+
+/// Whether a link of either kind is open, and its creator could make it anew. The node checks a server key.
+pub fn holds(room_row: &RoomRow, link: &RoomLink, maker: Option<&MemberRow>, now_ms: u64) -> bool {
+    let action = match link.watch {
+        Some(terms) if terms.key.is_some() => return link.is_open(now_ms),
+        Some(_) => RoomAction::ManageLinks,
+        None => RoomAction::Use(Right::Invite),
+    };
     link.is_open(now_ms) && maker.is_some_and(|maker| allows(room_row, maker, action))
 }
 
-/// Creates a link. A repeat with the same secret changes nothing. Expired and used-up links are deleted. If
-/// the room still has too many, links whose creators currently have no right to invite are deleted too.
+/// Creates an invitation link.
 pub(super) fn make(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,
     secret: LinkSecret,
     (until, for_ms, uses_max): (Until, Option<u64>, Option<u32>),
 ) -> Result<(), CommandStop> {
-    let until = end(context.now_ms, until, for_ms);
     context.not_direct()?;
     context.may(RoomAction::Use(Right::Invite))?;
-    let id = link_id(&secret);
+    add(
+        scope,
+        context,
+        RoomLink { uses_max, ..new_link(context, secret, end(context.now_ms, until, for_ms)) },
+    )
+}
+
+/// Creates a link that lets people watch.
+pub(super) fn make_watch_link(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    secret: LinkSecret,
+    for_ms: u64,
+    terms: WatchTerms,
+) -> Result<(), CommandStop> {
+    context.may(RoomAction::ManageLinks)?;
+    context.not_muted()?;
+    context.live()?;
+    context.has(Feature::Preview)?;
+    let until = end(context.now_ms, Until::FOREVER, Some(for_ms));
+    add(scope, context, RoomLink { watch: Some(terms), ..new_link(context, secret, until) })
+}
+
+fn new_link(context: &MemberContext<'_>, secret: LinkSecret, until: Until) -> RoomLink {
+    RoomLink {
+        id: link_id(&secret),
+        secret,
+        by: context.user.clone(),
+        made_ms: context.now_ms,
+        until,
+        uses_max: None,
+        uses: 0,
+        signs_up: false,
+        makes_admin: false,
+        watch: None,
+    }
+}
+
+/// Stores a link. A repeat with the same secret changes nothing. Expired and used-up links are deleted. If
+/// the room still has too many, links that their creators could not make anew are deleted too.
+fn add(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    new: RoomLink,
+) -> Result<(), CommandStop> {
     let mut row = load(scope, context.room)?;
-    if row.links.iter().any(|link| link.id == id) {
+    if row.links.iter().any(|link| link.id == new.id) {
         return Ok(());
     }
     let (mut kept, mut gone): (Vec<RoomLink>, Vec<RoomLink>) =
@@ -63,23 +115,12 @@ pub(super) fn make(
         sweep_uses(scope, context, link.id)?;
     }
     row.links = kept;
-    let (by, made_ms) = (context.user.clone(), context.now_ms);
-    row.links.push(RoomLink {
-        id,
-        secret,
-        by,
-        made_ms,
-        until,
-        uses_max,
-        uses: 0,
-        signs_up: false,
-        makes_admin: false,
-    });
+    row.links.push(new);
     scope.rows.save(table::LINKS, context.room, &row)?;
     Ok(())
 }
 
-/// Removes the links whose creators currently have no right to invite.
+/// Removes the links that their creators could not make anew.
 fn take_asleep(
     scope: &CommandScope<'_, '_>,
     context: &MemberContext<'_>,
@@ -88,7 +129,7 @@ fn take_asleep(
     let (mut awake, mut asleep) = (Vec::new(), Vec::new());
     for link in links.drain(..) {
         let maker = context.other(scope, &link.by)?;
-        if admits(&context.room_row, &link, maker.as_ref(), context.now_ms) {
+        if holds(&context.room_row, &link, maker.as_ref(), context.now_ms) {
             awake.push(link);
         } else {
             asleep.push(link);
@@ -101,7 +142,7 @@ fn take_asleep(
 /// Revokes a link: the user's own, or any link if the user manages links. Revoking an unknown link succeeds.
 pub(super) fn revoke(
     scope: &mut CommandScope<'_, '_>,
-    context: &MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
     let me = context.joined()?;
@@ -120,6 +161,14 @@ pub(super) fn revoke(
     }
     scope.rows.save(table::LINKS, context.room, &row)?;
     sweep_uses(scope, context, id)?;
+    if link.watch.is_some() {
+        scope.log(
+            context.room,
+            &mut context.room_row,
+            context.user,
+            EventBody::WatchLinkRevoked { link: id },
+        )?;
+    }
     Ok(())
 }
 

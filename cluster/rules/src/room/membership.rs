@@ -5,7 +5,7 @@ use madang_model::row::{EventBody, MemberRow, MemberState, Right, Role, RoomKind
 
 use super::member_rows::{check_places, notify_invited, notify_user_shard, save_member};
 use super::rights::RoomAction;
-use super::{MemberContext, moderation, roles, secret_members, server};
+use super::{MemberContext, moderation, nicknames, roles, secret_members, server};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
@@ -209,6 +209,7 @@ pub(super) fn remove(
     *count = count.saturating_sub(1);
     let seq = scope.log(context.room, &mut context.room_row, context.user, body)?;
     scope.rows.remove(table::MEMBER, (context.room, target));
+    nicknames::release(scope, context.room, row);
     if context.room_row.has_subscribers {
         scope.rows.remove(table::SUBSCRIBER, (context.room, target));
     }

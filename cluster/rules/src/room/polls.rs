@@ -37,9 +37,10 @@ pub(super) fn vote(
         return Ok(message::unchanged(&context));
     }
     context.live()?;
-    // A muted member may take a vote back, like a reaction.
+    // A vote can be taken back like a reaction: also by a muted member, and in a frozen room.
     if !answers.is_empty() {
         context.not_muted()?;
+        context.not_frozen()?;
     }
     let mut overlay = message::annotations(scope, context.room, target)?;
     let tally = running(&mut overlay, poll, asked.at_ms, context.now_ms).ok_or(Refusal::PollEnded)?;

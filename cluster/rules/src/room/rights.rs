@@ -12,7 +12,7 @@ use crate::command::Refusal;
 pub enum RoomAction {
     /// An action whose lowest role the room sets.
     Use(Right),
-    /// Remove, ban and mute members with lower roles, and undo that.
+    /// Remove, ban and mute members with lower roles, and undo that; set slow mode, and freeze the room.
     Moderate,
     /// See the list of bans.
     SeeBans,
@@ -77,10 +77,19 @@ impl MemberContext<'_> {
     }
 
     /// Refuses if the user may not change anything that others see in the conversation, such as by an edit or
-    /// a reaction. Errors: as [`MemberContext::may`], `Muted`.
+    /// a reaction. Errors: as [`MemberContext::may`], `Muted`, `Frozen`.
     pub(super) fn may_take_part(&self) -> Result<(), Refusal> {
         self.may(RoomAction::Use(Right::Send))?;
-        self.not_muted()
+        self.not_muted()?;
+        self.not_frozen()
+    }
+
+    /// Refuses in a frozen room, unless the user moderates it. Errors: `NotMember`, `Frozen`.
+    pub(super) fn not_frozen(&self) -> Result<(), Refusal> {
+        if self.room_row.is_frozen && self.joined()?.role < MODERATING_ROLE {
+            return Err(Refusal::Frozen);
+        }
+        Ok(())
     }
 
     /// Refuses if the user is muted. Errors: `NotMember`, `Muted`.

@@ -65,5 +65,6 @@ pub(super) fn give(
     save_member(scope, context.room, target, &row)?;
     let body = EventBody::Role { target: target.clone(), role };
     scope.log(context.room, &mut context.room_row, context.user, body)?;
+    scope.name_last_event(&row);
     Ok(())
 }

@@ -50,6 +50,7 @@ pub(super) fn send(
     let had_unread = context.joined()?.may_have_unread(&context.room_row);
     let (seq, at_ms) = log_message(scope, &mut context, said, hash)?;
     let mut me: MemberRow = context.joined()?.clone();
+    scope.name_last_event(&me);
     me.last_send_ms = at_ms;
     match said.by_content() {
         _ if context.is_by_key => {

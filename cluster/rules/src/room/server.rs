@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    AuditAction, CustomData, EventBody, MemberRow, ReadPrivacy, Right, Role, RoomChange, RoomKind, RoomLife,
-    RoomRow, ServerAct, ServerRoomRow, table,
+    AuditAction, CustomData, EventBody, Feature, MemberRow, ReadPrivacy, Right, Role, RoomChange, RoomKind,
+    RoomLife, RoomRow, ServerAct, ServerRoomRow, Switch, table,
 };
 use sha2::{Digest, Sha256};
 
@@ -47,7 +47,12 @@ pub(super) fn decide(
     };
     let (act, user) = match op {
         ServerRoomOp::Create { room_key, title, topic, members, custom, setup } => {
-            let mut room_row = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
+            let open_as = setup.as_ref().and_then(|setup| setup.open_as.as_ref());
+            let kind = if open_as.is_some() { RoomKind::Open } else { RoomKind::Group };
+            let mut room_row = RoomRow::new(kind, title.clone(), topic.clone(), scope.at_ms);
+            if let Some(sort_title) = open_as {
+                room_row.sort_title.clone_from(sort_title);
+            }
             if let Some(places_max) = setup.as_ref().and_then(|setup| setup.places_max) {
                 room_row.places_max = places_max.clamp(1, PLACES_CEILING);
             }
@@ -103,6 +108,16 @@ pub(super) fn row_of(
     Ok(scope.rows.load(table::SERVER_ROOM, context.room)?.unwrap_or_default())
 }
 
+/// Gives a new room the settings in which a server's rooms differ from those of people. No event has them.
+pub(crate) fn set_server_defaults(room_row: &mut RoomRow) {
+    // There is no owner, and no lower role can change this.
+    room_row.rights.set(Right::Invite, Role::Owner);
+    if room_row.kind == RoomKind::Open {
+        // The members of a product's open room are strangers to each other.
+        room_row.features.set(Feature::Presence, Switch::Off);
+    }
+}
+
 /// Creates the room with its members in one step, so that nobody finds half a room. Like the operations below, it answers
 /// what is to be audited; `None`: nothing changed.
 fn create(
@@ -121,12 +136,14 @@ fn create(
     }
     let members: BTreeSet<&UserId> = members.iter().filter(|member| !member.is_server()).collect();
     check_places(&room_row, members.len() as u64)?;
-    // There is no owner, and no lower role can change this.
-    room_row.rights.set(Right::Invite, Role::Owner);
+    set_server_defaults(&mut room_row);
     room_row.has_server_row = true;
     save_listed(scope, room, &[], row)?;
     let created = EventBody::Created { kind: room_row.kind, title: room_row.title.clone() };
     scope.log(room, &mut room_row, server, created)?;
+    if room_row.kind == RoomKind::Open {
+        scope.rows.mark(table::DIRECTORY, (room_row.sort_title.as_str(), room));
+    }
     for member in members {
         let mut context = MemberContext::load(scope, room, member)?;
         membership::enter(scope, &mut context)?;
@@ -214,6 +231,26 @@ fn enter_notified(
         Ok(_) | Err(CommandStop::Refused(_)) => Ok(()),
         Err(failed) => Err(failed),
     }
+}
+
+/// Makes the owner of a room an admin, and the room one that keys govern for good.
+pub(super) fn take_from_owner(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    owner: &UserId,
+    terms: &[u64],
+) -> Result<(), CommandStop> {
+    if !context.user.is_server() || !context.is_inside() {
+        return Err(Refusal::Forbidden.into());
+    }
+    let Some(member) = context.other(scope, owner)?.filter(|row| row.role == Role::Owner) else {
+        return Ok(());
+    };
+    let known = row_of(scope, context)?;
+    let row = ServerRoomRow { is_ownerless: true, terms: terms.to_vec(), ..known.clone() };
+    save_listed(scope, context.room, &known.terms, &row)?;
+    context.room_row.has_server_row = true;
+    roles::give(scope, context, owner, member, Role::Admin)
 }
 
 /// Lists a room that a key has made under these terms, if its data is still `custom`.

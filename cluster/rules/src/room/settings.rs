@@ -93,7 +93,21 @@ pub(super) fn change(
     apply_change(scope, context, asked, sort_title)
 }
 
-/// The same, whoever asks.
+/// Sets slow mode or freezes the room, as a moderator.
+pub(super) fn restrain(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    slow_mode_s: Option<u32>,
+    is_frozen: Option<bool>,
+) -> Result<(), CommandStop> {
+    context.not_direct()?;
+    context.may(RoomAction::Moderate)?;
+    context.live()?;
+    context.not_muted()?;
+    apply_change(scope, context, &RoomChange { slow_mode_s, is_frozen, ..RoomChange::default() }, "")
+}
+
+/// Changes the room's description or settings, whoever asks.
 pub(super) fn apply_change(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
@@ -122,13 +136,25 @@ pub(super) fn apply_change(
 
 /// Refuses rights that need, or would need, a role above the user's own.
 fn may_change(context: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refusal> {
-    let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention, custom: _ } =
-        asked;
+    let RoomChange {
+        title,
+        topic,
+        picture,
+        features,
+        rights,
+        slow_mode_s,
+        places_max,
+        retention,
+        custom: _,
+        is_frozen,
+        signals,
+    } = asked;
     if title.is_some() || topic.is_some() || picture.is_some() {
         context.may(RoomAction::Use(Right::Describe))?;
     }
     let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
-    if !features.is_empty() || !rights.is_empty() || is_limited {
+    let is_for_crowd = is_frozen.is_some() || signals.is_some();
+    if !features.is_empty() || !rights.is_empty() || is_limited || is_for_crowd {
         context.may(RoomAction::Configure)?;
     }
     let mine = context.joined()?.role;
@@ -169,6 +195,8 @@ fn what_is_new(room_row: &RoomRow, asked: &RoomChange) -> RoomChange {
         places_max: places_max.filter(|places| *places != room_row.places_max),
         retention: asked.retention.filter(|retention| *retention != room_row.retention.own),
         custom: asked.custom.clone(),
+        is_frozen: asked.is_frozen.filter(|is_frozen| *is_frozen != room_row.is_frozen),
+        signals: asked.signals.clone().filter(|signals| *signals != room_row.signals),
     }
 }
 
@@ -183,6 +211,8 @@ pub(crate) fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
         places_max,
         retention,
         custom: _,
+        is_frozen,
+        signals,
     } = change;
     if let Some(topic) = topic {
         room_row.topic.clone_from(topic);
@@ -195,6 +225,10 @@ pub(crate) fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
     room_row.slow_mode_s = slow_mode_s.unwrap_or(room_row.slow_mode_s);
     room_row.places_max = places_max.unwrap_or(room_row.places_max);
     room_row.retention.own = retention.unwrap_or(room_row.retention.own);
+    room_row.is_frozen = is_frozen.unwrap_or(room_row.is_frozen);
+    if let Some(signals) = signals {
+        room_row.signals.clone_from(signals);
+    }
 }
 
 /// The two users of a direct room, in order; `None` for other kinds.

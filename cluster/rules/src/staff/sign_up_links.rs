@@ -68,6 +68,7 @@ pub(super) fn make(
         uses: 0,
         signs_up: false,
         makes_admin,
+        watch: None,
     });
     save(scope, &row)?;
     Ok(scope.audit(by, AuditAction::Invited { link: id })?)

@@ -208,6 +208,7 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         1 => mention(),
         5 => super::servers::op().boxed(),
         4 => super::people::op().boxed(),
+        3 => super::crowds::op().boxed(),
         1 => super::moderation::sweep().prop_map(Op::Sweep).boxed(),
         1 => super::files::sweep().prop_map(Op::Sweep).boxed(),
         1 => super::moderation::expire().prop_map(Op::Sweep).boxed(),

@@ -11,7 +11,7 @@ use crate::command::{BotEntry, ModerationOp, NewcomerOp, RoomOp, StaffRoomOp, Sw
 use crate::room::links::link_id;
 
 /// Few secrets, so that commands refer to existing links.
-fn secret() -> impl Strategy<Value = LinkSecret> {
+pub(super) fn secret() -> impl Strategy<Value = LinkSecret> {
     (0..3_u8).prop_map(|n| LinkSecret([n; 16]))
 }
 
@@ -48,7 +48,7 @@ fn change() -> impl Strategy<Value = ModerationOp> {
             slow_mode_s,
             places_max,
             retention,
-            custom: None,
+            ..RoomChange::default()
         };
         ModerationOp::Change { change: Box::new(change), sort_title }
     })

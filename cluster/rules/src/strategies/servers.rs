@@ -75,7 +75,7 @@ fn archiving() -> impl Strategy<Value = Op> {
     ]
 }
 
-fn terms() -> impl Strategy<Value = Vec<u64>> {
+pub(super) fn terms() -> impl Strategy<Value = Vec<u64>> {
     prop::collection::vec(0..3_u64, 0..3)
 }
 
@@ -86,7 +86,7 @@ pub(super) fn opening() -> Extra {
 }
 
 /// The room that people made, or one that only a server makes.
-fn room() -> impl Strategy<Value = RoomId> {
+pub(super) fn room() -> impl Strategy<Value = RoomId> {
     prop_oneof![2 => Just(RoomId([1; 16])), 1 => Just(RoomId([4; 16]))]
 }
 
@@ -104,12 +104,12 @@ fn key() -> impl Strategy<Value = Option<String>> {
 }
 
 fn room_op() -> impl Strategy<Value = ServerRoomOp> {
-    let create =
-        (prop::collection::vec(user(), 0..3), custom(), terms()).prop_map(|(members, custom, terms)| {
-            let setup = (!terms.is_empty()).then_some(RoomSetup { terms, places_max: None });
-            let (title, topic) = ("t".to_owned(), String::new());
-            ServerRoomOp::Create { room_key: Some("order".into()), title, topic, members, custom, setup }
-        });
+    let parts = (prop::collection::vec(user(), 0..3), custom(), terms(), prop::option::of("[ab]"));
+    let create = parts.prop_map(|(members, custom, terms, open_as)| {
+        let setup = (!terms.is_empty()).then_some(RoomSetup { terms, places_max: None, open_as });
+        let (title, topic) = ("t".to_owned(), String::new());
+        ServerRoomOp::Create { room_key: Some("order".into()), title, topic, members, custom, setup }
+    });
     let change = (prop::option::of("[ab]"), custom(), terms()).prop_map(|(title, custom, terms)| {
         ServerRoomOp::Change { title, topic: None, sort_title: "s".into(), custom, terms }
     });

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Row, Until, is_zero};
+use super::{Row, Until, WatchTerms, is_zero};
 use crate::id::{LinkId, LinkSecret, RoomId, UserId};
 use crate::serialize_row;
 
@@ -53,12 +53,16 @@ pub struct RoomLink {
     /// Whether an invitation to sign up is the link for the first admin. From format 16 on.
     #[serde(default)]
     pub makes_admin: bool,
+    /// Set if the link admits nobody, but lets people watch without an account. From format 16 on.
+    #[serde(default)]
+    pub watch: Option<WatchTerms>,
 }
 
 serialize_row! { RoomLink {
     id, secret, by, made_ms, until, uses_max, uses;
     signs_up if *signs_up,
     makes_admin if *makes_admin,
+    watch if watch.is_some(),
 } }
 
 impl RoomLink {

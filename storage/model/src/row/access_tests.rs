@@ -19,6 +19,7 @@ fn rows_at_the_door_keep_their_bytes() {
         uses: 5,
         signs_up: false,
         makes_admin: false,
+        watch: None,
     };
     let (id, secret) = ("01".repeat(16), "02".repeat(16));
     check(

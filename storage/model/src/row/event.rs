@@ -6,7 +6,7 @@ use super::{
     AutomaticAuthor, Button, ChosenAnswers, CustomData, DeletedReply, Extra, LiveEnd, Mentions, Role,
     RoomChange, RoomKind, Row, Switch, Until, is_zero,
 };
-use crate::id::{Cid, Emoji, UserId};
+use crate::id::{Cid, Emoji, LinkId, UserId};
 use crate::serialize_row;
 
 /// One event of a room (the key holds room and seq).
@@ -33,6 +33,15 @@ impl EventRow {
         match &self.body {
             EventBody::Left => Some(&self.user),
             EventBody::Kicked { target } | EventBody::Banned { target, .. } => Some(target),
+            _ => None,
+        }
+    }
+
+    /// The member whose name in an open room is shown with this event.
+    pub fn named_user(&self) -> Option<&UserId> {
+        match &self.body {
+            EventBody::Message { .. } => Some(&self.user),
+            EventBody::Named { target } | EventBody::Role { target, .. } => Some(target),
             _ => None,
         }
     }
@@ -227,6 +236,18 @@ pub enum EventBody {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         once: bool,
     },
+    /// The user changed or removed the nickname of `target`. The name is only in the member's row.
+    #[serde(rename = "161")]
+    Named {
+        /// The member.
+        target: UserId,
+    },
+    /// The user revoked a watch link.
+    #[serde(rename = "162")]
+    WatchLinkRevoked {
+        /// The link.
+        link: LinkId,
+    },
     /// The user began a new epoch of a secret room. The rest is in a [`super::SecretCommitRow`].
     #[serde(rename = "250")]
     Commit {
@@ -326,6 +347,22 @@ impl EventBody {
     /// Whether it is a message that came from another program: it calls nobody and is never unread.
     pub fn is_imported(&self) -> bool {
         matches!(self, Self::Message { extra: Some(extra), .. } if extra.automatic == Some(AutomaticAuthor::Import))
+    }
+
+    /// Whether it only says who is in the room, or may be. Watchers do not get such events.
+    pub fn is_about_members(&self) -> bool {
+        matches!(
+            self,
+            Self::Joined
+                | Self::Left
+                | Self::Invited { .. }
+                | Self::Kicked { .. }
+                | Self::Banned { .. }
+                | Self::Unbanned { .. }
+                | Self::Muted { .. }
+                | Self::Listening { .. }
+                | Self::WatchLinkRevoked { .. }
+        )
     }
 
     /// Whether it is a message, deleted or not.

@@ -91,6 +91,7 @@ fn rows_for_newcomers_keep_their_bytes() {
         uses: 4,
         signs_up: true,
         makes_admin: false,
+        watch: None,
     };
     let first = RoomLink { signs_up: false, makes_admin: true, ..link.clone() };
     check(LinksRow { links: vec![first] }, &format!("919199{id}{id}{by}0203c004c2c3"));

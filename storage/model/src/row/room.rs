@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Features, ReadMarkers, Rights, RoomLife, RoomRetention, Row, Until};
+use super::{
+    Feature, Features, MemberName, Nickname, ReadMarkers, Rights, RoomLife, RoomRetention, Row, Until,
+};
 use crate::id::UserId;
 use crate::serialize_row;
 
@@ -78,12 +80,23 @@ pub struct RoomRow {
     /// Whether it has ever had a [`super::SubscriberRow`], so that messages look for none in vain.
     #[serde(default)]
     pub has_subscribers: bool,
+    /// Whether only moderators and above take part.
+    #[serde(default)]
+    pub is_frozen: bool,
+    /// The kinds of signals that its watchers may send.
+    #[serde(default)]
+    pub signals: Vec<String>,
 }
 
 impl RoomRow {
     /// Whether it is this user's chat with themselves.
     pub fn is_self_chat_of(&self, user: &UserId) -> bool {
         self.pair.as_ref().is_some_and(|(one, other)| one == user && other == user)
+    }
+
+    /// Whether people who have not joined may read and watch it.
+    pub fn has_preview(&self) -> bool {
+        self.kind == RoomKind::Open && self.life == RoomLife::Live && self.features.has(Feature::Preview)
     }
 
     /// A new room without events or members.
@@ -115,6 +128,8 @@ impl RoomRow {
             last_live_seq: 0,
             is_secret: false,
             has_subscribers: false,
+            is_frozen: false,
+            signals: Vec::new(),
         }
     }
 }
@@ -128,6 +143,8 @@ serialize_row! { RoomRow {
     last_live_seq if *last_live_seq != 0,
     is_secret if *is_secret,
     has_subscribers if *has_subscribers,
+    is_frozen if *is_frozen,
+    signals if !signals.is_empty(),
 } }
 
 impl Row for RoomRow {}
@@ -167,6 +184,12 @@ pub struct MemberRow {
     /// The markers of threads.
     #[serde(default)]
     pub markers: ReadMarkers,
+    /// In an open room, a copy of the display name as of the member's last message; empty without one.
+    #[serde(default)]
+    pub display_name: String,
+    /// The name that the member has chosen in an open room.
+    #[serde(default)]
+    pub nickname: Option<Box<Nickname>>,
 }
 
 impl MemberRow {
@@ -186,7 +209,22 @@ impl MemberRow {
             muted_ms: 0,
             read_messages_in_threads: 0,
             markers: ReadMarkers::default(),
+            display_name: String::new(),
+            nickname: None,
         }
+    }
+
+    /// How the member is shown; `None`: by the profile.
+    pub fn name(&self) -> Option<Box<MemberName>> {
+        let text = self.nickname.as_ref().map_or(&self.display_name, |nickname| &nickname.text);
+        if text.is_empty() {
+            return None;
+        }
+        Some(Box::new(MemberName {
+            text: text.clone(),
+            is_nickname: self.nickname.is_some(),
+            role: self.role,
+        }))
     }
 
     /// The number of messages behind the room's marker that retention has left, deleted ones included.
@@ -225,6 +263,8 @@ serialize_row! { MemberRow {
     muted_ms if *muted_ms != 0,
     read_messages_in_threads if *read_messages_in_threads != 0,
     markers if !markers.is_empty(),
+    display_name if !display_name.is_empty(),
+    nickname if nickname.is_some(),
 } }
 
 impl Row for MemberRow {}

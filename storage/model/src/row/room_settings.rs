@@ -237,12 +237,20 @@ pub struct RoomChange {
     /// The product's data. Only in events.
     #[serde(default)]
     pub custom: Option<CustomData>,
+    /// Whether only moderators and above take part.
+    #[serde(default)]
+    pub is_frozen: Option<bool>,
+    /// The kinds of signals.
+    #[serde(default)]
+    pub signals: Option<Vec<String>>,
 }
 
 serialize_row! { RoomChange {
     title, topic, picture, features, rights, slow_mode_s, places_max;
     retention if retention.is_some(),
     custom if custom.is_some(),
+    is_frozen if is_frozen.is_some(),
+    signals if signals.is_some(),
 } }
 
 impl RoomChange {
@@ -251,6 +259,7 @@ impl RoomChange {
         let texts = [&self.title, &self.topic, &self.picture];
         let texts: usize = texts.into_iter().flatten().map(String::len).sum();
         let custom = self.custom.as_ref().map_or(0, |custom| custom.0.len());
-        texts + custom + 4 * (self.features.len() + self.rights.len()) + 16
+        let signals: usize = self.signals.iter().flatten().map(String::len).sum();
+        texts + custom + signals + 4 * (self.features.len() + self.rights.len()) + 16
     }
 }

@@ -16,7 +16,7 @@ pub struct ServerRoomRow {
     pub key: Option<String>,
     /// The product's data.
     pub custom: Option<CustomData>,
-    /// Whether a server made the room: then no member ever owns it.
+    /// Whether a server made the room, or has taken it over: then no member ever owns it.
     pub is_ownerless: bool,
     /// Under what [`ROOM_TERM`](super::table::ROOM_TERM) lists the room. Only of ownerless rooms.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -74,6 +74,9 @@ pub enum UserPermit {
     /// Upload files, and pictures of rooms.
     #[serde(rename = "11")]
     UploadFiles,
+    /// Find, watch and join open rooms. From format 16 on.
+    #[serde(rename = "12")]
+    FindRooms,
 }
 
 /// The audited acts of and on server keys. The serde name is the number on disk.

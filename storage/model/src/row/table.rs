@@ -69,6 +69,8 @@ tables! {
     SECRET_COMMIT = 251: (&RoomId, u64) => SecretCommitRow, slot: Room, deleted_with: Room;
     /// The members who have chosen to be notified of all messages. A copy of [`UserRoomRow::subscription`].
     SUBSCRIBER = 84: (&RoomId, &UserId) => SubscriberRow, slot: Room, deleted_with: Room;
+    /// By the key of the nickname.
+    NICKNAME = 175: (&RoomId, u64) => NicknameRow, slot: Room, deleted_with: Room;
     ARCHIVED_FOR = 170: &RoomId => ArchivedForRow, slot: Room, deleted_with: Room;
     /// Which of the two users of a direct room blocks the other. It holds for their secret room too.
     DIRECT_BLOCKS = 42: &RoomId => DirectBlocksRow, slot: Room;

@@ -2,19 +2,22 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::{self, SlotBy};
-use madang_model::row::{MemberState, Role, RoomLife};
+use madang_model::row::{Feature, MemberState, Nickname, Right, Role, RoomKind, RoomLife};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 
-use super::history::everyday_history;
+use super::history::{Step, everyday_history};
 use super::{NOW_MS, SHARDS, agreement, folders, recover};
+use crate::command::{Command, CrowdOp, Op, RoomOp, RoomSetup, ServerRoomOp};
 use crate::reconcile::{Losses, Repair, Repairs, reconcile};
 use crate::replay_tests::invariants::{count, rows};
 use crate::rows::{MemoryBase, RowKey};
 use crate::slots::SlotMap;
-use crate::test_shard::user;
+use crate::test_shard::{sign_up, user};
+
+const ROOM: RoomId = RoomId([1; 16]);
 
 fn together(shards: &[MemoryBase]) -> MemoryBase {
     MemoryBase(shards.iter().flat_map(|shard| shard.0.clone()).collect())
@@ -97,4 +100,75 @@ fn a_password_ends_with_its_second_factor() {
     reconcile(&mut shards, SlotMap::new(SHARDS), &losses, NOW_MS).unwrap();
     let accounts = rows(&together(&shards), table::USER);
     assert!(accounts.values().map(|row| row.password_hash.as_str()).eq(["", "hash"]));
+}
+
+/// All rows after these operations on a room, the loss of some of its rows, and a recovery.
+fn recovered_room(ops: Vec<(&str, RoomOp)>, lost: &[RowKey]) -> MemoryBase {
+    let run = |op| Step::Run(Box::new(Command::by_node(1, op)));
+    let mut steps = Vec::new();
+    for name in ["aa", "bb"] {
+        steps.push(run(Op::User { user: user(name), op: sign_up(name) }));
+    }
+    for (name, op) in ops {
+        steps.push(run(Op::Room { room: ROOM, user: user(name), op }));
+        steps.push(Step::Deliver);
+    }
+    let slots = SlotMap::new(SHARDS);
+    let mut shards = folders(&steps, &[steps.len(); SHARDS as usize]);
+    let shard = &mut shards[usize::from(slots.of_room(&ROOM).0)];
+    assert!(lost.iter().all(|key| shard.0.contains_key(key)));
+    let losses = lose(shard, lost);
+    reconcile(&mut shards, slots, &losses, NOW_MS).unwrap();
+    together(&shards)
+}
+
+fn create_open_room() -> RoomOp {
+    RoomOp::Create {
+        kind: RoomKind::Open,
+        title: "t".into(),
+        topic: String::new(),
+        members: Vec::new(),
+        sort_title: "t".into(),
+    }
+}
+
+#[test]
+fn a_nickname_is_taken_exactly_if_its_member_still_has_it() {
+    let named = |key| RoomOp::Crowd(CrowdOp::SetNickname(Some(Nickname { text: "n".into(), key })));
+    let ops = vec![("aa", create_open_room()), ("bb", RoomOp::Join), ("aa", named(1)), ("bb", named(2))];
+    let lost = [table::NICKNAME.row_key((&ROOM, 1)), table::MEMBER.row_key((&ROOM, &user("bb")))];
+    let after = recovered_room(ops, &lost);
+    let holders: Vec<UserId> = rows(&after, table::NICKNAME).into_values().map(|row| row.user).collect();
+    assert_eq!(holders, [user("aa")]);
+}
+
+#[test]
+fn a_room_that_a_key_has_taken_over_does_not_get_its_owner_back() {
+    let op = Box::new(RoomOp::Crowd(CrowdOp::TakeOver { owner: user("aa"), terms: Vec::new() }));
+    let ops = vec![("aa", create_open_room()), ("_server", RoomOp::ByOwningKey { key: "k".into(), op })];
+    let lost = [table::ROOM_LOG.row_key((&ROOM, 2)), table::MEMBER.row_key((&ROOM, &user("aa")))];
+    let after = recovered_room(ops, &lost);
+    let roles: Vec<Role> = rows(&after, table::MEMBER).into_values().map(|row| row.role).collect();
+    assert_eq!(roles, [Role::Member]);
+}
+
+#[test]
+fn the_lost_row_of_a_frozen_open_room_of_a_key_has_its_settings_again() {
+    let create = ServerRoomOp::Create {
+        room_key: None,
+        title: "t".into(),
+        topic: String::new(),
+        members: vec![user("aa")],
+        custom: None,
+        setup: Some(RoomSetup { terms: Vec::new(), places_max: None, open_as: Some("t".into()) }),
+    };
+    let freeze = Box::new(RoomOp::Crowd(CrowdOp::Restrain { slow_mode_s: None, is_frozen: Some(true) }));
+    let ops = vec![
+        ("_server", RoomOp::ByServer { key: "k".into(), op: create }),
+        ("_server", RoomOp::ByKey { key: "k".into(), op: freeze }),
+    ];
+    let after = recovered_room(ops, &[table::ROOM.row_key(&ROOM)]);
+    let row = rows(&after, table::ROOM).into_values().next().unwrap();
+    assert_eq!((row.kind, row.rights.least(Right::Invite)), (RoomKind::Open, Role::Owner));
+    assert!(row.is_frozen && !row.features.has(Feature::Presence), "{row:?}");
 }

@@ -19,6 +19,7 @@ fn golden_bytes_of_keys_stay_as_they_are() {
     check(USER.row_key(jun), "jun");
     check(MEMBER.row_key((room, jun)), "room-room-room-1jun");
     check(ROOM_LOG.row_key((room, 0x102)), "room-room-room-1\0\0\0\0\0\0\x01\x02");
+    check(NICKNAME.row_key((room, 7)), "room-room-room-1\0\0\0\0\0\0\0\x07");
     check(SENT.row_key((room, jun, cid)), "room-room-room-1jun\0c1");
     check(SESSION.row_key((jun, &SessionId(*b"session-session1"))), "jun\0session-session1");
     check(LINK_USE.row_key((room, link, jun)), "room-room-room-1link-link-link-1jun");
