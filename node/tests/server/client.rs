@@ -206,13 +206,13 @@ impl Client {
         (text("user"), text("text"))
     }
 
-    /// The code with which the server closes.
+    /// The code with which the server closes. [`Self::pushes`] has what came until then.
     pub(crate) async fn closed(&mut self) -> u16 {
         let close = async {
             loop {
                 match self.socket.next().await {
                     Some(Ok(Message::Close(Some(frame)))) => return u16::from(frame.code),
-                    Some(Ok(Message::Text(text))) => drop(objects(&text, &mut self.begun)),
+                    Some(Ok(Message::Text(text))) => self.waiting.extend(objects(&text, &mut self.begun)),
                     Some(Ok(_)) => {}
                     other => panic!("no close frame but {other:?}"),
                 }

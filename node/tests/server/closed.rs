@@ -1,5 +1,6 @@
 //! A server that is closed for a product, and the bots of a product.
 
+mod open_rooms;
 mod permissions;
 
 use std::sync::Arc;
@@ -118,9 +119,8 @@ async fn no_operation_tells_a_stranger_from_a_name_that_does_not_exist() {
         }
     }
     assert!(tried > 60, "only {tried} requests name a user");
-    for operation in ["people", "open_rooms"] {
-        refuses(&mut eve, (operation, json!({})), "forbidden", "find_people").await;
-    }
+    refuses(&mut eve, ("people", json!({})), "forbidden", "find_people").await;
+    refuses(&mut eve, ("open_rooms", json!({})), "forbidden", "find_rooms").await;
     refuses(&mut eve, ("find_users", json!({ "prefix": "s" })), "forbidden", "find_people").await;
     for operation in ["contacts", "invitations", "mentions", "inbox", "rooms"] {
         let seen = stranger.ask(operation, json!({})).await.to_string();
@@ -152,6 +152,7 @@ async fn users_see_who_shares_a_room_and_do_what_the_product_permits() {
         ("rename", "set_profile", json!({ "display_name": "Shop Support" })),
         ("create_rooms", "create_room", json!({ "kind": "group", "title": "Mine" })),
         ("create_bots", "create_bot", json!({ "bot": "pay" })),
+        ("find_rooms", "open_rooms", json!({})),
         ("find_people", "find_users", json!({ "prefix": "s" })),
         ("leave_rooms", "leave", json!({ "room": room })),
     ] {

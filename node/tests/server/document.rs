@@ -56,6 +56,9 @@ pub(crate) fn check_command(name: &str, command: &Value) {
     let operation = match name {
         "connect" => return check(&what, named("Connect"), command),
         "renew_token" => return check(&what, named("RenewToken"), command),
+        "watch" | "unwatch" | "follow" => {
+            return check(&what, &json!(Operation::from_name(name).unwrap().request_schema()), command);
+        }
         _ => OPERATIONS[name],
     };
     let mut body = command.as_object().cloned().unwrap_or_default();

@@ -15,6 +15,7 @@ mod client;
 mod closed;
 mod cluster_settings;
 mod community;
+mod crowds;
 mod custom_data;
 mod deletion;
 mod document;

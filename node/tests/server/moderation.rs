@@ -188,7 +188,7 @@ async fn a_link_leads_in_and_counts_each_person_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_directory_is_searched_by_how_titles_begin() {
+async fn the_directory_is_searched_in_any_case_and_follows_changes() {
     let node = TestNode::start().await;
     let mut owner = node.newcomer("owner").await;
     for title in ["Yard B", "yard a", "민지네 마당", "Kitchen"] {

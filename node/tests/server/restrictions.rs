@@ -30,6 +30,9 @@ const TABLE: &str = "
     set_room        no    -      no        yes
     invite          no    -      no        yes
     create_link     no    -      no        yes
+    create_watch_link no  -      no        -
+    signal          no    -      no        yes
+    set_nickname    no    -      no        yes
     create_webhook  no    -      no        -
     resume_webhook  no    -      yes       -
     mark_read       yes   yes    yes       yes
@@ -37,6 +40,7 @@ const TABLE: &str = "
     delete          yes   yes    yes       yes
     revoke_link     yes   -      yes       yes
     delete_webhook  yes   -      yes       -
+    reset_nickname  yes   -      yes       -
     set_role        yes   -      yes       -
     mute            yes   -      yes       -
     unmute          yes   -      yes       -
@@ -94,7 +98,10 @@ impl RestrictedRoom {
         } else {
             let room = minji.create_room("open", &[]).await;
             let rights = json!({ "invite": "member", "pin": "member", "describe": "member" });
-            minji.ask("set_room", json!({ "room": room, "rights": rights })).await;
+            let features = json!({ "preview": true });
+            let settings =
+                json!({ "room": room, "rights": rights, "features": features, "signals": ["heart"] });
+            minji.ask("set_room", settings).await;
             jun.ask("join", json!({ "room": room })).await;
             sora.ask("join", json!({ "room": room })).await;
             if column != "announcements" {
@@ -155,12 +162,14 @@ impl RestrictedRoom {
             }
             "pin" | "mark_read" | "mark_received" | "delete" => json!({ "seq": made["own"] }),
             "set_room" => json!({ "title": "Mine" }),
+            "signal" => json!({ "kind": "heart" }),
+            "set_nickname" => json!({ "nickname": "Owl" }),
             "invite" => json!({ "user": "guest" }),
             "create_webhook" => json!({ "name": "Mine" }),
             "resume_webhook" | "delete_webhook" => json!({ "webhook": made["webhook"] }),
             "revoke_link" => json!({ "link": made["link"] }),
             "set_role" => json!({ "user": "sora", "role": "moderator" }),
-            "mute" | "unmute" | "kick" | "ban" | "unban" => json!({ "user": "sora" }),
+            "mute" | "unmute" | "kick" | "ban" | "unban" | "reset_nickname" => json!({ "user": "sora" }),
             _ => json!({}),
         };
         fields["room"] = json!(self.room);

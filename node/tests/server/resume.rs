@@ -180,12 +180,14 @@ async fn of_a_room_entered_after_the_cursor_all_since_the_entering_is_pushed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn more_than_a_thousand_events_are_too_much() {
+async fn above_a_thousand_events_the_busy_room_gets_a_head_and_the_quiet_one_its_events() {
     let node = TestNode::start_with(|config| config.limits.sends_burst = 5_000).await;
     let (mut minji, room, cursor) = settled(&node).await;
     let token = minji.token.clone();
+    let quiet = minji.create_room("open", &[]).await;
+    minji.send(&quiet, "q", "quiet").await;
     let mut number = 0;
-    for (batch, expected) in [(990, "ok"), (20, "limited")] {
+    for (batch, is_whole) in [(990, true), (20, false)] {
         let mut ids = Vec::new();
         for _ in 0..batch {
             number += 1;
@@ -208,9 +210,16 @@ async fn more_than_a_thousand_events_are_too_much() {
         while !heard && minji.push("event").await["seq"] != sent {}
         let mut back = Client::open(&node).await;
         let answer = back.resume(&token, &cursor).await;
-        assert_eq!(answer["resume"], expected);
-        let missed = events(&back.pushes()).len();
-        assert_eq!(missed, if expected == "ok" { number } else { 0 });
+        assert_eq!(answer["resume"], "ok");
+        let pushes = back.pushes();
+        assert!(pushes.iter().any(|push| push["event"]["text"] == "quiet"));
+        let missed = events(&pushes).iter().filter(|(heard, _)| *heard == room).count();
+        let heads: Vec<&Value> = pushes.iter().filter_map(|push| push.get("head")).collect();
+        if is_whole {
+            assert_eq!((missed, heads.len()), (number, 0));
+        } else {
+            assert_eq!((missed, heads), (0, vec![&json!({ "room": room, "last_seq": sent })]));
+        }
         // In either case later events are pushed.
         let last = minji.send(&room, &format!("last{batch}"), "now").await["seq"].as_u64();
         while back.push("event").await["seq"].as_u64() != last {}
@@ -219,7 +228,7 @@ async fn more_than_a_thousand_events_are_too_much() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_long_only_once_it_is_written_is_too_much_too_and_is_read_by_pages() {
+async fn what_is_long_only_once_it_is_written_is_too_much_and_is_read_by_pages() {
     let node = TestNode::start().await;
     let (minji, room, cursor) = settled(&node).await;
     let token = minji.token.clone();

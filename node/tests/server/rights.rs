@@ -30,7 +30,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     sections set_sections set_community remove_logo test_mail \
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
     server_notifications server_test_push server_rooms my_webhook delete_my_webhook ask_to_stop check_reset_link mail remove_mail \
-    reauthenticate check_password limit_session \
+    reauthenticate check_password limit_session watch unwatch follow signal reset_nickname \
     secret_device secret_room reset_person_key claim_key_packages commit secret_commit secret_send";
 
 /// The table of `docs/security.md` whose header begins so, with its header.

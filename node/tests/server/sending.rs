@@ -45,7 +45,7 @@ async fn an_event_is_pushed_with_its_place_in_the_log_and_all_fields() {
     };
     let expected = json!({
         "room": room, "seq": sent["seq"], "at_ms": sent["at_ms"], "user": "minji",
-        "kind": "message", "cid": "c1", "text": "hi",
+        "kind": "message", "cid": "c1", "sender": { "name": "minji", "role": "owner" }, "text": "hi",
     });
     assert_eq!(event, expected);
 }

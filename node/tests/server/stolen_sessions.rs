@@ -166,6 +166,8 @@ impl Scene {
         let name = operation.name();
         let mut shapes = match name {
             "connect" | "renew_token" => vec![json!({ "token": token })],
+            "watch" | "unwatch" => vec![json!({ "room": "" })],
+            "follow" => vec![json!({})],
             "reauthenticate" | "check_password" => vec![json!({ "password": GUESS })],
             "create_reset_link" => vec![json!({}), json!({ "user": "" })],
             "delete_account" => vec![json!({}), json!({ "password": GUESS })],

@@ -16,16 +16,16 @@ use crate::large_rooms::many_rooms;
 use crate::node::{LIMIT, TestNode};
 
 /// An open event stream, read as an `EventSource` does.
-struct EventStream {
+pub(crate) struct EventStream {
     response: reqwest::Response,
     unread: Vec<u8>,
     events: VecDeque<Value>,
     /// What an `EventSource` would send as `Last-Event-ID`.
-    id: String,
+    pub(crate) id: String,
 }
 
 impl EventStream {
-    async fn open(request: HttpRequest) -> Self {
+    pub(crate) async fn open(request: HttpRequest) -> Self {
         let response = request.send().await.unwrap();
         assert_eq!(response.status(), StatusCode::OK);
         assert_eq!(response.headers()["content-type"], "text/event-stream");
@@ -54,7 +54,7 @@ impl EventStream {
     }
 
     /// The next object with this name.
-    async fn push(&mut self, name: &str) -> Value {
+    pub(crate) async fn push(&mut self, name: &str) -> Value {
         let found = async {
             loop {
                 let mut object = self.next().await.unwrap_or_else(|| panic!("it ended without `{name}`"));

@@ -20,6 +20,7 @@ export async function runScenario(recorder, node, site) {
     people,
     notifications,
     moderation,
+    crowds,
     bots,
     products,
     staff,
@@ -194,6 +195,17 @@ async function moderation(story) {
   await show(minji, 'archive', { room });
   await show(minji, 'unarchive', { room });
   await show(minji, 'delete_room', { room });
+}
+
+async function crowds({ call, show, minji, jun }) {
+  const { room } = await call(minji, 'create_room', { kind: 'open', title: 'Evening show' });
+  await call(minji, 'set_room', { room, features: { preview: true }, signals: ['heart'] });
+  await show(minji, 'create_watch_link', { room, for_ms: 3 * HOUR_MS, signals: true });
+  await show(jun, 'signal', { room, kind: 'heart', count: 3 });
+  await call(jun, 'join', { room });
+  await show(jun, 'set_nickname', { room, nickname: 'Night owl' });
+  await show(minji, 'reset_nickname', { room, user: 'jun' });
+  await call(minji, 'delete_room', { room });
 }
 
 async function bots({ call, show, minji, jun, room, site }) {

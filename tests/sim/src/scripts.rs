@@ -63,6 +63,7 @@ mod slow_recipients;
 mod splits;
 mod stories;
 mod streamed_feeds;
+mod watchers;
 
 const FILES: &[&[NamedScript]] = &[
     account_times::SCRIPTS,
@@ -115,6 +116,7 @@ const FILES: &[&[NamedScript]] = &[
     splits::SCRIPTS,
     stories::SCRIPTS,
     streamed_feeds::SCRIPTS,
+    watchers::SCRIPTS,
 ];
 
 /// All scripts, named like `scripts::failover::a_room_goes_on_when_its_leader_is_killed`.

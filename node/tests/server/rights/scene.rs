@@ -121,6 +121,15 @@ impl<'a> Scene<'a> {
             self.ask(who, "join", json!({ "room": self.kept["vault"] })).await;
         }
         ask_until("the phone's device to arrive", LIMIT, async || self.phone_gets_keys().await).await;
+
+        // A fourth one is open, and can be watched.
+        let stage =
+            self.ask("minji", "create_room", json!({ "kind": "open", "title": "Stage" })).await["room"]
+                .take();
+        self.ask("minji", "set_room", json!({ "room": stage, "features": { "preview": true } })).await;
+        self.ask("jun", "join", json!({ "room": stage })).await;
+        self.ask("minji", "set_role", json!({ "room": stage, "user": jun, "role": "admin" })).await;
+        self.kept["stage"] = stage;
     }
 
     async fn set_things_up(&mut self) {
@@ -129,6 +138,11 @@ impl<'a> Scene<'a> {
         self.ask("phone", "invite", self.in_room(json!({ "user": self.name("guest") }))).await;
         self.kept["invitation"] = self.ask("phone", "invite_to_sign_up", json!({})).await["code"].take();
         self.ask("phone", "set_default_room", json!({ "room": self.kept["hall"], "on": true })).await;
+
+        let stage = self.kept["stage"].clone();
+        self.kept["watch link"] =
+            self.ask("phone", "create_watch_link", json!({ "room": stage })).await["code"].take();
+        self.ask("phone", "set_nickname", json!({ "room": stage, "nickname": "Owl" })).await;
 
         // The bot also has a token that the phone has not made.
         let bot = self.name("bot");
@@ -198,7 +212,7 @@ impl<'a> Scene<'a> {
             _ => panic!("say here how `{loss}` is done"),
         };
         if fields.get("room").is_some() {
-            for other in ["hall", "vault"] {
+            for other in ["hall", "vault", "stage"] {
                 let mut in_other = fields.clone();
                 in_other["room"] = self.kept[other].clone();
                 self.ask(who, operation, in_other).await;
@@ -232,6 +246,14 @@ impl<'a> Scene<'a> {
             }
             "invite link" => self.may("stranger", "join_link", json!({ "code": self.kept["link"] })).await,
             "invite link: allows a sign-up" => self.signs_up("linked", &self.kept["link"]).await.is_some(),
+            "watch link" => self.may("watch link", "history", json!({ "room": self.kept["stage"] })).await,
+            "nickname" => {
+                if self.kept["loss"] == "deletion" {
+                    ask_until("the account has left the room", LIMIT, async || !self.has_nickname().await)
+                        .await;
+                }
+                self.has_nickname().await
+            }
             "default room" => {
                 let listed = self.ask("root", "default_rooms", json!({})).await;
                 let mut rooms = listed["rooms"].as_array().unwrap().iter();
@@ -300,6 +322,11 @@ impl<'a> Scene<'a> {
             }
             _ => self.works_for_products(thing, expected).await,
         }
+    }
+
+    async fn has_nickname(&self) -> bool {
+        let listed = self.answer("minji", "members", json!({ "room": self.kept["stage"] })).await;
+        listed.is_some_and(|listed| listed.to_string().contains("Owl"))
     }
 
     async fn phone_gets_keys(&self) -> bool {

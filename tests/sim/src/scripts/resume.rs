@@ -127,7 +127,7 @@ impl Listener {
                 self.heard = self.heard.max(seq);
             }
             ServerPush::Cursor(cursor) => self.cursor = cursor,
-            ServerPush::RoomAdded(_) => self.read_up(url).await,
+            ServerPush::RoomAdded(_) | ServerPush::Head { .. } => self.read_up(url).await,
             _ => {}
         }
     }

@@ -85,7 +85,8 @@ impl Cast {
                     found.push(format!("{url} tells {} two things", device.person.user));
                     continue;
                 };
-                let shown = device.diary().model.shown();
+                let shown = without_senders(device.diary().model.shown());
+                let fresh = without_senders(fresh);
                 found.extend(
                     differences(&shown, &fresh).iter().map(|line| format!("{device}, {url}: {line}")),
                 );
@@ -93,6 +94,13 @@ impl Cast {
         }
         found
     }
+}
+
+/// A device keeps no names, so it does not follow the changes of a message's `sender`.
+fn without_senders(shown: Value) -> Value {
+    let Value::Object(mut fields) = shown else { return shown };
+    fields.remove("sender");
+    fields.into_iter().map(|(name, value)| (name, without_senders(value))).collect()
 }
 
 /// Signs up (`/v1/users`) or logs in (`/v1/login`) on a device of this name.
