@@ -89,7 +89,7 @@ pub(crate) async fn over_http(
 }
 
 /// A connection that watches one room as docs/protocol.md says. It fails at a gap, and at an event that comes twice.
-struct Viewer {
+struct Spectator {
     client: Client,
     room: String,
     /// The response to `watch`.
@@ -100,7 +100,7 @@ struct Viewer {
     events: Vec<Value>,
 }
 
-impl Viewer {
+impl Spectator {
     async fn new(mut client: Client, room: &str) -> Self {
         let first = client.ask("watch", json!({ "room": room })).await;
         let seq = first["page"]["through_seq"].as_u64().unwrap();

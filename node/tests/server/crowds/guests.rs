@@ -5,7 +5,7 @@ use madang_node::http::{PlainRoute, ROUTES};
 use madang_protocol::{Operation, Request};
 use serde_json::{Value, json};
 
-use super::{Viewer, events_of, kinds, member, over_http, plain, say, stage, texts, watch_code};
+use super::{Spectator, events_of, kinds, member, over_http, plain, say, stage, texts, watch_code};
 use crate::checked_http::{self, Http};
 use crate::client::Client;
 use crate::files::{json_of, send, upload};
@@ -98,7 +98,7 @@ async fn a_guest_can_do_nothing_but_watch_the_room_of_the_link() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 
-    let mut viewer = Viewer::new(guest, &room).await;
+    let mut viewer = Spectator::new(guest, &room).await;
     let seq = say(&mut host, &room, "welcome").await;
     viewer.follow_through(seq).await;
     let page = over_http(&node, &code, "history", &json!({ "room": room })).await.unwrap();
@@ -149,7 +149,7 @@ async fn a_guest_sees_nothing_deleted_nothing_about_members_and_files_only_if_th
     assert_eq!(status(&node, &address).await, 200, "{address}");
     assert_eq!(guest.refused("file_addresses", wanted.clone()).await, "forbidden");
     assert!([403, 404].contains(&status(&node, &format!("{path}?code={code}")).await));
-    let mut watcher = Viewer::new(node.newcomer("sora").await, &room).await;
+    let mut watcher = Spectator::new(node.newcomer("sora").await, &room).await;
     assert_eq!(watcher.client.refused("file_addresses", wanted).await, "forbidden");
     host.ask("delete", json!({ "room": room, "seq": seq })).await;
     assert_eq!(status(&node, &address).await, 404);
@@ -161,7 +161,7 @@ async fn a_guest_is_closed_when_the_link_or_the_right_of_its_creator_ends() {
     let (mut root, mut host) = (node.newcomer("root").await, node.newcomer("host").await);
     let room = stage(&mut host).await;
     let here = json!({ "room": room });
-    let watches = async |code: &str, room: &str| Viewer::new(connected(&node, code).await, room).await;
+    let watches = async |code: &str, room: &str| Spectator::new(connected(&node, code).await, room).await;
 
     let mut of_admins = Vec::new();
     for user in ["suspended", "demoted"] {

@@ -5,7 +5,7 @@ use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
 use serde_json::{Value, json};
 
-use super::{Viewer, events_of, kinds, member, plain, say, stage, texts};
+use super::{Spectator, events_of, kinds, member, plain, say, stage, texts};
 use crate::client::Client;
 use crate::document::{DOCUMENT, check, json_body};
 use crate::node::{LIMIT, TestNode};
@@ -41,7 +41,7 @@ async fn a_ban_deletes_the_recent_messages_of_its_target_and_no_others() {
     host.ask("set_room", least_role("moderator")).await;
     assert_eq!(moderator.refused("ban", ban("host", 600_000)).await, "forbidden");
 
-    let mut viewer = Viewer::new(node.newcomer("viewer").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("viewer").await, &room).await;
     assert_eq!(moderator.ask("ban", ban("jun", 600_000)).await, json!({ "deleted": 2 }));
     assert_eq!(moderator.ask("ban", ban("jun", 600_000)).await, json!({}));
     assert_eq!(moderator.ask("ban", ban("sora", 1)).await, json!({}));
@@ -66,7 +66,7 @@ async fn moderators_freeze_a_room_and_set_slow_mode_but_nothing_else() {
     let with_more = json!({ "room": room, "frozen": true, "signals": [] });
     assert_eq!(moderator.refused("set_room", with_more).await, "forbidden");
 
-    let mut viewer = Viewer::new(node.newcomer("viewer").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("viewer").await, &room).await;
     assert_eq!(moderator.ask("set_room", frozen(true)).await["frozen"], true);
     for (operation, fields) in [
         ("send", message.clone()),
@@ -168,7 +168,7 @@ async fn the_newest_message_is_on_the_first_page_after_1140_joins_and_leaves() {
     let page = sora.ask("history", json!({ "room": room, "skip_members": true, "after": older })).await;
     assert_eq!(kinds(events_of(&page)), ["message"]);
     assert_eq!((&page["through_seq"], &page["more"]), (&json!(last), &json!(false)));
-    let viewer = Viewer::new(sora, &room).await;
+    let viewer = Spectator::new(sora, &room).await;
     assert_eq!((texts(events_of(&viewer.first["page"])), viewer.seq), (vec!["older", "newest"], last));
 }
 

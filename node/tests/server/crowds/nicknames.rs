@@ -3,7 +3,7 @@
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use super::{Viewer, events_of, member, over_http, say, stage};
+use super::{Spectator, events_of, member, over_http, say, stage};
 use crate::node::{LIMIT, PASSWORD, TestNode};
 
 fn sender_of(page: &Value, seq: u64) -> &Value {
@@ -17,7 +17,7 @@ async fn messages_carry_the_present_name_of_their_sender() {
     let room = stage(&mut host).await;
     let (here, of_jun) = (json!({ "room": room }), json!({ "room": room, "user": "jun" }));
     let nickname = |text: &str| json!({ "room": room, "nickname": text });
-    let mut viewer = Viewer::new(node.newcomer("viewer").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("viewer").await, &room).await;
     assert_eq!(viewer.client.refused("set_nickname", nickname("Nobody")).await, "forbidden");
 
     jun.ask("set_profile", json!({ "display_name": "Jun Park" })).await;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{Viewer, member, stage, watch_code};
+use super::{Spectator, member, stage, watch_code};
 use crate::node::TestNode;
 use crate::server_keys::connected;
 
@@ -13,7 +13,7 @@ async fn watchers_get_the_sum_of_the_signals_that_were_accepted() {
     let room = stage(&mut host).await;
     let here = json!({ "room": room });
     let hearts = |count: u32| json!({ "room": room, "kind": "heart", "count": count });
-    let mut viewer = Viewer::new(node.newcomer("viewer").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("viewer").await, &room).await;
     assert_eq!(viewer.first["room"]["signals"], json!(["heart", "clap"]));
 
     for (may_signal, code) in [
@@ -37,7 +37,7 @@ async fn watchers_get_the_sum_of_the_signals_that_were_accepted() {
     assert_eq!(muted.refused("signal", hearts(5)).await, "muted");
     assert_eq!(muted.ask("watch", here.clone()).await["may_signal"], false);
 
-    let mut banned = Viewer::new(node.newcomer("banned").await, &room).await;
+    let mut banned = Spectator::new(node.newcomer("banned").await, &room).await;
     banned.client.ask("signal", hearts(3)).await;
     host.ask("ban", json!({ "room": room, "user": "banned" })).await;
     banned.follow_to_the_end().await;

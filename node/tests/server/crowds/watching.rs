@@ -3,7 +3,7 @@
 use madang_test_support::ask_until;
 use serde_json::json;
 
-use super::{Viewer, assert_hears_no_more, events_of, kinds, member, say, stage, texts, watch_code};
+use super::{Spectator, assert_hears_no_more, events_of, kinds, member, say, stage, texts, watch_code};
 use crate::http::metric;
 use crate::node::{LIMIT, TestNode};
 use crate::server_keys::connected;
@@ -17,7 +17,7 @@ async fn a_watcher_gets_the_newest_page_and_then_all_but_the_events_about_member
     let mut jun = member(&node, "jun", &room).await;
     let before = say(&mut jun, &room, "before").await;
 
-    let mut viewer = Viewer::new(node.newcomer("sora").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("sora").await, &room).await;
     let page = events_of(&viewer.first["page"]);
     assert_eq!((texts(page), viewer.seq), (vec!["before"], before));
     assert!(!kinds(page).contains(&"joined"), "{page:?}");
@@ -83,7 +83,7 @@ async fn who_joins_while_watching_gets_each_event_once() {
     let node = TestNode::start().await;
     let mut host = node.newcomer("host").await;
     let room = stage(&mut host).await;
-    let mut viewer = Viewer::new(node.newcomer("sora").await, &room).await;
+    let mut viewer = Spectator::new(node.newcomer("sora").await, &room).await;
     let said: Vec<String> = (0..30).map(|number| format!("m{number}")).collect();
     let mut ids = Vec::new();
     for (number, text) in said.iter().enumerate() {
@@ -121,7 +121,7 @@ async fn nothing_follows_the_end_of_a_watch_at_a_node_or_a_gateway() {
         ] {
             let room = stage(&mut host).await;
             let here = json!({ "room": room });
-            let mut viewer = Viewer::new(connected(entry, &sora.token).await, &room).await;
+            let mut viewer = Spectator::new(connected(entry, &sora.token).await, &room).await;
             let before = say(&mut host, &room, "before").await;
             viewer.follow_through(before).await;
 

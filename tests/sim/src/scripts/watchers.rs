@@ -18,13 +18,13 @@ scripts![
 ];
 
 /// An open room that can be watched, and a watch link of it.
-struct WatchedRoom {
+struct StageWithLink {
     host: Person,
     room: String,
     link: Value,
 }
 
-impl WatchedRoom {
+impl StageWithLink {
     async fn open(cluster: SimCluster) -> Self {
         let (url, [host]) = (cluster.any().url(), cluster.people(["host"]).await);
         let room = cluster.room_of(&[&host]).await;
@@ -101,7 +101,7 @@ impl WatchingClient {
 
 fn watchers_and_signals_are_summed_over_nodes_and_gateways_also_after_a_death() -> Script {
     Script::nodes(3).gateways(1).run(async |cluster| {
-        let WatchedRoom { host, room, link } = WatchedRoom::open(cluster).await;
+        let StageWithLink { host, room, link } = StageWithLink::open(cluster).await;
         let (code, here) = (text(&link["code"]), json!({ "room": room }));
         let [gateway] = cluster.gateways();
         // The node that dies has the room's actor, and with it the sums.
@@ -146,7 +146,7 @@ fn watchers_and_signals_are_summed_over_nodes_and_gateways_also_after_a_death() 
 
 fn a_node_that_is_cut_off_shows_a_watcher_nothing_behind_a_ban_or_a_revoked_link() -> Script {
     Script::nodes(3).gateways(1).run(async |cluster| {
-        let WatchedRoom { host, room, link } = WatchedRoom::open(cluster).await;
+        let StageWithLink { host, room, link } = StageWithLink::open(cluster).await;
         let ([first, _, third], [gateway]) = (cluster.nodes(), cluster.gateways());
         let (other, here, [jun]) = (third.url(), json!({ "room": room }), cluster.people(["jun"]).await);
         let links = format!("/v1/rooms/{room}/watch-links");
