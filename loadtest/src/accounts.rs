@@ -2,10 +2,13 @@
 //!
 //! The server hashes passwords slowly on purpose, so only some requests run at the same time.
 
+mod product;
+
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use futures_util::StreamExt;
 
+pub(crate) use self::product::LoadProduct;
 use crate::client::{Backoff, ClientError, HttpClient, Session};
 
 /// Who wants a session.
@@ -63,12 +66,15 @@ pub async fn enter_all(
     Ok(entered)
 }
 
-/// Signs up, or logs in if the account exists.
+/// Signs up, or logs in if the account exists. On a closed server the product creates the account.
 pub async fn enter(
     http: &HttpClient,
     applicant: &Applicant,
     patience: Duration,
 ) -> Result<Session, ClientError> {
+    if let Some(product) = LoadProduct::installed() {
+        return product.enter(http, applicant, patience).await;
+    }
     let password = applicant.password();
     let signed_up =
         patiently(patience, || http.sign_up(&applicant.user, &password, &applicant.display_name)).await;

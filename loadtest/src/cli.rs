@@ -40,6 +40,7 @@ use crate::hot_room::{self, HotRoomArgs};
 use crate::idle::{self, IdleArgs};
 use crate::join_storm::{self, JoinStormArgs};
 use crate::life::{self, LifeScenarioArgs};
+use crate::live_stream::{self, LiveStreamArgs};
 use crate::media::{self, MediaArgs};
 use crate::mixed_day::{self, MixedDayArgs};
 use crate::presence_flap::{self, PresenceFlapArgs};
@@ -74,6 +75,9 @@ enum ScenarioArgs {
     /// Put a hundred times the usual traffic on one room with thousands of members, beside many normal rooms. Exits
     /// with 1 if a member does not receive all messages
     HotRoom(Scene<HotRoomArgs>),
+    /// Let a crowd arrive at an open room, watch, send hearts and leave, while some people join and write, beside normal
+    /// rooms. Exits with 1 if a watcher does not receive all messages in order
+    LiveStream(Scene<LiveStreamArgs>),
     /// Send thousands of requests per second to join one open room, beside normal rooms
     JoinStorm(Scene<JoinStormArgs>),
     /// Have all members of a room fetch the same page of history at once, beside normal rooms
@@ -166,6 +170,7 @@ impl ScenarioArgs {
             Self::Replay(args) => args.run(knobs).await,
             Self::Chat(args) => args.run(knobs).await,
             Self::HotRoom(scene) => scene.run(knobs, hot_room::run).await,
+            Self::LiveStream(scene) => scene.run(knobs, live_stream::run).await,
             Self::JoinStorm(scene) => scene.run(knobs, join_storm::run).await,
             Self::FetchStorm(scene) => scene.run(knobs, fetch_storm::run).await,
             Self::PresenceFlap(scene) => scene.run(knobs, presence_flap::run).await,

@@ -39,11 +39,12 @@ mod http;
 mod door;
 
 pub use backoff::Backoff;
-pub(crate) use connection::open_socket;
 pub use connection::{AwaitedReply, ClientConnection, Goodbye, PushFeed, Pushes, ServerReply};
+pub(crate) use connection::{open_socket, open_socket_from};
 pub use door::{Door, DoorConnection, DoorNews, Greeting};
 pub use error::{ClientError, CloseReason, ServerError};
 pub use follow::{Follower, PushedEvent};
+pub(crate) use frame::event_place;
 pub use frame::{Answer, Heard, ServerPush};
 pub use history::{PAGE_MAX, read_log_backwards, read_log_forwards};
 pub use http::{ClientFile, DocumentedRoute, HttpClient, Routes, Session, UploadStep};

@@ -245,7 +245,7 @@ impl WaitingClient {
     async fn call(self) -> Result<(Held, News), ClientError> {
         let Self { url, token, cursor, ledger, since } = self;
         let pushes = Pushes::Places { max: PUSHES_MAX };
-        let (connection, feed, welcome) = loop {
+        let (connection, mut feed, welcome) = loop {
             let opening = ClientConnection::resume(&url, &token, cursor.as_deref(), pushes, CONNECT_WITHIN);
             match opening.await {
                 Ok(open) => break open,
@@ -258,7 +258,12 @@ impl WaitingClient {
             }
         };
         let took_us = micros(since);
-        let resync = matches!(welcome.resume, Some(ClientResume::Limited | ClientResume::Reset));
+        let mut resync = matches!(welcome.resume, Some(ClientResume::Limited | ClientResume::Reset));
+        while let Some((_, push)) = feed.try_next() {
+            // A resume that has missed much gives only a head, and leaves the reading to the client.
+            resync |= cursor.is_some() && matches!(push, ServerPush::Head { .. });
+            write_down(push, &ledger);
+        }
         let listening = tokio::spawn(listen(feed, Arc::clone(&ledger)));
         let held = Held { url, token, connection, ledger, listening };
         Ok((held, News::Opened { took_us, resync }))
@@ -268,10 +273,14 @@ impl WaitingClient {
 /// Writes down what is heard, until the connection has ended.
 async fn listen(mut feed: PushFeed, ledger: Arc<Mutex<HeldLedger>>) {
     while let Some((_, push)) = feed.next().await {
-        if let ServerPush::Events { room, seqs } = push {
-            let mut ledger = ledger.lock();
-            seqs.for_each(|seq| ledger.heard(&room, seq));
-        }
+        write_down(push, &ledger);
+    }
+}
+
+fn write_down(push: ServerPush, ledger: &Mutex<HeldLedger>) {
+    if let ServerPush::Events { room, seqs } = push {
+        let mut ledger = ledger.lock();
+        seqs.for_each(|seq| ledger.heard(&room, seq));
     }
 }
 

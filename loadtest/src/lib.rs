@@ -33,6 +33,7 @@ pub mod irc;
 pub mod join_storm;
 pub mod latency;
 pub mod life;
+pub mod live_stream;
 pub mod local;
 pub mod measure;
 pub mod media;

@@ -179,6 +179,13 @@ impl ReturningClient {
             if self.is_news(&push) {
                 return Ok(());
             }
+            if let ServerPush::Head { room, last_seq } = &push
+                && *room == self.hall.room
+                && *last_seq > known
+            {
+                connection.history(room, ClientPage::After(known), 10, self.limit).await?;
+                return Ok(());
+            }
         }
         bail!("a connection was lost after the storm: {}", connection.wait_closed().await)
     }

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 /// One request. All texts but the operation may have placeholders.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScriptedRequest {
-    /// The name of the saved response that has the token. `None`, written as `-`: the request has no token.
+    /// The name of the saved response that has the token, or the code of a watch link. `None`, written as `-`: the request has no token.
     pub caller: Option<String>,
     /// Its name in the API reference.
     pub operation: String,
@@ -45,8 +45,7 @@ impl ScriptedRequest {
 
     /// The caller's token. `saved`: objects of saved responses, of which the first that has a name counts.
     pub fn token(&self, number: usize, saved: &[&Value]) -> Result<Option<String>, ScriptError> {
-        let token_of = |caller| filled(&format!("<{caller}/token>"), number, saved);
-        self.caller.as_ref().map(token_of).transpose()
+        self.caller.as_deref().map(|caller| token_of(caller, number, saved)).transpose()
     }
 
     /// The fields, with their placeholders replaced.
@@ -60,6 +59,12 @@ impl ScriptedRequest {
     pub fn saved_name(&self, number: usize) -> Option<String> {
         self.saved_as.as_ref().map(|name| numbered(name, number))
     }
+}
+
+/// The token in the response that was saved as `caller`. Of a watch link it is the code.
+pub fn token_of(caller: &str, number: usize, saved: &[&Value]) -> Result<String, ScriptError> {
+    let field = |name: &str| filled(&format!("<{caller}/{name}>"), number, saved);
+    field("token").or_else(|error| field("code").map_err(|_| error))
 }
 
 /// Replaces each placeholder by what is saved there.
@@ -115,6 +120,7 @@ mod tests {
         assert_eq!(fields, Ok(json!({ "room": "R", "seq": 3 })));
         assert_eq!(request.saved_name(7).as_deref(), Some("r7"));
         assert_eq!(request.token(8, &[&world]), Err(ScriptError::NotSaved("p8/token".to_owned())));
+        assert_eq!(token_of("guest", 0, &[&json!({ "guest": { "code": "c" } })]), Ok("c".to_owned()));
         assert_eq!(ScriptedRequest::parse("- sign_up_policy").token(0, &[]), Ok(None));
     }
 

@@ -2,7 +2,7 @@
 //!
 //! The client always resumes from its newest cursor. It is owed every event behind its entering that was certainly
 //! written after it last began anew (without a cursor, `limited` or `reset`), in order. A stay that has ended may
-//! lack its last events, but has no hole. Nothing is owed of a room that was shed.
+//! lack its last events, but has no hole. Nothing is owed of a room that was shed, or got a `head` in a resume.
 //!
 //! A room reaches its user's list some time after the user entered it, under faults seconds later. So the answer `ok`
 //! is a deadline only for rooms that the client has heard of; of the others, a later event shows the hole.

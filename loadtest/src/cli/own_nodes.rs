@@ -1,4 +1,4 @@
-//! Nodes that a run starts for itself, instead of using those at `--url`.
+//! Nodes that a run starts for itself, instead of using those at `--url`, and whether the nodes are a closed server.
 
 use std::path::PathBuf;
 
@@ -6,6 +6,7 @@ use anyhow::bail;
 use clap::Args;
 use serde_json::{Map, Value};
 
+use crate::accounts::LoadProduct;
 use crate::local::{KeepFiles, LocalCluster, server_binary};
 
 #[derive(Debug, Args)]
@@ -19,6 +20,11 @@ pub(super) struct OwnNodesArgs {
     /// Set a cluster-wide value on the nodes of `--own-nodes`, as `madang tune` does; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = tunable, requires = "own_nodes")]
     tune: Vec<(String, u64)>,
+    /// Run against a closed server: a server key creates the users, and the load tester signs their tokens. It closes
+    /// the nodes of `--own-nodes`. For others it needs `MADANG_KEY`, `MADANG_JWT__ISSUER`, `MADANG_JWT__AUDIENCE` and
+    /// `MADANG_JWT__SECRET_FILE`
+    #[arg(long)]
+    closed_server: bool,
 }
 
 impl OwnNodesArgs {
@@ -33,12 +39,23 @@ impl OwnNodesArgs {
         settings: &[(&str, &str)],
         spare: usize,
     ) -> anyhow::Result<Option<(LocalCluster, usize)>> {
-        let Some(count) = self.count() else { return Ok(None) };
+        let Some(count) = self.count() else {
+            if self.closed_server {
+                LoadProduct::from_environment()?.install()?;
+            }
+            return Ok(None);
+        };
         let madang = server_binary(self.madang.clone());
         let mut cluster = LocalCluster::prepare_with(&madang, count + spare, KeepFiles::No, settings)?;
+        if self.closed_server {
+            LoadProduct::close(&mut cluster)?;
+        }
         if let Err(error) = cluster.start_first(count).await {
             cluster.keep_files();
             bail!(error);
+        }
+        if self.closed_server {
+            LoadProduct::of_own(&cluster)?.install()?;
         }
         if !self.tune.is_empty() {
             let values = self.tune.iter().map(|(name, value)| (name.clone(), Value::from(*value)));

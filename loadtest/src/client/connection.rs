@@ -3,6 +3,7 @@
 //! A connection never comes back by itself; when it is gone every open and later command is answered
 //! with [`ClientError::Disconnected`]. For one that comes back see `reconnecting.rs`.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -266,13 +267,22 @@ impl ClientConnection {
 
 /// The bare WebSocket of the node at `url`.
 pub(crate) async fn open_socket(url: &str, limit: Duration) -> Result<ClientSocket, ClientError> {
+    open_socket_from(url, None, limit).await
+}
+
+/// The bare WebSocket of the node at `url`, from the address `source` of this machine if there is one.
+pub(crate) async fn open_socket_from(
+    url: &str,
+    source: Option<Ipv4Addr>,
+    limit: Duration,
+) -> Result<ClientSocket, ClientError> {
     let mut request = websocket_url(url, "ws")?
         .into_client_request()
         .map_err(|error| ClientError::Local(format!("{url}: {error}")))?;
     request.headers_mut().insert("Sec-WebSocket-Protocol", HeaderValue::from_static("madang.v1+json"));
     // The defaults would cost a quarter of a megabyte per connection.
     let config = WebSocketConfig::default().read_buffer_size(2048).write_buffer_size(0);
-    let connecting = tokio::time::timeout(limit, open_websocket(request, Some(config)));
+    let connecting = tokio::time::timeout(limit, open_websocket(request, Some(config), source));
     connecting.await.map_err(|_| ClientError::TimedOut { limit })?
 }
 

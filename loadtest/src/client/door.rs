@@ -160,7 +160,7 @@ async fn dial<const N: usize>(
 ) -> Result<Box<ClientSocket>, ClientError> {
     let request =
         websocket_url(url, path)?.into_client_request().map_err(|error| unreachable_because(&error))?;
-    let mut socket = open_websocket(request, None).await?;
+    let mut socket = open_websocket(request, None, None).await?;
     for frame in frames {
         socket.send(Message::text(frame)).await.map_err(|error| cut_off(&error))?;
     }

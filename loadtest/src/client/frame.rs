@@ -132,7 +132,7 @@ impl Heard {
             room: String,
             seq: u64,
         }
-        if let Some((room, seq)) = place(line) {
+        if let Some((room, seq)) = event_place(line) {
             return Ok(Self::Push(ServerPush::Events { room: room.to_owned(), seqs: seq..=seq }));
         }
         let raw: RawObject<At> = serde_json::from_str(line)
@@ -161,7 +161,7 @@ impl Heard {
 
 /// Where an event is, as nodes write it: its room and its seq come first. What is written otherwise is read in full;
 /// half a million events a second could not be.
-fn place(line: &str) -> Option<(&str, u64)> {
+pub(crate) fn event_place(line: &str) -> Option<(&str, u64)> {
     let (room, rest) = line.strip_prefix(r#"{"event":{"room":""#)?.split_once('"')?;
     let (seq, _) = rest.strip_prefix(r#","seq":"#)?.split_once(',')?;
     Some((room, seq.parse().ok()?))

@@ -116,17 +116,24 @@ impl DrillClient {
         self.hearing.reconnected();
         let (connection, mut feed, welcome) = self.client.connect(Pushes::Kept { max: FEED_MAX }).await?;
         let connected = Instant::now();
+        let mut level = connected;
         if matches!(welcome.resume, Some(ClientResume::Limited | ClientResume::Reset)) {
             // Before the feed: what is pushed already lies behind what is to be read.
             self.catch_up(&connection).await?;
+            level = Instant::now();
         }
         while let Some((at, push)) = feed.try_next() {
+            // A resume that has missed much gives only a head.
+            if matches!(&push, ServerPush::Head { room, .. } if *room == self.role.room) {
+                self.catch_up(&connection).await?;
+                level = Instant::now();
+            }
             self.hear(at, push);
         }
         if let Some(absence) = self.absences.last_mut() {
             absence.connected = Some(connected);
             absence.resume = welcome.resume;
-            absence.level = Some(if absence.is_resync() { Instant::now() } else { connected });
+            absence.level = Some(level);
         }
         self.board.set_place(self.role.user, Some(self.client.node_index()));
         Ok((connection, feed))

@@ -367,6 +367,11 @@ impl LocalCluster {
         Ok(())
     }
 
+    /// The folder that is removed with the cluster.
+    pub(crate) fn folder(&self) -> &Path {
+        self.home.path()
+    }
+
     /// Where a node keeps its data.
     pub fn data_folder(&self, index: usize) -> anyhow::Result<PathBuf> {
         Ok(self.nodes.get(index).context("no such node")?.launch().data_dir().to_owned())

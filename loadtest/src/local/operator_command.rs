@@ -38,6 +38,14 @@ impl LocalCommand {
         Ok(())
     }
 
+    /// Runs it to its end, which must be a good one, and returns its standard output.
+    pub(crate) fn printed(&self) -> anyhow::Result<String> {
+        let output = self.command().output()?;
+        let complaint = String::from_utf8_lossy(&output.stderr);
+        ensure!(output.status.success(), "madang {}: {complaint}", self.words.join(" "));
+        Ok(String::from_utf8(output.stdout)?)
+    }
+
     pub(super) fn command(&self) -> Command {
         let mut command = Command::new(&self.madang);
         command.args(&self.words).env("MADANG_PEER__SECRET", SECRET);

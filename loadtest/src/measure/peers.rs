@@ -22,7 +22,7 @@ use clap::builder::PossibleValuesParser;
 use figures::{NATS_SYNCED, PeerFigure, PeerTurn, PeerTurns};
 use futures_util::future::try_join_all;
 use life::{LIFE_LOADS, LifePeer, LifePeerLoad};
-use loads::{LOADS, NatsMode, PeerRun};
+use loads::{LOADS, NatsMode, PeerListeners, PeerRun};
 use tokio::sync::Barrier;
 
 use super::is_wanted;
@@ -153,6 +153,9 @@ async fn in_turns(
         turns.today.push(told("today", nodes::measure(run, &today, logs, &addresses).await?));
         if let Some(before) = &args.before {
             turns.before.push(told("before", nodes::measure(run, before, logs, &addresses).await?));
+        }
+        if load.listeners == PeerListeners::Watchers {
+            turns.members.push(told("members", nodes::measure_members(run, &today, logs, &addresses).await?));
         }
         for mode in nats_modes {
             let turn = nats::measure(run, *mode, words, &addresses).await?;

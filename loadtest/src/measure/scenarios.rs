@@ -18,11 +18,12 @@ struct MeasuredScenario {
     small: &'static str,
 }
 
-const SCENARIOS: [MeasuredScenario; 10] = [
+const SCENARIOS: [MeasuredScenario; 11] = [
     MeasuredScenario {
         name: "hot-room",
         small: "--members 500 --rate 50 --normal-rooms 20 --calm 5 --hot 10 --drain 30",
     },
+    MeasuredScenario { name: "live-stream", small: "--watchers 600 --arrive 3 --hearts 500 --duration 5" },
     MeasuredScenario {
         name: "join-storm",
         small: "--joins-per-s 1000 --storm 6 --people 1500 --normal-rooms 20 --calm 5",

@@ -3,7 +3,12 @@
 use super::record::{Record, with_unit};
 
 /// What is told of each scenario: figures stand in braces, by their names.
-const HEADLINES: [(&str, &str); 12] = [
+const HEADLINES: [(&str, &str); 13] = [
+    (
+        "live_stream",
+        "newest page within {newest page max}, delivery p99 {delivery p99}, {CPU of a delivery} of CPU each; others' acks \
+         p99 {normal ack p99 while live}",
+    ),
     (
         "hot_room",
         "others' acks p99 {normal ack p99 while calm}, beside it {normal ack p99 while hot}; all caught up after \

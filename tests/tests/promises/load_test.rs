@@ -34,6 +34,10 @@ const SMALLEST_RUNS: &[(&str, &str)] = &[
     ("replay --log yard.txt", "send"),
     ("chat --users 4 --room-size 2 --rate 10 --warm-up 0 --duration 2", "hear"),
     ("hot-room --members 4 --rate 10 --hot 2 --drain 1 --normal-rooms 1 --calm 1", "hot ack"),
+    (
+        "live-stream --watchers 4 --arrive 1 --rate 4 --joins 2 --hearts 4 --duration 1 --normal-rooms 1 --calm 1",
+        "delivery",
+    ),
     ("join-storm --people 10 --gates 2 --joins-per-s 5 --storm 2 --normal-rooms 1 --calm 1", "join"),
     ("fetch-storm --readers 2 --messages 1000 --waves 1 --normal-rooms 1 --calm 1", "old page"),
     ("presence-flap --people 10 --share 20 --calm 1 --flap 2", "connect again"),
@@ -129,6 +133,48 @@ mod further_runs {
             let (report, goose) = run.ends_with(0).await;
             assert!(rows(&goose, request) > 0, "no {request} in {line}: {report}");
         }
+    }
+
+    /// The report of a scenario on nodes of its own that has found nothing wrong.
+    fn on_own_nodes(nodes: usize, line: &str) -> Value {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("yard.txt"), "[12:18] <kim> hello\n[12:19] <min> hello, kim\n").unwrap();
+        let mut command =
+            load_tester(&format!("{line} --own-nodes {nodes} --report-json report.json --madang"));
+        let output = command.arg(binary()).current_dir(folder.path()).output().unwrap();
+        assert_eq!(output.status.code(), Some(0), "{line}: {output:?}");
+        serde_json::from_slice(&fs::read(folder.path().join("report.json")).unwrap()).unwrap()
+    }
+
+    fn figure_in(report: &Value, name: &str) -> f64 {
+        let mut figures = report["figures"].as_array().unwrap().iter();
+        let found = figures.find(|figure| figure["name"] == name);
+        found.unwrap_or_else(|| panic!("no {name} in {report}"))["value"].as_f64().unwrap()
+    }
+
+    #[test]
+    fn each_scenario_runs_against_a_closed_server() {
+        for (line, _) in SMALLEST_RUNS {
+            on_own_nodes(1, &format!("{line} --closed-server"));
+        }
+    }
+
+    #[test]
+    fn each_watcher_of_a_live_stream_sees_every_heart() {
+        let line = "live-stream --watchers 6 --with-accounts --arrive 1 --hearts 6 --duration 2 --normal-rooms 0 --calm 0";
+        let report = on_own_nodes(1, line);
+        let accepted = figure_in(&report, "hearts accepted");
+        assert!(accepted > 0.0, "{report}");
+        let seen = ["hearts seen, at least", "hearts seen, at most"].map(|name| figure_in(&report, name));
+        assert_eq!(seen, [accepted; 2]);
+    }
+
+    #[test]
+    fn the_watchers_of_a_killed_node_go_on_without_a_gap() {
+        let line = "live-stream --watchers 6 --arrive 1 --hearts 0 --duration 3 --kill-after 1 --normal-rooms 0 --calm 0";
+        let report = on_own_nodes(3, line);
+        assert!(figure_in(&report, "connections lost") >= 2.0, "{report}");
+        assert_eq!(figure_in(&report, "watchers with all messages"), 6.0);
     }
 
     /// The report of a drill that has found nothing wrong. Its goals are about time, and may be missed.

@@ -11,11 +11,11 @@ use tokio::sync::Mutex;
 use tokio::time::sleep;
 
 use super::requester::{FilledRequest, PATIENCE, Requester};
-use super::script::Round;
+use super::script::{GUEST, Round};
 use crate::client::{ClientConnection, ClientError};
-use crate::scripted_request::{ScriptError, ScriptedRequest, filled};
+use crate::scripted_request::{ScriptError, ScriptedRequest, token_of};
 
-/// The caller who uses WebSockets.
+/// The caller who uses WebSockets, unless the round is a guest's.
 const ACCOUNT: &str = "eve";
 /// The shortest pause after a refusal that names a time. Without it the load would take the nodes' cores.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
@@ -34,6 +34,8 @@ pub(super) struct RoundLoad<'a> {
     requester: &'a Requester,
     saved: &'a Value,
     round: &'a Round,
+    /// Whose connections they are.
+    caller: &'static str,
     token: String,
     /// One for each node.
     connections: Vec<Mutex<Arc<ClientConnection>>>,
@@ -50,13 +52,15 @@ impl<'a> RoundLoad<'a> {
         saved: &'a Value,
         round: &'a Round,
     ) -> anyhow::Result<Self> {
-        let token = filled(&format!("<{ACCOUNT}/token>"), 0, &[saved])?;
+        let caller = if round.is_of_guest() { GUEST } else { ACCOUNT };
+        let token = token_of(caller, 0, &[saved])?;
         let opened =
             try_join_all((0..requester.nodes().len()).map(|node| requester.connect(node, &token))).await?;
         Ok(Self {
             requester,
             saved,
             round,
+            caller,
             token,
             connections: opened.into_iter().map(|connection| Mutex::new(Arc::new(connection))).collect(),
             count: Cell::new(0),
@@ -141,7 +145,7 @@ impl<'a> RoundLoad<'a> {
         filled: &FilledRequest<'_>,
         number: usize,
     ) -> Result<Value, ClientError> {
-        if request.caller.as_deref() != Some(ACCOUNT) {
+        if request.caller.as_deref() != Some(self.caller) {
             return self.requester.send(filled, number, None).await;
         }
         let slot = self.connections.get(number % self.connections.len());

@@ -4,6 +4,9 @@ use anyhow::{Context, bail, ensure};
 
 use crate::scripted_request::{ScriptedRequest, word};
 
+/// The caller without an account.
+pub(super) const GUEST: &str = "guest";
+
 #[derive(Debug, Default)]
 pub(super) struct NeighbourScript {
     /// What is prepared without rate limits.
@@ -108,7 +111,13 @@ impl Round {
             }
         }
         let more = names.split_off(NAMED_MAX.min(names.len())).len();
-        names.join(", ") + &if more > 0 { format!(" and {more} more") } else { String::new() }
+        let name = names.join(", ") + &if more > 0 { format!(" and {more} more") } else { String::new() };
+        if self.is_of_guest() { format!("guest: {name}") } else { name }
+    }
+
+    /// Whether `guest` begins it, who then has the WebSockets.
+    pub(super) fn is_of_guest(&self) -> bool {
+        self.requests.first().is_some_and(|request| request.caller.as_deref() == Some(GUEST))
     }
 
     fn calls(&self, operation: &str) -> bool {

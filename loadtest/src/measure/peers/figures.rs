@@ -59,6 +59,8 @@ pub(super) enum PeerFigure {
 pub(super) struct PeerTurns {
     pub(super) today: Vec<PeerTurn>,
     pub(super) before: Vec<PeerTurn>,
+    /// Members on today's nodes, if the load is one of watchers.
+    pub(super) members: Vec<PeerTurn>,
     pub(super) nats: Vec<PeerTurn>,
     pub(super) nats_synced: Vec<PeerTurn>,
 }
@@ -69,7 +71,12 @@ pub(super) const NATS_SYNCED: &str = "NATS synced";
 impl PeerTurns {
     /// Medians, and today's divided by each of the others.
     pub(super) fn table(&self, figures: &[PeerFigure]) -> String {
-        let others = [("before", &self.before), ("NATS", &self.nats), (NATS_SYNCED, &self.nats_synced)];
+        let others = [
+            ("before", &self.before),
+            ("members", &self.members),
+            ("NATS", &self.nats),
+            (NATS_SYNCED, &self.nats_synced),
+        ];
         let others = || others.iter().filter(|(_, turns)| !turns.is_empty());
         let mut head = vec![String::new(), "today".to_owned()];
         head.extend(others().flat_map(|(who, _)| [(*who).to_owned(), format!("today / {who}")]));
@@ -95,11 +102,12 @@ impl PeerTurns {
     pub(super) fn row_text(&self, figures: &[PeerFigure]) -> String {
         let told = |figure: &PeerFigure| {
             let today = format!("{} {}", figure.name(), figure.shown(figure.median(&self.today)));
-            let others: Vec<String> = [("NATS", &self.nats), (NATS_SYNCED, &self.nats_synced)]
-                .iter()
-                .filter(|(_, turns)| !turns.is_empty())
-                .map(|(who, turns)| format!("{who} {}", figure.shown(figure.median(turns))))
-                .collect();
+            let others: Vec<String> =
+                [("members", &self.members), ("NATS", &self.nats), (NATS_SYNCED, &self.nats_synced)]
+                    .iter()
+                    .filter(|(_, turns)| !turns.is_empty())
+                    .map(|(who, turns)| format!("{who} {}", figure.shown(figure.median(turns))))
+                    .collect();
             if others.is_empty() { today } else { format!("{today} ({})", others.join(", ")) }
         };
         let fault = self.today.iter().any(|turn| turn.is_faulty).then(|| FAULTY.to_owned());
@@ -207,6 +215,7 @@ mod tests {
         PeerTurns {
             today: vec![turn(1_000, 900), turn(200, 20), turn(800, 160)],
             before: vec![turn(100, 30), turn(300, 150)],
+            members: Vec::new(),
             nats: vec![turn(1_600, 80)],
             nats_synced: Vec::new(),
         }

@@ -29,6 +29,14 @@ pub(super) enum NatsMode {
     Relayed,
 }
 
+/// Who receives the messages on madang.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum PeerListeners {
+    Members,
+    /// Guests who watch the plan's one room. Members are measured beside them.
+    Watchers,
+}
+
 /// A load, and what is told of it.
 #[derive(Debug)]
 pub(super) struct PeerLoad {
@@ -38,19 +46,21 @@ pub(super) struct PeerLoad {
     /// Settings of the nodes beside those of every load, which only lift limits.
     pub(super) settings: &'static [(&'static str, &'static str)],
     pub(super) plan: Plan,
+    pub(super) listeners: PeerListeners,
     /// Each is measured on new servers.
     pub(super) paces: &'static [Load],
     pub(super) nats: &'static [NatsMode],
     pub(super) figures: &'static [PeerFigure],
 }
 
-pub(super) static LOADS: [PeerLoad; 9] = [
+pub(super) static LOADS: [PeerLoad; 10] = [
     PeerLoad {
         name: "acks-ring",
         row: "three nodes, 200 × 1 in rooms of 2",
         nodes: 3,
         settings: &[],
         plan: PAIRS,
+        listeners: PeerListeners::Members,
         paces: ONE_IN_FLIGHT,
         nats: JETSTREAM,
         figures: &[Acks, AckCpu, AckP99],
@@ -61,6 +71,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 3,
         settings: &[("MADANG_RAFT__SHARDS", "8")],
         plan: PAIRS,
+        listeners: PeerListeners::Members,
         paces: ONE_IN_FLIGHT,
         nats: JETSTREAM,
         figures: &[Acks, AckCpu, AckP99],
@@ -71,6 +82,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 3,
         settings: &[],
         plan: Plan { rooms_each: 100, ..PAIRS },
+        listeners: PeerListeners::Members,
         paces: ONE_IN_FLIGHT,
         nats: JETSTREAM,
         figures: &[Acks, AckCpu, AckP99],
@@ -81,6 +93,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 3,
         settings: &[],
         plan: Plan { users: 1_000, room_size: 10, senders: 1_000, rooms_each: 1 },
+        listeners: PeerListeners::Members,
         paces: &[Load::Open { rate: 1_000.0 }],
         nats: JETSTREAM,
         figures: &[AckCpu, AckP99, DeliveryP50, DeliveryP99],
@@ -92,6 +105,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         settings: &[],
         // Many rooms, so that it does not matter which node leads one of them.
         plan: Plan { users: 60, room_size: 2, senders: 60, rooms_each: 1 },
+        listeners: PeerListeners::Members,
         paces: &[Load::Open { rate: 30.0 }],
         nats: JETSTREAM,
         figures: &[AckP50, DeliveryP50],
@@ -102,6 +116,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 1,
         settings: &[],
         plan: PAIRS,
+        listeners: PeerListeners::Members,
         paces: ONE_IN_FLIGHT,
         nats: JETSTREAM,
         figures: &[Acks, AckCpu, AckP99],
@@ -112,6 +127,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 1,
         settings: &[],
         plan: Plan { users: 2_000, room_size: 10, senders: 2_000, rooms_each: 1 },
+        listeners: PeerListeners::Members,
         paces: ONE_IN_FLIGHT,
         nats: &[NatsMode::Relayed],
         figures: &[Deliveries, DeliveryCpu, DeliveryP99],
@@ -122,9 +138,21 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 1,
         settings: &[],
         plan: HOT_ROOM,
+        listeners: PeerListeners::Members,
         paces: &[Load::Open { rate: 50.0 }],
         nats: &[NatsMode::Relayed],
         figures: &[Deliveries, DeliveryP50, DeliveryP99, IdleCores],
+    },
+    PeerLoad {
+        name: "watched",
+        row: "5,000 watchers, 50 messages a second",
+        nodes: 1,
+        settings: &[],
+        plan: HOT_ROOM,
+        listeners: PeerListeners::Watchers,
+        paces: &[Load::Open { rate: 50.0 }],
+        nats: &[NatsMode::Relayed],
+        figures: &[DeliveryCpu, DeliveryP50, DeliveryP99],
     },
     PeerLoad {
         name: "rising",
@@ -132,6 +160,7 @@ pub(super) static LOADS: [PeerLoad; 9] = [
         nodes: 1,
         settings: &[],
         plan: HOT_ROOM,
+        listeners: PeerListeners::Members,
         paces: &[Load::Open { rate: 100.0 }, Load::Open { rate: 170.0 }, Load::Open { rate: 250.0 }],
         nats: &[],
         figures: &[Deliveries, DeliveryP99, IdleCores],
