@@ -16,6 +16,7 @@ use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
 use crate::connected_devices::Devices;
 use crate::counters::ActorCounters;
+use crate::crowd::{CrowdSum, Crowds};
 use crate::followed::Followed;
 use crate::frame_encoder::FrameEncoder;
 use crate::hot_rooms::{HotRoomBoard, HotRoomReporter};
@@ -23,6 +24,7 @@ use crate::hub::Hubs;
 use crate::live_parts::LivePartRelay;
 use crate::metrics::ActorMeter;
 use crate::newest_events::TailBudget;
+use crate::notice_relay::NoticeRelay;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
 use crate::profile_changes::ProfileChanges;
@@ -47,6 +49,8 @@ pub struct Actors {
     session_ends: Arc<SessionEnds>,
     followed: Followed,
     live_parts: LivePartRelay,
+    crowds: Crowds,
+    _crowd_reports: TaskGuard,
     profiles: (Arc<ProfileChanges>, TaskGuard),
     heats: HotRoomReporter,
     meter: ActorMeter,
@@ -96,15 +100,7 @@ impl Actors {
         hubs.write_with(encoder.clone());
         hubs.supervise_by(supervisor.clone());
         let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
-        let presence = match options.presence.switch {
-            OnOff::On => {
-                let (audiences, hubs, encoder) = (audiences.clone(), hubs.clone(), encoder.clone());
-                let has_listeners = Arc::new(move |room: &RoomId| audiences.is_heard(room));
-                let announcer = Announcer { has_listeners, hubs, encoder };
-                PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)?
-            }
-            OnOff::Off => PresenceHandle::off(connected_users.clone()),
-        };
+        let presence = start_presence(&cluster, (&audiences, &hubs, &encoder), &connected_users, &options)?;
         let devices = Devices::new(cluster.clone(), connected_users.clone());
         let (leases, followed) = (audiences.session_leases(), audiences.followed().clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, leases, &options);
@@ -114,6 +110,9 @@ impl Actors {
         let profiles = ProfileChanges::start(&cluster, &audiences, &hubs, &encoder);
         let rooms = RoomActors::new(&cluster, &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
+        let crowds = Crowds::new();
+        let crowd_reports = rooms.start_crowd_reports(&cluster, crowds.clone());
+        let crowd_relay = relay_crowds(&cluster, crowds.clone(), hubs.clone(), encoder.clone());
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
         let heats = HotRoomReporter::new(cluster.clone(), board.clone(), hubs.levels().clone());
         cluster.serve(ServiceId::HEAT, heats.for_peers());
@@ -137,6 +136,7 @@ impl Actors {
             connected_users,
             presence: presence.clone(),
             typing,
+            crowds: crowd_relay,
             budget,
             board,
             counters: meter.counters.clone(),
@@ -151,6 +151,8 @@ impl Actors {
             session_ends,
             followed,
             live_parts,
+            crowds,
+            _crowd_reports: crowd_reports,
             profiles,
             heats,
             meter,
@@ -196,6 +198,11 @@ impl Actors {
         &self.live_parts
     }
 
+    /// Counts watchers and signals.
+    pub fn crowds(&self) -> &Crowds {
+        &self.crowds
+    }
+
     /// Announces changed profiles.
     pub fn profile_changes(&self) -> &Arc<ProfileChanges> {
         &self.profiles.0
@@ -225,5 +232,34 @@ fn watch_root(supervisor: &TaskSupervisor, root: ActorRef<SupervisorMessage>) ->
         // There is no error without a time limit.
         let _ = root.wait(None).await;
         told.end_node(NAME);
+    })
+}
+
+fn start_presence(
+    cluster: &Arc<dyn ClusterPort>,
+    (audiences, hubs, encoder): (&Audiences, &Hubs, &Arc<dyn FrameEncoder>),
+    connected_users: &ConnectedUsers,
+    options: &ActorOptions,
+) -> io::Result<PresenceHandle> {
+    if options.presence.switch == OnOff::Off {
+        return Ok(PresenceHandle::off(connected_users.clone()));
+    }
+    let audiences = audiences.clone();
+    let has_listeners = Arc::new(move |room: &RoomId| audiences.is_heard(room));
+    let announcer = Announcer { has_listeners, hubs: hubs.clone(), encoder: encoder.clone() };
+    PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)
+}
+
+/// The relay that brings the sums of crowds to this node's watchers, and to other nodes.
+fn relay_crowds(
+    cluster: &Arc<dyn ClusterPort>,
+    crowds: Crowds,
+    hubs: Hubs,
+    encoder: Arc<dyn FrameEncoder>,
+) -> Arc<NoticeRelay<CrowdSum>> {
+    NoticeRelay::new(Arc::clone(cluster), move |sum: &CrowdSum| {
+        if crowds.take_sum(sum) {
+            hubs.deliver_crowd(sum.room, &encoder.crowd(&sum.room, sum.watchers, &sum.signals));
+        }
     })
 }

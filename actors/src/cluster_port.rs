@@ -1,5 +1,6 @@
 //! What the actors need of the cluster, as traits. [`Cluster`] implements them; tests use an in-memory fake.
 
+mod adapter;
 mod observers;
 mod secrecy;
 mod typing_permission;
@@ -10,9 +11,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    Cluster, ClusterError, CommandAnswer, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds,
-    LogPage, OnAnswer, PeerService, ServiceId, ShardReader,
+    ClusterError, CommandAnswer, EventPage, FeedTopic, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
+    PeerService, ServiceId,
 };
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
 use madang_rules::command::Op;
@@ -108,6 +110,16 @@ pub trait ShardLog: Send + Sync + 'static {
     /// Whether a room is secret; `None`: there is no such room. Ready at once where this node has a replica.
     fn secrecy<'a>(&'a self, _room: &'a RoomId, _user: &'a UserId) -> ReadFuture<'a, Option<RoomSecrecy>> {
         Box::pin(std::future::ready(Ok(Some(RoomSecrecy::Plain))))
+    }
+
+    /// The display name of an account that is not deleted.
+    fn display_name<'a>(&'a self, _user: &'a UserId) -> ReadFuture<'a, Option<String>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+
+    /// The copy of a member's display name in an open room; `None`: the user is no member.
+    fn copied_name<'a>(&'a self, _room: &'a RoomId, _user: &'a UserId) -> ReadFuture<'a, Option<String>> {
+        Box::pin(std::future::ready(Ok(None)))
     }
 
     /// Whether a user may send typing notices to a room now.
@@ -216,6 +228,11 @@ pub trait ClusterPort: Proposer + PeerNodes {
         Box::pin(std::future::ready(false))
     }
 
+    /// Whether the cluster's format has a feature.
+    fn supports(&self, _feature: Since) -> bool {
+        true
+    }
+
     /// The guarantee that this node breaks on purpose, for a test.
     fn fault_switch(&self) -> FaultSwitch {
         FaultSwitch::None
@@ -250,229 +267,4 @@ pub struct EndedSessions {
     pub is_suspended: bool,
     /// On how many devices the user is still logged in.
     pub devices: usize,
-}
-
-impl Proposer for Cluster {
-    fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
-        Self::submit(self, shard, op, then);
-    }
-
-    fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, CommandAnswer> {
-        Self::propose(self, shard, op)
-    }
-}
-
-impl PeerNodes for Cluster {
-    fn node_id(&self) -> u64 {
-        Self::node_id(self)
-    }
-
-    fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
-        Self::leader(self, shard)
-    }
-
-    fn linked(&self) -> watch::Receiver<BTreeSet<u64>> {
-        self.linked_all()
-    }
-
-    fn client_nodes(&self) -> Vec<u64> {
-        Self::client_nodes(self)
-    }
-
-    fn nodes_listening_to(&self, topic: &FeedTopic) -> Vec<u64> {
-        Self::nodes_listening_to(self, topic)
-    }
-
-    fn votes(&self, shard: ShardId) -> bool {
-        Self::votes(self, shard)
-    }
-
-    fn holders(&self, shard: ShardId) -> Vec<u64> {
-        Self::holders(self, shard)
-    }
-
-    fn watchers_of(&self, topic: &FeedTopic) -> Vec<u64> {
-        Self::watchers_of(self, topic)
-    }
-
-    fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>) {
-        Self::serve(self, service, handler);
-    }
-
-    fn request(&self, node: u64, service: ServiceId, payload: Bytes) -> ReadFuture<'static, Bytes> {
-        Self::request(self, node, service, payload)
-    }
-}
-
-impl ShardLog for ShardReader {
-    fn head<'a>(&'a self, room: &'a RoomId) -> ReadFuture<'a, Option<RoomHead>> {
-        Box::pin(async move {
-            let row = self.room(room).await?;
-            Ok(row.map(|row| RoomHead {
-                last_seq: row.last_seq,
-                joined: row.joined,
-                features: row.features,
-                kind: row.kind,
-            }))
-        })
-    }
-
-    fn heads_here(&self, rooms: &[RoomId]) -> Option<Result<Vec<u64>, ClusterError>> {
-        Self::newest_seqs_here(self, rooms)
-    }
-
-    fn tails(&self, rooms: Vec<RoomId>) -> ReadFuture<'_, LogEnds> {
-        Box::pin(Self::log_ends(self, rooms))
-    }
-
-    fn page<'a>(
-        &'a self,
-        room: &'a RoomId,
-        page: LogPage,
-        limit: usize,
-        bytes_max: usize,
-    ) -> ReadFuture<'a, EventPage> {
-        Box::pin(self.events(room, page, limit, bytes_max))
-    }
-
-    fn rooms_of<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Vec<(RoomId, UserRoomRow)>> {
-        Box::pin(self.user_rooms(user))
-    }
-
-    fn list_entry<'a>(&'a self, user: &'a UserId, room: &'a RoomId) -> ReadFuture<'a, Option<UserRoomRow>> {
-        Box::pin(self.user_room(user, room))
-    }
-
-    fn ended_sessions<'a>(
-        &'a self,
-        user: &'a UserId,
-        mut sessions: Vec<SessionId>,
-        now_ms: u64,
-    ) -> ReadFuture<'a, EndedSessions> {
-        Box::pin(async move {
-            ensure_current(self)?;
-            let row = self.user(user).await?;
-            let is_bot = row.as_ref().is_some_and(|row| row.bot_owner().is_some());
-            let living = row.map(|row| row.sessions).unwrap_or_default();
-            // A suspension ends all sessions of a person, and keeps those of a bot.
-            let suspensions =
-                if is_bot || living.is_empty() { self.bot_suspensions(user).await? } else { Vec::new() };
-            let is_suspended = suspensions.iter().any(|row| row.until.holds(now_ms));
-            sessions.retain(|session| is_suspended || !living.contains(session));
-            Ok(EndedSessions { sessions, is_suspended, devices: living.len() })
-        })
-    }
-
-    fn users_with_ended_sessions(&self, users: Vec<(UserId, Vec<SessionId>)>) -> ReadFuture<'_, Vec<UserId>> {
-        Box::pin(async move {
-            ensure_current(self)?;
-            Self::users_with_ended_sessions(self, users).await
-        })
-    }
-
-    fn users_with_changed_rooms(&self, users: Vec<UserId>, after_pos: u64) -> ReadFuture<'_, Vec<UserId>> {
-        Box::pin(Self::users_with_changed_rooms(self, users, after_pos))
-    }
-
-    fn member_counts<'a>(&'a self, user: &'a UserId, rooms: Vec<RoomId>) -> ReadFuture<'a, Vec<u64>> {
-        Box::pin(async move {
-            let rows = self.memberships(user, rooms).await?;
-            // Nobody is told in a room that the user has just left.
-            Ok(rows.into_iter().map(|rows| rows.map_or(u64::MAX, |(room, _)| room.joined)).collect())
-        })
-    }
-
-    fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow> {
-        Box::pin(async move { Ok(Self::presence(self, user).await?.unwrap_or_default()) })
-    }
-
-    fn circle<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Observers> {
-        Box::pin(observers::read_observers(self, user))
-    }
-
-    fn bots<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Vec<UserId>> {
-        Box::pin(Self::bots(self, user))
-    }
-
-    fn secrecy<'a>(&'a self, room: &'a RoomId, user: &'a UserId) -> ReadFuture<'a, Option<RoomSecrecy>> {
-        Box::pin(secrecy::read_secrecy(self, room, user))
-    }
-
-    fn typist<'a>(
-        &'a self,
-        room: &'a RoomId,
-        user: &'a UserId,
-        now_ms: u64,
-    ) -> ReadFuture<'a, TypingPermission> {
-        Box::pin(typing_permission::typing_permission(self, room, user, now_ms))
-    }
-}
-
-fn ensure_current(reader: &ShardReader) -> Result<(), ClusterError> {
-    match reader.freshness() {
-        Freshness::Current => Ok(()),
-        Freshness::Stale => Err(ClusterError::Unavailable { why: "this node may be behind".to_owned() }),
-    }
-}
-
-impl ClusterPort for Cluster {
-    fn supervisor(&self) -> &TaskSupervisor {
-        Self::supervisor(self)
-    }
-
-    fn known_shards(&self) -> &KnownShards {
-        Self::known_shards(self)
-    }
-
-    fn feed(&self, shard: ShardId) -> Result<broadcast::Receiver<FeedBatch>, ClusterError> {
-        Self::feed(self, shard)
-    }
-
-    fn feed_complete_at(&self, shard: ShardId) -> Result<watch::Receiver<Option<Instant>>, ClusterError> {
-        Self::feed_complete_at(self, shard)
-    }
-
-    fn want_feed(&self, shard: ShardId) {
-        Self::want_feed(self, shard, true);
-    }
-
-    fn forgo_feed(&self, shard: ShardId) {
-        Self::want_feed(self, shard, false);
-    }
-
-    fn want_topic(&self, topic: FeedTopic) {
-        Self::want_topic(self, topic);
-    }
-
-    fn forgo_topic(&self, topic: FeedTopic) {
-        Self::forgo_topic(self, topic);
-    }
-
-    fn reader(&self, shard: ShardId) -> ReadFuture<'_, Arc<dyn ShardLog>> {
-        Box::pin(async move { Ok(Arc::new(Self::reader(self, shard).await?) as Arc<dyn ShardLog>) })
-    }
-
-    fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError> {
-        Ok(Arc::new(Self::reader_now(self, shard)?))
-    }
-
-    fn is_committing(&self, shard: ShardId) -> bool {
-        Self::is_committing(self, shard)
-    }
-
-    fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {
-        Self::lacks_majority(self, shard)
-    }
-
-    fn fault_switch(&self) -> FaultSwitch {
-        Self::fault_switch(self)
-    }
-
-    fn tuned(&self) -> Tunables {
-        self.meta().borrow().tunables.clone()
-    }
-
-    fn now_ms(&self) -> u64 {
-        Self::now_ms(self)
-    }
 }

@@ -8,6 +8,7 @@ use madang_model::row::{
 };
 use madang_rules::event::RoomEvent;
 
+use crate::crowd::Signals;
 use crate::fake_cluster::text_of;
 use crate::feed_position::Positions;
 use crate::frame_encoder::FrameEncoder;
@@ -15,12 +16,24 @@ use crate::live_parts::LivePart;
 use crate::presence::{Availability, VisiblePresence};
 use crate::shed::{ShedClass, ShedLevel};
 use crate::typing::Typing;
-use crate::views::{PageNotification, RoomView};
+use crate::views::{PageNotification, RoomView, WatchEnd};
 
 /// Encodes frames as plain words, one line each.
 pub(crate) struct Words;
 
 impl FrameEncoder for Words {
+    fn skip(&self, _: &RoomId, after: u64, through: u64) -> Bytes {
+        format!("skip {after}..{through}\n").into()
+    }
+
+    fn crowd(&self, _: &RoomId, watchers: u64, signals: &Signals) -> Bytes {
+        format!("crowd {watchers} {signals:?}\n").into()
+    }
+
+    fn unwatched(&self, _: &RoomId, why: WatchEnd) -> Bytes {
+        format!("unwatched {why:?}\n").into()
+    }
+
     fn event(&self, event: &RoomEvent) -> Bytes {
         format!("{} {}\n", event.seq, text_of(event)).into()
     }

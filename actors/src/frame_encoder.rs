@@ -9,9 +9,10 @@ use madang_model::row::{
 };
 use madang_rules::event::RoomEvent;
 
+use crate::crowd::Signals;
 use crate::feed_position::Positions;
 use crate::shed::{ShedClass, ShedLevel};
-use crate::views::{LivePart, PageNotification, RoomView, Typing, VisiblePresence};
+use crate::views::{LivePart, PageNotification, RoomView, Typing, VisiblePresence, WatchEnd};
 
 /// Encodes each push once. The same frame goes to every connection.
 pub trait FrameEncoder: Send + Sync + 'static {
@@ -81,6 +82,15 @@ pub trait FrameEncoder: Send + Sync + 'static {
 
     /// `size`: how many members have joined a room.
     fn size(&self, room: &RoomId, members: u64) -> Bytes;
+
+    /// `skip`: watchers do not get the events after `after`, up to `through`.
+    fn skip(&self, room: &RoomId, after: u64, through: u64) -> Bytes;
+
+    /// `crowd`: how many watch a room, and their signals since the last push.
+    fn crowd(&self, room: &RoomId, watchers: u64, signals: &Signals) -> Bytes;
+
+    /// `unwatched`: the server has ended a watch.
+    fn unwatched(&self, room: &RoomId, why: WatchEnd) -> Bytes;
 
     /// `cursor`: everything up to these positions was sent.
     fn cursor(&self, told: &Positions) -> Bytes;

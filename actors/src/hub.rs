@@ -17,12 +17,16 @@
 //! each write carries several frames (`room_feed`). An idle thread writes faster. Frames of a room that is
 //! shed are gathered for a moment and go out as one, or the newest replaces all others. The hub counts each
 //! room's deliveries, as if nothing were shed (`demand`), and `shed` decides by these numbers.
+//!
+//! Those who watch a room are a second list of listeners, served in the same way (`watch`, `machine/watching.rs`). A session
+//! that follows only some of its rooms gets a head of each other one, once a second (`machine/following.rs`).
 
 pub mod interest;
 mod mailbox;
 pub use mailbox::{
-    Admit, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed, LeaveUser, Logged,
-    Notice, NoticeTopic, Reached, RoomAdmission, RoomListEntry, RoomSeat, SetRooms, TransientFrame,
+    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed, LeaveUser,
+    Logged, Notice, NoticeTopic, Reached, Receivers, RoomAdmission, RoomListEntry, RoomSeat, SetRooms,
+    TransientFrame,
 };
 
 mod backlog;
@@ -36,14 +40,17 @@ mod options;
 mod room_feed;
 mod rooms;
 mod sessions;
+mod watch;
 mod write_pacing;
 pub use options::HubOptions;
 pub use sessions::SessionKey;
+pub use watch::{WATCHES_MAX, WatchGrant};
 
 mod actor;
 pub use actor::Hub;
 
 mod hubs;
+mod local_watches;
 pub use hubs::{Backlogged, Begun, HubRef, Hubs, LocalHub};
 pub use interest::{HubId, Interest};
 
@@ -55,5 +62,7 @@ mod hubs_tests;
 mod machine_tests;
 #[cfg(test)]
 mod membership_tests;
+#[cfg(test)]
+mod watch_tests;
 #[cfg(test)]
 mod write_pacing_tests;

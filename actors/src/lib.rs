@@ -14,7 +14,7 @@
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
 //! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`], [`followed`] (what a gateway may cache),
 //! [`presence`], `heat` and [`hot_rooms`], [`shed`] and `shedder` (load shedding for
-//! rooms that cost too much), [`typing`], [`live_parts`] and [`profile_changes`] (all by `notice_relay`),
+//! rooms that cost too much), [`typing`], [`crowd`], [`live_parts`] and [`profile_changes`] (all by `notice_relay`),
 //! [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
 //! stops all of them).
 
@@ -27,6 +27,7 @@ pub mod cluster_port;
 mod commands_in_flight;
 pub mod connected_devices;
 mod counters;
+pub mod crowd;
 pub mod error;
 pub mod feed_position;
 mod feed_subscription;

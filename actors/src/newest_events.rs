@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_cluster::{EventPage, LogPage};
-use madang_model::row::EventBody;
-use madang_rules::event::{LogChange, RoomEvent};
+use madang_model::id::UserId;
+use madang_model::row::{EventBody, MemberName};
+use madang_rules::event::{LogChange, RenderedEvent, RoomEvent};
 
 /// The approximate memory of an event besides its text.
 const EVENT_BYTES: usize = 256;
@@ -208,7 +209,28 @@ impl NewestEvents {
         if let EventBody::Expired { before, .. } = event.row.body {
             self.expire(before);
         }
+        if let Some(user) = event.row.removed_user() {
+            self.rename(user, None);
+        }
+        if let Some(user) = event.row.named_user()
+            && (event.name.is_some() || matches!(event.row.body, EventBody::Named { .. }))
+        {
+            self.rename(user, event.name.as_deref());
+        }
         self.events.push_back(event);
+    }
+
+    /// Gives a member's cached events the present name in an open room: one that is gone must not stay in the cache.
+    fn rename(&mut self, user: &UserId, name: Option<&MemberName>) {
+        for known in self.events.iter_mut().rev().filter(|known| known.row.named_user() == Some(user)) {
+            // The older ones have the same name as this one.
+            if known.name.as_deref() == name {
+                return;
+            }
+            let known = Arc::make_mut(known);
+            known.name = name.cloned().map(Box::new);
+            known.shown = RenderedEvent::default();
+        }
     }
 
     /// Retention has removed everything before this seq, also from edits that are still in the log.

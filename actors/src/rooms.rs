@@ -1,6 +1,7 @@
 //! The entry point to the rooms of this node: finds the shard's router and limits how many requests are in
 //! progress.
 
+mod crowd_reports;
 mod peer_requests;
 
 use std::sync::{Arc, Weak};

@@ -9,7 +9,7 @@ use tokio::time::MissedTickBehavior;
 use crate::cluster_port::ClusterPort;
 use crate::counters::ActorCounters;
 use crate::frame_encoder::FrameEncoder;
-use crate::hub::{Deliver, DeliveryPace, Hubs};
+use crate::hub::{Deliver, DeliveryPace, Hubs, Receivers};
 use crate::shed::{BusyRooms, NodePressure, ShedChange, ShedStatus, ShedTable, WatchedRoom};
 
 /// The time between two looks.
@@ -75,7 +75,13 @@ impl Shedder {
         for hub in self.hubs.all().iter() {
             // Sent regardless of the hub's backlog: the frame is small and rare, and most useful when a hub
             // is full.
-            hub.insist(Deliver { room, logged: None, frame: frame.clone(), pace: DeliveryPace::AtOnce });
+            hub.insist(Deliver {
+                room,
+                logged: None,
+                frame: frame.clone(),
+                pace: DeliveryPace::AtOnce,
+                to: Receivers::All,
+            });
         }
     }
 }

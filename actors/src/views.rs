@@ -99,6 +99,8 @@ pub struct OwnMembership {
     pub counts: UnreadCounts,
     /// Until when the user is muted.
     pub muted: Until,
+    /// The user's nickname in an open room.
+    pub nickname: Option<String>,
     /// Until when the user wants no notifications of the room.
     pub quiet: Until,
     /// When the user pinned the room, milliseconds since the epoch; 0: it is not pinned.
@@ -112,7 +114,8 @@ impl OwnMembership {
     pub fn new(row: &MemberRow, counts: UnreadCounts) -> Self {
         let (quiet, pinned_ms, notify) = Default::default();
         let MemberRow { state, role, muted, .. } = *row;
-        Self { state, role, counts, muted, quiet, pinned_ms, notify }
+        let nickname = row.nickname.as_ref().map(|nickname| nickname.text.clone());
+        Self { state, role, counts, muted, nickname, quiet, pinned_ms, notify }
     }
 
     /// Takes the settings from the row of the room in the user's list.
@@ -208,4 +211,17 @@ pub enum NotificationChange {
     /// It goes.
     #[serde(rename = "2")]
     Closed,
+}
+
+/// Why the server has ended a watch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WatchEnd {
+    /// The user was a member, and is none any more.
+    Left,
+    /// The user was banned.
+    Banned,
+    /// Only members may read the room.
+    Closed,
+    /// The room was deleted.
+    Deleted,
 }

@@ -99,8 +99,8 @@ impl ContentFilter {
         if !words.is_for_webhook() {
             return Ok(());
         }
-        let ShownText { what, room, .. } = *words;
-        match hook.ask(&HookQuestion { user, what, room, text: &words.text() }).await {
+        let ShownText { what, room, custom, .. } = *words;
+        match hook.ask(&HookQuestion { user, what, room, text: &words.text(), custom }).await {
             Ok(webhook::HookVerdict::Allow) => Ok(()),
             Ok(webhook::HookVerdict::Refuse { reason }) => Err(refused(reason)),
             Err(error) => {

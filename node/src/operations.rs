@@ -7,6 +7,8 @@
 
 mod access;
 mod accounts;
+mod authentication;
+mod connection;
 mod dispatch;
 mod errors;
 mod files;

@@ -106,7 +106,7 @@ impl UserRateLimits {
     fn check_pace(&self, caller: &Caller, request: &Request) -> Result<(), ApiError> {
         let operation = request.operation();
         let own = match operation.pace() {
-            Pace::Parts => return Ok(()),
+            Pace::Parts | Pace::Signals => return Ok(()),
             // All keys share one count, and take nothing from the users as whom they act.
             Pace::Commands if caller.is_key() => {
                 return self.commands.check(&UserId::of_server(), operation, weight(request));

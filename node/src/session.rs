@@ -15,6 +15,7 @@ mod command_order;
 mod drain_notice;
 mod expected_bytes;
 mod frame_encoder;
+mod guest_links;
 mod listening;
 mod machine;
 #[cfg(test)]
@@ -23,9 +24,11 @@ pub(crate) mod missed_events;
 mod output;
 mod transient_login;
 
+pub(crate) use actor::OpeningWishes;
 pub use actor::{SessionOptions, SessionParts, WebSocketSession};
 pub use drain_notice::DrainPush;
 pub use frame_encoder::JsonFrames;
+pub use guest_links::GuestLinks;
 pub use listening::ListeningSession;
 pub use output::{SessionOutput, poll_heard};
 pub(crate) use transient_login::TransientLogin;

@@ -59,7 +59,7 @@ const CLUSTER_MODULES: &str = "
 /// The same for the actors.
 const ACTOR_MODULES: &str = "
     error options wire counters reply restartable_ref commands_in_flight cluster_port linked_tasks
-    feed_subscription notice_relay admission heat shed hot_rooms views feed_position frame_encoder outbound
+    feed_subscription notice_relay admission crowd heat shed hot_rooms views feed_position frame_encoder outbound
     session_lease newest_events followed hub shedder presence connected_devices session_ends audience typing live_parts room
     profile_changes shard_router rooms supervisor metrics actors lib";
 

@@ -25,7 +25,7 @@ use madang_actors::outbound::{Outbound, frame};
 use madang_actors::presence::{Availability, VisiblePresence};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
-use madang_actors::views::{PageNotification, RoomView};
+use madang_actors::views::{PageNotification, RoomView, WatchEnd};
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
@@ -35,6 +35,7 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use fake_cluster::BenchCluster;
+use madang_actors::crowd::Signals;
 
 const PEOPLE: usize = 10_000;
 const ROOMS_EACH: usize = 5;
@@ -49,6 +50,18 @@ const GRACE_MS: u64 = 10;
 struct Lines;
 
 impl FrameEncoder for Lines {
+    fn skip(&self, _: &RoomId, _: u64, _: u64) -> Bytes {
+        Bytes::new()
+    }
+
+    fn crowd(&self, _: &RoomId, _: u64, _: &Signals) -> Bytes {
+        Bytes::new()
+    }
+
+    fn unwatched(&self, _: &RoomId, _: WatchEnd) -> Bytes {
+        Bytes::new()
+    }
+
     fn presence(&self, user: &UserId, shown: &VisiblePresence) -> Bytes {
         match shown.state {
             Availability::Online => format!(r#"{{"presence":{{"user":"{user}","state":"online"}}}}"#).into(),

@@ -34,6 +34,7 @@ use crate::audience::member_counts;
 use crate::cluster_port::ShardLog;
 use crate::counters::ActorCounters;
 use crate::feed_subscription::{FeedMessage, forward_feed};
+use crate::hub::Receivers;
 use crate::linked_tasks::LinkedTasks;
 use crate::options::{ActorOptions, shard_share};
 use crate::session_ends::SessionEnds;
@@ -415,7 +416,7 @@ impl AudienceState {
         if self.early.has(&room) || !table.has_delivered(&room, after_seq) {
             return self.early.add(room, after_seq, frame);
         }
-        table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
+        table.hubs(&room).for_each(|hub| sink.tell_to(Receivers::All, hub, room, &frame));
     }
 
     fn send_early_frames(&mut self) {
@@ -425,7 +426,7 @@ impl AudienceState {
         let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
         let table = self.audience.table.lock();
         for (room, frame) in self.early.take_due(|room, seq| table.has_delivered(room, seq)) {
-            table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
+            table.hubs(&room).for_each(|hub| sink.tell_to(Receivers::All, hub, room, &frame));
         }
     }
 

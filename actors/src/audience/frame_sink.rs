@@ -10,7 +10,7 @@ use madang_rules::event::{EventRun, RoomEvent};
 use super::machine::{OfferAnswer, Sink};
 use crate::feed_position::FeedPos;
 use crate::frame_encoder::FrameEncoder;
-use crate::hub::{Deliver, DeliveryPace, HubId, HubRef, Hubs, Logged};
+use crate::hub::{ChangeWatches, Deliver, DeliveryPace, HubId, HubRef, Hubs, Logged, Receivers};
 use crate::shed::ShedClass;
 
 /// Encodes each event once, for all hubs.
@@ -38,12 +38,18 @@ impl<'a> HubSink<'a> {
 
     /// Sends a frame that is not logged. A full hub misses it.
     pub(super) fn tell(&mut self, hub: HubId, room: RoomId, frame: &Bytes) {
+        self.tell_to(Receivers::Members, hub, room, frame);
+    }
+
+    /// Like [`Self::tell`], which sends only to members.
+    pub(super) fn tell_to(&mut self, to: Receivers, hub: HubId, room: RoomId, frame: &Bytes) {
         if let Some(hub) = self.hub(hub) {
             let _ = hub.try_deliver(Deliver {
                 room,
                 logged: None,
                 frame: frame.clone(),
                 pace: DeliveryPace::AtOnce,
+                to,
             });
         }
     }
@@ -53,7 +59,7 @@ impl<'a> HubSink<'a> {
         let logged = Some(Logged { seq: run.seq, at: FeedPos { shard: self.shard, pos: run.pos } });
         let frame = self.encoder.head(&run.room, run.seq);
         // At once, or the next event would replace it.
-        let head = Deliver { room: run.room, logged, frame, pace: DeliveryPace::AtOnce };
+        let head = Deliver { room: run.room, logged, frame, pace: DeliveryPace::AtOnce, to: Receivers::All };
         self.hub(hub).is_some_and(|hub| hub.try_deliver(head).is_ok())
     }
 
@@ -99,18 +105,28 @@ impl Sink for HubSink<'_> {
     fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferAnswer {
         let (shape, pace) = self.shape(event);
         let (frame, shard) = (self.frame(event, shape), self.shard);
+        let to = receivers(&event.row.body, shape);
         let Some(hub) = self.hub(hub) else { return OfferAnswer::Gone };
         let at = FeedPos { shard, pos: event.row.pos };
         let logged = Some(Logged { seq: event.seq, at });
-        if hub.try_deliver(Deliver { room: event.room, logged, frame, pace }).is_err() {
+        if hub.try_deliver(Deliver { room: event.room, logged, frame, pace, to }).is_err() {
             return OfferAnswer::Full;
         }
         // The user's own shard says it too, but that may take any time.
         if let Some(user) = event.row.removed_user() {
             hub.leave_user(user, event.room, event.seq);
         }
+        if let Some(change) = event.watch_change() {
+            hub.change_watches(ChangeWatches { room: event.room, seq: event.seq, change });
+        }
         OfferAnswer::Yes
     }
+}
+
+/// Watchers skip what is about members. They also skip a count that is shed, or all of them would read the log for it.
+fn receivers(body: &EventBody, shape: EventShape) -> Receivers {
+    let is_skipped = body.is_about_members() || (shape == EventShape::Head && only_counts(body));
+    if is_skipped { Receivers::Members } else { Receivers::All }
 }
 
 /// Whether an event only changes a displayed number: of reactions, votes or members.

@@ -19,8 +19,8 @@ use super::hubs::Hubs;
 use super::interest::{HubId, Interest};
 use super::machine::{HubMachine, RoomChanges, TurnEnd};
 use super::mailbox::{
-    Admit, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice, Reached, SetRooms,
-    TransientFrame,
+    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice,
+    Reached, SetRooms, TransientFrame,
 };
 use super::write_pacing::{TICK, others_wait};
 use crate::outbound::CoarseTime;
@@ -192,7 +192,7 @@ impl Handler<Deliver> for Hub {
 
     fn handle(&mut self, message: Deliver, ctx: &mut Context<Self>) {
         self.check_leases();
-        self.machine.borrow_mut().deliver(message.room, message.logged, message.frame, message.pace);
+        self.machine.borrow_mut().deliver(message);
         self.start_turns(ctx);
         self.count_later(ctx);
         self.tick_later(ctx);
@@ -224,6 +224,15 @@ impl Handler<LeaveUser> for Hub {
 
     fn handle(&mut self, LeaveUser { user, room, seq }: LeaveUser, _: &mut Context<Self>) {
         let changes = self.machine.borrow_mut().leave_user(&user, room, seq);
+        tell_interest(self.interest.as_deref(), self.id, &changes);
+    }
+}
+
+impl Handler<ChangeWatches> for Hub {
+    type Result = ();
+
+    fn handle(&mut self, message: ChangeWatches, _: &mut Context<Self>) {
+        let changes = self.machine.borrow_mut().change_watches(&message);
         tell_interest(self.interest.as_deref(), self.id, &changes);
     }
 }

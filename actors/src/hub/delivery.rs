@@ -10,6 +10,7 @@ use madang_model::id::RoomId;
 use super::mailbox::{Logged, RoomAdmission};
 use super::sessions::HubSession;
 use crate::feed_position::{FeedPos, NextCursor, Positions, SessionStart};
+use crate::frame_encoder::FrameEncoder;
 use crate::outbound::{Close, frame};
 
 /// A session in fewer rooms gets no exact cursors: opening a new one, which begins with such a cursor, costs little.
@@ -24,6 +25,10 @@ pub(super) struct OutgoingFrame {
     first: Option<FeedPos>,
     /// The seq of its event in the room, if it is known; of several the first.
     seq: Option<u64>,
+    /// The same, but of several the last.
+    pub(super) last_seq: Option<u64>,
+    /// Whether it is for those who watch the room, and for no other member.
+    pub(super) is_for_watchers: bool,
     pub(super) bytes: Bytes,
     /// The frames that were merged into this one, if any.
     parts: Option<Rc<[OutgoingFrame]>>,
@@ -32,12 +37,23 @@ pub(super) struct OutgoingFrame {
 impl OutgoingFrame {
     /// A single frame.
     pub(super) fn one(at: Option<FeedPos>, bytes: Bytes) -> Self {
-        Self { at, first: at, seq: None, bytes, parts: None }
+        Self { at, first: at, seq: None, last_seq: None, is_for_watchers: false, bytes, parts: None }
     }
 
     /// A single frame of a room.
     pub(super) fn of_room(logged: Option<Logged>, bytes: Bytes) -> Self {
-        Self { seq: logged.map(|logged| logged.seq), ..Self::one(logged.map(|logged| logged.at), bytes) }
+        let seq = logged.map(|logged| logged.seq);
+        Self { seq, last_seq: seq, ..Self::one(logged.map(|logged| logged.at), bytes) }
+    }
+
+    /// A single frame for those who watch a room.
+    pub(super) fn for_watchers(bytes: Bytes) -> Self {
+        Self { is_for_watchers: true, ..Self::one(None, bytes) }
+    }
+
+    /// The single frames that it consists of.
+    pub(super) fn singles(&self) -> &[Self] {
+        self.parts.as_deref().unwrap_or(std::slice::from_ref(self))
     }
 
     /// Whether it has an event before `seq`.
@@ -73,7 +89,8 @@ impl OutgoingFrame {
         let at = parts.iter().rev().find_map(|part| part.at);
         let first = parts.iter().find_map(|part| part.first);
         let seq = parts.iter().find_map(|part| part.seq);
-        Self { at, first, seq, bytes, parts: Some(parts.into()) }
+        let last_seq = parts.iter().rev().find_map(|part| part.last_seq);
+        Self { at, first, seq, last_seq, is_for_watchers: false, bytes, parts: Some(parts.into()) }
     }
 }
 
@@ -86,6 +103,8 @@ pub(super) enum FrameOrigin {
     Room(RoomId),
     /// A room that the user entered later. A resume has brought nothing of it.
     NewRoom(RoomId),
+    /// A room that the session watches. No cursor covers it.
+    Watch,
 }
 
 /// The frames that wait for a session, up to the limit of its outbound queue.
@@ -131,6 +150,32 @@ impl HubSession {
 
     /// The same for a frame of a room, but the caller writes the queue to the socket afterwards.
     pub(super) fn put_of_room(&mut self, room: RoomId, frame: &OutgoingFrame) {
+        if self.follows(room) {
+            return self.put_followed(room, frame);
+        }
+        if let (Some(following), Some(seq), Some(at)) = (&mut self.following, frame.last_seq, frame.at) {
+            following.heads.insert(room, Logged { seq, at });
+        }
+    }
+
+    /// Whether the session gets the frames of a room that it is in, and not only heads.
+    pub(super) fn follows(&self, room: RoomId) -> bool {
+        self.following.as_ref().is_none_or(|following| following.rooms.contains(&room))
+            || self.watches.iter().any(|watch| watch.room == room)
+    }
+
+    /// Gives the session a head of each room that it does not follow, if that has new events.
+    pub(super) fn give_heads(&mut self, encoder: &dyn FrameEncoder) {
+        let Some(following) = self.following.as_mut().filter(|following| !following.heads.is_empty()) else {
+            return;
+        };
+        for (room, newest) in std::mem::take(&mut following.heads) {
+            self.put_followed(room, &OutgoingFrame::of_room(Some(newest), encoder.head(&room, newest.seq)));
+        }
+        self.outbound.wake();
+    }
+
+    fn put_followed(&mut self, room: RoomId, frame: &OutgoingFrame) {
         match self.entered.iter_mut().find(|entered| entered.room == room).map(|entered| &mut entered.state) {
             // Events may be missing between this one and the history that the client has read. It resumes instead.
             None if frame.at.is_some() && self.not_begun.binary_search(&room).is_ok() => {
@@ -145,8 +190,9 @@ impl HubSession {
                 frames.push(frame.clone());
             }
             Some(&mut EnteredState::Admitted(through)) => {
-                let parts = frame.parts.as_deref().unwrap_or(std::slice::from_ref(frame));
-                for part in parts.iter().filter(|part| part.at.is_none_or(|at| at.pos > through.pos)) {
+                for part in
+                    frame.singles().iter().filter(|part| part.at.is_none_or(|at| at.pos > through.pos))
+                {
                     self.put(FrameOrigin::NewRoom(room), part);
                 }
             }
@@ -167,7 +213,7 @@ impl HubSession {
             self.put(FrameOrigin::NewRoom(room), &OutgoingFrame::one(Some(*at), bytes.clone()));
         }
         if let EnteredState::Waiting { frames, .. } = before {
-            frames.iter().for_each(|frame| self.put_of_room(room, frame));
+            frames.iter().for_each(|frame| self.put_followed(room, frame));
         }
         self.outbound.wake();
     }
@@ -180,7 +226,7 @@ impl HubSession {
         }
     }
 
-    fn put(&mut self, origin: FrameOrigin, frame: &OutgoingFrame) {
+    pub(super) fn put(&mut self, origin: FrameOrigin, frame: &OutgoingFrame) {
         match &frame.parts {
             Some(parts) if !self.takes_whole(origin, frame) => {
                 parts.iter().for_each(|part| self.put_whole(origin, part))
@@ -203,7 +249,7 @@ impl HubSession {
         match origin {
             FrameOrigin::User => self.cursor.is_repeat(at),
             FrameOrigin::Room(room) => self.cursor.is_repeat_in(&room, at.pos),
-            FrameOrigin::NewRoom(_) => false,
+            FrameOrigin::NewRoom(_) | FrameOrigin::Watch => false,
         }
     }
 
@@ -224,7 +270,9 @@ impl HubSession {
             return;
         }
         let _ = self.outbound.put_or_close(frame.bytes.clone());
-        if let (Some(first), Some(last)) = (frame.first, frame.at) {
+        if origin != FrameOrigin::Watch
+            && let (Some(first), Some(last)) = (frame.first, frame.at)
+        {
             self.cursor.pushed(first, last);
         }
     }
@@ -258,9 +306,11 @@ impl HubSession {
         self.release();
     }
 
-    /// Holds back all frames until the lease is [renewed](Self::lease_renewed).
+    /// Holds back all frames until the lease is [renewed](Self::lease_renewed). A guest has no session that could end.
     pub(super) fn lease_expired(&mut self) {
-        self.held.get_or_insert_default().lacks_lease = true;
+        if !self.user.is_guest() {
+            self.held.get_or_insert_default().lacks_lease = true;
+        }
     }
 
     pub(super) fn lease_renewed(&mut self) {

@@ -7,6 +7,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 
 use super::backlog::Backlog;
 use super::machine::{HubMachine, TurnEnd};
+use super::machine_tests::to_all;
 use super::mailbox::{DeliveryPace, Logged};
 use super::options::HubOptions;
 use super::sessions::SessionKey;
@@ -62,7 +63,7 @@ impl Bench {
         let logged = seq.map(|seq| Logged { seq, at: FeedPos { shard: ShardId(0), pos: seq } });
         let frame = frame::text(text.as_bytes());
         assert!(self.backlog.try_add(frame.len()));
-        self.machine.deliver(ROOM, logged, frame, pace);
+        self.machine.deliver(to_all(ROOM, logged, frame, pace));
     }
 
     pub(super) fn work(&mut self) {

@@ -17,10 +17,10 @@ use tokio::sync::Notify;
 
 use super::actor::{Hub, tell_interest};
 use super::backlog::Backlog;
-use super::machine::HubMachine;
+use super::machine::{HubMachine, SharedEncoder};
 use super::mailbox::{
-    Admit, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice, Reached,
-    RoomListEntry, SetRooms, TransientFrame,
+    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed, LeaveUser,
+    Notice, Reached, Receivers, RoomListEntry, SetRooms, TransientFrame,
 };
 use super::options::HubOptions;
 use super::sessions::SessionKey;
@@ -54,7 +54,7 @@ pub struct Hubs(Arc<HubsShared>);
 struct HubsShared {
     options: HubOptions,
     interest: Option<Arc<dyn Interest>>,
-    encoder: OnceLock<Arc<dyn FrameEncoder>>,
+    encoder: SharedEncoder,
     supervisor: OnceLock<TaskSupervisor>,
     levels: ShedTable,
     hubs: Mutex<HubTable>,
@@ -75,7 +75,7 @@ impl Hubs {
     /// its hub.
     pub fn new(options: HubOptions, interest: Option<Arc<dyn Interest>>) -> Self {
         let state = HubTable { next: 0, hubs: Arc::new([]) };
-        let (encoder, supervisor, levels) = (OnceLock::new(), OnceLock::new(), ShedTable::default());
+        let (encoder, supervisor, levels) = (SharedEncoder::default(), OnceLock::new(), ShedTable::default());
         Self(Arc::new(HubsShared { options, interest, encoder, supervisor, levels, hubs: Mutex::new(state) }))
     }
 
@@ -199,6 +199,14 @@ impl Hubs {
         }
     }
 
+    /// Sends a push `crowd` to a room's watchers on this node, together with the room's next events. A full hub misses it.
+    pub(crate) fn deliver_crowd(&self, room: RoomId, frame: &Bytes) {
+        for hub in self.all().iter() {
+            let (pace, to) = (DeliveryPace::Gathered, Receivers::Watchers);
+            let _ = hub.try_deliver(Deliver { room, logged: None, frame: frame.clone(), pace, to });
+        }
+    }
+
     /// How long presence changes are batched.
     pub(super) fn notice_after(&self) -> Duration {
         Duration::from_millis(u64::from(self.0.options.notice_after_ms))
@@ -247,12 +255,10 @@ impl Hubs {
         // hub there.
         let mut state = self.0.hubs.lock();
         let reached = interest.as_ref().map_or_else(|| Positions::start(0), |interest| interest.reached());
-        let machine = Rc::new(RefCell::new(HubMachine::new(
-            self.0.options,
-            backlog.clone(),
-            reached,
-            self.0.levels.clone(),
-        )));
+        let machine = Rc::new(RefCell::new(
+            HubMachine::new(self.0.options, backlog.clone(), reached, self.0.levels.clone())
+                .with_encoder(Arc::clone(&self.0.encoder)),
+        ));
         let id = HubId(state.next);
         state.next += 1;
         let admitted = Rc::new(Notify::new());
@@ -331,6 +337,11 @@ impl HubRef {
         self.addr.do_send(LeaveUser { user: user.clone(), room, seq });
     }
 
+    /// The event that was just delivered changes what watchers may do.
+    pub(crate) fn change_watches(&self, message: ChangeWatches) {
+        self.addr.do_send(message);
+    }
+
     /// Bytes on their way to the hub's sessions.
     pub fn backlog_bytes(&self) -> usize {
         self.backlog.bytes()
@@ -347,8 +358,8 @@ impl fmt::Debug for HubRef {
 /// once.
 #[derive(Clone)]
 pub struct LocalHub {
-    machine: Rc<RefCell<HubMachine>>,
-    interest: Option<Arc<dyn Interest>>,
+    pub(super) machine: Rc<RefCell<HubMachine>>,
+    pub(super) interest: Option<Arc<dyn Interest>>,
     hub: HubRef,
     admitted: Rc<Notify>,
 }

@@ -5,7 +5,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
 
-use super::{Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, Logged};
+use super::{Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, Logged, Receivers};
 use crate::fake_cluster::LIMIT;
 use crate::feed_position::FeedPos;
 use crate::outbound::Outbound;
@@ -19,6 +19,7 @@ fn event(seq: u64) -> Deliver {
         logged: Some(Logged { seq, at }),
         frame: Bytes::from_static(b"event"),
         pace: DeliveryPace::AtOnce,
+        to: Receivers::All,
     }
 }
 

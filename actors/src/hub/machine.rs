@@ -5,11 +5,14 @@
 //! session fits into the session's queue, and the connection's driver can write before the next turn. No
 //! clock and no waiting: the actor provides both.
 
+mod following;
 mod membership;
+mod turns;
+mod watching;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use madang_model::id::{RoomId, SessionId, UserId};
@@ -20,26 +23,18 @@ use super::backlog::Backlog;
 use super::delivered_positions::DeliveredPositions;
 use super::delivery::OutgoingFrame;
 use super::demand::Demands;
-use super::heartbeat::check_heartbeat;
-use super::mailbox::{DeliveryPace, Logged, Notice, NoticeTopic, TransientFrame};
+use super::mailbox::{Deliver, DeliveryPace, Notice, NoticeTopic, Receivers, TransientFrame};
 use super::notices::Notices;
 use super::options::HubOptions;
-use super::room_feed::{AfterRun, RUN_BYTES_MAX};
-use super::rooms::{FrameQueued, HOLE, HubRooms};
+use super::room_feed::AfterRun;
+use super::rooms::{FrameQueued, HubRooms, ListenerKind};
 use super::sessions::{HubSessions, SessionKey};
 use super::write_pacing::WritePacing;
 use crate::feed_position::{ExactCursor, FeedPos, Positions, SessionStart};
+use crate::frame_encoder::FrameEncoder;
 use crate::outbound::{Close, CoarseTime, Outbound};
 use crate::session_lease::ExpiredLeases;
 use crate::shed::{Demand, ShedTable};
-
-/// Checking this many sessions costs as much as one write.
-const LOOKS_PER_WRITE: u32 = 16;
-/// A write of this many bytes counts as two, of twice as many as three, and so on.
-const LONG_WRITE_BYTES: usize = 4 * 1024;
-/// A turn ends once its runs have this many bytes (the last one may overshoot), because a session in all
-/// these rooms gets all of them.
-const TURN_BYTES_MAX: usize = RUN_BYTES_MAX;
 
 /// Whether work is left after a turn.
 #[derive(Debug, PartialEq, Eq)]
@@ -63,6 +58,9 @@ enum SessionPass {
     Cursor { told: Rc<Positions>, frame: Bytes, encode: Rc<dyn Fn(&Positions) -> Bytes> },
 }
 
+/// The node's encoder, which is set after the first hubs may have started.
+pub(super) type SharedEncoder = Arc<OnceLock<Arc<dyn FrameEncoder>>>;
+
 pub(super) struct HubMachine {
     options: HubOptions,
     sessions: HubSessions,
@@ -81,6 +79,7 @@ pub(super) struct HubMachine {
     profile_notices: Notices,
     expired_leases: ExpiredLeases,
     backlog: Arc<Backlog>,
+    encoder: SharedEncoder,
 }
 
 impl HubMachine {
@@ -107,7 +106,13 @@ impl HubMachine {
             profile_notices: Notices::default(),
             expired_leases: ExpiredLeases::default(),
             backlog,
+            encoder: SharedEncoder::default(),
         }
+    }
+
+    /// Sets the encoder of the frames that the hub writes itself.
+    pub(super) fn with_encoder(self, encoder: SharedEncoder) -> Self {
+        Self { encoder, ..self }
     }
 
     pub(super) fn register(
@@ -127,7 +132,10 @@ impl HubMachine {
     /// Removes a session. Returns the rooms that have no session on this thread any more.
     pub(super) fn unregister(&mut self, key: SessionKey) -> Vec<RoomId> {
         let Some(session) = self.sessions.remove(key) else { return Vec::new() };
-        session.rooms.into_iter().filter_map(|(room, _)| self.rooms.leave(room, key.index)).collect()
+        let joined = session.rooms.into_iter().filter_map(|(room, _)| self.rooms.leave(room, key.index));
+        let mut emptied: Vec<RoomId> = joined.collect();
+        emptied.extend(session.watches.iter().filter_map(|watch| self.leave_watchers(key.index, watch.room)));
+        emptied
     }
 
     /// Holds back the frames of the sessions in these shards, and releases all others.
@@ -185,11 +193,27 @@ impl HubMachine {
         self.delivered_positions.handed(at);
     }
 
-    pub(super) fn deliver(&mut self, room: RoomId, logged: Option<Logged>, frame: Bytes, pace: DeliveryPace) {
-        let bytes = frame.len();
-        let frame = OutgoingFrame::of_room(logged, frame);
-        let paced = (pace, self.ticks);
-        let (fed, superfluous) = self.rooms.feed(room, logged.map(|logged| logged.seq), frame, paced);
+    pub(super) fn deliver(&mut self, message: Deliver) {
+        let mut listeners = self.deliver_to_watchers(&message);
+        let Deliver { room, logged, frame, pace, to } = message;
+        match self.rooms.find(room) {
+            Some(index) if to != Receivers::Watchers => {
+                if self.queue(index, OutgoingFrame::of_room(logged, frame), pace) {
+                    listeners += self.rooms.listeners(room, ListenerKind::Member);
+                }
+            }
+            _ => self.backlog.remove(frame.len()),
+        }
+        if logged.is_some() && listeners > 0 {
+            // Counted whatever the pace: a room that is shed must not look idle.
+            self.demands.count(room, listeners);
+        }
+    }
+
+    /// Queues a frame whose bytes are in the backlog. Returns false if it is a repeat, or nobody listens.
+    fn queue(&mut self, index: u32, frame: OutgoingFrame, pace: DeliveryPace) -> bool {
+        let bytes = frame.bytes.len();
+        let (fed, superfluous) = self.rooms.feed(index, frame.last_seq, frame, (pace, self.ticks));
         self.backlog.remove(superfluous);
         match fed {
             FrameQueued::Started(index) => {
@@ -198,12 +222,9 @@ impl HubMachine {
             }
             FrameQueued::Held(index) => self.held.push(index),
             FrameQueued::Queued => {}
-            FrameQueued::Dropped => return self.backlog.remove(bytes),
+            FrameQueued::Dropped => self.backlog.remove(bytes),
         }
-        if logged.is_some() {
-            // Counted whatever the pace: a room that is shed must not look idle.
-            self.demands.count(room, self.rooms.listeners(room));
-        }
+        fed != FrameQueued::Dropped
     }
 
     /// Whether rooms wait for a tick.
@@ -295,6 +316,7 @@ impl HubMachine {
         for member in &room.members {
             if let Some(session) = self.sessions.by_index(*member)
                 && session.session != passing.except
+                && session.follows(passing.room)
             {
                 session.give_if_it_fits(&passing.frame);
             }
@@ -368,104 +390,5 @@ impl HubMachine {
 
     pub(super) fn sessions(&self) -> usize {
         self.sessions.len()
-    }
-
-    /// Makes up to `writes` writes, and gives no session more than its queue can take. A session gets
-    /// everything that the turn has for it in one write, from whatever rooms.
-    pub(super) fn turn(&mut self, writes: u32) -> TurnEnd {
-        let turn = self.take_turn(writes);
-        for index in self.unwritten.drain(..) {
-            if let Some(session) = self.sessions.by_index(index) {
-                session.outbound.write_now();
-            }
-        }
-        turn
-    }
-
-    fn take_turn(&mut self, writes: u32) -> TurnEnd {
-        let mut looks = writes.saturating_mul(LOOKS_PER_WRITE);
-        let mut bytes = 0;
-        while looks > 0 && bytes < TURN_BYTES_MAX {
-            let Some(work) = self.work.pop_front() else { return TurnEnd::Idle };
-            match work {
-                HubWork::Room(index) => bytes += self.turn_room(index, &mut looks),
-                HubWork::Notices(notices) => self.turn_notices(notices, &mut looks),
-                HubWork::AllSessions { next, what } => self.turn_everybody(next, what, &mut looks),
-            }
-        }
-        if self.work.is_empty() { TurnEnd::Idle } else { TurnEnd::More }
-    }
-
-    /// Continues a room's run, at most to the end of a stretch. Returns the bytes of the run.
-    fn turn_room(&mut self, index: u32, looks: &mut u32) -> usize {
-        let Some(room) = self.rooms.get(index) else { return 0 };
-        let Some(feed) = &mut room.feed else { return 0 };
-        feed.begin();
-        let bytes = feed.run_bytes();
-        // Long writes count for more.
-        let looks_each = LOOKS_PER_WRITE * u32::try_from(bytes / LONG_WRITE_BYTES + 1).unwrap_or(u32::MAX);
-        let is_early = feed.run.iter().any(|frame| frame.begins_before(room.entered_seq_max));
-        for member in feed.stretch(&room.members) {
-            if *looks == 0 {
-                self.work.push_back(HubWork::Room(index));
-                return bytes;
-            }
-            if !feed.may_write() {
-                self.rooms.hold(index);
-                self.held.push(index);
-                return bytes;
-            }
-            feed.next += 1;
-            if *member == HOLE {
-                continue;
-            }
-            let Some(session) = self.sessions.by_index(*member) else { continue };
-            if let Some(seq) = is_early.then(|| session.entered_seq(index)).flatten() {
-                let since = feed.run.iter().flat_map(|frame| frame.since(seq));
-                since.for_each(|frame| session.put_of_room(room.id, frame));
-            } else {
-                feed.run.iter().for_each(|frame| session.put_of_room(room.id, frame));
-            }
-            self.unwritten.push(*member);
-            *looks = looks.saturating_sub(looks_each);
-        }
-        let (next, delivered_bytes) = self.rooms.end_stretch(index);
-        self.backlog.remove(delivered_bytes);
-        match next {
-            AfterRun::Run => self.work.push_back(HubWork::Room(index)),
-            AfterRun::Held => self.held.push(index),
-            AfterRun::Nothing => {}
-        }
-        self.look_at_mark();
-        bytes
-    }
-
-    fn turn_notices(&mut self, mut notices: std::vec::IntoIter<(SessionKey, Bytes)>, looks: &mut u32) {
-        while *looks > 0 {
-            let Some((key, frame)) = notices.next() else { return };
-            if let Some(session) = self.sessions.by_key(key) {
-                session.give_if_it_fits(&frame);
-            }
-            *looks = looks.saturating_sub(LOOKS_PER_WRITE);
-        }
-        self.work.push_back(HubWork::Notices(notices));
-    }
-
-    fn turn_everybody(&mut self, first: u32, what: SessionPass, looks: &mut u32) {
-        for index in first..self.sessions.end() {
-            if *looks == 0 {
-                self.work.push_back(HubWork::AllSessions { next: index, what });
-                return;
-            }
-            let Some(session) = self.sessions.by_index(index) else { continue };
-            let wrote = match &what {
-                SessionPass::Sweep(now) => check_heartbeat(session, *now, &self.options),
-                SessionPass::Cursor { told, frame, encode } => session.give_cursor(told, frame, &**encode),
-            };
-            *looks = looks.saturating_sub(if wrote { LOOKS_PER_WRITE } else { 1 });
-        }
-        if matches!(what, SessionPass::Sweep(_)) {
-            self.sweeping = false;
-        }
     }
 }

@@ -7,7 +7,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use super::backlog::Backlog;
 use super::delivery::OutgoingFrame;
 use super::machine::{HubMachine, TurnEnd};
-use super::mailbox::{DeliveryPace, Logged};
+use super::mailbox::{Deliver, DeliveryPace, Logged, Receivers};
 use super::options::HubOptions;
 use super::sessions::SessionKey;
 use crate::feed_position::{FeedPos, Positions, SessionStart};
@@ -19,7 +19,7 @@ pub(super) const OTHER: RoomId = RoomId([2; 16]);
 
 pub(super) struct Bench {
     pub(super) machine: HubMachine,
-    backlog: Arc<Backlog>,
+    pub(super) backlog: Arc<Backlog>,
 }
 
 impl Bench {
@@ -63,13 +63,22 @@ impl Bench {
 
     pub(super) fn deliver(&mut self, room: RoomId, seq: u64, text: &'static str) {
         assert!(self.backlog.try_add(text.len()));
-        self.machine.deliver(room, logged(seq), Bytes::from_static(text.as_bytes()), DeliveryPace::AtOnce);
+        self.machine.deliver(to_all(
+            room,
+            logged(seq),
+            Bytes::from_static(text.as_bytes()),
+            DeliveryPace::AtOnce,
+        ));
     }
 
     pub(super) fn settle(&mut self) {
         while self.machine.turn(64) == TurnEnd::More {}
         assert_eq!(self.backlog.bytes(), 0, "all that was delivered is accounted for");
     }
+}
+
+pub(super) fn to_all(room: RoomId, logged: Option<Logged>, frame: Bytes, pace: DeliveryPace) -> Deliver {
+    Deliver { room, logged, frame, pace, to: Receivers::All }
 }
 
 /// An event of the only shard, which has only one busy room.
@@ -127,7 +136,7 @@ fn repeats_are_dropped_and_what_is_not_logged_passes() {
         bench.deliver(ROOM, seq, "x");
     }
     bench.backlog.try_add(1);
-    bench.machine.deliver(ROOM, None, Bytes::from_static(b"t"), DeliveryPace::AtOnce);
+    bench.machine.deliver(to_all(ROOM, None, Bytes::from_static(b"t"), DeliveryPace::AtOnce));
     bench.deliver(OTHER, 1, "nobody");
     bench.settle();
     assert_eq!(heard(&outbound), "xxt");
@@ -250,12 +259,12 @@ fn a_burst_of_large_messages_to_a_client_that_reads_does_not_close_it() {
     for seq in 1..=64 {
         for room in 0..8 {
             assert!(bench.backlog.try_add(MESSAGE.len()));
-            bench.machine.deliver(
+            bench.machine.deliver(to_all(
                 RoomId([room; 16]),
                 logged(seq),
                 Bytes::from_static(MESSAGE),
                 DeliveryPace::AtOnce,
-            );
+            ));
         }
     }
     let mut bytes = 0;

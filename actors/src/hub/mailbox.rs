@@ -3,6 +3,7 @@
 use actix::Message;
 use bytes::Bytes;
 use madang_model::id::{RoomId, SessionId, UserId};
+use madang_rules::watch_change::WatchChange;
 
 use crate::feed_position::FeedPos;
 use crate::outbound::Close;
@@ -19,6 +20,32 @@ pub struct Deliver {
     pub frame: Bytes,
     /// How soon it is sent.
     pub pace: DeliveryPace,
+    /// Who gets it.
+    pub to: Receivers,
+}
+
+/// Which of a room's listeners get a frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Receivers {
+    /// Members and watchers.
+    All,
+    /// Only members. If the frame is logged, watchers are told that they may skip its seq.
+    Members,
+    /// Only those who watch, be they members or not.
+    Watchers,
+}
+
+/// From the room's audience, right behind the event that changes what watchers may do. A watch that has begun behind that
+/// event ignores it.
+#[derive(Debug, Clone, Message)]
+#[rtype(result = "()")]
+pub struct ChangeWatches {
+    /// The room.
+    pub room: RoomId,
+    /// The seq of that event.
+    pub seq: u64,
+    /// What it changes.
+    pub change: WatchChange,
 }
 
 /// How soon a frame goes to a room's sessions.

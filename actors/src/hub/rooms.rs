@@ -4,6 +4,7 @@
 //! leaves is replaced by a hole. So nobody is skipped or served twice.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use madang_model::id::RoomId;
 use slab::Slab;
@@ -16,12 +17,22 @@ use super::write_pacing::WritePacing;
 /// Replaces a member that left in the middle of a run.
 pub(super) const HOLE: u32 = u32::MAX;
 
+/// A room has a list of listeners for each kind, because they get different frames.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ListenerKind {
+    Member,
+    Watcher,
+}
+
 pub(super) struct HubRoom {
     pub(super) id: RoomId,
+    pub(super) kind: ListenerKind,
     /// Session indices, or [`HOLE`].
     pub(super) members: Vec<u32>,
     holes: usize,
     last_seq: u64,
+    /// The seqs of the newest events, if watchers do not get them and have not been told so.
+    pub(super) skipped: Option<RangeInclusive<u64>>,
     /// No member's user has entered the room by a later seq. A feed that lags brings earlier events too.
     pub(super) entered_seq_max: u64,
     /// Present only while frames are waiting or were sent a moment ago: most rooms are silent most of the
@@ -48,7 +59,7 @@ pub(super) struct HubRooms {
     pacing: WritePacing,
     slots: Slab<HubRoom>,
     /// A tree, because the hash maps of all threads would grow at nearly the same number of rooms.
-    index: BTreeMap<RoomId, u32>,
+    index: BTreeMap<(RoomId, ListenerKind), u32>,
     /// How many rooms have not passed their mark.
     marked: usize,
 }
@@ -60,12 +71,14 @@ impl HubRooms {
     }
 
     /// The room's index, created if necessary. `None`: there are 2^32 rooms already.
-    pub(super) fn open(&mut self, id: RoomId) -> Option<u32> {
-        if let Some(index) = self.index.get(&id) {
+    pub(super) fn open(&mut self, id: RoomId, kind: ListenerKind) -> Option<u32> {
+        if let Some(index) = self.index.get(&(id, kind)) {
             return Some(*index);
         }
         let room = HubRoom {
             id,
+            kind,
+            skipped: None,
             members: Vec::new(),
             holes: 0,
             last_seq: 0,
@@ -74,13 +87,13 @@ impl HubRooms {
             held: false,
         };
         let index = u32::try_from(self.slots.insert(room)).ok()?;
-        self.index.insert(id, index);
+        self.index.insert((id, kind), index);
         Some(index)
     }
 
-    /// How many sessions of this thread are in a room.
-    pub(super) fn listeners(&self, id: RoomId) -> usize {
-        let room = self.find(id).and_then(|index| self.slots.get(index as usize));
+    /// How many sessions of this thread listen to a room as this kind.
+    pub(super) fn listeners(&self, id: RoomId, kind: ListenerKind) -> usize {
+        let room = self.find_kind(id, kind).and_then(|index| self.slots.get(index as usize));
         room.map_or(0, HubRoom::listeners)
     }
 
@@ -99,8 +112,13 @@ impl HubRooms {
         self.find(id).and_then(|index| self.slots.get(index as usize)).map_or(0, |room| room.last_seq)
     }
 
+    /// The list of a room's members.
     pub(super) fn find(&self, id: RoomId) -> Option<u32> {
-        self.index.get(&id).copied()
+        self.find_kind(id, ListenerKind::Member)
+    }
+
+    pub(super) fn find_kind(&self, id: RoomId, kind: ListenerKind) -> Option<u32> {
+        self.index.get(&(id, kind)).copied()
     }
 
     pub(super) fn get(&mut self, index: u32) -> Option<&mut HubRoom> {
@@ -110,14 +128,14 @@ impl HubRooms {
     /// Queues a frame for the room's members. Also returns the bytes of the head that it replaces.
     pub(super) fn feed(
         &mut self,
-        id: RoomId,
+        index: u32,
         seq: Option<u64>,
         frame: OutgoingFrame,
         (pace, tick): (DeliveryPace, u64),
     ) -> (FrameQueued, usize) {
         let dropped = (FrameQueued::Dropped, 0);
         let pacing = self.pacing;
-        let Some(index) = self.find(id) else { return dropped };
+
         let Some(room) = self.get(index) else { return dropped };
         match seq {
             _ if room.is_empty() => return dropped,
@@ -170,7 +188,7 @@ impl HubRooms {
         room.members.iter().position(|other| *other == member).map(|at| feed.due(at)).unwrap_or_default()
     }
 
-    /// Removes a member. Returns the room's id if it was the last one.
+    /// Removes a listener. Returns the room's id if it was the last one of either kind.
     pub(super) fn leave(&mut self, index: u32, member: u32) -> Option<RoomId> {
         let room = self.get(index)?;
         let at = room.members.iter().position(|other| *other == member)?;
@@ -182,9 +200,10 @@ impl HubRooms {
         } else {
             room.members.swap_remove(at);
         }
-        let (id, emptied) = (room.id, room.is_empty());
+        let id = room.id;
         self.close_if_unused(index);
-        emptied.then_some(id)
+        let left = self.listeners(id, ListenerKind::Member) + self.listeners(id, ListenerKind::Watcher);
+        (left == 0).then_some(id)
     }
 
     /// Sets a mark behind the waiting frames of a room.
@@ -233,7 +252,7 @@ impl HubRooms {
             && room.is_empty()
             && room.feed.is_none()
         {
-            self.index.remove(&room.id);
+            self.index.remove(&(room.id, room.kind));
             self.slots.remove(index as usize);
         }
     }

@@ -1,5 +1,6 @@
 //! This thread's sessions, by key, by user and by session id.
 
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 
 use hashbrown::HashTable;
@@ -7,6 +8,8 @@ use madang_model::id::{RoomId, SessionId, UserId};
 use slab::Slab;
 
 use super::delivery::{EnteredRoom, HeldFrames};
+use super::mailbox::Logged;
+use super::watch::RoomWatch;
 use crate::feed_position::SessionCursor;
 use crate::outbound::{CoarseTime, Outbound};
 
@@ -28,6 +31,10 @@ pub(super) struct HubSession {
     pub(super) entered: Vec<EnteredRoom>,
     /// Those of which it was not known, when `connect` was answered, from where on they are pushed. Sorted.
     pub(super) not_begun: Box<[RoomId]>,
+    /// The rooms that it watches.
+    pub(super) watches: Vec<RoomWatch>,
+    /// Set if it gets the events of only some of its rooms.
+    pub(super) following: Option<Box<Following>>,
     /// The session has read its user's room list up to this position of the feed. The hub takes care of later changes.
     pub(super) list_pos: u64,
     /// When it last got a ping.
@@ -38,6 +45,13 @@ pub(super) struct HubSession {
     /// Set while its frames wait.
     pub(super) held: Option<Box<HeldFrames>>,
     serial: u32,
+}
+
+/// The rooms whose events a session gets, and how far the others have come.
+pub(super) struct Following {
+    pub(super) rooms: Vec<RoomId>,
+    /// The newest event of each other room that no head has announced yet.
+    pub(super) heads: BTreeMap<RoomId, Logged>,
 }
 
 impl HubSession {
@@ -78,6 +92,8 @@ impl HubSessions {
             sent_at: begun,
             entered: Vec::new(),
             not_begun: Box::default(),
+            watches: Vec::new(),
+            following: None,
             list_pos: 0,
             cursor: SessionCursor::default(),
             held: None,

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use futures_util::FutureExt;
-use madang_cluster::{ClusterError, CommandAnswer, LogPage};
+use madang_cluster::{ClusterError, CommandAnswer, Leader, LogPage};
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_rules::command::{Op, Outcome, Refusal, Reply};
+use madang_rules::command::{Op, Outcome, Refusal, Reply, RoomOp};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
+use super::display_names::DisplayNames;
 use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
@@ -19,10 +20,12 @@ use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
 use crate::cluster_port::{ClusterPort, TypingPermission};
 use crate::counters::ActorCounters;
+use crate::crowd::{CrowdMachine, CrowdReport, CrowdSum, SUM_EVERY};
 use crate::error::ActorError;
 use crate::heat::RequestKind;
 use crate::hot_rooms::HotRoomBoard;
 use crate::newest_events::{PageRequest, TailBudget};
+use crate::notice_relay::NoticeRelay;
 use crate::options::ActorOptions;
 use crate::typing::TypingRelay;
 
@@ -49,6 +52,8 @@ pub(crate) struct ShardContext {
     pub(crate) counters: Arc<ActorCounters>,
     /// Sends typing notices to listeners.
     pub(crate) typing: TypingRelay,
+    /// Sends the sums of crowds to watchers.
+    pub(crate) crowds: Arc<NoticeRelay<CrowdSum>>,
     /// The warmest rooms of the node.
     pub(crate) board: HotRoomBoard,
     /// The start of the owners' clock.
@@ -64,6 +69,9 @@ pub(crate) struct OwnerState {
     in_flight: Arc<()>,
     large_sends: LargeSends,
     plain_words: PlainWordsCheck,
+    display_names: DisplayNames,
+    /// Present while nodes report a crowd, and a timer is set for its next sum.
+    crowd: Option<Box<CrowdMachine>>,
     heat: HeatReport,
     _active: Arc<()>,
 }
@@ -89,6 +97,8 @@ impl Actor for Owner {
             in_flight: Arc::default(),
             large_sends: LargeSends::default(),
             plain_words: PlainWordsCheck::default(),
+            display_names: DisplayNames::default(),
+            crowd: None,
             heat: warmth,
             _active: active,
         })
@@ -130,6 +140,8 @@ impl Actor for Owner {
                 let effects = state.machine.landed(key, &read);
                 state.carry_out(effects, read.err(), &myself);
             }
+            RoomMessage::CrowdReport { node, report } => state.add_crowd_report(node, &report, &myself),
+            RoomMessage::SumCrowd => state.sum_crowd(&myself),
             RoomMessage::MeasureHeat => {
                 let now_ms = state.now_us() / 1_000;
                 let then = state.heat.look(&state.around.cluster.tuned().heat, now_ms);
@@ -166,6 +178,10 @@ impl OwnerState {
         if let Some(refusal) = self.plain_words.refusal(&self.around, (&self.room, &user), &op) {
             return answer.send(Ok(Err(refusal)));
         }
+        if matches!(op.without_key(), RoomOp::Send { .. }) {
+            self.display_names.before_send(&self.around, self.room, &user, now_us / 1_000);
+        }
+        let entrant = (RequestKind::by(&op) == Some(RequestKind::Join)).then(|| user.clone());
         let op = Op::Room { room: self.room, user, op };
         let Some(answer) = self.large_sends.enter(&op, answer) else { return };
         let counted = Arc::clone(&self.in_flight);
@@ -178,6 +194,38 @@ impl OwnerState {
             });
         };
         self.around.cluster.submit(self.around.shard, op, Box::new(then));
+        if let Some(user) = entrant {
+            self.display_names.after_join(&self.around, self.room, &user);
+        }
+    }
+
+    fn add_crowd_report(&mut self, node: u64, report: &CrowdReport, myself: &ActorRef<RoomMessage>) {
+        if self.crowd.is_none() {
+            myself.send_after(SUM_EVERY, || RoomMessage::SumCrowd);
+        }
+        let now_ms = self.now_us() / 1_000;
+        self.crowd.get_or_insert_default().add_report(node, report, now_ms);
+    }
+
+    fn sum_crowd(&mut self, myself: &ActorRef<RoomMessage>) {
+        let Some(mut crowd) = self.crowd.take() else { return };
+        // The reports go to the new leader now, whose sum must not alternate with an expiring one.
+        if !self.is_leader() {
+            return;
+        }
+        if let Some(sum) = crowd.take_sum(self.room, self.now_us() / 1_000) {
+            self.around.crowds.tell(&sum);
+        }
+        if !crowd.is_empty() {
+            self.crowd = Some(crowd);
+            myself.send_after(SUM_EVERY, || RoomMessage::SumCrowd);
+        }
+    }
+
+    fn is_leader(&self) -> bool {
+        let (cluster, shard) = (&self.around.cluster, self.around.shard);
+        cluster.slots().of_room(&self.room) == shard
+            && cluster.leader(shard).is_ok_and(|leader| *leader.borrow() == Leader::Here)
     }
 
     fn let_in(&mut self, user: &UserId, now_us: u64) -> Result<(), ActorError> {

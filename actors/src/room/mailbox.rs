@@ -10,6 +10,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::shared_reads::{PageKey, SharedPage};
 use crate::cluster_port::ShardLog;
+use crate::crowd::CrowdReport;
 use crate::newest_events::PageRequest;
 use crate::reply::ReplyTo;
 use crate::typing::Typing;
@@ -31,6 +32,10 @@ pub(crate) enum RoomMessage {
     Loaded(Result<EventPage, ClusterError>),
     /// From the owner's own read: a page that several readers may wait for. Without a reader it does nothing.
     SharedRead(PageKey, SharedPage),
+    /// From any node: its part of the room's crowd. A repeat counts its signals again, so it is never repeated.
+    CrowdReport { node: u64, report: CrowdReport },
+    /// From the owner's timer: sum up the crowd.
+    SumCrowd,
     /// From the owner's timer: measure the room's heat.
     MeasureHeat,
     /// Panics, as a bug would.

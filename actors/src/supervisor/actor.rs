@@ -12,10 +12,12 @@ use super::mailbox::{Child, SupervisorMessage};
 use crate::audience::{Audience, AudienceArguments, AudienceParts, Audiences};
 use crate::cluster_port::ClusterPort;
 use crate::counters::ActorCounters;
+use crate::crowd::CrowdSum;
 use crate::frame_encoder::FrameEncoder;
 use crate::hot_rooms::HotRoomBoard;
 use crate::hub::Hubs;
 use crate::newest_events::TailBudget;
+use crate::notice_relay::NoticeRelay;
 use crate::options::ActorOptions;
 use crate::presence::{ConnectedUsers, PresenceHandle};
 use crate::room::ShardContext;
@@ -41,6 +43,8 @@ pub(crate) struct SupervisorArguments {
     pub(crate) presence: PresenceHandle,
     /// Sends typing notices to listeners.
     pub(crate) typing: TypingRelay,
+    /// Sends the sums of crowds to watchers.
+    pub(crate) crowds: Arc<NoticeRelay<CrowdSum>>,
     /// The memory limit for the cached events of all rooms of the node.
     pub(crate) budget: TailBudget,
     pub(crate) board: HotRoomBoard,
@@ -200,6 +204,7 @@ impl SupervisorState {
             board: self.parts.board.clone(),
             counters: self.parts.counters.clone(),
             typing: self.parts.typing.clone(),
+            crowds: self.parts.crowds.clone(),
             epoch: self.epoch,
         })
     }

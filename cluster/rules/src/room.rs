@@ -87,7 +87,9 @@ use madang_model::row::{FileState, MemberState, ReadPrivacy, RoomKind, RoomLife}
 
 use self::threads::ReplyCount;
 use super::command_scope::{CommandScope, CommandStop};
-use crate::command::{BotEntry, CrowdOp, FileOp, MessageOp, ModerationOp, Reply, RoomOp, StaffRoomOp};
+use crate::command::{
+    BotEntry, CrowdOp, FileOp, MessageOp, ModerationOp, Refusal, Reply, RoomOp, StaffRoomOp,
+};
 
 pub(super) use archive::{bury, free_places};
 pub use edits::EDITS_MAX;

@@ -59,6 +59,10 @@ impl ServiceId {
     pub const LOOKUPS: Self = Self(46);
     /// Which nodes listen to the rooms and contacts of users whose presence has changed.
     pub const PRESENCE_LISTENERS: Self = Self(47);
+    /// How many watch rooms on a node, and their signals, for the rooms' actors.
+    pub const CROWD_REPORTS: Self = Self(48);
+    /// The sums of these reports, for watchers.
+    pub const CROWDS: Self = Self(49);
     /// How busy a node's processors are, and whether it refuses requests.
     pub const OVERLOAD: Self = Self(171);
     /// The record of the cluster's settings, for operators.

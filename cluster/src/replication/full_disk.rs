@@ -3,7 +3,7 @@
 
 use madang_model::row::{RoomKind, Switch};
 use madang_rules::command::{
-    AccountOp, BotOp, FileOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp,
+    AccountOp, BotOp, CrowdOp, FileOp, KeyPackageOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp,
     SecretOp, ServerAccountOp, ServerRoomOp, StaffOp, WebhookOp,
 };
 
@@ -26,6 +26,7 @@ pub(crate) fn grows_data(op: &Op) -> bool {
             | RoomOp::Moderation(ModerationOp::SetPicture(_))
             | RoomOp::Webhook(WebhookOp::Post { .. })
             | RoomOp::Import(_)
+            | RoomOp::Crowd(CrowdOp::SetNickname(Some(_)))
             | RoomOp::Newcomer(
                 NewcomerOp::TakeUse(_) | NewcomerOp::BringIn { .. } | NewcomerOp::BringInQuietly { .. },
             ) => true,

@@ -5,7 +5,7 @@ pub mod passwords;
 pub mod reset_links;
 pub mod second_factor;
 
-use madang_model::id::{DeviceKey, SessionId, UserId};
+use madang_model::id::{DeviceKey, RoomId, SessionId, UserId};
 use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -14,6 +14,7 @@ use self::invitations::SignUpCode;
 use super::custom::Custom;
 use super::fields::{Check, DeviceName, DisplayName, DurationMs, Password, Secret};
 use super::server::Permission;
+use crate::watching::check_followed;
 
 /// An object without fields.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -24,11 +25,14 @@ pub struct Empty {}
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Connect {
-    /// The token of a login.
+    /// The token of a login, or the code of a watch link.
     #[schema(value_type = String)]
     pub token: Secret,
     /// The last cursor of the previous connection, to resume from there.
     pub cursor: Option<String>,
+    /// Up to 100 rooms, as in the operation `follow`. It holds for what was missed too.
+    #[schema(value_type = Option<Vec<String>>, max_items = 100)]
+    pub follow: Option<Vec<RoomId>>,
 }
 
 /// Replaces the token of a connection. Only tokens that expire need it: those of another issuer.
@@ -370,7 +374,12 @@ impl From<()> for Empty {
 }
 
 impl Check for Empty {}
-impl Check for Connect {}
+impl Check for Connect {
+    fn check(&self) -> Result<(), String> {
+        check_followed("follow", self.follow.as_deref())
+    }
+}
+
 impl Check for RenewToken {}
 impl Check for SignUp {
     fn check(&self) -> Result<(), String> {

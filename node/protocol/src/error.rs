@@ -100,6 +100,8 @@ errors! {
     LinkExpired = 1034, "link_expired", 410, false;
     /// This feature is turned off in the room.
     FeatureOff = 1035, "feature_off", 409, false;
+    /// The room is frozen: only its moderators take part.
+    Frozen = 1036, "frozen", 403, false;
     /// The content filter refused the text.
     ContentRefused = 1040, "content_refused", 422, false;
     /// The feature is turned off in the room or in the whole cluster, or the room is too large for it.

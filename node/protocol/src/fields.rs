@@ -63,6 +63,13 @@ text_field!(
     one_line
 );
 text_field!(
+    /// A member's name in an open room.
+    NicknameText,
+    0,
+    32,
+    one_line
+);
+text_field!(
     /// The name of a device.
     DeviceName,
     0,
@@ -215,6 +222,20 @@ number_field!(
     u64,
     0,
     1_000_000_000
+);
+number_field!(
+    /// How many taps one signal stands for.
+    SignalCount,
+    u32,
+    1,
+    10
+);
+number_field!(
+    /// How far back a ban deletes messages: up to a week.
+    PurgeMs,
+    u64,
+    1,
+    604_800_000
 );
 number_field!(
     /// How many people may join through a link.

@@ -11,7 +11,7 @@ pub mod saved;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use madang_model::id::{Cid, Emoji, RoomId, UserId};
+use madang_model::id::{Cid, Emoji, LinkId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
@@ -23,6 +23,7 @@ use super::messages::content::{Content, Mentions, Message};
 use super::messages::live::LiveState;
 use super::rooms::role::{Role, RoomKind};
 use super::rooms::settings::Changed;
+use crate::watching::NameInRoom;
 
 /// The most users in `stop_by`.
 const STOP_BY_MAX: usize = 20;
@@ -131,6 +132,10 @@ pub struct History {
     /// Permits the newest page as this connection has received it, from a gateway's cache; later events are pushed. Set it
     /// only if the response to `connect` has `cache`. It has no effect over HTTP.
     pub cached: Option<bool>,
+    /// Leaves out the events about who is in the room: `joined`, `left`, `invited`, `kicked`, `banned`, `unbanned`,
+    /// `muted`, `unmuted`, `listening` and `watch_link_revoked`. One request looks at up to 2,000 events, so a page may be
+    /// short or empty although there are more. Guests always read this way.
+    pub skip_members: Option<bool>,
 }
 
 impl Check for History {
@@ -189,6 +194,13 @@ pub struct Page {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub cached: bool,
+    /// With `skip_members`, but not with `around`: the page stands for the log from this seq on. Give it as `before` for
+    /// the next older page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_seq: Option<u64>,
+    /// With `from_seq`: the page stands for the log through this seq. Give it as `after` for the next newer page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub through_seq: Option<u64>,
 }
 
 /// One entry of a room's log.
@@ -362,6 +374,21 @@ pub enum EventKind {
         target: UserId,
         /// The new role.
         role: Role,
+    },
+    /// The user changed or removed a member's nickname in an open room.
+    Named {
+        /// The member.
+        #[schema(value_type = String)]
+        target: UserId,
+        /// How the member is shown now. Absent if the member has left.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        now: Option<NameInRoom>,
+    },
+    /// The user revoked a watch link.
+    WatchLinkRevoked {
+        /// The id of the link.
+        #[schema(value_type = String)]
+        link: LinkId,
     },
     /// The user changed the room's profile or settings; only changed fields are present.
     Changed(Changed),

@@ -50,10 +50,22 @@ macro_rules! for_each_operation {
                 /// Opens a session on this connection.
                 Connect "connect" [] (Connect => Connected)
                     accounts::connect
-                    { closed: Nothing, way_in: Proves, access: Public, bots: Read + AnyKey + OwnToken, priority: Read };
+                    { closed: Nothing, way_in: Proves, access: Public, bots: Read + AnyKey + OwnToken + Guests, priority: Read };
                 /// Replaces the token of this connection before it expires.
                 RenewToken "renew_token" [] (RenewToken => TokenRenewed)
                     accounts::renew_token { closed: Nothing, way_in: Proves, place: Entry, only_reads, priority: Always };
+                /// Begins to push the events of an open room to this connection, and returns its newest page.
+                Watch "watch" [] (Watch => Watching)
+                    Service::watch
+                    { closed: FindsRoom, way_in: No, bots: Read + OwnToken + Guests, size: Large, place: Entry, in_room, only_reads };
+                /// Ends a watch of this connection.
+                Unwatch "unwatch" [] (InRoom => Empty)
+                    connection::only_here
+                    { closed: Nothing, way_in: No, bots: Read + OwnToken + Guests, place: Entry, in_room, only_reads, priority: Always };
+                /// Says of which joined rooms this connection gets the events. Of the others it gets only a `head`.
+                Follow "follow" [] (FollowRooms => Empty)
+                    connection::only_here
+                    { closed: Nothing, way_in: No, bots: Read + OwnToken, place: Entry, only_reads, priority: Always };
             }
             "Accounts" {
                 /// Creates an account and logs in.
@@ -291,11 +303,13 @@ macro_rules! for_each_operation {
                 /// request the first page again.
                 Rooms "rooms" [GET "/v1/rooms" 200] (RoomsPage => Rooms)
                     Service::rooms { closed: Nothing, way_in: No, bots: Read, size: Pages(50) };
-                /// Lists the open rooms, which anybody may join, ordered by title.
+                /// Lists the open rooms, which anybody may join.
                 ///
-                /// Archived rooms, and rooms from which the caller is banned, are left out.
+                /// Archived rooms, and rooms from which the caller is banned, are left out. In an `order` other than `title`, a
+                /// room that changes between two pages may be on both or on neither. A `search` or such an order takes time for
+                /// each open room, and is `partial` above 100,000 in a shard. A search sees the first 128 bytes of a title.
                 OpenRooms "open_rooms" [GET "/v1/open-rooms" 200] (OpenRoomsPage => Rooms)
-                    Service::open_rooms { closed: May(FindPeople), way_in: No, bots: Read, size: Pages(50) };
+                    Service::open_rooms { closed: May(FindRooms), way_in: No, bots: Read, size: Pages(50) };
                 /// Returns a room.
                 ///
                 /// Who: Members and invited users. For an open room, any user who is not banned from it.
@@ -306,8 +320,8 @@ macro_rules! for_each_operation {
                 ///
                 /// Send only the fields that change. Lowering `places_max` removes no members.
                 ///
-                /// Who: Members with the right `describe` change the title, topic and picture. Admins change the other
-                /// fields, but cannot change a right from or to a role above their own.
+                /// Who: Members with the right `describe` change the title, topic and picture. Moderators change
+                /// `slow_mode_s` and `frozen`. Admins change the other fields, but cannot change a right from or to a role above their own.
                 /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
                 /// `places_max` is above `limits.room_places_max`; `secret_room` if the room is secret and `places_max`
                 /// is above 100.
@@ -374,11 +388,11 @@ macro_rules! for_each_operation {
                 /// A banned user is removed from the room. Joining, being invited and using a link fail with `banned`,
                 /// and reading the room fails with `not_found`.
                 ///
-                /// Who: Moderators and above, for users with a lower role.
+                /// Who: Moderators and above, for users with a lower role. `delete_messages_ms` needs the right `delete_others`.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if the room has
                 /// 10,000 bans.
-                Ban "ban" [POST "/v1/rooms/{room}/bans" 200] (Ban => Empty)
-                    Service::ban { closed: SeesUser, way_in: No, bots: Rooms, in_room, filtered, priority: Always };
+                Ban "ban" [POST "/v1/rooms/{room}/bans" 200] (Ban => BanOutcome)
+                    Service::ban { closed: MeetsUser, way_in: No, bots: Rooms, in_room, filtered, priority: Always };
                 /// Lifts a user's ban from a room.
                 ///
                 /// Who: Moderators and above.
@@ -496,6 +510,48 @@ macro_rules! for_each_operation {
                 SetSections "set_sections" [PUT "/v1/me/sections" 200] (SetSections => Sections)
                     Service::set_sections { closed: Nothing, way_in: No, size: Large, repeatable };
             }
+            "Crowds" {
+                /// Sends taps of one kind to an open room, such as hearts.
+                ///
+                /// They are summed up, pushed to the room's watchers in `crowd`, and never stored. Add up a user's taps for
+                /// 300 ms, and drop those that are refused.
+                ///
+                /// Who: Whoever may `watch` the room and is not muted in it. A guest needs a link with `signals`.
+                /// Errors: `not_found`; `forbidden`; `muted`; `archived`; `conflict` if it is no open room; `feature_off` if
+                /// the room does not list this kind; `rate_limited` above 4 requests a second of a user in a room, or 100 of
+                /// the guests at one address.
+                Signal "signal" [POST "/v1/rooms/{room}/signals" 200] (SendSignal => Empty)
+                    Service::signal
+                    { closed: FindsRoom, way_in: No, bots: Send + AsUser + Guests, pace: Signals, place: Entry, in_room, history: Unchanged, priority: Typing };
+                /// Creates a link that lets people watch an open room without an account.
+                ///
+                /// Its `code` takes the place of a token. `links` lists it, and `revoke_link` ends it. It works while the
+                /// room has `preview`, and its creator could make it anew.
+                ///
+                /// Who: Admins and the owner.
+                /// Errors: `not_found`; `forbidden`; `muted`; `archived`; `conflict` if it is no open room; `feature_off`
+                /// without `preview`; `too_large` if the room has 50 links; `link_expired` if the link ended before it could
+                /// be returned.
+                CreateWatchLink "create_watch_link" [POST "/v1/rooms/{room}/watch-links" 201] (CreateWatchLink => LinkInfo)
+                    Service::create_watch_link { closed: Nothing, way_in: No, bots: Rooms, in_room };
+                /// Sets or removes the caller's nickname in an open room.
+                ///
+                /// It is shown with all messages of the caller there, and ends with the membership. It does not hide the
+                /// user's id. Capitals, spaces and punctuation do not make a nickname a different one.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `muted`; `frozen`; `archived`; `conflict` if it is no open room;
+                /// `already_exists` if another member has this nickname.
+                SetNickname "set_nickname" [PUT "/v1/rooms/{room}/nickname" 200] (SetNickname => Empty)
+                    Service::set_nickname
+                    { closed: Nothing, way_in: No, bots: Send + AsUser, pace: Requests, in_room, filtered, repeatable };
+                /// Removes a member's nickname. Mute the member too, to prevent a new one.
+                ///
+                /// Who: Moderators and above, for members with a lower role.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is no open room.
+                ResetNickname "reset_nickname" [DELETE "/v1/rooms/{room}/nicknames/{user}" 200] (UserInRoom => Empty)
+                    Service::reset_nickname { closed: Nothing, way_in: No, bots: Rooms, in_room, repeatable };
+            }
             "Messages" {
                 /// Sends a message.
                 ///
@@ -511,7 +567,7 @@ macro_rules! for_each_operation {
                 /// had no response.
                 ///
                 /// Who: Members with the right `send`. Mentioning everybody needs the right `mention_room`.
-                /// Errors: `not_found`; `forbidden`; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`;
+                /// Errors: `not_found`; `forbidden`; `muted`; `frozen`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`;
                 /// `too_large` if the text or `custom` is too long; `feature_off` if it is a reply in a thread and the
                 /// room has threads turned off; `gone` if the root of a new thread was deleted; `secret_room` if the
                 /// room is secret.
@@ -523,16 +579,16 @@ macro_rules! for_each_operation {
                 /// Without a position or a time it returns the newest page. Members see the whole history that
                 /// the room's retention keeps, and messages appear in their current state.
                 ///
-                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
+                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it, and guests.
                 /// Errors: `not_found`; `forbidden`.
                 History "history" [GET "/v1/rooms/{room}/messages" 200] (History => Page)
-                    Service::history { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room, priority: Read };
+                    Service::history { closed: Nothing, way_in: No, bots: Read + Guests, size: Pages(50), in_room, priority: Read };
                 /// Forwards a text or media message from a room that the caller has joined.
                 ///
                 /// The server adds the original author, so that cannot be forged. A forwarded message cannot be edited.
                 ///
                 /// Who: Members with the right `send`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `slow_mode`; `archived`; `cid_conflict`;
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `frozen`; `slow_mode`; `archived`; `cid_conflict`;
                 /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`;
                 /// `secret_room` if the room is secret.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
@@ -544,7 +600,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: The sender, with the right `send`. A message with `server` is edited only by a server key, which
                 /// edits no others.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `too_large` if the
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `frozen`; `archived`; `cid_conflict`; `too_large` if the
                 /// text is too long, or the message was edited 100 times; `conflict` if it is a poll or a live message
                 /// that has not ended; `secret_room` if the room is secret.
                 Edit "edit" [PATCH "/v1/rooms/{room}/messages/{seq}" 200] (Edit => Sent)
@@ -581,7 +637,7 @@ macro_rules! for_each_operation {
                 /// emojis in their fully qualified form (UTS #51).
                 ///
                 /// Who: Members of the room. Adding a reaction needs the right `send`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `feature_off`; `too_large` if the
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `frozen`; `archived`; `feature_off`; `too_large` if the
                 /// message has 20 other emojis; `secret_room` if the room is secret.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
                     Service::react { closed: Nothing, way_in: No, bots: Send + AsUser, in_room, filtered, repeatable };
@@ -617,7 +673,7 @@ macro_rules! for_each_operation {
                 /// is removed or deletes the account.
                 ///
                 /// Who: Members of the room, even without the right `send`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted` unless the caller withdraws a vote; `archived`;
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted` or `frozen` unless the caller withdraws a vote; `archived`;
                 /// `bad_request` if the message is not a poll, or the poll does not allow this choice; `conflict` if
                 /// the poll has ended.
                 Vote "vote" [POST "/v1/rooms/{room}/messages/{seq}/votes" 200] (CastVote => Sent)
@@ -637,10 +693,10 @@ macro_rules! for_each_operation {
                     Service::end_poll { closed: Nothing, way_in: No, bots: Send, in_room, repeatable };
                 /// Returns a page of the replies in a thread. Paging works as in `history`.
                 ///
-                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it.
+                /// Who: Members of the room. For an open room with the feature `preview`, also people who may join it, and guests.
                 /// Errors: `not_found`; `forbidden`.
                 Thread "thread" [GET "/v1/rooms/{room}/messages/{seq}/thread" 200] (ThreadPage => Page)
-                    Service::thread { closed: Nothing, way_in: No, bots: Read, size: Pages(50), in_room, priority: Read };
+                    Service::thread { closed: Nothing, way_in: No, bots: Read + Guests, size: Pages(50), in_room, priority: Read };
                 /// Lists the messages that mention the caller in all joined rooms, newest first.
                 ///
                 /// Each message is listed once, and messages from users whom the caller has blocked are left out. The
@@ -727,11 +783,11 @@ macro_rules! for_each_operation {
                 /// hours, and only as long as the session lasts. A path stays the same for an hour, so that browsers
                 /// can cache the file.
                 ///
-                /// Who: Members of the room.
+                /// Who: Members of the room, and guests whose link has `files`.
                 /// Errors: `not_found`; `forbidden`.
                 FileAddresses "file_addresses" [POST "/v1/rooms/{room}/file-addresses" 200] (GetFileAddresses => FileAddresses)
                     Service::file_addresses
-                    { closed: Nothing, way_in: WithSession, bots: Read + OwnToken, size: Large, in_room, only_reads };
+                    { closed: Nothing, way_in: WithSession, bots: Read + OwnToken + Guests, size: Large, in_room, only_reads };
                 /// Searches the messages of the rooms that the caller has joined, newest first.
                 ///
                 /// Errors: `not_found` if `room` does not exist or the caller may not see it; `forbidden` if the caller
@@ -813,7 +869,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Errors: `not_found`; `too_large` if the caller has 5,000 blocks.
                 Block "block" [POST "/v1/me/blocks/{user}" 200] (OfUser => Empty)
-                    Service::block { closed: KnowsUser, way_in: No, priority: Always };
+                    Service::block { closed: MeetsUser, way_in: No, priority: Always };
                 /// Unblocks a user.
                 Unblock "unblock" [DELETE "/v1/me/blocks/{user}" 200] (OfUser => Empty)
                     Service::unblock { closed: Nothing, way_in: No };
@@ -888,7 +944,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden` if the caller has not joined the room; `bad_request` if there is no
                 /// message at `seq`, or if the request has `words` and the room is not secret.
                 Report "report" [POST "/v1/reports" 201] (MakeReport => Reported)
-                    Service::report { closed: SeesUser, way_in: No, pace: Reports };
+                    Service::report { closed: MeetsUser, way_in: No, pace: Reports };
                 /// Lists the reports in one state, oldest first.
                 ///
                 /// Who: Staff.
@@ -1270,7 +1326,7 @@ macro_rules! for_each_operation {
                 /// Errors: `too_large` if `field` has more than 128 bytes, or `value` more than 512.
                 ServerRooms "server_rooms" [GET "/v1/server/rooms" 200] (ServerRoomsPage => Rooms)
                     Service::server_rooms { closed: Nothing, way_in: No, bots: OnlyKeys + KeyRead, size: Pages(50) };
-                /// Creates a group that no person owns, or returns the room with this `key`.
+                /// Creates a group or an open room that no person owns, or returns the room with this `key`.
                 ///
                 /// The users in `members` join at once, and cannot invite others. Requests with the same `key` return
                 /// the same room and change nothing in it, even if they reach two nodes at the same time. After that
@@ -1310,7 +1366,7 @@ macro_rules! for_each_operation {
                 /// to one room) applies separately to each member and to the system.
                 ///
                 /// Errors: `not_found`; `forbidden` if `user` is not a member or lacks the right `send`; `suspended` if
-                /// `user` is suspended; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`; `feature_off`
+                /// `user` is suspended; `muted`; `frozen`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`; `feature_off`
                 /// if it is a reply in a thread and the room has threads turned off; `gone` if the root of a new thread
                 /// was deleted; `secret_room` if the room is secret.
                 ServerSend "server_send" [POST "/v1/server/rooms/{room}/messages" 201] (ServerSend => Sent)
@@ -1374,7 +1430,7 @@ macro_rules! for_each_operation {
                 /// Send the parts of a message one at a time, to any node. Repeated or overlapping parts are harmless.
                 ///
                 /// Who: The sender of the message, with the right `send`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `frozen`; `archived`; `wrong_offset`; `live_ended`;
                 /// `content_refused`; `bad_request` if it is not a live message; `too_large` if the whole text would
                 /// exceed `limits.text_bytes_max`.
                 Append "append" [POST "/v1/rooms/{room}/messages/{seq}/parts" 200] (AppendPart => PartAppended)
@@ -1387,7 +1443,7 @@ macro_rules! for_each_operation {
                 /// It is taken also while `append` is `overloaded`.
                 ///
                 /// Who: The sender of the message, with the right `send`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `frozen`; `archived`; `wrong_offset`; `live_ended`;
                 /// `bad_request` if it is not a live message.
                 Finish "finish" [POST "/v1/rooms/{room}/messages/{seq}/finish" 200] (FinishMessage => Sent)
                     Service::finish
@@ -1484,7 +1540,7 @@ macro_rules! for_each_operation {
                 /// the same `cid` and the same `data`. Encrypt again only after `stale_epoch` or `commit_needed`.
                 ///
                 /// Who: Members with the right `send`, on a device that is in the group.
-                /// Errors: `not_found`; `forbidden`; `gone` if `target` was deleted; `muted`; `slow_mode`; `archived`; `cid_conflict`;
+                /// Errors: `not_found`; `forbidden`; `gone` if `target` was deleted; `muted`; `frozen`; `slow_mode`; `archived`; `cid_conflict`;
                 /// `conflict` if the room is not secret; `no_device`; `stale_epoch` if `data` is not of the room's group and epoch;
                 /// `commit_needed` if the room has no commit, a device of the group has lost its right, or the caller's device is not
                 /// in the group; `switched_off` if `safety.secret_rooms` is off.

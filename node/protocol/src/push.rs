@@ -1,5 +1,7 @@
 //! Messages that the server sends on its own: `{"event":{…}}`.
 
+use std::collections::BTreeMap;
+
 use madang_model::id::{RoomId, UserId};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -13,14 +15,15 @@ use super::people::notifications::AccountNotify;
 use super::people::presence::{MyPresence, Presence};
 use super::rooms::sections::Sections;
 use super::rooms::{Room, RoomNotify};
+use crate::watching::UnwatchReason;
 
 /// A push. As JSON it is an object without `id` whose only key is the name of the push.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[expect(clippy::large_enum_variant, reason = "made, written out and dropped; never kept")]
 pub enum Push {
-    /// An event was logged in a room that the user has joined. Events of a room come in order of `seq`, without
-    /// gaps.
+    /// An event was logged in a room that the user has joined, or that the connection watches. Events of a room come in
+    /// order of `seq`.
     Event(Event),
     /// The user was invited to a room, or joined one on another device.
     RoomAdded(Room),
@@ -189,6 +192,36 @@ pub enum Push {
         room: RoomId,
         /// The seq of the newest event.
         last_seq: u64,
+    },
+    /// A watched room has events that watchers do not get. A client that has the room up to `after` or further now has
+    /// it through `through`.
+    Skip {
+        /// The room.
+        #[schema(value_type = String)]
+        room: RoomId,
+        /// The seq before the first of them.
+        after: u64,
+        /// The seq of the last one.
+        through: u64,
+    },
+    /// The crowd of a watched room, at most twice a second.
+    Crowd {
+        /// The room.
+        #[schema(value_type = String)]
+        room: RoomId,
+        /// How many connections watch it, on all nodes.
+        watchers: u64,
+        /// The taps of each kind since the last push, the user's own included. Absent if there are none.
+        #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+        signals: BTreeMap<String, u64>,
+    },
+    /// The server has ended a watch.
+    Unwatched {
+        /// The room.
+        #[schema(value_type = String)]
+        room: RoomId,
+        /// Why.
+        reason: UnwatchReason,
     },
     /// The number of members of a room, sent shortly after it changed.
     Size {

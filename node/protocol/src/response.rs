@@ -73,6 +73,7 @@ mod tests {
             |kind| Push::Event(Event { room, seq: 3, at_ms: 4, user: user.clone(), subject: None, kind });
         let head = format!(r#"{{"event":{{"room":"{room}","seq":3,"at_ms":4,"user":"minji","#);
         let message = EventKind::Message(Box::new(Message {
+            sender: None,
             cid: Cid::parse("c1").unwrap(),
             text: "hi".into(),
             content: None,
@@ -100,6 +101,8 @@ mod tests {
             keep_unread: false,
         }));
         let changed = EventKind::Changed(Changed {
+            frozen: None,
+            signals: None,
             title: Some("T".into()),
             topic: None,
             picture: None,

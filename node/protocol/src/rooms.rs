@@ -182,6 +182,9 @@ pub struct Member {
     pub user: UserId,
     /// The name shown to other users.
     pub display_name: String,
+    /// The member's nickname in an open room, if there is one. Show it in place of `display_name`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub nickname: Option<String>,
     /// The path of the member's picture, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
@@ -235,6 +238,14 @@ pub struct Room {
     pub rights: Rights,
     /// Seconds between two messages of one member; 0: no slow mode.
     pub slow_mode_s: u32,
+    /// Present and true while only moderators and above take part.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub frozen: bool,
+    /// The kinds of signals that may be sent to this open room; absent: none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub signals: Vec<String>,
     /// The maximum number of members, including invited users.
     pub places_max: u64,
     /// The effective retention limits, from the room's and the operator's settings. Absent if all messages are kept.
@@ -285,6 +296,9 @@ pub struct My {
     pub state: MemberState,
     /// The caller's role.
     pub role: Role,
+    /// The caller's nickname in an open room, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub nickname: Option<String>,
     /// Everything up to this seq is read, in threads too.
     pub read_seq: u64,
     /// How far the room itself is read; absent: as far as `read_seq`.

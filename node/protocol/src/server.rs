@@ -80,8 +80,10 @@ macro_rules! permissions {
 }
 
 permissions! {
-    /// Find, see and reach users without a shared room, and use open rooms.
+    /// Find, see and reach users without a shared group or direct room. It includes `find_rooms`.
     FindPeople "find_people",
+    /// Find, watch and join open rooms.
+    FindRooms "find_rooms",
     /// Create rooms, also direct ones.
     CreateRooms "create_rooms",
     /// Change the own display name.
@@ -106,8 +108,14 @@ permissions! {
 
 impl Permission {
     /// A user has these only if the profile's `may` lists them, and the others unless `may_not` lists them.
-    pub const OPT_IN: [Self; 5] =
-        [Self::FindPeople, Self::CreateRooms, Self::Rename, Self::LeaveRooms, Self::CreateBots];
+    pub const OPT_IN: [Self; 6] = [
+        Self::FindPeople,
+        Self::FindRooms,
+        Self::CreateRooms,
+        Self::Rename,
+        Self::LeaveRooms,
+        Self::CreateBots,
+    ];
 }
 
 /// The server keys.
@@ -163,12 +171,14 @@ pub struct PutServerUser {
     pub may: Option<Vec<Permission>>,
 }
 
-/// Makes a group that no person owns, or finds the one with this key.
+/// Makes a group or an open room that no person owns, or finds the one with this key.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MakeServerRoom {
     /// A key by which the product identifies the room, 1 to 128 bytes.
     pub key: Option<String>,
+    /// Whether it is an open room, which anybody may join, instead of a group.
+    pub open: Option<bool>,
     /// Its title.
     #[schema(value_type = String, max_length = 128)]
     pub title: Title,
@@ -181,7 +191,7 @@ pub struct MakeServerRoom {
     pub members: Vec<UserId>,
     /// Custom data about the room, set with a server key.
     pub custom: Option<Custom>,
-    /// The maximum number of members, up to `limits.room_places_max`; 100 if absent.
+    /// The maximum number of members, up to `limits.room_places_max`. If absent, 100, or 100,000 in an open room.
     #[schema(value_type = Option<u64>, minimum = 2)]
     pub places_max: Option<MemberLimit>,
 }

@@ -41,6 +41,11 @@ pub struct ActingKey {
 }
 
 impl Caller {
+    /// Whether the token is the code of a watch link. Then `session` has the bytes of the link's id.
+    pub fn is_guest(&self) -> bool {
+        self.user.is_guest()
+    }
+
     /// Whether the token is a server key that acts in its own name.
     pub fn is_server(&self) -> bool {
         self.user.is_server()

@@ -6,12 +6,13 @@
 //!
 //! Absent on purpose: sockets, and the rules of rooms and accounts, which the cluster's state machines decide. Reading
 //! order: `views`, `room_views` and `responses` (how rooms, users and events are shown), then the operations in `accounts`, `rooms`,
-//! `messages`, `secret`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
+//! `messages`, `crowds`, `secret`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
 pub mod backlogs;
 mod cluster_rules;
 mod command_line;
+mod crowds;
 pub(crate) mod files;
 #[doc(hidden)]
 pub mod fuzz;
@@ -85,6 +86,7 @@ use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
 use gateway_cache::GatewayCache;
 use kept_orders::KeptOrders;
+use madang_actors::crowd::Crowds;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
@@ -184,6 +186,8 @@ pub struct ServiceParts {
     pub session_ends: Arc<SessionEnds>,
     /// Announces changed profiles.
     pub profile_changes: Arc<ProfileChanges>,
+    /// Counts watchers and signals.
+    pub crowds: Crowds,
     /// What a gateway's cache may rely on.
     pub followed: Followed,
     /// Hashes and checks passwords.
@@ -213,6 +217,7 @@ struct ServiceShared {
     devices: Devices,
     session_ends: Arc<SessionEnds>,
     profile_changes: Arc<ProfileChanges>,
+    crowds: Crowds,
     /// When a session was last let in by rows of this node that had no lease.
     unleased_check_at: Mutex<Option<Instant>>,
     cache: Option<GatewayCache>,
@@ -254,6 +259,7 @@ impl Service {
             devices,
             session_ends,
             profile_changes,
+            crowds,
             followed,
             passwords,
             files,
@@ -280,6 +286,7 @@ impl Service {
             devices,
             session_ends,
             profile_changes,
+            crowds,
             unleased_check_at: Mutex::default(),
             passwords,
             options: Replaceable::new(options),

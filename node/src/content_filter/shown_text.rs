@@ -2,7 +2,7 @@
 //! webhook.
 //!
 //! Reports are excluded, because reporters must be able to quote. Reactions are checked by the rules but not
-//! sent to the webhook. `custom` is data, which nobody is shown.
+//! sent to the webhook. `custom` is data, so only the webhook gets it.
 
 use madang_model::id::RoomId;
 use madang_model::row;
@@ -10,6 +10,7 @@ use madang_protocol::Request;
 use madang_protocol::accounts::{SetProfile, SignUp};
 use madang_protocol::bots::CreateBot;
 use madang_protocol::bots::commands::OwnCommands;
+use madang_protocol::custom::Custom;
 use madang_protocol::messages::Send;
 use madang_protocol::messages::annotations::{Edit, React};
 use madang_protocol::messages::buttons::Button;
@@ -20,6 +21,7 @@ use madang_protocol::people::presence::SetPresence;
 use madang_protocol::rooms::CreateRoom;
 use madang_protocol::rooms::moderation::{Ban, SetRoom};
 use madang_protocol::server::{MakeServerRoom, PutServerUser, ServerSend, SetServerRoom};
+use madang_protocol::watching::SetNickname;
 use madang_protocol::webhooks::CreateWebhook;
 use serde::Serialize;
 
@@ -31,7 +33,7 @@ pub enum WordUse {
     Message,
     /// In the profile of a room, or as the reason of a ban.
     Room,
-    /// In the profile of a user.
+    /// In the profile of a user, or as a nickname.
     Profile,
     /// In a user's status.
     Status,
@@ -46,6 +48,8 @@ pub struct ShownText<'a> {
     pub(super) room: Option<RoomId>,
     /// No text is empty.
     pub(super) texts: Vec<&'a str>,
+    /// The custom data of a message.
+    pub(super) custom: Option<&'a Custom>,
     /// Whether the webhook is asked without any text too: it may refuse by the user alone.
     is_always_asked: bool,
 }
@@ -53,12 +57,17 @@ pub struct ShownText<'a> {
 impl<'a> ShownText<'a> {
     fn new(what: WordUse, room: Option<RoomId>, texts: impl IntoIterator<Item = Option<&'a str>>) -> Self {
         let texts = texts.into_iter().flatten().filter(|text| !text.is_empty()).collect();
-        Self { what, room, texts, is_always_asked: true }
+        Self { what, room, texts, custom: None, is_always_asked: true }
     }
 
     /// The same, but without any text the webhook is not asked.
     fn if_any(self) -> Self {
         Self { is_always_asked: false, ..self }
+    }
+
+    /// Adds the custom data of a message.
+    fn with_custom(self, custom: Option<&'a Custom>) -> Self {
+        Self { custom, ..self }
     }
 
     /// Adds the labels of buttons.
@@ -74,7 +83,8 @@ impl<'a> ShownText<'a> {
 
     /// Whether the webhook is asked about them.
     pub(super) fn is_for_webhook(&self) -> bool {
-        self.what != WordUse::Reaction && (self.is_always_asked || !self.texts.is_empty())
+        self.what != WordUse::Reaction
+            && (self.is_always_asked || !self.texts.is_empty() || self.custom.is_some())
     }
 
     /// The texts of a message that is forwarded to `room`.
@@ -123,13 +133,15 @@ impl<'a> From<&'a Send> for ShownText<'a> {
             Some(Content::Poll(poll)) => {
                 let texts = [&send.text].into_iter().chain(&poll.answers).map(|text| Some(text.as_str()));
                 return Self::new(WordUse::Message, Some(send.room), texts)
-                    .with_labels(send.buttons.as_deref());
+                    .with_labels(send.buttons.as_deref())
+                    .with_custom(send.custom.as_ref());
             }
             Some(Content::System {} | Content::Opaque { .. }) | None => None,
         };
         let (name, url) = (media.map(|media| media.name.as_str()), media.and_then(|m| m.url.as_deref()));
         let shown = Self::new(WordUse::Message, Some(send.room), [Some(send.text.as_str()), name, url])
-            .with_labels(send.buttons.as_deref());
+            .with_labels(send.buttons.as_deref())
+            .with_custom(send.custom.as_ref());
         if send.is_live() { shown.if_any() } else { shown }
     }
 }
@@ -138,13 +150,17 @@ impl<'a> From<&'a ServerSend> for ShownText<'a> {
     fn from(send: &'a ServerSend) -> Self {
         Self::new(WordUse::Message, Some(send.room), [Some(send.text.as_str())])
             .with_labels(send.buttons.as_deref())
+            .with_custom(send.custom.as_ref())
     }
 }
 
 /// Only the labels: the last part is checked together with the text before it.
 impl<'a> From<&'a FinishMessage> for ShownText<'a> {
     fn from(finish: &'a FinishMessage) -> Self {
-        Self::new(WordUse::Message, Some(finish.room), []).with_labels(finish.buttons.as_deref()).if_any()
+        Self::new(WordUse::Message, Some(finish.room), [])
+            .with_labels(finish.buttons.as_deref())
+            .with_custom(finish.custom.as_ref())
+            .if_any()
     }
 }
 
@@ -183,6 +199,7 @@ impl<'a> From<&'a Edit> for ShownText<'a> {
     fn from(edit: &'a Edit) -> Self {
         Self::new(WordUse::Message, Some(edit.room), [edit.text.as_deref()])
             .with_labels(edit.buttons.as_deref())
+            .with_custom(edit.custom.as_ref())
     }
 }
 
@@ -212,6 +229,12 @@ impl<'a> From<&'a SetRoom> for ShownText<'a> {
 impl<'a> From<&'a Ban> for ShownText<'a> {
     fn from(ban: &'a Ban) -> Self {
         Self::new(WordUse::Room, Some(ban.room), [ban.reason.as_ref().map(|reason| reason.as_str())])
+    }
+}
+
+impl<'a> From<&'a SetNickname> for ShownText<'a> {
+    fn from(set: &'a SetNickname) -> Self {
+        Self::new(WordUse::Profile, Some(set.room), [Some(set.nickname.as_str())]).if_any()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Asks another program whether a text may be published.
 //!
-//! The request is `POST <hook_url>` with `{"user","what","room","text"}`. The answer is `{"allow":true}`, or
+//! The request is `POST <hook_url>` with `{"user","what","room","text","custom"}`. The answer is `{"allow":true}`, or
 //! `{"allow":false}` with a `reason` for the sender. Anything else, or no answer in time, is an error.
 //!
 //! A server may close an idle connection at any moment (RFC 9112, section 9.5), also while the next request is
@@ -10,6 +10,7 @@
 use std::time::{Duration, SystemTime};
 
 use madang_model::id::{RoomId, UserId};
+use madang_protocol::custom::Custom;
 use madang_service::destination::{Destination, RequestEnd, WindowLimits};
 use madang_service::shares::UserShares;
 use reqwest::StatusCode;
@@ -61,6 +62,8 @@ pub(super) struct HookQuestion<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) room: Option<RoomId>,
     pub(super) text: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) custom: Option<&'a Custom>,
 }
 
 /// The decision of the webhook.
@@ -183,7 +186,7 @@ mod tests {
     use super::*;
 
     fn question(user: &UserId) -> HookQuestion<'_> {
-        HookQuestion { user, what: WordUse::Message, room: None, text: "hello" }
+        HookQuestion { user, what: WordUse::Message, room: None, text: "hello", custom: None }
     }
 
     #[tokio::test]

@@ -133,6 +133,11 @@ impl SessionLink {
         }
     }
 
+    /// From now on the connection gives way to any newcomer. Returns false if the node has no place for a guest.
+    pub fn count_as_guest(&self) -> bool {
+        self.0.share.get().is_none_or(|share| share.pass_to_guest(self.0.remote))
+    }
+
     pub(super) fn set_share(&self, share: Rc<ConnectionShare>) {
         self.0.share.get_or_init(|| share);
     }

@@ -1,6 +1,6 @@
 //! The open WebSocket connections, and those that listen over HTTP. Counts and limits them for the whole node, and
 //! keeps their links per worker thread, so that a draining node can disconnect clients in batches and a stopping one
-//! can close all. On a full node, whoever holds the most connections gives way to a newcomer.
+//! can close all. On a full node, whoever holds the most connections gives way to a newcomer, or else a guest.
 
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -27,6 +27,8 @@ use crate::client::{ClientAddress, counted_address};
 
 /// Connections closed before other work of the thread gets its turn.
 const CLOSES_PER_TURN: usize = 64;
+/// Guests take no free place on a node that is fuller than this.
+const GUESTS_UP_TO_PERCENT: usize = 90;
 /// How often the log says that the node is full.
 const FULL_WARNING_EVERY: Duration = Duration::from_secs(60);
 
@@ -35,6 +37,8 @@ pub(super) struct Connections {
     /// With those that have given way, and are not closed yet.
     open: AtomicUsize,
     places: Mutex<ShareLedger<ConnectionKey>>,
+    /// Those of the places that guests hold, by address. It is locked after `places`.
+    guests: Mutex<ShareLedger<HeldPlace>>,
     given_way: AtomicU64,
     warned_full_at: Mutex<Option<Instant>>,
     /// Those of the open ones that listen over HTTP.
@@ -97,6 +101,7 @@ impl Connections {
         Self {
             open: AtomicUsize::new(0),
             places: Mutex::default(),
+            guests: Mutex::default(),
             given_way: AtomicU64::new(0),
             warned_full_at: Mutex::default(),
             over_http: AtomicUsize::new(0),
@@ -216,15 +221,34 @@ impl Connections {
         let mut places = self.places.lock();
         if places.held() >= self.open_max {
             self.warn_full();
-            let displaced = places.make_room_for(holder).ok_or(AdmissionRefusal::Limit)?;
-            self.given_way.fetch_add(1, Ordering::Relaxed);
-            if let Some(worker) = self.workers.lock().get(displaced.worker) {
-                // A worker that has died has no connections.
-                let _ = worker.send(WorkerOrder::GiveWay(displaced.index));
-            }
+            let of_guest = || std::iter::from_fn(|| self.guests.lock().make_room());
+            let displaced =
+                places.make_room_for(holder).or_else(|| of_guest().find_map(|place| places.remove(place)));
+            self.give_way(displaced.ok_or(AdmissionRefusal::Limit)?);
         }
         self.open.fetch_add(1, Ordering::AcqRel);
         Ok(places.add(holder, key))
+    }
+
+    /// Counts a place as a guest's. On a nearly full node that takes the place of a guest from an address with many more.
+    fn try_enter_as_guest(&self, client: ClientAddress, place: HeldPlace) -> Option<HeldPlace> {
+        let holder = ShareHolder::address(counted_address(client.ip()));
+        let mut places = self.places.lock();
+        let mut guests = self.guests.lock();
+        if places.held().saturating_mul(100) > self.open_max.saturating_mul(GUESTS_UP_TO_PERCENT)
+            && let Some(displaced) = places.remove(guests.make_room_for(holder)?)
+        {
+            self.give_way(displaced);
+        }
+        Some(guests.add(holder, place))
+    }
+
+    fn give_way(&self, displaced: ConnectionKey) {
+        self.given_way.fetch_add(1, Ordering::Relaxed);
+        if let Some(worker) = self.workers.lock().get(displaced.worker) {
+            // A worker that has died has no connections.
+            let _ = worker.send(WorkerOrder::GiveWay(displaced.index));
+        }
     }
 
     fn warn_full(&self) {
@@ -320,7 +344,11 @@ impl Worker {
     ) -> Result<(Permit, Duration), AdmissionRefusal> {
         let key = ConnectionKey { worker: self.number, index: self.open.borrow().vacant_key() };
         let place = Cell::new(self.connections.try_enter(link.remote(), key)?);
-        let share = Rc::new(ConnectionShare { connections: Arc::clone(&self.connections), place });
+        let share = Rc::new(ConnectionShare {
+            connections: Arc::clone(&self.connections),
+            place,
+            as_guest: Cell::default(),
+        });
         link.set_share(Rc::clone(&share));
         if kind == ConnectionKind::Http {
             self.connections.over_http.fetch_add(1, Ordering::AcqRel);
@@ -404,6 +432,7 @@ impl Worker {
 pub(super) struct ConnectionShare {
     connections: Arc<Connections>,
     place: Cell<HeldPlace>,
+    as_guest: Cell<Option<HeldPlace>>,
 }
 
 impl ConnectionShare {
@@ -413,6 +442,13 @@ impl ConnectionShare {
         if let Some(key) = places.remove(self.place.get()) {
             self.place.set(places.add(holder, key));
         }
+    }
+
+    /// Returns false if the node has no place for a guest from there.
+    pub(super) fn pass_to_guest(&self, client: ClientAddress) -> bool {
+        let known = self.as_guest.get();
+        self.as_guest.set(known.or_else(|| self.connections.try_enter_as_guest(client, self.place.get())));
+        self.as_guest.get().is_some()
     }
 
     pub(super) fn is_lost(&self) -> bool {
@@ -433,6 +469,9 @@ impl Drop for Permit {
         self.worker.open.borrow_mut().try_remove(self.key);
         if self.kind == ConnectionKind::Http {
             self.worker.connections.over_http.fetch_sub(1, Ordering::AcqRel);
+        }
+        if let Some(place) = self.share.as_guest.take() {
+            self.worker.connections.guests.lock().remove(place);
         }
         self.worker.connections.leave(self.share.place.get());
     }

@@ -130,7 +130,7 @@ async fn open_first(operations: &Operations, who: ForwardedCaller) -> Option<For
         ForwardedCaller::Session(caller) => caller,
         ForwardedCaller::Client(client) => {
             let (token, client) = client.into_parts();
-            match operations.authenticate(token.expose(), client.source).await {
+            match operations.authenticate(token.expose(), &client).await {
                 Ok(caller) => caller,
                 Err(error) => return (!error.kind.is_temporary()).then(|| failed(error)),
             }

@@ -65,7 +65,7 @@ fn the_error_table_is_the_one_of_the_protocol() {
 #[test]
 fn every_operation_that_is_not_for_a_connection_has_exactly_one_route() {
     let routed: Vec<_> = ROUTES.iter().map(|route| route.operation).collect();
-    let is_for_connections = |op: &Operation| matches!(op, Operation::Connect | Operation::RenewToken);
+    let is_for_connections = |op: &Operation| op.chapter() == "Connecting";
     let all: Vec<_> = Operation::ALL.iter().copied().filter(|op| !is_for_connections(op)).collect();
     assert_eq!(routed, all);
 }

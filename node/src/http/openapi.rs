@@ -28,6 +28,7 @@ use super::route::{ROUTES, Route};
 use super::stream::Polled;
 use crate::tunables::TunablesReport;
 use endpoint::{ApiExample, Endpoint, JSON};
+use madang_protocol::watching::{FollowRooms, Watch, Watching};
 use row_comment::{COMMON_ERRORS, RowComment};
 use schema::{named, object, text};
 
@@ -97,6 +98,9 @@ pub(crate) fn schemas() -> Schemas {
     add::<UploadedFile>(&mut schemas);
     add::<Connect>(&mut schemas);
     add::<RenewToken>(&mut schemas);
+    add::<Watch>(&mut schemas);
+    add::<Watching>(&mut schemas);
+    add::<FollowRooms>(&mut schemas);
     add::<Push>(&mut schemas);
     add::<Polled>(&mut schemas);
     add::<RoomsReport>(&mut schemas);

@@ -24,12 +24,15 @@ use madang_service::service::caller::Caller;
 use serde::Deserialize;
 use tokio::time::{Instant, Sleep, sleep};
 
+use self::events::WatchedPosition;
 use super::state::HttpState;
 use super::{handle, problem};
 use crate::edge::lasting_response;
-use crate::session::{SessionOutput, SessionParts};
+use crate::session::{OpeningWishes, SessionOutput, SessionParts};
 use events::{EventWriter, LastEvent};
 use listener::Listener;
+use madang_model::id::{LinkCode, RoomId};
+use madang_protocol::watching::{Watch, check_followed};
 pub(super) use poll::Polled;
 
 /// How often something is written. Proxies cut silent responses, often after 60 s, some after 30 s.
@@ -55,7 +58,27 @@ pub(super) fn routes(config: &mut web::ServiceConfig) {
 struct StreamQuery {
     /// Takes the place of a token, which `EventSource` cannot send.
     ticket: Option<String>,
+    /// The code of a watch link, which does so too.
+    code: Option<LinkCode>,
     cursor: Option<String>,
+    /// Rooms, separated by commas.
+    follow: Option<String>,
+    watch: Option<RoomId>,
+    after: Option<u64>,
+}
+
+impl StreamQuery {
+    /// `last_seq`: how far the stream before this one has brought the watched room.
+    fn wishes(&self, last_seq: Option<u64>) -> Result<OpeningWishes, ApiError> {
+        let rooms =
+            |list: &String| list.split_terminator(',').map(RoomId::parse).collect::<Result<Vec<_>, _>>();
+        let follow = self.follow.as_ref().map(rooms).transpose();
+        let follow = follow.map_err(|error| ApiError::bad_request(format!("field `follow`: {error}")))?;
+        check_followed("follow", follow.as_deref()).map_err(ApiError::bad_request)?;
+        let room = self.watch.or(self.code.map(|code| code.room));
+        let watch = room.map(|room| Watch { room, after: last_seq.or(self.after), limit: None });
+        Ok(OpeningWishes { follow, watch })
+    }
 }
 
 async fn stream(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
@@ -92,19 +115,25 @@ async fn open(
     let parts = sessions(state)?;
     let last =
         request.headers().get("Last-Event-ID").and_then(|value| value.to_str().ok()).map(LastEvent::parse);
-    let (caller, proof) = match asked.ticket {
-        Some(ticket) => {
+    let wishes = asked.wishes(last.as_ref().and_then(|last| last.watched_seq))?;
+    let (caller, proof) = match (asked.ticket, asked.code) {
+        (Some(ticket), _) => {
             let proof = last.as_ref().and_then(|last| last.proof.as_deref());
             let opened = parts.operations.open_ticket(&ticket, proof).await?;
             (opened.caller, Some(opened.proof))
         }
-        None => (caller(request, state, &parts).await?, None),
+        (None, Some(code)) => {
+            let client = handle::caller(request, state.trusted_proxies.client(request.head()))?;
+            (parts.operations.authenticate(&code.to_string(), &client).await?, None)
+        }
+        (None, None) => (caller(request, state, &parts).await?, None),
     };
-    let (writer, last_cursor) = (EventWriter { proof }, last.map(|last| last.cursor).unwrap_or_default());
+    let last_cursor = last.map(|last| last.cursor).unwrap_or_default();
+    let writer = EventWriter { proof, watched: wishes.watch.as_ref().map(WatchedPosition::new) };
     *refusal_id = writer.proof.is_some().then(|| writer.id(&last_cursor));
     // The address still has the cursor with which the first stream began.
     let cursor = [Some(last_cursor), asked.cursor].into_iter().flatten().find(|cursor| !cursor.is_empty());
-    let listener = Listener::open(request, state, &parts, caller, cursor).await?;
+    let listener = Listener::open(request, state, &parts, caller, (cursor, wishes)).await?;
     Ok(EventStream {
         listener,
         writer,
@@ -129,8 +158,13 @@ fn sessions(state: &HttpState) -> Result<Arc<SessionParts>, ApiError> {
 async fn caller(request: &HttpRequest, state: &HttpState, parts: &SessionParts) -> Result<Caller, ApiError> {
     let client = handle::caller(request, state.trusted_proxies.client(request.head()))?;
     let message = "this needs a header `Authorization: Bearer <token>`; a stream also takes `ticket`";
-    let token = client.token.ok_or_else(|| ApiError::new(ErrorKind::Unauthenticated, message))?;
-    parts.operations.authenticate(token.expose(), client.source).await
+    let token = client.token.as_ref().ok_or_else(|| ApiError::new(ErrorKind::Unauthenticated, message))?;
+    let caller = parts.operations.authenticate(token.expose(), &client).await?;
+    if caller.is_guest() {
+        let message = "a guest watches with a WebSocket, or with `/v1/stream?code=…`";
+        return Err(ApiError::new(ErrorKind::Forbidden, message));
+    }
+    Ok(caller)
 }
 
 /// The body of a response with events.

@@ -1,4 +1,6 @@
-//! What bots and server keys may use, by the table of operations, and from where a key is taken.
+//! What bots, server keys and guests may use, by the table of operations, and from where a key is taken.
+
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use madang_model::id::UserId;
 use madang_protocol::operation::{BotAccess, KeyRule};
@@ -7,11 +9,14 @@ use madang_service::service::Service;
 use madang_service::service::caller::Caller;
 
 use super::errors;
-use crate::client::RequestSource;
+use crate::client::{ClientAddress, RequestSource, counted_address};
 
 /// Refuses a caller for whom this is not, or whose token lacks a scope.
 pub(super) fn check_access(caller: &Caller, needed: &[BotAccess]) -> Result<(), ApiError> {
     let forbidden = |why: &str| Err(ApiError::new(ErrorKind::Forbidden, why));
+    if caller.is_guest() && !needed.contains(&BotAccess::Guests) {
+        return forbidden("a watch link only lets you watch its room: this needs the token of an account");
+    }
     let is_plain_key = caller.is_server() && caller.key.is_none();
     if is_plain_key {
         if !needed.iter().any(|access| access.admits_keys()) {
@@ -68,6 +73,15 @@ pub(super) fn check_source(caller: Caller, source: RequestSource) -> Result<Call
         return Err(ApiError::new(ErrorKind::Forbidden, why));
     }
     Ok(caller)
+}
+
+/// Gives a guest the name of its address, so that all guests there share the rates and turns of one user.
+pub(super) fn at_address(caller: Caller, remote: ClientAddress) -> Caller {
+    if !caller.is_guest() {
+        return caller;
+    }
+    let number = BuildHasherDefault::<DefaultHasher>::new().hash_one(counted_address(remote.ip()));
+    Caller { user: UserId::of_guest(number), ..caller }
 }
 
 #[cfg(test)]

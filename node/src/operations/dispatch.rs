@@ -9,24 +9,21 @@ use futures_util::future::{BoxFuture, ready};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::{
-    Access, BotAccess, KeyRule, Priority, WayIn, WrittenRequest, for_each_operation,
-};
+use madang_protocol::operation::{Access, BotAccess, Priority, WayIn, WrittenRequest, for_each_operation};
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 use madang_service::shares::UserTurns;
 
-use super::access::{acting_caller, check_access, check_source};
+use super::access::check_access;
 use super::public_call::PublicCall;
-use super::{accounts, errors, mail, sending, server, tunables, web_previews, webhooks};
+use super::{accounts, connection, errors, mail, sending, server, tunables, web_previews, webhooks};
 use crate::admission::AdmissionControl;
-use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::forwarding::Forwarder;
-use crate::identity::{DeviceTokens, Issuers};
+use crate::identity::Issuers;
 use crate::mail::Mailer;
 use crate::nodes::Directory;
 use crate::rate_limit::UserRateLimits;
@@ -91,8 +88,8 @@ pub struct Operations {
 pub(crate) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
 
 impl Operations {
-    /// What every token and key has.
-    pub const ANY_TOKEN: &'static [BotAccess] = &[BotAccess::Any, BotAccess::AnyKey];
+    /// What every token, key and watch link has.
+    pub const ANY_TOKEN: &'static [BotAccess] = &[BotAccess::Any, BotAccess::AnyKey, BotAccess::Guests];
 
     /// Puts the parts together.
     pub fn new(parts: OperationParts) -> Self {
@@ -223,7 +220,7 @@ impl Operations {
     }
 
     /// Sends have a queue of their own. Every other request waits for its user's turn.
-    fn begin_allowed(&self, caller: Caller, request: Request) -> ResponseFuture {
+    pub(super) fn begin_allowed(&self, caller: Caller, request: Request) -> ResponseFuture {
         let operation = request.operation();
         if operation.access() == Access::Ordered {
             return self.handle(caller, request);
@@ -252,93 +249,6 @@ impl Operations {
             operations.service.read_across_splits(read).await
         }
         .boxed()
-    }
-
-    /// The caller to whom a token belongs, for a connection that hears events. A bot's token needs the scope for it.
-    pub async fn authenticate(&self, token: &str, source: RequestSource) -> Result<Caller, ApiError> {
-        check_source(self.authenticate_for(token, Operation::Connect.bots()).await?, source)
-    }
-
-    /// The caller of a request that changes something. Errors: also if this node cannot tell whether the session has ended.
-    pub async fn authenticate_command(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
-        let caller = self.identify_for_command(token, needed).await?;
-        self.check_demand(&caller).await.map(|()| caller)
-    }
-
-    async fn identify_for_command(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
-        let began = Instant::now();
-        let caller = self.identify(token, needed).await?;
-        let checked = self.service.check_before_command(&caller, began).await;
-        checked.map(|()| caller).map_err(|error| errors::api_error(Operation::Connect, &error))
-    }
-
-    /// The caller as whom an HTTP request runs, after its token was checked for [`Self::ANY_TOKEN`]. Errors: the token may not
-    /// do this.
-    pub async fn acting(
-        &self,
-        (caller, client): (&Caller, &ClientCaller),
-        needed: &[BotAccess],
-        rule: KeyRule,
-    ) -> Result<Caller, ApiError> {
-        let caller = check_source(caller.clone(), client.source)?;
-        acting_caller(&self.service, (&caller, client.as_user.clone()), (needed, rule)).await
-    }
-
-    /// The caller whose data is exported: the token's own user, or the one whom a server key names.
-    pub(crate) async fn exported(&self, token: &str, client: &ClientCaller) -> Result<Caller, ApiError> {
-        let Some(user) = client.as_user.clone() else {
-            return self.authenticate_for(token, Operation::Sessions.bots()).await;
-        };
-        let key = self.authenticate_for(token, &[BotAccess::OnlyKeys, BotAccess::KeyAccounts]).await?;
-        let exported = self.service.export_with_key(&check_source(key, client.source)?, user).await;
-        exported.map_err(|error| errors::api_error(Operation::Account, &error))
-    }
-
-    /// Reads a part of an export for a server key, which cannot run most of these operations by itself.
-    pub(crate) async fn read_exported(
-        &self,
-        token: &str,
-        client: &ClientCaller,
-        request: Request,
-    ) -> Result<Response, ApiError> {
-        let caller = self.exported(token, client).await?;
-        self.paces.check(&caller, &request)?;
-        self.begin_allowed(caller, request).await
-    }
-
-    /// The error for a request on an open connection whose session has no lease.
-    pub fn session_unconfirmed(operation: Operation) -> ApiError {
-        errors::api_error(operation, &ServiceError::session_unconfirmed())
-    }
-
-    /// The caller of a request that reads. Errors: a bot's token lacks a scope for it, or an account the second
-    /// factor that the server demands.
-    pub async fn authenticate_for(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
-        let caller = self.identify(token, needed).await?;
-        self.check_demand(&caller).await.map(|()| caller)
-    }
-
-    async fn check_demand(&self, caller: &Caller) -> Result<(), ApiError> {
-        if self.service.is_known_to_meet_demand(caller) {
-            return Ok(());
-        }
-        // Boxed, so that this rare path does not enlarge the future of every request.
-        let service = &self.service;
-        let checked = Box::pin(service.read_across_splits(|| service.check_demand(caller))).await;
-        checked.map_err(|error| errors::api_error(Operation::Connect, &error))
-    }
-
-    /// Whose token it is, whether or not the account meets a demand for a second factor.
-    async fn identify(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
-        let caller = match &self.issuers.tokens {
-            Some(tokens) if DeviceTokens::takes(token) => {
-                let checked = tokens.check(token, self.service.now_ms()).await;
-                self.service.authenticate_device(&checked.map_err(errors::of_issuer)?).await
-            }
-            _ => self.service.authenticate(token).await,
-        };
-        let caller = caller.map_err(|error| errors::api_error(Operation::Connect, &error))?;
-        check_access(&caller, needed).map(|()| caller)
     }
 
     /// The nodes that clients are sent to.

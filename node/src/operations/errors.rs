@@ -131,6 +131,9 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         | Refusal::InvitationExpired
         | Refusal::InvitationUsedUp => ErrorKind::LinkExpired,
         Refusal::FeatureOff => ErrorKind::FeatureOff,
+        Refusal::Frozen => ErrorKind::Frozen,
+        Refusal::NotOpen => ErrorKind::Conflict,
+        Refusal::NicknameTaken => ErrorKind::AlreadyExists,
         Refusal::DirectRoom
         | Refusal::OwnerLeaves
         | Refusal::RoomFull { .. }

@@ -2,7 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
-use madang_model::id::UserId;
+use madang_model::id::{LinkCode, UserId};
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{ChangedHistory, OperationPlace, WrittenRequest};
 use madang_protocol::{ApiError, Request, Response};
@@ -55,14 +55,17 @@ impl Operations {
         token: &Secret,
         client: &ClientCaller,
     ) -> Result<(Caller, Option<ListedRooms>), ApiError> {
-        if let Some(target) = self.forwarder.target(self.forwarder.shard_of_token(None, token.expose())) {
+        // A guest has no rooms to read.
+        if LinkCode::parse(token.expose()).is_err()
+            && let Some(target) = self.forwarder.target(self.forwarder.shard_of_token(None, token.expose()))
+        {
             let who = ForwardedCaller::Client(UncheckedClient::new(token, client));
             // Boxed, so that this path does not enlarge the future of every connection.
             if let Some(first) = Box::pin(self.forwarder.open_first(target, who)).await {
                 return first;
             }
         }
-        Ok((self.authenticate(token.expose(), client.source).await?, None))
+        Ok((self.authenticate(token.expose(), client).await?, None))
     }
 
     /// See [`Dispatch::dispatch_written`]. The target also checks the token, which would otherwise take a round trip.

@@ -53,7 +53,7 @@ use crate::nodes::Directory;
 use crate::operations::{OperationParts, Operations};
 use crate::push_services::{PushServices, page_address};
 use crate::rate_limit::UserRateLimits;
-use crate::session::{JsonFrames, SessionParts, WebSocketSession};
+use crate::session::{GuestLinks, JsonFrames, SessionParts, WebSocketSession};
 use crate::stomp::StompSession;
 use crate::telemetry::{MeasuredParts, Metrics, Readiness, Ready};
 use crate::web_previews::WebPreviews;
@@ -387,6 +387,7 @@ async fn operations(
         presence: actors.presence().clone(),
         devices: actors.devices().clone(),
         profile_changes: actors.profile_changes().clone(),
+        crowds: actors.crowds().clone(),
         session_ends: actors.session_ends().clone(),
         followed: actors.followed().clone(),
         passwords,
@@ -438,6 +439,7 @@ fn start_edge(
     let (directory, files) = (operations.directory().clone(), Some(operations.clone()));
     let dispatch = Arc::new(LoginRate::new(operations.clone(), &config.limits));
     let sessions = Arc::new(SessionParts {
+        guest_links: GuestLinks::default(),
         operations,
         public: dispatch.clone(),
         hubs: hubs.clone(),

@@ -7,6 +7,7 @@ mod lease;
 mod opening;
 mod read_markers;
 mod token_expiry;
+mod watching;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -17,16 +18,19 @@ use futures_util::FutureExt;
 use madang_actors::hub::{Hubs, LocalHub, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
+use madang_model::id::RoomId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::AnswerSize;
 use madang_protocol::response::WebSocketReply;
-use madang_protocol::{ApiError, Request, Response};
+use madang_protocol::watching::Watch;
+use madang_protocol::{ApiError, ClientCommand, IncomingObject, Request, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
 use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
+use super::guest_links::{CheckedLink, GuestLinks};
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
 use super::transient_login::TransientLogin;
 use crate::admission::RequestPermit;
@@ -54,6 +58,8 @@ pub struct SessionParts {
     pub hubs: Hubs,
     /// Keeps track of which users are online.
     pub presence: PresenceHandle,
+    /// Checks the links of guests.
+    pub guest_links: GuestLinks,
     /// The options of all sessions.
     pub options: SessionOptions,
 }
@@ -118,6 +124,12 @@ impl SessionHandler for WebSocketSession {
         if let Some(live) = &self.live {
             let text_bytes_max = live.parts.options.limits.text_bytes_max;
             let object = expected_bytes::read(text, text_bytes_max, |request| live.may_forward(request));
+            if let Ok(IncomingObject::Command(ClientCommand { request: Request::Connect(connect), .. })) =
+                &object
+            {
+                live.wishes
+                    .set(Some(Box::new(OpeningWishes { follow: connect.follow.clone(), watch: None })));
+            }
             let effect = live.machine.borrow_mut().on_object(object, live.room());
             live.update_expected_bytes();
             match (effect, &self.transient) {
@@ -160,6 +172,17 @@ pub(super) struct SessionShared {
     order: RefCell<CommandOrder>,
     /// Releases the read marker that waits for a turn.
     waiting_marker: Cell<Option<Rc<Notify>>>,
+    /// Set until the session opens.
+    pub(super) wishes: Cell<Option<Box<OpeningWishes>>>,
+}
+
+/// What a client asks for as it connects, beside its cursor.
+#[derive(Debug, Default)]
+pub(crate) struct OpeningWishes {
+    /// The rooms whose events it gets; `None`: all.
+    pub(crate) follow: Option<Vec<RoomId>>,
+    /// The watch of an event stream.
+    pub(crate) watch: Option<Watch>,
 }
 
 /// The session's registration in the hub of this thread. It is undone exactly once.
@@ -167,6 +190,8 @@ struct HubRegistration {
     key: SessionKey,
     caller: Caller,
     _token_watch: Option<token_expiry::TokenWatch>,
+    /// Set once a guest watches.
+    checked_link: Option<Arc<CheckedLink>>,
 }
 
 impl SessionShared {
@@ -185,6 +210,7 @@ impl SessionShared {
             last_waiting: Cell::default(),
             order: RefCell::default(),
             waiting_marker: Cell::default(),
+            wishes: Cell::default(),
         }
     }
 
@@ -347,13 +373,16 @@ impl SessionShared {
                 self.link.close(Close::INTERNAL);
             }
         }
+        if let Ok(Response::Watch(watching)) = outcome {
+            self.with_registration(|hub, key| hub.release_watch(key, watching.room.room));
+        }
     }
 
     /// Reports to presence that the client is active, at most every [`ACTIVITY_REPORT_INTERVAL_MS`].
     fn used(&self, caller: &Caller) {
         let now = CoarseTime::now();
         let due = self.used.get().is_none_or(|used| used.age_ms(now) >= ACTIVITY_REPORT_INTERVAL_MS);
-        if due {
+        if due && !caller.is_guest() {
             self.used.set(Some(now));
             self.parts.presence.active(&caller.user, caller.session);
         }
@@ -363,6 +392,9 @@ impl SessionShared {
     pub(super) fn leave(&self) {
         if let Some(HubRegistration { key, caller, .. }) = self.place.borrow_mut().take() {
             self.parts.hubs.local().unregister(key);
+            if caller.is_guest() {
+                return;
+            }
             self.parts.presence.closed(&caller.user, caller.session);
             self.parts.hubs.user_left(&caller.user);
             self.parts.operations.service().device_disconnected(&caller);

@@ -1,6 +1,7 @@
 //! Encodes pushes as frames of `madang.v1+json`. Each is encoded once for all its receivers.
 
 use bytes::Bytes;
+use madang_actors::crowd::Signals;
 use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::live_parts::LivePart;
@@ -8,7 +9,7 @@ use madang_actors::outbound::frame;
 use madang_actors::presence::VisiblePresence;
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
-use madang_actors::views::{PageNotification, RoomView};
+use madang_actors::views::{PageNotification, RoomView, WatchEnd};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,
@@ -17,6 +18,7 @@ use madang_model::row::{
 use madang_protocol::Push;
 use madang_protocol::messages::reading::ReadMark;
 use madang_protocol::rows::until_ms;
+use madang_protocol::watching::UnwatchReason;
 use madang_rules::event::RoomEvent;
 use madang_service::service::responses;
 
@@ -134,6 +136,24 @@ impl FrameEncoder for JsonFrames {
 
     fn size(&self, room: &RoomId, members: u64) -> Bytes {
         encode(&Push::Size { room: *room, members })
+    }
+
+    fn skip(&self, room: &RoomId, after: u64, through: u64) -> Bytes {
+        encode(&Push::Skip { room: *room, after, through })
+    }
+
+    fn crowd(&self, room: &RoomId, watchers: u64, signals: &Signals) -> Bytes {
+        encode(&Push::Crowd { room: *room, watchers, signals: signals.clone() })
+    }
+
+    fn unwatched(&self, room: &RoomId, why: WatchEnd) -> Bytes {
+        let reason = match why {
+            WatchEnd::Left => UnwatchReason::Left,
+            WatchEnd::Banned => UnwatchReason::Banned,
+            WatchEnd::Closed => UnwatchReason::Closed,
+            WatchEnd::Deleted => UnwatchReason::Deleted,
+        };
+        encode(&Push::Unwatched { room: *room, reason })
     }
 
     fn cursor(&self, told: &Positions) -> Bytes {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use madang_actors::feed_position::ExactCursor;
 use madang_service::service::caller::Caller;
 
-use super::actor::{SessionParts, SessionShared};
+use super::actor::{OpeningWishes, SessionParts, SessionShared};
 use crate::admission::RequestPermit;
 use crate::edge::SessionLink;
 
@@ -20,10 +20,11 @@ impl ListeningSession {
         parts: &Arc<SessionParts>,
         link: SessionLink,
         caller: Caller,
-        cursor: Option<String>,
+        (cursor, wishes): (Option<String>, OpeningWishes),
         permit: RequestPermit,
     ) -> Self {
         let live = Rc::new(SessionShared::new(Arc::clone(parts), link));
+        live.wishes.set(Some(Box::new(wishes)));
         live.welcome(None, (caller, None), cursor, permit);
         Self(live)
     }

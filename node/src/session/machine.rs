@@ -345,6 +345,7 @@ fn overloaded(id: u64, what: String) -> SessionEffect {
 
 fn after_answer(caller: &Caller, request: &Request) -> AfterAnswer {
     match request {
+        _ if caller.is_guest() => AfterAnswer::Continue,
         Request::Logout(_) => AfterAnswer::Close,
         Request::Revoke(revoke) if revoke.session == caller.session => AfterAnswer::Close,
         Request::DeleteAccount(_) => AfterAnswer::AllClosed,

@@ -36,11 +36,12 @@ fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes>> {
     frames.collect()
 }
 
-/// The changes of the room list first, then the events of the rooms.
+/// The changes of the room list first, then the events and heads of the rooms.
 fn pushes(missed: MissedEvents) -> impl Iterator<Item = Push> {
-    let MissedEvents { removed, added, events, sections, .. } = missed;
+    let MissedEvents { removed, added, events, heads, sections, .. } = missed;
     let removed = removed.into_iter().map(|room| Push::RoomRemoved { room });
     let added = added.into_iter().map(|view| Push::RoomAdded(responses::room(view)));
     let events = events.into_iter().map(|event| Push::Event(responses::event(&event)));
-    removed.chain(added).chain(sections.map(|row| Push::Sections(row.into()))).chain(events)
+    let heads = heads.into_iter().map(|(room, last_seq)| Push::Head { room, last_seq });
+    removed.chain(added).chain(sections.map(|row| Push::Sections(row.into()))).chain(events).chain(heads)
 }

@@ -1,8 +1,13 @@
-//! Reads the CONNECT frame.
+//! Reads the CONNECT frame, and writes its answer.
 
 use madang_protocol::{ApiError, ErrorKind};
 
-use super::frame::{ClientFrame, StompVersion};
+use super::frame::{ClientFrame, ServerFrame, StompVersion};
+use super::session_object::SessionOpened;
+
+/// How often the server sends at least something, if the client wants that, and how often it wants to hear something. A
+/// hidden tab of a browser may send once a minute.
+pub(super) const HEART_BEATS_MS: (u64, u64) = (10_000, 60_000);
 
 /// What a client says when it connects.
 pub(super) struct ConnectRequest {
@@ -50,6 +55,20 @@ impl ConnectIdentity {
             }
         }
     }
+}
+
+pub(super) fn connected_frame(
+    version: StompVersion,
+    SessionOpened { user, session, .. }: &SessionOpened,
+) -> String {
+    let (sends, wants) = HEART_BEATS_MS;
+    ServerFrame::new(version, "CONNECTED")
+        .header("version", version.name())
+        .header("heart-beat", &format!("{sends},{wants}"))
+        .header("server", concat!("madang/", env!("CARGO_PKG_VERSION")))
+        .header("session", session)
+        .header("user-name", user)
+        .end()
 }
 
 fn heart_beat_ms(header: Option<&str>) -> Option<u64> {

@@ -12,18 +12,15 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::about_frame::AboutFrame;
-use super::connect::{ConnectIdentity, ConnectRequest};
+use super::connect::{ConnectIdentity, ConnectRequest, HEART_BEATS_MS, connected_frame};
 use super::effect::{StompEffect, Wake};
 use super::frame::{ClientFrame, ServerFrame, StompCommand, StompVersion, unescape};
-use super::send::{command_text, send_operation, send_request, transaction};
+use super::send::{command_text, send_operation, send_request, signal_request, transaction};
 use super::session_object::{SessionError, SessionObject, SessionOpened};
 use super::subscriptions::{StompSubscription, StompTopic, Subscriptions, acknowledged};
 
 /// Comes between the last object of a session and the first one of the next.
 pub(super) const BETWEEN_SESSIONS: &str = r#"{"id":0}"#;
-/// How often the server sends at least something, if the client wants that, and how often it wants to hear something. A
-/// hidden tab of a browser may send once a minute.
-const HEART_BEATS_MS: (u64, u64) = (10_000, 60_000);
 /// For how long a command is repeated that is refused only for the moment: a limit by time, or a leader that has just
 /// died. Some clients wait 15 s for a receipt.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -238,7 +235,7 @@ impl StompMachine {
             (_, StompCommand::Send) => self.send(frame, &about, out),
             (_, StompCommand::Subscribe) => self.subscribe(frame, &about, out),
             (_, StompCommand::Unsubscribe) => {
-                self.subscriptions.remove(frame);
+                self.subscriptions.remove(frame, out);
                 Ok(())
             }
             (_, StompCommand::Ack) => self.acknowledge(frame, &about, out),
@@ -295,6 +292,10 @@ impl StompMachine {
     }
 
     fn send(&mut self, frame: &ClientFrame, about: &AboutFrame, out: &mut Effects) -> Result<(), ApiError> {
+        if let Some(signal) = signal_request(frame) {
+            self.ask("signal", &signal, about.clone(), FrameStep::Send, out);
+            return Ok(());
+        }
         let made_up = format!("{}-{}", self.connection, self.last_id);
         let message = send_request(frame, made_up)?;
         let operation = send_operation(self.open.as_ref().map(|open| open.connected.user.as_str()));
@@ -380,7 +381,7 @@ impl StompMachine {
                 FrameStep::Connect { heart_beat_ms, token, ends },
                 SessionObject { connect: Some(connected), .. },
             ) => {
-                out.push(StompEffect::Frame(self.connected(&connected)));
+                out.push(StompEffect::Frame(connected_frame(self.subscriptions.version, &connected)));
                 if heart_beat_ms > 0 {
                     // Early, since networks delay them.
                     let every_ms = heart_beat_ms.clamp(HEART_BEATS_MS.0, HEART_BEATS_MS.1) * 3 / 4;
@@ -422,18 +423,6 @@ impl StompMachine {
             }
             FrameStep::Send | FrameStep::MarkRead => self.refuse(&current.about, &error, out),
         }
-    }
-
-    fn connected(&self, SessionOpened { user, session, .. }: &SessionOpened) -> String {
-        let version = self.subscriptions.version;
-        let (sends, wants) = HEART_BEATS_MS;
-        ServerFrame::new(version, "CONNECTED")
-            .header("version", version.name())
-            .header("heart-beat", &format!("{sends},{wants}"))
-            .header("server", concat!("madang/", env!("CARGO_PKG_VERSION")))
-            .header("session", session)
-            .header("user-name", user)
-            .end()
     }
 
     /// Gives the session a command, and waits for its answer before the next frame.

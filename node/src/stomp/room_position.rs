@@ -56,6 +56,13 @@ impl RoomPosition {
         begins
     }
 
+    /// A watcher does not get the events after `after`, up to `through`.
+    pub(super) fn on_skip(&mut self, after: u64, through: u64) {
+        if let Some(known) = self.through.filter(|known| *known >= after) {
+            self.through = Some(known.max(through));
+        }
+    }
+
     /// Events may have been missed. Returns whether to begin to read.
     pub(super) fn on_break(&mut self) -> bool {
         !std::mem::replace(&mut self.reads, true)

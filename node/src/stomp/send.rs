@@ -7,10 +7,10 @@ use madang_protocol::ApiError;
 use madang_protocol::custom::Custom;
 use serde::Serialize;
 use serde_json::value::to_raw_value;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::frame::ClientFrame;
-use super::subscriptions::room_of;
+use super::subscriptions::{room_behind, room_of};
 
 const JSON: &str = "application/json";
 
@@ -47,6 +47,16 @@ pub(super) fn send_request(frame: &ClientFrame, made_up: String) -> Result<Stomp
         None => None,
     };
     Ok(StompSend { fields: message, custom })
+}
+
+/// The request of the operation `signal`, if the frame is one.
+pub(super) fn signal_request(frame: &ClientFrame) -> Option<Value> {
+    let room = room_behind("/signal/", frame.header("destination")?)?;
+    // The session refuses a count that is no number.
+    let count = frame
+        .header("count")
+        .map(|count| count.parse::<u64>().map_or_else(|_| Value::from(count), Value::from));
+    Some(json!({ "room": room, "kind": String::from_utf8_lossy(&frame.body).trim(), "count": count }))
 }
 
 /// The error for everything that belongs to a transaction.

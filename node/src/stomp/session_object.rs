@@ -26,7 +26,12 @@ pub(super) struct SessionObject<'a> {
     pub(super) event: Option<LoggedEvent>,
     pub(super) head: Option<RoomLogHead>,
     pub(super) shed: Option<Shed>,
-    pub(super) room_removed: Option<RoomLeft>,
+    pub(super) room_removed: Option<OfRoom>,
+    #[serde(borrow)]
+    pub(super) watch: Option<&'a RawValue>,
+    pub(super) skip: Option<SkippedSeqs>,
+    pub(super) crowd: Option<OfRoom>,
+    pub(super) unwatched: Option<OfRoom>,
     pub(super) cursor: Option<String>,
     #[serde(borrow)]
     pub(super) inbox: Option<&'a RawValue>,
@@ -115,6 +120,26 @@ pub(super) struct RoomLogPage<'a> {
     #[serde(borrow)]
     pub(super) events: Vec<&'a RawValue>,
     pub(super) more: bool,
+    pub(super) from_seq: Option<u64>,
+    pub(super) through_seq: Option<u64>,
+}
+
+/// The response to `watch`.
+#[derive(Debug, Deserialize)]
+pub(super) struct BegunWatch<'a> {
+    #[serde(borrow)]
+    pub(super) room: &'a RawValue,
+    #[serde(borrow)]
+    pub(super) page: RoomLogPage<'a>,
+    pub(super) watchers: u64,
+    pub(super) may_signal: bool,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct SkippedSeqs {
+    pub(super) room: RoomId,
+    pub(super) after: u64,
+    pub(super) through: u64,
 }
 
 #[derive(Debug, Clone, Copy, Deserialize)]
@@ -137,6 +162,6 @@ pub(super) struct Shed {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct RoomLeft {
+pub(super) struct OfRoom {
     pub(super) room: RoomId,
 }

@@ -3,6 +3,8 @@
 //! A room's events come from its pushes. What these leave out is read from the log: events before the subscription, in
 //! a break, and of a hot room. One subscription reads at a time.
 
+mod watches;
+
 use std::collections::{BTreeMap, VecDeque};
 
 use madang_model::id::RoomId;
@@ -28,13 +30,22 @@ const JSON: &str = "application/json";
 #[derive(Debug)]
 pub(super) enum StompTopic {
     /// The events of a room.
-    Room { room: RoomId, position: RoomPosition, after: Option<u64>, spread_ms: u64 },
+    Room { room: RoomId, mode: RoomMode, position: RoomPosition, after: Option<u64>, spread_ms: u64 },
     /// All pushes.
     Pushes,
     /// What calls the user.
     Inbox,
     /// Frames that were refused.
     Errors,
+}
+
+/// As whom a subscription gets the events of its room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RoomMode {
+    Member,
+    /// A watcher whose session has yet to begin the watch.
+    AboutToWatch,
+    Watcher,
 }
 
 #[derive(Debug)]
@@ -99,8 +110,17 @@ impl StompTopic {
                 let after = frame.header("after").map(|after| {
                     after.parse().map_err(|_| ApiError::bad_request(format!("`after:{after}` is no seq")))
                 });
-                let (room, after) = (room_of(destination)?, after.transpose()?);
-                Self::Room { room, position: RoomPosition::new(), after, spread_ms: 0 }
+                let (room, mode) = match room_behind("/watch/", destination) {
+                    Some(room) => (room, RoomMode::AboutToWatch),
+                    None => (room_of(destination)?, RoomMode::Member),
+                };
+                Self::Room {
+                    room,
+                    mode,
+                    position: RoomPosition::new(),
+                    after: after.transpose()?,
+                    spread_ms: 0,
+                }
             }
         })
     }
@@ -108,11 +128,16 @@ impl StompTopic {
 
 /// The room that a destination names.
 pub(super) fn room_of(destination: &str) -> Result<RoomId, ApiError> {
-    let room = destination.strip_prefix("/room/").and_then(|room| RoomId::parse(room).ok());
-    room.ok_or_else(|| {
-        let what = "the destinations are /room/{id}, and to subscribe also /user/pushes, /user/inbox and /user/errors";
+    room_behind("/room/", destination).ok_or_else(|| {
+        let what = "the destinations are /room/{id}, to send also /signal/{id}, and to subscribe also /watch/{id}, \
+                    /user/pushes, /user/inbox and /user/errors";
         ApiError::new(ErrorKind::NotFound, format!("there is no destination `{destination}`: {what}"))
     })
+}
+
+/// The room of a destination that begins with `prefix`.
+pub(super) fn room_behind(prefix: &str, destination: &str) -> Option<RoomId> {
+    RoomId::parse(destination.strip_prefix(prefix)?).ok()
 }
 
 impl Subscriptions {
@@ -157,12 +182,14 @@ impl Subscriptions {
     }
 
     /// Ends the subscription that an UNSUBSCRIBE frame names. One that is not there has ended already.
-    pub(super) fn remove(&mut self, frame: &ClientFrame) {
+    pub(super) fn remove(&mut self, frame: &ClientFrame, out: &mut Vec<StompEffect>) {
         let (id, destination) = (frame.header("id"), frame.header("destination"));
+        let watched = self.watched_rooms();
         self.by_key.retain(|_, known| match id {
             Some(id) => known.id.as_deref() != Some(id),
             None => Some(known.destination.as_str()) != destination,
         });
+        self.end_unused_watches(&watched, out);
     }
 
     /// Sends a body to all subscriptions of a topic. Returns whether there is one.
@@ -190,8 +217,11 @@ impl Subscriptions {
                     self.send(key, text, None, out);
                 }
                 StompTopic::Inbox | StompTopic::Errors => {}
-                StompTopic::Room { room, position, spread_ms, .. } => {
-                    let room = *room;
+                StompTopic::Room { room, mode, position, spread_ms, .. } => {
+                    let (room, is_watcher) = (*room, *mode != RoomMode::Member);
+                    if is_watcher && let Some(skip) = push.skip.as_ref().filter(|skip| skip.room == room) {
+                        position.on_skip(skip.after, skip.through);
+                    }
                     let reads = if let Some(event) = event.filter(|event| event.room == room) {
                         let pushed = position.on_event(event.seq);
                         if pushed == EventArrival::Next {
@@ -204,7 +234,11 @@ impl Subscriptions {
                         if let Some(shed) = push.shed.as_ref().filter(|shed| shed.room == room) {
                             *spread_ms = if shed.level == "none" { 0 } else { shed.spread_ms };
                         }
-                        if push.room_removed.as_ref().is_some_and(|removed| removed.room == room) {
+                        if is_watcher && push.crowd.as_ref().is_some_and(|crowd| crowd.room == room) {
+                            self.send(key, text, None, out);
+                        }
+                        let end = if is_watcher { &push.unwatched } else { &push.room_removed };
+                        if end.as_ref().is_some_and(|end| end.room == room) {
                             self.send(key, text, None, out);
                             self.by_key.remove(&key);
                         }
@@ -225,7 +259,12 @@ impl Subscriptions {
         self.readers.extend(unanswered);
         for (key, known) in &mut self.by_key {
             let begins = match &mut known.topic {
-                StompTopic::Room { position, .. } => position.on_break(),
+                StompTopic::Room { mode, position, .. } => {
+                    if *mode == RoomMode::Watcher {
+                        *mode = RoomMode::AboutToWatch;
+                    }
+                    position.on_break()
+                }
                 StompTopic::Inbox => !self.readers.contains(key),
                 StompTopic::Pushes | StompTopic::Errors => false,
             };
@@ -256,6 +295,10 @@ impl Subscriptions {
             }
             SessionObject { error: Some(error), .. } => self.end(key, error),
             SessionObject { room: Some(room), .. } => self.on_room(key, &room),
+            SessionObject { watch: Some(watch), .. } => {
+                self.on_watch(key, watch, out);
+                None
+            }
             SessionObject { history: Some(page), .. } => {
                 self.on_page(key, &page, out);
                 None
@@ -301,7 +344,10 @@ impl Subscriptions {
             }
         }
         if let Some(StompTopic::Room { position, .. }) = self.topic(key) {
-            if page.events.is_empty() {
+            if let Some(through_seq) = page.through_seq {
+                position.on_read(through_seq);
+            }
+            if page.events.is_empty() && !page.more {
                 position.on_end();
             }
             if position.reads_on(page.more) {
@@ -337,6 +383,13 @@ impl Subscriptions {
         {
             let id = self.last_read + 2;
             let command = match self.topic(key) {
+                Some(StompTopic::Room { room, mode: RoomMode::AboutToWatch, position, after, .. }) => {
+                    json!({ "id": id, "watch": { "room": room, "after": position.through().or(*after) } })
+                }
+                Some(StompTopic::Room { room, mode: RoomMode::Watcher, position, .. }) => {
+                    let page = json!({ "room": room, "after": position.through(), "limit": PAGE_EVENTS, "skip_members": true });
+                    json!({ "id": id, "history": page })
+                }
                 Some(StompTopic::Room { room, position, .. }) => match position.through() {
                     None => json!({ "id": id, "room": { "room": room } }),
                     Some(after) => {

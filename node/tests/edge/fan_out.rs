@@ -3,7 +3,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_actors::feed_position::FeedPos;
 use madang_actors::hub::{
-    Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, LocalHub, Logged, SessionKey,
+    Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, LocalHub, Logged, Receivers, SessionKey,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_node::edge::{Close, Closed, EdgeHandle, SessionHandler, SessionLink, frame};
@@ -93,8 +93,14 @@ async fn every_session_of_every_worker_hears_a_room_in_order_and_without_holes()
             let frame = frame::text(seq.to_string().as_bytes());
             let logged = Some(Logged { seq, at: FeedPos { shard: ShardId(0), pos: seq } });
             for hub in hubs.all().iter() {
-                hub.deliver(Deliver { room: ROOM, logged, frame: frame.clone(), pace: DeliveryPace::AtOnce })
-                    .await;
+                hub.deliver(Deliver {
+                    room: ROOM,
+                    logged,
+                    frame: frame.clone(),
+                    pace: DeliveryPace::AtOnce,
+                    to: Receivers::All,
+                })
+                .await;
             }
         }
     };

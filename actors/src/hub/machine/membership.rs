@@ -9,6 +9,7 @@ use madang_model::id::{RoomId, UserId};
 use super::HubMachine;
 use crate::hub::delivery::{EnteredRoom, FrameOrigin, OutgoingFrame};
 use crate::hub::mailbox::{RoomAdmission, RoomListEntry, RoomSeat};
+use crate::hub::rooms::ListenerKind;
 use crate::hub::sessions::SessionKey;
 use crate::outbound::Close;
 
@@ -116,6 +117,10 @@ impl HubMachine {
         {
             return session.outbound.close_after_queue(Close::INTERNAL);
         }
+        if is_new {
+            // Usually the event in the room's log has done that, but somebody may enter without one.
+            self.watch_as_member(index, room);
+        }
         if is_new && self.subscribe(index, room, seq) {
             changes.gained.push(room);
         }
@@ -138,7 +143,7 @@ impl HubMachine {
     /// True if this is the thread's first session in the room.
     fn subscribe(&mut self, index: u32, room: RoomId, seq: u64) -> bool {
         let shed = self.levels.frame(&room);
-        let Some(room) = self.rooms.open(room) else { return false };
+        let Some(room) = self.rooms.open(room, ListenerKind::Member) else { return false };
         if let Some(room) = self.rooms.get(room) {
             room.entered_seq_max = room.entered_seq_max.max(seq);
         }
@@ -170,6 +175,9 @@ impl HubMachine {
             .for_each(|frame| session.put_of_room(id, frame));
         session.outbound.wake();
         session.entered.retain(|entered| entered.room != id);
+        if let Some(following) = &mut session.following {
+            following.heads.remove(&id);
+        }
         changes.changed.push(id);
         changes.lost.extend(self.rooms.leave(room, index));
     }

@@ -208,6 +208,7 @@ impl LocalReader {
         });
         let mut events = events.collect::<Result<Vec<_>, ClusterError>>()?;
         self.hang(room, &mut events)?;
+        self.add_names(room, &mut events)?;
         Ok(EventPage { events: events.into_iter().map(Arc::new).collect(), more: found.more })
     }
 

@@ -1,12 +1,14 @@
 //! Reads of annotations, threads and mentions on this node. A page of a log takes one scan over the log and
 //! one over the annotations, both limited by the page.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use madang_model::id::{Emoji, RoomId, UserId};
 use madang_model::row::table::TableKey;
 use madang_model::row::{
-    AnnotationsRow, EventRow, MentionRow, PinsRow, ReactionRow, Row, SavedRow, VersionRow, table,
+    AnnotationsRow, EventRow, MemberRow, MentionRow, PinsRow, ReactionRow, RoomKind, Row, SavedRow,
+    VersionRow, table,
 };
 use madang_rules::event::RoomEvent;
 use madang_storage::{Direction, KeyRange};
@@ -50,8 +52,25 @@ impl LocalReader {
     pub(crate) fn event(&self, room: &RoomId, seq: u64) -> Result<Option<Arc<RoomEvent>>, ClusterError> {
         let Some(row) = self.event_row(room, seq)? else { return Ok(None) };
         let overlay = if row.body.is_message() { self.load(table::ANNOTATIONS, (room, seq))? } else { None };
-        let event = RoomEvent { overlay: overlay.map(Box::new), ..RoomEvent::new(*room, seq, row) };
+        let mut event = RoomEvent { overlay: overlay.map(Box::new), ..RoomEvent::new(*room, seq, row) };
+        self.add_names(room, std::slice::from_mut(&mut event))?;
         Ok(Some(Arc::new(event)))
+    }
+
+    /// Gives the events of an open room the present names of their members.
+    pub(super) fn add_names(&self, room: &RoomId, events: &mut [RoomEvent]) -> Result<(), ClusterError> {
+        let users: BTreeSet<UserId> =
+            events.iter().filter_map(|event| event.row.named_user()).cloned().collect();
+        if users.is_empty() || self.room(room)?.is_none_or(|row| row.kind != RoomKind::Open) {
+            return Ok(());
+        }
+        let rows = self.load_all(table::MEMBER, users.iter().map(|user| (room, user)))?;
+        let members: BTreeMap<UserId, Option<MemberRow>> = users.into_iter().zip(rows).collect();
+        for event in events {
+            let member = event.row.named_user().and_then(|user| members.get(user)?.as_ref());
+            event.name = member.and_then(MemberRow::name);
+        }
+        Ok(())
     }
 
     /// The events at these seqs, in order, skipping missing ones, up to `bytes_max` (one always fits).

@@ -5,8 +5,8 @@ use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
-    BanRow, LinksRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow,
-    UserRoomRow, table,
+    BanRow, FormerMemberRow, LinksRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, Row, SentRow,
+    SweepRow, UserRoomRow, table,
 };
 use madang_rules::time::Correction;
 use madang_storage::{Direction, KeyRange};
@@ -72,6 +72,12 @@ reads! {
         wire: "230" BroughtIn { room: RoomId, after: Option<UserId>, limit: usize } => "230" BroughtIn,
         scope: of_room(room), many_rows: true,
         read: |local| brought_in(local, room, after.as_ref(), *limit);
+
+    /// What a former member gets back on return, such as a mute. Only from format 16 on.
+    pub fn former_member(room: &RoomId, user: &UserId) -> Option<FormerMemberRow>,
+        wire: "175" FormerMember(room: RoomId, user: UserId) => "175" FormerMember,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.load(table::FORMER_MEMBER, (room, user));
 
     /// The invitation links of a room.
     pub fn links(room: &RoomId) -> LinksRow,

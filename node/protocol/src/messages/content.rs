@@ -13,6 +13,7 @@ use super::live::LiveState;
 use super::polls::{PollContent, PollResult};
 use crate::custom::Custom;
 use crate::json::Fields;
+use crate::watching::NameInRoom;
 
 /// How many users one message may mention by name.
 pub const MENTIONS_MAX: usize = 50;
@@ -195,6 +196,9 @@ pub struct Message {
     /// The sender's own id for the message.
     #[schema(value_type = String)]
     pub cid: Cid,
+    /// In an open room, how the sender is shown. Absent if the sender has left, or has not written since release 0.7.0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sender: Option<NameInRoom>,
     /// The text after all edits; empty if the message was deleted.
     pub text: String,
     /// The content, if it is more than text.

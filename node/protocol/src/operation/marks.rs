@@ -19,9 +19,11 @@ pub enum ClosedRule {
     SeesUser,
     /// The same, or that the two are contacts, or that one has asked to be.
     KnowsUser,
-    /// A place in the room, or `find_people`.
+    /// The same, or to share an open room, or to be in a room in which that user has written.
+    MeetsUser,
+    /// A place in the room, or `find_rooms`.
     FindsRoom,
-    /// `create_rooms`, and to see the users whom it names. An open room also needs `find_people`.
+    /// `create_rooms`, and to see the users whom it names. An open room also needs `find_rooms`.
     CreatesRoom,
     /// `leave_rooms`, unless the caller is only invited.
     LeavesRoom,
@@ -35,7 +37,12 @@ impl ClosedRule {
     /// The permission without which it can be `forbidden`.
     pub const fn permission(self) -> Option<Permission> {
         match self {
-            Self::Nothing | Self::Staff | Self::SeesUser | Self::KnowsUser | Self::FindsRoom => None,
+            Self::Nothing
+            | Self::Staff
+            | Self::SeesUser
+            | Self::KnowsUser
+            | Self::MeetsUser
+            | Self::FindsRoom => None,
             Self::May(permission) => Some(permission),
             Self::CreatesRoom => Some(Permission::CreateRooms),
             Self::LeavesRoom => Some(Permission::LeaveRooms),
@@ -107,6 +114,8 @@ pub enum BotAccess {
     OwnToken,
     /// It needs a real member, so a server key cannot run it as the room's owner.
     AsUser,
+    /// The code of a watch link will do too.
+    Guests,
 }
 
 /// As whom a server key can run an ordinary operation. It needs [`BotScope::for_keys`] of each scope that a bot needs.
@@ -172,6 +181,8 @@ pub enum Pace {
     Commands,
     /// `limits.parts_per_second`, which the service counts.
     Parts,
+    /// The rate of signals, which the room's crowd counts.
+    Signals,
     /// `limits.searches_per_minute`.
     Searches,
     /// `limits.searches_per_minute` too, in a count of its own: who scrolls must still be able to search.
@@ -420,11 +431,9 @@ mod tests {
             let (in_room, schema) =
                 (operation.marks().in_room, serde_json::json!(operation.request_schema()));
             let needs_room = schema["required"].as_array().is_some_and(|all| all.contains(&"room".into()));
-            assert_eq!(
-                (in_room, in_room),
-                (operation.route().contains("{room}"), needs_room),
-                "{operation:?}"
-            );
+            let names_room =
+                operation.route().contains("{room}") || (operation.route() == "[]" && needs_room);
+            assert_eq!((in_room, in_room), (names_room, needs_room), "{operation:?}");
             if let Repeatable::With(field) = operation.repeatable() {
                 assert!(schema["properties"][field].is_object(), "{operation:?}");
             }

@@ -23,6 +23,7 @@ use crate::search::*;
 use crate::secret::*;
 use crate::server::{notifications::*, *};
 use crate::staff::{accounts::*, audit::*, community::*, rooms::*, suspension::*, tunables::*, *};
+use crate::watching::*;
 use crate::web_previews::*;
 use crate::webhooks::*;
 

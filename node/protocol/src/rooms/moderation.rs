@@ -8,8 +8,11 @@ use utoipa::ToSchema;
 use super::RoomNotify;
 use super::role::RoomKind;
 use crate::fields::{
-    Check, DurationMs, LinkUses, MemberLimit, PageLimit, Picture, Reason, Search, SlowMode, Title, Topic,
+    Check, DurationMs, LinkUses, MemberLimit, PageLimit, Picture, PurgeMs, Reason, Search, SlowMode, Title,
+    Topic,
 };
+use crate::is_zero;
+use crate::watching::{DirectoryOrder, GuestRights, check_signal_kinds};
 
 pub use super::settings::{
     Changed, Features, FeaturesChange, KeptMessages, RetentionChange, Rights, RightsChange,
@@ -47,15 +50,33 @@ pub struct SetRoom {
     /// Which messages the room keeps. Others are removed permanently.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub retention: Option<RetentionChange>,
+    /// While this is true, only moderators and above can send, edit, react, vote or change their nickname.
+    pub frozen: Option<bool>,
+    /// The kinds of signals that may be sent to an open room: up to 8 names of `a-z 0-9 _`, such as `heart`.
+    #[schema(max_items = 8)]
+    pub signals: Option<Vec<String>>,
 }
 
 impl Check for SetRoom {
     fn check(&self) -> Result<(), String> {
-        let Self { room: _, title, topic, picture, features, rights, slow_mode_s, places_max, retention } =
-            self;
+        let Self {
+            room: _,
+            title,
+            topic,
+            picture,
+            features,
+            rights,
+            slow_mode_s,
+            places_max,
+            retention,
+            frozen,
+            signals,
+        } = self;
+        signals.as_deref().map_or(Ok(()), check_signal_kinds)?;
         let described = title.is_some() || topic.is_some() || picture.is_some();
         let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
-        let configured = features.is_some() || rights.is_some() || is_limited;
+        let is_for_crowd = frozen.is_some() || signals.is_some();
+        let configured = features.is_some() || rights.is_some() || is_limited || is_for_crowd;
         if described || configured {
             Ok(())
         } else {
@@ -80,6 +101,22 @@ pub struct Ban {
     /// The reason, shown to people.
     #[schema(value_type = Option<String>, max_length = 200)]
     pub reason: Option<Reason>,
+    /// Also deletes the messages that the user has sent to the room in the last so many milliseconds, up to a week.
+    #[schema(value_type = Option<u64>, minimum = 1, maximum = 604800000)]
+    pub delete_messages_ms: Option<PurgeMs>,
+}
+
+/// What a ban has deleted.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, ToSchema)]
+pub struct BanOutcome {
+    /// How many messages were deleted, up to 1,000. Absent if none.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schema(required = false)]
+    pub deleted: u64,
+    /// Present and true if more are left: repeat the request.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub more: bool,
 }
 
 /// Mutes a member: they cannot send messages.
@@ -198,6 +235,9 @@ pub struct LinkInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub sign_up: bool,
+    /// Present if it is a watch link. Its code admits nobody, but takes the place of a token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub watch: Option<GuestRights>,
 }
 
 /// Identifies an invitation link of a room, to revoke it.
@@ -301,10 +341,12 @@ impl Check for SetMyRoom {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenRoomsPage {
-    /// The first characters of the titles, in upper or lower case; all rooms if absent.
+    /// Each of its words must begin a word of the title, in upper or lower case; all rooms if absent.
     #[schema(value_type = Option<String>, max_length = 64)]
     #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub search: Option<Search>,
+    /// Which rooms come first; `title` if absent. Give it for each page.
+    pub order: Option<DirectoryOrder>,
     /// Rooms on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,

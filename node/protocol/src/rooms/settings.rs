@@ -22,7 +22,7 @@ pub struct Features {
     pub threads: bool,
     /// Presence: members see whether others are online.
     pub presence: bool,
-    /// Present and true if people can read the `history` of this open room before they join.
+    /// Present and true if people can read and `watch` this open room without joining it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub preview: bool,
@@ -47,7 +47,7 @@ pub struct FeaturesChange {
     /// Whether members see who is online.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub presence: Option<bool>,
-    /// Whether people can read the room's `history` before they join. Only for open rooms, and off in a new one.
+    /// Whether people can read and `watch` the room without joining it. Only for open rooms, and off in a new one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preview: Option<bool>,
 }
@@ -170,4 +170,10 @@ pub struct Changed {
     /// The new custom data, which replaces the old.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
+    /// Whether the room is frozen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub frozen: Option<bool>,
+    /// The kinds of signals.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub signals: Option<Vec<String>>,
 }

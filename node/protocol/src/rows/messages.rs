@@ -45,6 +45,7 @@ impl Message {
         };
         Self {
             cid,
+            sender: None,
             text,
             content: Content::stored(content),
             reply,

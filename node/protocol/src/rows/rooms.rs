@@ -11,6 +11,7 @@ use crate::rooms::settings::{
     Changed, Features, FeaturesChange, KeptMessages, RetentionChange, Rights, RightsChange,
 };
 use crate::rooms::{MemberState, Role, RoomKind, RoomNotify};
+use crate::watching::NameInRoom;
 
 same_variants!(row::RoomKind, RoomKind: Direct, Group, Open);
 same_variants!(row::Role, Role: Owner, Admin, Moderator, Member);
@@ -29,8 +30,19 @@ impl From<row::RoomNotifications> for RoomNotify {
 
 impl From<SetRoom> for RoomChange {
     fn from(request: SetRoom) -> Self {
-        let SetRoom { room: _, title, topic, picture, features, rights, slow_mode_s, places_max, retention } =
-            request;
+        let SetRoom {
+            room: _,
+            title,
+            topic,
+            picture,
+            features,
+            rights,
+            slow_mode_s,
+            places_max,
+            retention,
+            frozen,
+            signals,
+        } = request;
         let (mut features, mut rights) = (features.unwrap_or_default(), rights.unwrap_or_default());
         Self {
             title: title.map(|title| title.into_string()),
@@ -51,6 +63,8 @@ impl From<SetRoom> for RoomChange {
                 messages: messages.map_or(0, |messages| messages.get()),
             }),
             custom: None,
+            is_frozen: frozen,
+            signals,
         }
     }
 }
@@ -68,6 +82,8 @@ impl Changed {
             places_max,
             retention,
             custom,
+            is_frozen,
+            signals,
         } = change;
         let mut switched = FeaturesChange::default();
         for (feature, to) in &features {
@@ -93,7 +109,16 @@ impl Changed {
             places_max,
             retention,
             custom,
+            frozen: is_frozen,
+            signals,
         }
+    }
+}
+
+impl From<&row::MemberName> for NameInRoom {
+    fn from(name: &row::MemberName) -> Self {
+        let role = (name.role != row::Role::Member).then(|| name.role.into());
+        Self { name: name.text.clone(), nickname: name.is_nickname, role }
     }
 }
 

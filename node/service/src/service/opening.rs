@@ -74,7 +74,7 @@ impl Service {
         let resumed = match since {
             None => None,
             Some(None) => Some(Resumed::Reset),
-            Some(Some(since)) => Some(self.missed(caller, &since, list, limits).await),
+            Some(Some(since)) => Some(self.missed(caller, &since, list, limits, None).await),
         };
         home.check_session().await?;
         Ok(SecondRead::Confirmed(ConfirmedRooms { pos: listed.pos, left, ends }, resumed.map(Box::new)))

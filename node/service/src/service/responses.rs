@@ -76,6 +76,8 @@ pub fn room(view: RoomView) -> Room {
         features: head.features.into(),
         rights: (&head.rights).into(),
         slow_mode_s: head.slow_mode_s,
+        frozen: head.is_frozen,
+        signals: head.signals,
         places_max: head.places_max,
         retention: kept.into(),
         own_retention: head.retention.own.into(),
@@ -97,6 +99,7 @@ fn own_membership(mine: OwnMembership) -> My {
     My {
         state: mine.state.into(),
         role: mine.role.into(),
+        nickname: mine.nickname,
         read_seq: mark.read_seq,
         room_read_seq: mark.room_read_seq,
         unread: mark.unread,

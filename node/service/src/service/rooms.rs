@@ -18,7 +18,7 @@ pub(crate) mod moderation;
 mod mutes;
 pub(crate) mod picture;
 pub(crate) mod preferences;
-mod preview;
+pub(crate) mod preview;
 pub(crate) mod room_list;
 mod sections;
 pub(crate) mod webhooks;

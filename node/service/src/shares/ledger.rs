@@ -86,6 +86,16 @@ impl<T> ShareLedger<T> {
         if count <= self.count_of(newcomer) + 1 {
             return None;
         }
+        self.remove_oldest_of(holder)
+    }
+
+    /// Frees a place although nobody may hold many. `None`: none is held.
+    pub fn make_room(&mut self) -> Option<T> {
+        let holder = self.large.last().map(|(_, holder)| holder).or(self.counts.keys().next());
+        self.remove_oldest_of(*holder?)
+    }
+
+    fn remove_oldest_of(&mut self, holder: ShareHolder) -> Option<T> {
         let (oldest, _) = self.places.range(HeldPlace { holder, number: 0 }..).next()?;
         self.remove(*oldest)
     }

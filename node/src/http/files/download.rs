@@ -11,7 +11,7 @@ use actix_web::http::header::{self, ByteRangeSpec, EntityTag, Header, IfNoneMatc
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt, stream};
-use madang_model::id::{FileId, RoomId, SessionId, UserId};
+use madang_model::id::{FileId, LinkCode, RoomId, SessionId, UserId};
 use madang_model::row::{FileRow, PreviewSize, StoredFile};
 use madang_protocol::operation::BotAccess;
 use madang_protocol::{ApiError, ErrorKind};
@@ -45,6 +45,8 @@ struct AddressQuery {
     session: String,
     until: u64,
     sign: String,
+    /// The code of a watch link, in place of a signature.
+    code: String,
     size: String,
     download: String,
 }
@@ -127,7 +129,7 @@ async fn admit(
     let client =
         caller(request, remote).unwrap_or(ClientCaller { token: None, remote, source, as_user: None });
     match state.admit(ADMITTED_LIKE, &client, request).await {
-        Err(error) if !asked.sign.is_empty() => {
+        Err(error) if !asked.sign.is_empty() || !asked.code.is_empty() => {
             tokio::time::sleep(Duration::from_millis(error.retry_after_ms.unwrap_or_default())).await;
             Ok(RequestPermit::default())
         }
@@ -142,6 +144,9 @@ async fn who(
     asked: &AddressQuery,
     (room, file): (RoomId, FileId),
 ) -> Result<Caller, ApiError> {
+    if let Some(guest) = guest(request, state, asked).await? {
+        return Ok(guest);
+    }
     if asked.sign.is_empty() {
         return match connected_person(request, state).await {
             Some(person) => Ok(person),
@@ -158,6 +163,20 @@ async fn who(
     };
     let signer = operations(state)?.service().signer(room, file, address).await;
     signer.map_err(|error| file_error(&error))
+}
+
+/// The guest whose code is in the address, or takes the place of the token.
+async fn guest(
+    request: &HttpRequest,
+    state: &HttpState,
+    asked: &AddressQuery,
+) -> Result<Option<Caller>, ApiError> {
+    let Ok(client) = caller(request, state.trusted_proxies.client(request.head())) else { return Ok(None) };
+    let codes = [Some(asked.code.as_str()), client.token.as_ref().map(|token| token.expose())];
+    match codes.into_iter().flatten().find(|code| LinkCode::parse(code).is_ok()) {
+        Some(code) => operations(state)?.authenticate(code, &client).await.map(Some),
+        None => Ok(None),
+    }
 }
 
 /// The owner of the token, if a gateway's cache can tell.

@@ -22,6 +22,7 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             .for_named_user()
             .about(FILES, "A file of a room. `file_addresses` returns paths that need no token.")
             .or_without_bearer()
+            .query("code?", text("The code of a watch link that has `files`, instead of a token."))
             .query("size?", word("The size of a picture.", &["small", "large", "original"]))
             .query("download?", text("With any value, browsers save the file instead of showing it."))
             .query("as?", signed())

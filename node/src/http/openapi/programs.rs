@@ -97,6 +97,7 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("what", word("Where it would appear.", &["message", "room", "profile", "status"])),
         ("room?", text("The room, if it is in one.")),
         ("text", text("All that others would see.")),
+        ("custom?", named("Custom")),
     ];
     let answer = [("allow", flag("Whether it may be published.")), ("reason?", nullable("For the sender."))];
     let post = |about, kind, data| object(about, [("type", word("", &[kind])), ("data", named(data))]);

@@ -23,6 +23,13 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             .about(CONNECTING, "The pushes as server-sent events.")
             .or_without_bearer()
             .query("ticket?", text("From `stream_ticket`, instead of a token."))
+            .query(
+                "code?",
+                text("The code of a watch link, instead of a token. The stream watches its room."),
+            )
+            .query("watch?", text("An open room that the stream watches too."))
+            .query("after?", number("The seq up to which the client has the watched room already."))
+            .query("follow?", text("Rooms, separated by commas. Of the other joined rooms only heads come."))
             .query("cursor?", text("Where to begin."))
             .header("Last-Event-ID?", text("Where the last stream ended; it takes precedence over `cursor`."))
             .returns(200, "the `data` of each event is a `StreamData`", [("text/event-stream", text(""))]),
@@ -95,10 +102,12 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("length?", number("With `wrong_offset`: the bytes that the live message has.")),
     ];
     let close = [("code", number("The close code of the protocol.")), ("name", text("Its name there."))];
-    let data = ["Push", "StreamConnect", "StreamClose"].map(named);
+    let data = ["Push", "StreamConnect", "StreamWatch", "StreamError", "StreamClose"].map(named);
     vec![
         ("CommandError", object("The `error` in the response to a command over WebSocket.", error)),
         ("StreamData", json!({ "description": "The `data` of a server-sent event.", "oneOf": data })),
+        ("StreamWatch", object("The stream watches its room.", [("watch", named("Watching"))])),
+        ("StreamError", object("Why the stream cannot open or watch.", [("error", named("CommandError"))])),
         ("StreamConnect", object("What was missed has been pushed.", [("connect", named("Connected"))])),
         ("StreamClose", object("The server has ended the session.", [("close", named("StreamCloseData"))])),
         ("StreamCloseData", object("Why a stream ends.", close)),

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use crate::admission::{RequestDemand, overloaded};
 use crate::edge::{ListeningConnection, SessionLink};
 use crate::http::state::HttpState;
-use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};
+use crate::session::{ListeningSession, OpeningWishes, SessionOutput, SessionParts, poll_heard};
 
 /// An open session. It ends when this is dropped.
 pub(super) struct Listener {
@@ -28,7 +28,7 @@ impl Listener {
         state: &HttpState,
         parts: &Arc<SessionParts>,
         caller: Caller,
-        cursor: Option<String>,
+        start: (Option<String>, OpeningWishes),
     ) -> Result<Self, ApiError> {
         let remote = state.trusted_proxies.client(request.head());
         let bytes_max = state.config.get().limits.outbound_bytes_max;
@@ -45,7 +45,7 @@ impl Listener {
                     .map_err(overloaded)?
             }
         };
-        let session = ListeningSession::open(parts, connection.link.clone(), caller, cursor, permit);
+        let session = ListeningSession::open(parts, connection.link.clone(), caller, start, permit);
         Ok(Self { session, connection })
     }
 

@@ -23,7 +23,7 @@ use super::{caller, events, query, sessions};
 use crate::edge::input_ended;
 use crate::http::problem;
 use crate::http::state::HttpState;
-use crate::session::SessionOutput;
+use crate::session::{OpeningWishes, SessionOutput};
 
 /// How long a request waits if it does not say. Many proxies cut it after 30 s.
 const WAIT_MS: u64 = 25_000;
@@ -99,7 +99,9 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
     let end = Instant::now() + Duration::from_millis(wait_ms);
     let cursor = asked.cursor.filter(|cursor| !cursor.is_empty());
     let open = async |cursor| {
-        let listener = Listener::open(request, state, &parts, caller.clone(), cursor).await?;
+        let listener =
+            Listener::open(request, state, &parts, caller.clone(), (cursor, OpeningWishes::default()))
+                .await?;
         Ok::<_, ApiError>(Conversation { listener, heard: VecDeque::new() })
     };
     let Some(cursor) = cursor else { return open(None).await?.opened().await };

@@ -32,9 +32,12 @@ impl SessionShared {
             Request::RenewToken(renewal) => {
                 return Either::Left(live.renew_token(caller, renewal.token).boxed_local());
             }
+            request if self.is_for_hub(&request) => return Either::Left(self.run_in_hub(caller, request)),
             request if request.operation().only_reads() => {
                 return Either::Left(live.read(caller, request, written).boxed_local());
             }
+            // A guest has no session that could have ended.
+            request if caller.is_guest() => return Either::Right(self.parts.operations.run(caller, request)),
             request => request,
         };
         let before = self
@@ -84,7 +87,7 @@ impl SessionShared {
         for_client(move || !outbound.is_open(), self.parts.operations.run(caller, request))
     }
 
-    async fn read(
+    pub(super) async fn read(
         self: Rc<Self>,
         caller: Caller,
         request: Request,
@@ -93,7 +96,8 @@ impl SessionShared {
         let (service, user, operation) =
             (self.parts.operations.service(), caller.user.clone(), request.operation());
         let response = self.start_read(caller, request, written).await?;
-        let may_show = service.may_show(&user) || service.session_leases().wait(&user).await;
+        let may_show =
+            user.is_guest() || service.may_show(&user) || service.session_leases().wait(&user).await;
         if may_show && !self.link.outbound().is_ending() {
             Ok(response)
         } else {

@@ -15,7 +15,7 @@ use madang_protocol::{ApiError, ErrorKind, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{ListedRooms, RoomList, ServiceError};
 
-use super::{HubRegistration, SessionShared};
+use super::{HubRegistration, OpeningWishes, SessionShared};
 use crate::admission::RequestPermit;
 use crate::forwarding::wire::EncodedResume;
 use crate::session::{drain_notice, missed_events};
@@ -61,6 +61,15 @@ impl SessionShared {
         cursor: Option<String>,
         permit: RequestPermit,
     ) {
+        let OpeningWishes { follow, watch } = self.wishes.take().map(|wishes| *wishes).unwrap_or_default();
+        if caller.is_guest() {
+            if self.welcome_guest(id, &caller)
+                && let Some(watch) = watch
+            {
+                self.link.spawn(Rc::clone(self).watch_or_close(caller, watch).map(move |()| drop(permit)));
+            }
+            return;
+        }
         let hub = self.parts.hubs.local();
         let (user, session) = (caller.user.clone(), caller.session);
         let Some(key) = hub.register(self.link.outbound().clone(), user, session) else {
@@ -70,17 +79,20 @@ impl SessionShared {
             return;
         };
         hub.hold(key);
+        hub.follow(key, follow.clone());
         self.parts.presence.opened(&caller.user, caller.session);
         self.parts.hubs.user_came(&caller.user);
         self.parts.operations.service().device_connected(&caller);
         self.link.label(drain_notice::label(self.parts.operations.directory().home_shard(&caller.user)));
         let _token_watch = self.watch_token(&caller);
-        *self.place.borrow_mut() = Some(HubRegistration { key, caller: caller.clone(), _token_watch });
+        *self.place.borrow_mut() =
+            Some(HubRegistration { key, caller: caller.clone(), _token_watch, checked_link: None });
         let live = Rc::clone(self);
         self.link.spawn(async move {
             let holder = live.parts.operations.service().share_holder(&caller).await;
             live.link.count_for(&holder);
-            let opening = pin!(live.open(id, (&caller, rooms), cursor.as_deref(), permit));
+            let opening =
+                pin!(live.open(id, (&caller, rooms), (cursor.as_deref(), follow.as_deref()), permit));
             if let Err(error) = live.parts.operations.turns().request(&holder, opening).await {
                 tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                 let close = match error {
@@ -93,6 +105,8 @@ impl SessionShared {
                     _ => Close::INTERNAL,
                 };
                 live.link.close(close);
+            } else if let Some(watch) = watch {
+                Box::pin(Rc::clone(&live).watch_or_close(caller.clone(), watch)).await;
             }
         });
     }
@@ -101,7 +115,7 @@ impl SessionShared {
         &self,
         id: Option<u64>,
         (caller, rooms): (&Caller, Option<ListedRooms>),
-        cursor: Option<&str>,
+        (cursor, followed): (Option<&str>, Option<&[RoomId]>),
         permit: RequestPermit,
     ) -> Result<(), ServiceError> {
         let service = self.parts.operations.service();
@@ -113,12 +127,13 @@ impl SessionShared {
             None => None,
         };
         let (mut opened, mut heard) = (None, Vec::new());
-        if self.opening_target(caller).is_some() {
+        // Another node would push the missed events of all rooms.
+        if followed.is_none() && self.opening_target(caller).is_some() {
             opened = Box::pin(self.open_elsewhere((caller, rooms), cursor, &mut heard)).await;
         }
         let OpenedRooms { list_pos, incomplete, ends, resumed } = match opened {
             Some(opened) => opened,
-            None => self.open_here(caller, since.as_ref(), heard).await?,
+            None => self.open_here(caller, since.as_ref(), heard, followed).await?,
         };
         // It is shown nothing unless it is known not to have ended.
         let is_hidden = matches!(resumed, Some(EncodedResume::Missed { .. }))
@@ -170,6 +185,7 @@ impl SessionShared {
         caller: &Caller,
         since: Option<&Option<Positions>>,
         heard: Vec<(RoomId, u64)>,
+        followed: Option<&[RoomId]>,
     ) -> Result<OpenedRooms, ServiceError> {
         let RoomSubscriptions { list, freshness, is_complete } =
             self.subscribe_to_all_rooms(caller, heard).await?;
@@ -180,7 +196,8 @@ impl SessionShared {
             Some(Some(since)) if is_complete && freshness == Freshness::Current => {
                 let (service, bytes_max) =
                     (self.parts.operations.service(), self.parts.options.page_backlog_bytes_max);
-                let resumed = service.missed(caller, since, list, missed_events::limits(bytes_max)).await;
+                let resumed =
+                    service.missed(caller, since, list, missed_events::limits(bytes_max), followed).await;
                 Some(missed_events::encoded(resumed, bytes_max))
             }
             Some(Some(_)) => Some(EncodedResume::Limited),
@@ -282,7 +299,7 @@ impl SessionShared {
         positions
     }
 
-    fn connected(&self, caller: &Caller, resume: Option<Resume>, cursor: &Positions) -> Response {
+    pub(super) fn connected(&self, caller: &Caller, resume: Option<Resume>, cursor: &Positions) -> Response {
         let (options, service) = (&self.parts.options, self.parts.operations.service());
         Response::Connect(Connected {
             user: caller.user.clone(),

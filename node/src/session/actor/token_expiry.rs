@@ -8,7 +8,7 @@ use std::time::Duration;
 use madang_actors::outbound::Close;
 use madang_protocol::accounts::TokenRenewed;
 use madang_protocol::fields::Secret;
-use madang_protocol::{ApiError, Response};
+use madang_protocol::{ApiError, ErrorKind, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::oneshot;
 
@@ -24,7 +24,13 @@ impl SessionShared {
         caller: Caller,
         token: Secret,
     ) -> Result<Response, ApiError> {
-        let renewed = self.parts.operations.authenticate(token.expose(), self.link.source()).await?;
+        if caller.is_guest() {
+            return Err(ApiError::new(
+                ErrorKind::Forbidden,
+                "a guest connects again with the code of a newer link",
+            ));
+        }
+        let renewed = self.parts.operations.authenticate(token.expose(), &self.client()).await?;
         if (&renewed.user, renewed.session) != (&caller.user, caller.session) {
             let message = "the token is for another user or device: open another connection with it";
             return Err(ApiError::bad_request(message));

@@ -88,7 +88,12 @@ impl<'a> RoomFacts<'a> {
         (message, with_reason): (Option<&RoomEvent>, Option<&RoomEvent>),
         (user, member, blocked): (&UserId, &MemberRow, &BTreeSet<UserId>),
     ) -> Result<NotificationAbout, ClusterError> {
-        let sender = match with_reason.or(message).and_then(name_of_webhook) {
+        let nickname =
+            |message: &RoomEvent| Some(message.name.as_ref().filter(|name| name.is_nickname)?.text.clone());
+        let named = with_reason
+            .or(message)
+            .and_then(|message| name_of_webhook(message).or_else(|| nickname(message)));
+        let sender = match named {
             Some(name) => name,
             None => self.source.name(with_reason.map_or(by, |message| &message.row.user)).await?,
         };

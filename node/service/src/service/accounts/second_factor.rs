@@ -165,6 +165,7 @@ impl Service {
         };
         policy == SecondFactorPolicy::Optional
             || caller.scopes.is_some()
+            || caller.is_guest()
             || self.0.met_demands.0.get(&(caller.user.clone(), caller.session)).is_some_and(is_recent)
     }
 

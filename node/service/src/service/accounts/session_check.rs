@@ -126,7 +126,7 @@ impl Service {
 
     /// Refuses a command if the caller's session, authenticated since `began`, may have ended.
     pub async fn check_before_command(&self, caller: &Caller, began: Instant) -> Result<(), ServiceError> {
-        if self.was_just_checked_elsewhere(caller, began) {
+        if caller.is_guest() || self.was_just_checked_elsewhere(caller, began) {
             return Ok(());
         }
         let row = match self.session_leases().holds(&caller.user) {
@@ -138,7 +138,7 @@ impl Service {
 
     /// Refuses what was read since `began` if the caller's session may have ended before that was written.
     pub async fn check_after_read(&self, caller: &Caller, began: Instant) -> Result<(), ServiceError> {
-        if self.was_just_checked_elsewhere(caller, began) {
+        if caller.is_guest() || self.was_just_checked_elsewhere(caller, began) {
             return Ok(());
         }
         self.check_row(caller, self.session_row(&caller.user, &caller.session).await?).await

@@ -25,6 +25,9 @@ impl Service {
     /// A file that the caller may read: of a message in a room that the caller has joined, or an own upload.
     /// The staff may also read what was reported.
     pub async fn file(&self, caller: &Caller, room: RoomId, file: FileId) -> Result<FileRow, ServiceError> {
+        if caller.is_guest() {
+            return Box::pin(self.file_for_guest(caller, room, file)).await;
+        }
         // A key's standing in a room changes without an event.
         let cache = self.0.cache.as_ref().filter(|_| !caller.is_key());
         let cache = cache.and_then(|cache| Some((cache, cache.followed.room_stamp(&room)?)));
@@ -62,12 +65,36 @@ impl Service {
         if may_read { Ok(row) } else { Err(Refusal::NoFile.into()) }
     }
 
+    /// The file of a message that is not deleted.
+    async fn file_for_guest(
+        &self,
+        guest: &Caller,
+        room: RoomId,
+        file: FileId,
+    ) -> Result<FileRow, ServiceError> {
+        self.code_for_files(guest, room).await?;
+        let row = self.readers().of_room(&room).await?.file(&room, &file).await?;
+        let is_sent = |row: &FileRow| {
+            matches!(row.state, FileState::Sent { .. } | FileState::Reported { .. } | FileState::Held { .. })
+        };
+        Ok(row.filter(is_sent).ok_or(Refusal::NoFile)?)
+    }
+
     /// Signed addresses of those of these files that the caller may read.
     pub async fn file_addresses(
         &self,
         caller: &Caller,
         GetFileAddresses { room, files }: GetFileAddresses,
     ) -> Result<FileAddresses, ServiceError> {
+        if caller.is_guest() {
+            // The code is all that a guest has, and the page that shows the files has it too.
+            let code = self.code_for_files(caller, room).await?;
+            let address = |file| (file, format!("/v1/rooms/{room}/files/{file}?code={code}"));
+            return Ok(FileAddresses {
+                addresses: files.into_iter().map(address).collect(),
+                valid_ms: VALID_MS,
+            });
+        }
         let readers = self.readers();
         let session = readers.of_user(&caller.user).await?.session(&caller.user, &caller.session).await?;
         let key = self.signing_key(&session.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash);

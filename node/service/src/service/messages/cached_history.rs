@@ -22,7 +22,7 @@ impl Service {
     pub fn cached_history(&self, caller: &Caller, request: &History) -> Option<Page> {
         let cache = self.0.cache.as_ref()?;
         let is_newest = request.before.or(request.after).or(request.around).or(request.from_ms).is_none();
-        if request.cached != Some(true) || !is_newest {
+        if request.cached != Some(true) || !is_newest || request.skip_members == Some(true) {
             return None;
         }
         cache.counts.counted(self.page_from(cache, caller, request))

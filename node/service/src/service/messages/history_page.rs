@@ -37,7 +37,14 @@ pub(super) fn page(
     let is_cut = older < middle || (matches!(wanted, LogPage::After(_)) && newer < events.len());
     events.truncate(middle + newer);
     events.drain(..middle - older);
-    messages::Page { events, more: page.more || is_cut, stale: freshness == Freshness::Stale, cached: false }
+    messages::Page {
+        events,
+        more: page.more || is_cut,
+        stale: freshness == Freshness::Stale,
+        cached: false,
+        from_seq: None,
+        through_seq: None,
+    }
 }
 
 /// An event on a page. Without reactions of the reader it looks the same to everybody. Then its JSON is

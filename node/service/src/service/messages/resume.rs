@@ -1,4 +1,4 @@
-//! Finds what a session missed since its cursor: everything, or the answer that it was too much.
+//! Finds what a session missed since its cursor: the events of each room, or only its head if they are too many.
 //!
 //! Of a room without new events only the end of its log is read. What was missed in a shard lies between two
 //! positions of its feed: the cursor's, and `told`, the position at the time of the look-up. Later events are
@@ -22,6 +22,7 @@ use madang_rules::event::RoomEvent;
 use madang_rules::slots::SlotMap;
 use serde::{Deserialize, Serialize};
 
+use super::missed_rooms::{MissedRooms, weight};
 use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::opening::LOG_ENDS;
@@ -32,20 +33,17 @@ use crate::service::{RoomList, Service, ServiceError};
 const FIRST_PAGE_EVENTS: usize = 20;
 /// Events in each page after that.
 const PAGE_EVENTS: usize = 200;
-/// The approximate size of an event besides its text.
-const EVENT_BYTES: usize = 128;
-
 /// How long a node may take to hear of a split that another one knows.
 const SPLIT_HEARD_WITHIN: Duration = Duration::from_secs(1);
 
-/// The most that a session may have missed. Above that the answer is [`Resumed::Limited`].
+/// The most that a session gets of what it has missed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResumeLimits {
-    /// Events of all rooms together.
+    /// Events of all rooms together. Above that the busiest rooms get a head.
     pub events_max: usize,
     /// Bytes of these events.
     pub bytes_max: usize,
-    /// Changes of the user's room list.
+    /// Changes of the user's room list. Above that the answer is [`Resumed::Limited`].
     pub moves_max: usize,
 }
 
@@ -77,6 +75,8 @@ pub struct MissedEvents {
     pub added: Vec<RoomView>,
     /// New events in all joined rooms. The events of each room are in order of `seq` and without gaps.
     pub events: Vec<Arc<RoomEvent>>,
+    /// The newest seq of each joined room whose new events are not among them.
+    pub heads: Vec<(RoomId, u64)>,
     /// The user's sections, if they have changed.
     pub sections: Option<SectionsRow>,
     /// Complete up to these positions.
@@ -116,17 +116,19 @@ impl Service {
     }
 
     /// What the caller missed since a cursor. The caller must already listen to all joined rooms of `list`,
-    /// since before its changes were read: everything behind [`MissedEvents::told`] is pushed.
+    /// since before its changes were read: everything behind [`MissedEvents::told`] is pushed. Of the rooms that are not
+    /// `followed`, it gets only heads.
     pub async fn missed(
         &self,
         caller: &Caller,
         since: &Positions,
         list: RoomList,
         limits: ResumeLimits,
+        followed: Option<&[RoomId]>,
     ) -> Resumed {
         let found = loop {
             let slots = self.0.cluster.slots();
-            let search = Search { readers: self.readers(), caller, since, limits };
+            let search = Search { readers: self.readers(), caller, since, limits, followed };
             let found = search.run(slots, &list).await;
             // Positions that were read across a split may be of either half.
             if self.0.cluster.slots() == slots {
@@ -150,6 +152,7 @@ struct Search<'a> {
     caller: &'a Caller,
     since: &'a Positions,
     limits: ResumeLimits,
+    followed: Option<&'a [RoomId]>,
 }
 
 /// A joined room, and where the events begin that may have been missed: behind both of these.
@@ -176,7 +179,9 @@ pub(crate) enum MissedInRoom {
     Events(Vec<Arc<RoomEvent>>),
     /// The stay that the user's list names has ended, whether or not the user has come back since.
     StayEnded,
-    /// Too much, or the log does not show it.
+    /// More than a session gets.
+    TooMany,
+    /// The log does not show it.
     Unknown,
 }
 
@@ -221,13 +226,13 @@ impl Search<'_> {
         }
         let behind = self.behind(by_shard, home, &mut told).await?;
         let mut ended_stays: Vec<_> = ended.into_iter().map(|(room, row)| (*room, row.room_seq)).collect();
-        let events = self.events(behind, &mut ended_stays).await?;
+        let (events, heads) = self.events(behind, &mut ended_stays).await?.into_parts();
         added.retain(|view| ended_stays.iter().all(|(room, _)| *room != view.room));
         let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| room);
         let removed = removed.chain(left).chain(ended_stays.iter().map(|(room, _)| room)).copied().collect();
         let sections = self.readers.sections(&self.caller.user).await?;
         let sections = (sections.pos > self.since.of(home)).then_some(sections);
-        Ok(MissedEvents { removed, ended_stays, added, events, sections, told })
+        Ok(MissedEvents { removed, ended_stays, added, events, heads, sections, told })
     }
 
     /// A reader of a shard's current rows. A node that cannot tell whether its rows are current gives no
@@ -273,38 +278,34 @@ impl Search<'_> {
         Ok(behind)
     }
 
-    /// The missed events of these rooms in order of time; within a room always in order of `seq`. A room in which the
-    /// user's stay has ended is added to `ended_stays` instead.
+    /// What was missed in these rooms. A room in which the user's stay has ended is added to `ended_stays` instead.
     async fn events(
         &self,
         behind: Vec<MissedRange>,
         ended_stays: &mut Vec<(RoomId, u64)>,
-    ) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
+    ) -> Result<MissedRooms, SearchEnd> {
+        let heads = behind.iter().map(|range| (range.owed.room, range.last_seq)).collect();
+        let mut missed = MissedRooms::new(heads, self.limits);
+        let is_followed =
+            |range: &MissedRange| self.followed.is_none_or(|rooms| rooms.contains(&range.owed.room));
+        let followed: Vec<_> =
+            behind.into_iter().filter(is_followed).map(|range| (range.owed.room, range)).collect();
         let asked = (self.caller.user.clone(), self.limits);
-        let mut rooms = self.readers.look_up(
-            &MISSED_EVENTS,
-            &asked,
-            behind.into_iter().map(|range| (range.owed.room, range)),
-        );
-        let (mut events, mut bytes) = (Vec::new(), 0);
-        while let Some(((room, range), found)) = rooms.try_next().await? {
-            let found = match found {
-                Some(MissedInRoom::Events(found)) => found,
+        let mut rooms = self.readers.look_up(&MISSED_EVENTS, &asked, followed);
+        while !missed.has_read_enough()
+            && let Some(((room, range), found)) = rooms.try_next().await?
+        {
+            match found {
+                Some(MissedInRoom::Events(events)) => missed.add_events(room, events),
+                Some(MissedInRoom::TooMany) => missed.add_too_many(),
                 Some(MissedInRoom::StayEnded) => {
+                    missed.forget(&room);
                     ended_stays.push((room, range.owed.entered_seq));
-                    continue;
                 }
                 Some(MissedInRoom::Unknown) | None => return Err(SearchEnd::Limited),
-            };
-            bytes += found.iter().map(|event| weight(event)).sum::<usize>();
-            events.extend(in_turn(found));
-            if events.len() > self.limits.events_max || bytes > self.limits.bytes_max {
-                return Err(SearchEnd::Limited);
             }
         }
-        // The sort is stable and the times never decrease within a room, so each room keeps its order.
-        events.sort_by_key(|(at_ms, _)| *at_ms);
-        Ok(events.into_iter().map(|(_, event)| event).collect())
+        Ok(missed)
     }
 
     /// The current state of those rooms that the user has joined or is invited to.
@@ -370,7 +371,7 @@ async fn events_of(
             }
         }
         if events.len() > limits.events_max || bytes > limits.bytes_max {
-            return Ok(MissedInRoom::Unknown);
+            return Ok(MissedInRoom::TooMany);
         }
         let Some(next) = next else { break };
         (page, limit, reaches_seq) = (LogPage::Before(next), PAGE_EVENTS, next - 1);
@@ -386,20 +387,6 @@ fn shows_end_of_stay(event: &RoomEvent, user: &UserId) -> bool {
         EventBody::Invited { target } => target == user,
         _ => event.row.removed_user() == Some(user),
     }
-}
-
-/// Gives each event of a room the time by which it is sorted among other rooms: its own, or an earlier
-/// event's if the clock was set back in between.
-fn in_turn(events: Vec<Arc<RoomEvent>>) -> impl Iterator<Item = (u64, Arc<RoomEvent>)> {
-    events.into_iter().scan(0, |latest_ms, event| {
-        *latest_ms = event.row.at_ms.max(*latest_ms);
-        Some((*latest_ms, event))
-    })
-}
-
-/// The approximate size of an event in a frame.
-fn weight(event: &RoomEvent) -> usize {
-    EVENT_BYTES + event.approx_bytes()
 }
 
 #[cfg(test)]
@@ -427,26 +414,5 @@ mod tests {
             let event = RoomEvent::new(RoomId([1; 16]), 5, row);
             assert_eq!(shows_end_of_stay(&event, &minji), has_ended, "{event:?}");
         }
-    }
-
-    #[test]
-    fn a_room_keeps_its_order_among_others_when_its_clock_was_set_back() {
-        let event = |room: u8, seq: u64, at_ms: u64| {
-            let user = UserId::parse("minji").unwrap();
-            let row = EventRow {
-                at_ms,
-                user,
-                pos: 0,
-                messages: 0,
-                body: EventBody::Joined,
-                messages_in_threads: 0,
-            };
-            Arc::new(RoomEvent::new(RoomId([room; 16]), seq, row))
-        };
-        let rooms = [vec![event(1, 1, 10), event(1, 2, 90), event(1, 3, 20)], vec![event(2, 1, 15)]];
-        let mut events: Vec<_> = rooms.into_iter().flat_map(in_turn).collect();
-        events.sort_by_key(|(at_ms, _)| *at_ms);
-        let order: Vec<_> = events.iter().map(|(_, event)| (event.room.0[0], event.seq)).collect();
-        assert_eq!(order, [(1, 1), (2, 1), (1, 2), (1, 3)]);
     }
 }

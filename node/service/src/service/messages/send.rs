@@ -12,6 +12,7 @@ use madang_protocol::{Operation, messages as json};
 use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
 
 use super::buttons::check_buttons;
+use super::conversation::ConversationRequest;
 use super::custom_retry::CustomRetry;
 use super::history_page;
 use crate::service::caller::Caller;
@@ -195,16 +196,27 @@ impl Service {
         if let Some(from_ms) = request.from_ms {
             wanted = LogPage::After(last_seq_before(&from, &room, from_ms).await?);
         }
+        if request.skip_members == Some(true) || caller.is_guest() {
+            let request = ConversationRequest { wanted, limit, known_seq: 0 };
+            return self.conversation(&readers, (caller, room), request).await;
+        }
         let page = self.0.rooms.history(from, room, wanted, limit, self.0.options.history_bytes_max).await?;
         self.page_response(&readers, (caller, room), page, wanted).await
     }
 
     /// How many events a page has at most.
     pub(super) fn history_limit(&self, request: &History) -> Result<usize, ServiceError> {
-        let max = self.0.options.history_page_max;
         // The default is never more than the operator allows. A client that asks for more gets an error.
         let limit = Operation::History.page_items(request.limit);
-        let limit = if request.limit.is_some() { limit } else { limit.min(max) };
+        match request.limit {
+            Some(_) => self.check_page_limit(limit),
+            None => Ok(limit.min(self.0.options.history_page_max)),
+        }
+    }
+
+    /// Refuses more events on a page than the operator allows.
+    pub(in crate::service) fn check_page_limit(&self, limit: usize) -> Result<usize, ServiceError> {
+        let max = self.0.options.history_page_max;
         if limit > max {
             return Err(ServiceError::TooLarge { what: "field `limit`", limit: max as u64 });
         }
@@ -238,7 +250,11 @@ fn send_op(message: NewMessage) -> RoomOp {
 }
 
 /// The seq of the last event before a time, by bisection. What retention has removed counts as before it.
-async fn last_seq_before(reader: &ShardReader, room: &RoomId, at_ms: u64) -> Result<u64, ServiceError> {
+pub(in crate::service) async fn last_seq_before(
+    reader: &ShardReader,
+    room: &RoomId,
+    at_ms: u64,
+) -> Result<u64, ServiceError> {
     let row = reader.room(room).await?.ok_or(Refusal::NoRoom)?;
     let (mut low, mut high) = (row.retention.expired.through, row.last_seq);
     while low < high {

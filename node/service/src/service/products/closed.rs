@@ -1,5 +1,5 @@
 //! A server that is closed for a product (`product.closed`): its users see and reach only those with whom they share a
-//! room, and do only what the product permits. Keys, the product's bots and the staff are not limited.
+//! group or a direct room, and do only what the product permits. Keys, the product's bots and the staff are not limited.
 //!
 //! Invariant: a request that names a stranger gets the same response as one that names nobody. So a stranger is refused
 //! before any handler has looked at the account.
@@ -37,6 +37,8 @@ enum ClosedNeed<'r> {
     SeesOrHasContact(&'r UserId),
     /// The caller can see this user, or what the user has written.
     SeesOrReads(&'r UserId),
+    /// Any of these, also in an open room. It is enough for what protects the caller.
+    Meets(&'r UserId),
     /// The caller has a place in this room, or may use open rooms.
     Finds(RoomId),
     /// The caller is only invited to this room, or may leave rooms.
@@ -44,6 +46,13 @@ enum ClosedNeed<'r> {
     /// The message is somebody else's, or the caller may delete the own ones.
     Deletes(AtMessage),
     Staff,
+}
+
+/// Which rooms count as shared. The members of an open room are strangers to each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum CountedRooms {
+    All,
+    NotOpen,
 }
 
 /// What a user of a closed server may do, as a [`Profile`] shows it.
@@ -54,6 +63,9 @@ struct UserPermissions {
 
 impl UserPermissions {
     fn has(&self, permission: Permission) -> bool {
+        if permission == Permission::FindRooms && self.has(Permission::FindPeople) {
+            return true;
+        }
         self.may.contains(&permission)
             || !(Permission::OPT_IN.contains(&permission) || self.may_not.contains(&permission))
     }
@@ -93,7 +105,7 @@ impl Service {
     }
 
     async fn check_needs(&self, caller: &Caller, needs: Vec<ClosedNeed<'_>>) -> Result<(), ServiceError> {
-        if needs.is_empty() || caller.is_key() {
+        if needs.is_empty() || caller.is_key() || caller.is_guest() {
             return Ok(());
         }
         let Some(may) = self.permissions(&caller.user).await? else { return Ok(()) };
@@ -119,18 +131,21 @@ impl Service {
                     }
                 }
                 _ if finds => {}
+                ClosedNeed::Finds(_) if may.has(Permission::FindRooms) => {}
+                ClosedNeed::Meets(user) => Box::pin(readers.check_meets(me, user)).await?,
                 ClosedNeed::Finds(room) => {
                     readers.visible_room(me, &room).await?.1.ok_or(ServiceError::NoRoom(room))?;
                 }
                 ClosedNeed::Sees(user) => readers.check_sees(me, user).await?,
                 ClosedNeed::SeesOrReads(user) => {
-                    if !(readers.sees(me, user).await? || Box::pin(readers.has_written_to(me, user)).await?) {
+                    if !(readers.sees(me, user).await?
+                        || Box::pin(readers.has_written_to(me, user, CountedRooms::NotOpen)).await?)
+                    {
                         return Err(ServiceError::NoUser(user.clone()));
                     }
                 }
                 ClosedNeed::SeesOrHasContact(user) => {
-                    let contact = readers.of_user(me).await?.contact(me, user).await?;
-                    if contact.is_none_or(|row| row.relation() == Relation::None) {
+                    if !readers.has_contact(me, user).await? {
                         readers.check_sees(me, user).await?;
                     }
                 }
@@ -198,7 +213,7 @@ impl ShardReaders {
         if viewer == other
             || other.is_server()
             || *other == UserId::of_webhooks()
-            || self.share_a_room(viewer, other).await?
+            || self.share_a_room(viewer, other, CountedRooms::NotOpen).await?
         {
             return Ok(true);
         }
@@ -214,8 +229,34 @@ impl ShardReaders {
         if self.sees(viewer, other).await? { Ok(()) } else { Err(ServiceError::NoUser(other.clone())) }
     }
 
+    async fn check_meets(&self, viewer: &UserId, other: &UserId) -> Result<(), ServiceError> {
+        if self.has_contact(viewer, other).await?
+            || self.share_a_room(viewer, other, CountedRooms::All).await?
+            || self.has_written_to(viewer, other, CountedRooms::All).await?
+        {
+            return Ok(());
+        }
+        self.check_sees(viewer, other).await
+    }
+
+    /// Whether the two are contacts, or one has asked to be.
+    async fn has_contact(&self, user: &UserId, other: &UserId) -> Result<bool, ServiceError> {
+        let contact = self.of_user(user).await?.contact(user, other).await?;
+        Ok(contact.is_some_and(|row| row.relation() != Relation::None))
+    }
+
+    async fn counts(&self, room: &RoomId, counted: CountedRooms) -> Result<bool, ServiceError> {
+        Ok(counted == CountedRooms::All
+            || self.of_room(room).await?.room(room).await?.is_some_and(|row| row.kind != RoomKind::Open))
+    }
+
     /// Whether both have joined one room, or are invited to it. The cost follows the shorter of their two lists.
-    async fn share_a_room(&self, one: &UserId, other: &UserId) -> Result<bool, ServiceError> {
+    async fn share_a_room(
+        &self,
+        one: &UserId,
+        other: &UserId,
+        counted: CountedRooms,
+    ) -> Result<bool, ServiceError> {
         let mut limit = ROOMS_AT_FIRST;
         loop {
             let (ones, others) = (self.first_rooms(one, limit).await?, self.first_rooms(other, limit).await?);
@@ -227,6 +268,7 @@ impl ShardReaders {
                 if may_be_shared
                     && self.lists_room(one, &room).await?
                     && self.lists_room(other, &room).await?
+                    && self.counts(&room, counted).await?
                 {
                     return Ok(true);
                 }
@@ -240,7 +282,12 @@ impl ShardReaders {
 
     /// Whether `author` has written in a room that the viewer has joined. A list forgets former rooms, so the author's
     /// only helps out if the viewer's is long.
-    async fn has_written_to(&self, viewer: &UserId, author: &UserId) -> Result<bool, ServiceError> {
+    async fn has_written_to(
+        &self,
+        viewer: &UserId,
+        author: &UserId,
+        counted: CountedRooms,
+    ) -> Result<bool, ServiceError> {
         let mut rooms = self.first_rooms(viewer, ROOMS_FOR_AUTHORS).await?;
         if rooms.len() == ROOMS_FOR_AUTHORS {
             rooms.extend(self.first_rooms(author, ROOMS_FOR_AUTHORS).await?);
@@ -249,6 +296,7 @@ impl ShardReaders {
             let listed = self.of_user(viewer).await?.user_room(viewer, &room).await?;
             if listed.is_some_and(|row| row.state == Some(MemberState::Joined))
                 && !self.of_room(&room).await?.sends(&room, author, None, 1).await?.is_empty()
+                && self.counts(&room, counted).await?
             {
                 return Ok(true);
             }
@@ -283,6 +331,9 @@ macro_rules! needs {
     (KnowsUser, $asked:ident) => {
         vec![ClosedNeed::SeesOrHasContact(&$asked.user)]
     };
+    (MeetsUser, $asked:ident) => {
+        Option::<&UserId>::from(&$asked.user).into_iter().map(ClosedNeed::Meets).collect()
+    };
     (FindsRoom, $asked:ident) => {
         vec![ClosedNeed::Finds($asked.room)]
     };
@@ -316,7 +367,7 @@ macro_rules! define {
 for_each_operation!(define);
 
 fn needs_to_create(asked: &CreateRoom) -> Vec<ClosedNeed<'_>> {
-    let open = (RoomKind::from(asked.kind) == RoomKind::Open).then_some(Permission::FindPeople);
+    let open = (RoomKind::from(asked.kind) == RoomKind::Open).then_some(Permission::FindRooms);
     let people = asked.with.iter().chain(&asked.members).map(ClosedNeed::Sees);
     [Permission::CreateRooms].into_iter().chain(open).map(ClosedNeed::Permitted).chain(people).collect()
 }

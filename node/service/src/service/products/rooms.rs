@@ -1,7 +1,7 @@
 //! Rooms that a server makes, and members that it adds and removes.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BotScope, CustomData, MemberState, RoomLife};
+use madang_model::row::{BotScope, CustomData, MemberState, Role, RoomLife};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{Room, UserInRoom};
 use madang_protocol::server::{AddServerMember, MakeServerRoom, SetServerRoom};
@@ -17,7 +17,7 @@ use crate::validity;
 const GENERATIONS_MAX: u32 = 1_000;
 
 impl Service {
-    /// Creates a group without an owner, or returns the room that has this key, unchanged. The id follows from the key,
+    /// Creates a group or an open room without an owner, or returns the room that has this key, unchanged. The id follows from the key,
     /// so all nodes ask one shard for the same room.
     pub async fn server_room(&self, caller: &Caller, request: MakeServerRoom) -> Result<Room, ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
@@ -71,7 +71,7 @@ impl Service {
         caller: &Caller,
         request: AddServerMember,
     ) -> Result<(), ServiceError> {
-        let (room, user, role) = (request.room, request.user, request.role.map(Into::into));
+        let (room, user, role) = (request.room, request.user, request.role.map(Role::from));
         let key = self.key_name(caller, BotScope::Rooms).await?;
         let notify = request.notify == Some(true);
         if notify {
@@ -79,6 +79,9 @@ impl Service {
         }
         let readers = self.readers();
         let bot_owner = self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
+        if role.is_some_and(|role| role != Role::Owner) {
+            self.take_room_over(&key, room, &user).await?;
+        }
         self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner, notify }).await
     }
 
@@ -89,6 +92,7 @@ impl Service {
         UserInRoom { room, user }: UserInRoom,
     ) -> Result<(), ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
+        self.take_room_over(&key, room, &user).await?;
         self.change_as_server(&key, room, ServerRoomOp::RemoveMember(user.clone())).await?;
         let bots = self.bots_of(&user).await?;
         self.stop_webhooks_of(room, &[bots.as_slice(), &[user]].concat()).await?;
@@ -104,7 +108,8 @@ impl Service {
         room: RoomId,
         request: &MakeServerRoom,
     ) -> Result<(), ServiceError> {
-        let MakeServerRoom { key: room_key, title, topic, mut members, custom, places_max } = request.clone();
+        let MakeServerRoom { key: room_key, open, title, topic, mut members, custom, places_max } =
+            request.clone();
         let (custom, places_max) = (custom.map(CustomData::from), places_max.map(|places| places.get()));
         if let Some(places_max) = places_max {
             self.check_places_max(places_max)?;
@@ -117,7 +122,11 @@ impl Service {
         for (user, entrant) in self.entrants(&readers, &room, joining, Vec::new()).await? {
             self.check_entrant(&readers, &room, &user, entrant).await?;
         }
-        let setup = Some(RoomSetup { terms: terms_of(custom.as_ref()), places_max });
+        let open_as = (open == Some(true)).then(|| search_names::sort_title(&title));
+        if open_as.is_some() {
+            self.check_crowds_format()?;
+        }
+        let setup = Some(RoomSetup { terms: terms_of(custom.as_ref()), places_max, open_as });
         let create = ServerRoomOp::Create { room_key, title, topic, members, custom, setup };
         self.change_as_server(key, room, create).await
     }

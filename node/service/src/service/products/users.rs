@@ -24,6 +24,9 @@ impl Service {
         let key = self.key_name(caller, BotScope::Users).await?;
         let (user, is_new) = self.living_account(&key, identity).await?;
         let custom = custom.map(CustomData::from);
+        if may.as_ref().is_some_and(|may| may.contains(&Permission::FindRooms)) {
+            self.check_crowds_format()?;
+        }
         let permits: Option<Vec<_>> = may.map(|may| {
             Permission::ALL.into_iter().filter(|it| may.contains(it)).map(Permission::stored).collect()
         });

@@ -55,6 +55,10 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
         EventBody::Invited { target } => EventKind::Invited { target },
         EventBody::Kicked { target } => EventKind::Kicked { target },
         EventBody::Role { target, role: given } => EventKind::Role { target, role: given.into() },
+        EventBody::Named { target } => {
+            EventKind::Named { target, now: event.name.as_deref().map(Into::into) }
+        }
+        EventBody::WatchLinkRevoked { link } => EventKind::WatchLinkRevoked { link },
         EventBody::Changed(change) => EventKind::Changed(Changed::new(event.room, *change)),
         EventBody::Banned { target, until, reason } => {
             EventKind::Banned { target, until_ms: until_ms(until), reason }
@@ -92,7 +96,8 @@ fn message_event(
         }
         _ => None,
     };
-    let mut message = Message { poll, ..Message::new(cid, text, extra) };
+    let sender = event.name.as_deref().map(Into::into);
+    let mut message = Message { poll, sender, ..Message::new(cid, text, extra) };
     annotate(&mut message, annotations, mine.map(|mine| &mine.emojis));
     EventKind::Message(Box::new(message))
 }

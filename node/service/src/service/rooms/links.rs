@@ -12,6 +12,7 @@ use madang_protocol::rooms::moderation::{
 };
 use madang_protocol::rooms::{InRoom, Room};
 use madang_protocol::rows::{room_picture_path, until_ms};
+use madang_protocol::watching::GuestRights;
 use madang_rules::command::{BotEntry, ModerationOp, NewcomerOp, Refusal, RoomOp};
 use madang_rules::room::links::{admits, link_id};
 use madang_rules::room::rights;
@@ -35,7 +36,16 @@ impl Service {
             let make = ModerationOp::MakeLink { secret, until: Until::FOREVER, uses_max, for_ms };
             self.moderate(caller, room, make).await?;
         }
-        let id = link_id(&secret);
+        self.new_link_info(room, &secret).await
+    }
+
+    /// The link that was just made.
+    pub(in crate::service) async fn new_link_info(
+        &self,
+        room: RoomId,
+        secret: &LinkSecret,
+    ) -> Result<LinkInfo, ServiceError> {
+        let id = link_id(secret);
         let row = self.readers().of_room(&room).await?.links(&room).await?;
         let link = row.links.into_iter().find(|link| link.id == id);
         let link = link.ok_or(Refusal::LinkExpired)?;
@@ -153,7 +163,12 @@ impl Service {
         let reader = readers.of_room(&code.room).await?;
         let room_row = reader.room(&code.room).await?.filter(|row| row.life != RoomLife::Deleted);
         let id = link_id(&code.secret);
-        let link = reader.links(&code.room).await?.links.into_iter().find(|link| link.id == id);
+        let link = reader
+            .links(&code.room)
+            .await?
+            .links
+            .into_iter()
+            .find(|link| link.id == id && link.watch.is_none());
         Ok(room_row.zip(link).ok_or(Refusal::LinkExpired)?)
     }
 
@@ -205,9 +220,20 @@ impl Service {
 }
 
 fn link_info(room: RoomId, sign_up: bool, link: RoomLink) -> LinkInfo {
-    let RoomLink { id, secret, by, made_ms, until, uses, uses_max, .. } = link;
+    let RoomLink { id, secret, by, made_ms, until, uses, uses_max, watch, .. } = link;
+    let watch = watch.map(|terms| GuestRights { files: terms.has_files, signals: terms.has_signals });
     let code = LinkCode { room, secret };
-    LinkInfo { link: id, code, by, created_ms: made_ms, until_ms: until_ms(until), uses, uses_max, sign_up }
+    LinkInfo {
+        link: id,
+        code,
+        by,
+        created_ms: made_ms,
+        until_ms: until_ms(until),
+        uses,
+        uses_max,
+        sign_up,
+        watch,
+    }
 }
 
 /// The error of a link must not reveal whether the room exists.

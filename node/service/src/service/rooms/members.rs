@@ -13,7 +13,7 @@ use futures_util::TryStreamExt;
 use madang_actors::presence::{Availability, VisiblePresence};
 use madang_actors::views::ProfileView;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::MemberRow;
+use madang_model::row::{MemberRow, RoomKind};
 use madang_protocol::Operation;
 use madang_protocol::rooms::{Member, Members, MembersPage};
 use madang_protocol::rows::{muted_until_ms, picture_path};
@@ -44,14 +44,17 @@ impl Service {
         let readers = self.readers();
         let (room_row, member_row) = readers.visible_room(&caller.user, &room).await?;
         member_row.ok_or(Refusal::NotMember)?;
+        // Sharing an open room shows no profile to somebody who may not find people.
+        let hides_profiles = room_row.kind == RoomKind::Open && self.is_confined(caller).await?;
         let (rows, next) = match request.search.map(|search| search_names::fold(search.as_str())) {
             None => readers.roll(&room, limit, next).await?,
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),
             // The cursor of a walk through all names would show those of strangers. So only ids are searched.
             Some(prefix)
-                if room_row.joined + room_row.invited > LOOKED_AT_MAX as u64
-                    && self.is_confined(caller).await? =>
+                if hides_profiles
+                    || (room_row.joined + room_row.invited > LOOKED_AT_MAX as u64
+                        && self.is_confined(caller).await?) =>
             {
                 let after = page_cursor::parse::<UserId>(next)?;
                 let mut rows =
@@ -72,12 +75,19 @@ impl Service {
         };
         let users: Vec<UserId> = rows.iter().map(|(user, _)| user.clone()).collect();
         let shown = self.shown(caller, &readers, &users).await?;
-        let profiles = readers.profiles_or_ids(users).await?;
+        let mut profiles = readers.profiles_or_ids(users).await?;
+        if hides_profiles {
+            for ((user, row), profile) in rows.iter().zip(&mut profiles) {
+                profile.display_name = row.name().map_or_else(|| user.to_string(), |name| name.text);
+                profile.picture = None;
+            }
+        }
         let member =
             |(((user, row), shown), profile): (((UserId, MemberRow), VisiblePresence), ProfileView)| Member {
                 picture: picture_path(&user, profile.picture),
                 user,
                 display_name: profile.display_name,
+                nickname: row.nickname.map(|nickname| nickname.text),
                 bot: profile.bot_owner.is_some(),
                 role: row.role.into(),
                 state: row.state.into(),

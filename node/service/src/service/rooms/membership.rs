@@ -1,7 +1,7 @@
 //! Creating rooms, joining and leaving, invitations, and roles.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberState, Right, RoomKind};
+use madang_model::row::{MemberState, Right, Role, RoomKind};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp, SecretOp};
@@ -142,6 +142,7 @@ impl Service {
     /// Removes a user from a room, with their bots.
     pub async fn kick(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
         let UserInRoom { room, user } = request;
+        self.outrank_owner(caller, room, &user).await?;
         let readers = self.readers();
         // First, so that the response does not tell an outsider who is in the room.
         readers.visible_room(&caller.user, &room).await?;
@@ -156,6 +157,10 @@ impl Service {
 
     /// Sets a member's role.
     pub async fn set_role(&self, caller: &Caller, request: SetRole) -> Result<(), ServiceError> {
-        self.change_room_for(caller, request.room, RoomOp::SetRole(request.user, request.role.into())).await
+        let role = Role::from(request.role);
+        if role != Role::Owner {
+            self.outrank_owner(caller, request.room, &request.user).await?;
+        }
+        self.change_room_for(caller, request.room, RoomOp::SetRole(request.user, role)).await
     }
 }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BanRow, RoomChange, Until};
+use madang_model::row::{BanRow, Right, RoomChange, Until};
 use madang_protocol::Operation;
 use madang_protocol::fields::DurationMs;
-use madang_protocol::rooms::moderation::{Ban, BanInfo, Bans, BansPage, Mute, SetRoom};
+use madang_protocol::rooms::moderation::{Ban, BanInfo, BanOutcome, Bans, BansPage, Mute, SetRoom};
 use madang_protocol::rooms::{InRoom, Room, UserInRoom};
 use madang_protocol::rows::until_ms;
 use madang_rules::command::{ModerationOp, Refusal, RoomOp};
@@ -70,6 +70,13 @@ impl Service {
             self.check_places_max(places_max)?;
         }
         self.check_preview_change(caller, &room, &change).await?;
+        if change.is_frozen.is_some() || change.signals.is_some() {
+            self.check_crowds_format()?;
+        }
+        if let Some(restraint) = self.restraint_of(&change) {
+            self.change_room_for(caller, room, RoomOp::Crowd(restraint)).await?;
+            return self.changed_room(caller, room).await;
+        }
         let sort_title = change.title.as_deref().map(search_names::sort_title).unwrap_or_default();
         self.moderate(caller, room, ModerationOp::Change { change: Box::new(change), sort_title }).await?;
         self.changed_room(caller, room).await
@@ -86,13 +93,17 @@ impl Service {
     }
 
     /// Bans a user from a room. Their bots leave with them.
-    pub async fn ban(&self, caller: &Caller, request: Ban) -> Result<(), ServiceError> {
-        let Ban { room, user: target, for_ms, reason } = request;
+    pub async fn ban(&self, caller: &Caller, request: Ban) -> Result<BanOutcome, ServiceError> {
+        let Ban { room, user: target, for_ms, reason, delete_messages_ms } = request;
         let reason = reason.map_or_else(String::new, |text| text.into_string());
         let readers = self.readers();
         readers.member_row(&caller.user, &room).await?;
         readers.profile(&target).await?;
         let for_ms = for_ms.map(DurationMs::get);
+        if delete_messages_ms.is_some() {
+            readers.allowed(&caller.user, &room, RoomAction::Use(Right::DeleteOthers)).await?;
+        }
+        self.outrank_owner(caller, room, &target).await?;
         self.may_restrict(caller, room, &target).await?;
         let ban = ModerationOp::Ban { target: target.clone(), until: Until::FOREVER, reason, for_ms };
         match self.moderate(caller, room, ban.clone()).await {
@@ -102,7 +113,9 @@ impl Service {
             }
             other => other?,
         }
-        self.put_out_programs(caller, room, &target).await
+        self.put_out_programs(caller, room, &target).await?;
+        let Some(recent_ms) = delete_messages_ms else { return Ok(BanOutcome::default()) };
+        self.delete_messages_since(caller, room, &target, self.now_ms().saturating_sub(recent_ms.get())).await
     }
 
     /// Lifts a ban.
@@ -141,6 +154,7 @@ impl Service {
     /// Mutes a member and their bots.
     pub async fn mute(&self, caller: &Caller, request: Mute) -> Result<(), ServiceError> {
         let for_ms = request.for_ms.map(DurationMs::get);
+        self.outrank_owner(caller, request.room, &request.user).await?;
         self.set_mute(caller, request.room, request.user, (Until::FOREVER, for_ms)).await
     }
 

@@ -1,0 +1,108 @@
+//! Copies the display names of an open room's members into their rows, from which messages get their senders' names.
+//!
+//! An account is in another shard, which the state machine cannot read. Where this node has a replica of it, the copy is
+//! proposed before the message. Elsewhere it follows a moment later, which after a join is still before the first message.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use futures_util::FutureExt;
+use madang_cluster::ClusterError;
+use madang_model::Since;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::RoomKind;
+use madang_rules::command::{CrowdOp, Op, RoomOp};
+
+use super::ShardContext;
+
+/// A sender's name is compared at most this often.
+const CHECK_EVERY_MS: u64 = 10_000;
+
+/// Whose names were compared lately.
+#[derive(Debug, Default)]
+pub(super) struct DisplayNames {
+    /// A room's kind never changes, so it is read only once.
+    kind: Option<RoomKind>,
+    /// When the name of each recent sender was compared.
+    checked_ms: HashMap<UserId, u64>,
+    pruned_ms: u64,
+}
+
+impl DisplayNames {
+    /// To be called before a message is proposed.
+    pub(super) fn before_send(
+        &mut self,
+        around: &Arc<ShardContext>,
+        room: RoomId,
+        user: &UserId,
+        now_ms: u64,
+    ) {
+        if !self.is_open(around, &room) {
+            return;
+        }
+        if now_ms >= self.pruned_ms + CHECK_EVERY_MS {
+            self.checked_ms.retain(|_, checked_ms| now_ms < *checked_ms + CHECK_EVERY_MS);
+            self.pruned_ms = now_ms;
+        }
+        if self.checked_ms.get(user).is_none_or(|checked_ms| now_ms >= checked_ms + CHECK_EVERY_MS) {
+            self.checked_ms.insert(user.clone(), now_ms);
+            start_copy(around, room, user, Entering::No);
+        }
+    }
+
+    /// To be called after a join is proposed.
+    pub(super) fn after_join(&mut self, around: &Arc<ShardContext>, room: RoomId, user: &UserId) {
+        if self.is_open(around, &room) {
+            start_copy(around, room, user, Entering::Yes);
+        }
+    }
+
+    /// A leader reads its own rows at once. If it cannot, no command waits for that.
+    fn is_open(&mut self, around: &ShardContext, room: &RoomId) -> bool {
+        if self.kind.is_none()
+            && let Ok(reader) = around.cluster.reader_now(around.shard)
+            && let Some(Ok(Some(head))) = reader.head(room).now_or_never()
+        {
+            self.kind = Some(head.kind);
+        }
+        self.kind == Some(RoomKind::Open) && around.cluster.supports(Since::Crowds)
+    }
+}
+
+/// Whether the user's row may be about to be written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Entering {
+    Yes,
+    No,
+}
+
+fn start_copy(around: &Arc<ShardContext>, room: RoomId, user: &UserId, entering: Entering) {
+    let (around, user) = (Arc::clone(around), user.clone());
+    let mut task = Box::pin(async move {
+        if let Err(error) = copy(&around, room, user, entering).await {
+            tracing::debug!(%error, "a display name is copied with a later message");
+        }
+    });
+    if task.as_mut().now_or_never().is_none() {
+        tokio::spawn(task);
+    }
+}
+
+async fn copy(
+    around: &ShardContext,
+    room: RoomId,
+    user: UserId,
+    entering: Entering,
+) -> Result<(), ClusterError> {
+    let cluster = &around.cluster;
+    let stored = cluster.reader_now(around.shard)?.copied_name(&room, &user).await?;
+    if stored.is_none() && entering == Entering::No {
+        return Ok(());
+    }
+    let name = cluster.reader_now(cluster.slots().of_user(&user))?.display_name(&user).await?;
+    if let Some(name) = name.filter(|name| Some(name) != stored.as_ref()) {
+        let op = RoomOp::Crowd(CrowdOp::CopyDisplayName(name));
+        cluster.submit(around.shard, Op::Room { room, user, op }, Box::new(drop));
+    }
+    Ok(())
+}
