@@ -100,3 +100,11 @@ async def test_a_drain_is_followed_before_the_other_given_addresses() -> None:
         with pytest.raises(MadangError, match="revoked"):
             await anext(bot.events(Position("c0", {}, START_MS)))
     assert visited == [first, target, target]
+
+
+async def test_a_head_during_a_resume_is_fetched_before_the_cursor_moves() -> None:
+    position = Position("c0", {"a": 3}, START_MS)
+    broken: list[dict[str, Any]] = [{"head": {"room": "a", "last_seq": 5}}, {"cursor": "lost"}]
+    whole = [{"head": {"room": "a", "last_seq": 6}}, connected("c1", resume="ok")]
+    assert await heard([broken, whole], {"a": 6}, position) == ("a4 a5 a6", ["c0", "c0"], {"a"})
+    assert position.cursor == "c1"

@@ -15,7 +15,7 @@ import pytest
 from aiohttp import web
 from fake_node import parts, serving
 
-from madang import Madang, MadangError, Position, SyncMadang, verify_webhook
+from madang import Crowd, Madang, MadangError, Position, SyncMadang, verify_webhook
 from madang.api import Event, EventMessage, EventPressed, RoomEventsPostData
 
 pytestmark = pytest.mark.anyio
@@ -148,7 +148,7 @@ def test_a_server_without_asyncio_writes_a_ticket_and_reads_all_of_it() -> None:
         assert texts(chat.thread, room, root) == "56 4 3 2 1"
 
 
-@pytest.mark.parametrize("count", [2, 25], ids=["ok", "limited"])
+@pytest.mark.parametrize("count", [2, 25], ids=["events", "head"])
 async def test_events_go_on_from_a_stored_position(ticket: Ticket, count: int) -> None:
     bot, position = ticket.bots[0], Position()
     async with asyncio.timeout(LIMIT_S):
@@ -163,6 +163,37 @@ async def test_events_go_on_from_a_stored_position(ticket: Ticket, count: int) -
             while seqs[-1] not in heard:
                 heard.append((await anext(events))["seq"])
     assert [seq for seq in heard if seq >= seqs[0]] == seqs
+
+
+async def test_a_guest_watches_a_room_of_a_key_and_hears_its_own_signals(ticket: Ticket) -> None:
+    server = ticket.server
+    room = (await server.server_room(title="Stream", open=True))["room"]
+    await server.set_room(room, features={"preview": True}, signals=["heart"])
+    first = (await server.server_send(room, text="first"))["seq"]
+    await server.server_send(room, text="second")
+    link = await server.create_watch_link(room, signals=True)
+    texts: list[str] = []
+    hearts: asyncio.Future[int] = asyncio.Future()
+
+    def on_crowd(crowd: Crowd) -> None:
+        if crowd["signals"]:
+            hearts.set_result(crowd["signals"]["heart"])
+
+    async def watch() -> None:
+        async for event in guest.watch(room, after=first, on_crowd=on_crowd):
+            if event["kind"] == "message":
+                texts.append(event["text"])
+            if texts == ["second"]:
+                await server.server_send(room, text="third")
+                await guest.signal(room, kind="heart", count=3)
+
+    async with asyncio.timeout(LIMIT_S), Madang(URL, token=link["code"]) as guest:
+        watching = asyncio.create_task(watch())
+        assert await hearts == 3
+        await server.revoke_link(room, link["link"])
+        with pytest.raises(MadangError, match="ended the watch: closed"):
+            await watching
+    assert texts == ["second", "third"]
 
 
 async def test_a_long_text_goes_on_and_its_end_has_the_options(ticket: Ticket) -> None:

@@ -390,6 +390,14 @@ export interface BanInfo {
   user: string;
 }
 
+/** What a ban has deleted. */
+export interface BanOutcome {
+  /** How many messages were deleted, up to 1,000. Absent if none. */
+  deleted?: number;
+  /** Present and true if more are left: repeat the request. */
+  more?: boolean;
+}
+
 /** A page of bans. */
 export interface Bans {
   /** The bans in force, ordered by user id. */
@@ -467,6 +475,8 @@ export type ChangeOfAccount = 'password_changed' | 'password_reset' | 'password_
 export interface Changed {
   custom?: Custom;
   features?: FeaturesChange;
+  /** Whether the room is frozen. */
+  frozen?: boolean;
   /** The new picture; empty if it was removed. */
   picture?: string;
   /** The path of the picture on every node, if it was uploaded. It needs no token. */
@@ -475,6 +485,8 @@ export interface Changed {
   places_max?: number;
   retention?: KeptMessages;
   rights?: RightsChange;
+  /** The kinds of signals. */
+  signals?: Array<string>;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s?: number;
   /** The new title. */
@@ -586,7 +598,9 @@ export interface ConfiguredSettings {
 export interface Connect {
   /** The last cursor of the previous connection, to resume from there. */
   cursor?: string;
-  /** The token of a login. */
+  /** Up to 100 rooms, as in the operation `follow`. It holds for what was missed too. */
+  follow?: Array<string>;
+  /** The token of a login, or the code of a watch link. */
   token: string;
 }
 
@@ -792,6 +806,9 @@ export type DeviceResult = 'delivered' | 'shown' | 'token_refused' | 'service_do
 /** How a device is notified: over its open connection (`page`), by Web Push (`web`), by Firebase Cloud Messaging (`fcm`), by Apple's push service (`apns`), or by the operator's `webhook`. */
 export type DeviceType = 'page' | 'web' | 'fcm' | 'apns' | 'webhook';
 
+/** The order of the directory of open rooms. */
+export type DirectoryOrder = 'title' | 'largest' | 'busiest';
+
 /** A reply of a webhook that did not become a message. */
 export interface DroppedReply {
   /** When it was refused. */
@@ -847,7 +864,7 @@ export interface Entry {
 }
 
 /** One entry of a room's log. */
-export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
+export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventNamed | EventWatchLinkRevoked | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
 
 /** The user archived the room: it is read-only now. */
 export interface EventArchived {
@@ -891,6 +908,8 @@ export interface EventChanged {
   at_ms: number;
   custom?: Custom;
   features?: FeaturesChange;
+  /** Whether the room is frozen. */
+  frozen?: boolean;
   kind: 'changed';
   /** The new picture; empty if it was removed. */
   picture?: string;
@@ -904,6 +923,8 @@ export interface EventChanged {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** The kinds of signals. */
+  signals?: Array<string>;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s?: number;
   /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
@@ -1154,6 +1175,7 @@ export interface EventMessage {
   reply?: number;
   /** The room. */
   room: string;
+  sender?: NameInRoom;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
   /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
@@ -1190,6 +1212,24 @@ export interface EventMuted {
   target: string;
   /** When the mute ends; 9007199254740991: never. */
   until_ms: number;
+  /** The user who caused it. */
+  user: string;
+}
+
+/** The user changed or removed a member's nickname in an open room. */
+export interface EventNamed {
+  /** When it was logged. */
+  at_ms: number;
+  kind: 'named';
+  now?: NameInRoom;
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
+  /** The member. */
+  target: string;
   /** The user who caused it. */
   user: string;
 }
@@ -1401,6 +1441,23 @@ export interface EventVoted {
   voters: number;
 }
 
+/** The user revoked a watch link. */
+export interface EventWatchLinkRevoked {
+  /** When it was logged. */
+  at_ms: number;
+  kind: 'watch_link_revoked';
+  /** The id of the link. */
+  link: string;
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
+  /** The user who caused it. */
+  user: string;
+}
+
 /** A notification, and why it was sent or not. */
 export interface ExplainedNotification {
   /** When its cause happened. */
@@ -1425,7 +1482,7 @@ export interface ExplainedNotification {
 export interface Features {
   /** Presence: members see whether others are online. */
   presence: boolean;
-  /** Present and true if people can read the `history` of this open room before they join. */
+  /** Present and true if people can read and `watch` this open room without joining it. */
   preview?: boolean;
   /** Reactions to messages. */
   reactions: boolean;
@@ -1441,7 +1498,7 @@ export interface Features {
 export interface FeaturesChange {
   /** Whether members see who is online. */
   presence?: boolean;
-  /** Whether people can read the room's `history` before they join. Only for open rooms, and off in a new one. */
+  /** Whether people can read and `watch` the room without joining it. Only for open rooms, and off in a new one. */
   preview?: boolean;
   /** Reactions to messages. */
   reactions?: boolean;
@@ -1466,6 +1523,7 @@ export type FilterAnswer = Record<string, unknown>;
 
 /** The request to the content filter's hook. */
 export interface FilterQuestion {
+  custom?: Custom;
   /** The room, if it is in one. */
   room?: string;
   /** All that others would see. */
@@ -1480,6 +1538,12 @@ export interface FilterQuestion {
 export interface FirstAdmin {
   /** The command that an operator runs on the server to make the caller an admin. Absent if there is an admin. */
   command?: string;
+}
+
+/** Says of which joined rooms this connection gets the events. */
+export interface FollowRooms {
+  /** Up to 100 rooms. If absent, all rooms. */
+  rooms?: Array<string>;
 }
 
 /** A thread that the caller follows. */
@@ -1536,6 +1600,14 @@ export interface FoundMessages {
   partial?: boolean;
   /** Present if `text` found nothing, and `other_forms` had the search repeated: the words that were searched. */
   searched_for?: string;
+}
+
+/** What the guests of a watch link may do beside reading. */
+export interface GuestRights {
+  /** Load the files of messages. */
+  files: boolean;
+  /** Send signals. */
+  signals: boolean;
 }
 
 /** What a message carries besides its words. */
@@ -1651,6 +1723,7 @@ export interface LinkInfo {
   uses: number;
   /** How many users may join through it; null: any number. */
   uses_max: (number | null);
+  watch?: GuestRights;
 }
 
 /** The invitation links of a room. */
@@ -1744,6 +1817,8 @@ export interface Member {
   display_name: string;
   /** When the member's mute ends; 9007199254740991: never. Absent: the member is not muted. */
   muted_until_ms?: number;
+  /** The member's nickname in an open room, if there is one. Show it in place of `display_name`. */
+  nickname?: string;
   /** Whether the member is connected now. */
   online: boolean;
   /** The path of the member's picture, if there is one. */
@@ -1822,6 +1897,7 @@ export interface Message {
   replies?: ThreadMark;
   /** The seq of the message that this one replies to. */
   reply?: number;
+  sender?: NameInRoom;
   /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
   server?: boolean;
   /** The users who may stop a live message, if its sender has named them. */
@@ -1848,6 +1924,8 @@ export interface My {
   mentions: number;
   /** When the caller's mute ends; 9007199254740991: never. Absent: the caller is not muted. */
   muted_until_ms?: number;
+  /** The caller's nickname in an open room, if there is one. */
+  nickname?: string;
   /** The caller's choice of which messages notify. Absent if that is `all`, or if the account's choice holds. */
   notify?: RoomNotify;
   /** Present and true if the caller has chosen `all` for this room. */
@@ -1910,6 +1988,15 @@ export interface MyWebhook {
   url: string;
   /** What went wrong last. */
   why?: string;
+}
+
+/** How a member of an open room is shown now. It holds for the member's earlier messages too. */
+export interface NameInRoom {
+  /** The nickname, or else the display name as of the member's last message. */
+  name: string;
+  /** Present and true if it is a nickname. */
+  nickname?: boolean;
+  role?: Role;
 }
 
 /** A new token of a bot. */
@@ -2114,10 +2201,14 @@ export interface Page {
   cached?: boolean;
   /** The events. */
   events: Array<Event>;
+  /** With `skip_members`, but not with `around`: the page stands for the log from this seq on. Give it as `before` for the next older page. */
+  from_seq?: number;
   /** Whether there are more events in the requested direction (for `around`: older ones). */
   more: boolean;
   /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
+  /** With `from_seq`: the page stands for the log through this seq. Give it as `after` for the next newer page. */
+  through_seq?: number;
 }
 
 /** How the chat page shows messages on a desktop, unless a person has chosen otherwise: in `bubbles`, or `flat` in one column. */
@@ -2139,7 +2230,7 @@ export interface People {
 }
 
 /** Something that the product can allow the users of a closed server. */
-export type Permission = 'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots' | 'delete_account' | 'set_picture' | 'set_status' | 'edit_messages' | 'delete_messages' | 'upload_files';
+export type Permission = 'find_people' | 'find_rooms' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots' | 'delete_account' | 'set_picture' | 'set_status' | 'edit_messages' | 'delete_messages' | 'upload_files';
 
 /** A user found by a search. */
 export interface Person {
@@ -2331,7 +2422,7 @@ export interface Profile {
 }
 
 /** A push. As JSON it is an object without `id` whose only key is the name of the push. */
-export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushMyNotifications | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushProfileChanged | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
+export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushMyNotifications | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushProfileChanged | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSkip | PushCrowd | PushUnwatched | PushSize | PushCursor | PushDrain);
 
 /** The user blocked or unblocked somebody on another device. */
 export interface PushBlock {
@@ -2361,6 +2452,21 @@ export interface PushContactData {
   user: string;
 }
 
+/** The crowd of a watched room, at most twice a second. */
+export interface PushCrowd {
+  crowd: PushCrowdData;
+}
+
+/** The crowd of a watched room, at most twice a second. */
+export interface PushCrowdData {
+  /** The room. */
+  room: string;
+  /** The taps of each kind since the last push, the user's own included. Absent if there are none. */
+  signals?: Record<string, number>;
+  /** How many connections watch it, on all nodes. */
+  watchers: number;
+}
+
 /** A cursor that covers all earlier pushes. The next connection resumes from there if this one breaks. */
 export interface PushCursor {
   /** A cursor that covers all earlier pushes. The next connection resumes from there if this one breaks. */
@@ -2380,9 +2486,9 @@ export interface PushDrainData {
   reconnect_after_ms: number;
 }
 
-/** An event was logged in a room that the user has joined. Events of a room come in order of `seq`, without gaps. */
+/** An event was logged in a room that the user has joined, or that the connection watches. Events of a room come in order of `seq`. */
 export interface PushEvent {
-  /** An event was logged in a room that the user has joined. Events of a room come in order of `seq`, without gaps. */
+  /** An event was logged in a room that the user has joined, or that the connection watches. Events of a room come in order of `seq`. */
   event: Event;
 }
 
@@ -2606,6 +2712,21 @@ export interface PushSizeData {
   room: string;
 }
 
+/** A watched room has events that watchers do not get. A client that has the room up to `after` or further now has it through `through`. */
+export interface PushSkip {
+  skip: PushSkipData;
+}
+
+/** A watched room has events that watchers do not get. A client that has the room up to `after` or further now has it through `through`. */
+export interface PushSkipData {
+  /** The seq before the first of them. */
+  after: number;
+  /** The room. */
+  room: string;
+  /** The seq of the last one. */
+  through: number;
+}
+
 /** Somebody is typing in a room, or has stopped. A notice expires by itself after a while. */
 export interface PushTyping {
   typing: PushTypingData;
@@ -2619,6 +2740,19 @@ export interface PushTypingData {
   room: string;
   /** The user who types. */
   user: string;
+}
+
+/** The server has ended a watch. */
+export interface PushUnwatched {
+  unwatched: PushUnwatchedData;
+}
+
+/** The server has ended a watch. */
+export interface PushUnwatchedData {
+  /** Why. */
+  reason: UnwatchReason;
+  /** The room. */
+  room: string;
 }
 
 /** New quiet hours. `{}` removes them. */
@@ -2877,6 +3011,8 @@ export interface Room {
   default_title?: string;
   /** The features that are turned on. */
   features: Features;
+  /** Present and true while only moderators and above take part. */
+  frozen?: boolean;
   /** The key by which the product identifies the room, if it has set one. */
   key?: string;
   /** Its kind. */
@@ -2905,6 +3041,8 @@ export interface Room {
   room: string;
   /** Present and true if it is a secret room, which is encrypted end to end. */
   secret?: boolean;
+  /** The kinds of signals that may be sent to this open room; absent: none. */
+  signals?: Array<string>;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s: number;
   /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
@@ -3357,7 +3495,12 @@ export interface StreamConnect {
 }
 
 /** The `data` of a server-sent event. */
-export type StreamData = (Push | StreamConnect | StreamClose);
+export type StreamData = (Push | StreamConnect | StreamWatch | StreamError | StreamClose);
+
+/** Why the stream cannot open or watch. */
+export interface StreamError {
+  error: CommandError;
+}
 
 /** A ticket for an event stream. */
 export interface StreamTicket {
@@ -3365,6 +3508,11 @@ export interface StreamTicket {
   ticket: string;
   /** For how many milliseconds it can open a new stream. After that it can still reopen the same stream. */
   valid_ms: number;
+}
+
+/** The stream watches its room. */
+export interface StreamWatch {
+  watch: Watching;
 }
 
 /** A suspended user. */
@@ -3483,6 +3631,9 @@ export interface UnreadUser {
   user: string;
 }
 
+/** Why a watch has ended. */
+export type UnwatchReason = 'left' | 'banned' | 'closed' | 'deleted';
+
 /** A file that was uploaded. */
 export interface UploadedFile {
   /** Its size in bytes. */
@@ -3512,6 +3663,28 @@ export interface Version {
   content?: Content;
   /** The text. */
   text: string;
+}
+
+/** Begins to watch a room. */
+export interface Watch {
+  /** The seq up to which the client has the room already. The page then has only later events. */
+  after?: number;
+  /** Events on the page, 1 to 200; 50 if absent, or 200 with `after`. */
+  limit?: number;
+  /** The room. */
+  room: string;
+}
+
+/** What a watcher gets first. */
+export interface Watching {
+  /** Whether the caller may send the room's signals. */
+  may_signal: boolean;
+  /** Its newest events, as `history` returns them with `skip_members`. Pushes go on after its `through_seq`. */
+  page: Page;
+  /** The room. */
+  room: Room;
+  /** How many connections watch, as far as this node knows. The push `crowd` corrects it. */
+  watchers: number;
 }
 
 /** What a card about a web page shows. All texts are on one line. */
@@ -3689,6 +3862,8 @@ export interface Operations {
     request: {
       /** The room. */
       room: string;
+      /** Also deletes the messages that the user has sent to the room in the last so many milliseconds, up to a week. */
+      delete_messages_ms?: number;
       /** How long the ban lasts. If absent, it is permanent. */
       for_ms?: number;
       /** The reason, shown to people. */
@@ -3696,7 +3871,7 @@ export interface Operations {
       /** The user. */
       user: string;
     };
-    answer: Empty;
+    answer: BanOutcome;
   };
   /** Lists the users who are banned from a room. */
   bans: {
@@ -3908,6 +4083,20 @@ export interface Operations {
       with?: string;
     };
     answer: Room;
+  };
+  /** Creates a link that lets people watch an open room without an account. */
+  create_watch_link: {
+    request: {
+      /** The room. */
+      room: string;
+      /** Whether its guests may load the files of messages. */
+      files?: boolean;
+      /** How long the link is valid, up to ten years; a week if absent. */
+      for_ms?: number;
+      /** Whether its guests may send signals. */
+      signals?: boolean;
+    };
+    answer: LinkInfo;
   };
   /** Creates a webhook for a room. */
   create_webhook: {
@@ -4166,6 +4355,8 @@ export interface Operations {
       limit?: number;
       /** The room. */
       room: string;
+      /** Leaves out the events about who is in the room: `joined`, `left`, `invited`, `kicked`, `banned`, `unbanned`, `muted`, `unmuted`, `listening` and `watch_link_revoked`. One request looks at up to 2,000 events, so a page may be short or empty although there are more. Guests always read this way. */
+      skip_members?: boolean;
     };
     answer: Page;
   };
@@ -4431,14 +4622,15 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Lists the open rooms, which anybody may join, ordered by title. */
+  /** Lists the open rooms, which anybody may join. */
   open_rooms: {
     request: {
       /** Rooms on the page, 1 to 100; 50 if absent. */
       limit?: number;
       /** `next` of the previous page. */
       next?: string;
-      /** The first characters of the titles, in upper or lower case; all rooms if absent. */
+      order?: DirectoryOrder;
+      /** Each of its words must begin a word of the title, in upper or lower case; all rooms if absent. */
       search?: string;
     };
     answer: Rooms;
@@ -4704,6 +4896,16 @@ export interface Operations {
       /** The confirmed address of the account, in upper or lower case. */
       address: string;
       language?: Language;
+    };
+    answer: Empty;
+  };
+  /** Removes a member's nickname. Mute the member too, to prevent a new one. */
+  reset_nickname: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The user. */
+      user: string;
     };
     answer: Empty;
   };
@@ -4978,7 +5180,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Creates a group that no person owns, or returns the room with this `key`. */
+  /** Creates a group or an open room that no person owns, or returns the room with this `key`. */
   server_room: {
     request: {
       custom?: Custom;
@@ -4986,7 +5188,9 @@ export interface Operations {
       key?: string;
       /** Up to 99 users, who join at once. */
       members?: Array<string>;
-      /** The maximum number of members, up to `limits.room_places_max`; 100 if absent. */
+      /** Whether it is an open room, which anybody may join, instead of a group. */
+      open?: boolean;
+      /** The maximum number of members, up to `limits.room_places_max`. If absent, 100, or 100,000 in an open room. */
       places_max?: number;
       /** Its title. */
       title: string;
@@ -5161,6 +5365,16 @@ export interface Operations {
     };
     answer: MyWebhook;
   };
+  /** Sets or removes the caller's nickname in an open room. */
+  set_nickname: {
+    request: {
+      /** The room. */
+      room: string;
+      /** Up to 32 characters. An empty text removes it. */
+      nickname: string;
+    };
+    answer: Empty;
+  };
   /** Changes the caller's notification settings. */
   set_notification_settings: {
     request: {
@@ -5216,12 +5430,16 @@ export interface Operations {
       /** The room. */
       room: string;
       features?: FeaturesChange;
+      /** While this is true, only moderators and above can send, edit, react, vote or change their nickname. */
+      frozen?: boolean;
       /** Its new picture: an http(s) URL, or a name in a media store (`A-Z a-z 0-9 . _ -`), up to 512 bytes. An empty text removes it. */
       picture?: string;
       /** The maximum number of members, including invited users; up to `limits.room_places_max`. */
       places_max?: number;
       retention?: RetentionChange;
       rights?: RightsChange;
+      /** The kinds of signals that may be sent to an open room: up to 8 names of `a-z 0-9 _`, such as `heart`. */
+      signals?: Array<string>;
       /** Seconds between two messages of one member, up to a day; 0 turns slow mode off. */
       slow_mode_s?: number;
       /** Its new title. */
@@ -5269,6 +5487,18 @@ export interface Operations {
       invitation?: string;
     };
     answer: SignUpPolicyInfo;
+  };
+  /** Sends taps of one kind to an open room, such as hearts. */
+  signal: {
+    request: {
+      /** The room. */
+      room: string;
+      /** How many taps, 1 to 10; 1 if absent. */
+      count?: number;
+      /** One of the room's `signals`. */
+      kind: string;
+    };
+    answer: Empty;
   };
   /** Lists the staff of the cluster. */
   staff: {
@@ -5494,7 +5724,7 @@ export type OperationName = keyof Operations;
 
 /** What the server sends on its own. */
 export interface Pushes {
-  /** An event was logged in a room that the user has joined. Events of a room come in order of `seq`, without gaps. */
+  /** An event was logged in a room that the user has joined, or that the connection watches. Events of a room come in order of `seq`. */
   event: Event;
   /** The user was invited to a room, or joined one on another device. */
   room_added: Room;
@@ -5536,6 +5766,12 @@ export interface Pushes {
   shed: PushShedData;
   /** The length of a room's log. Clients read the events that were not pushed from `history`. */
   head: PushHeadData;
+  /** A watched room has events that watchers do not get. A client that has the room up to `after` or further now has it through `through`. */
+  skip: PushSkipData;
+  /** The crowd of a watched room, at most twice a second. */
+  crowd: PushCrowdData;
+  /** The server has ended a watch. */
+  unwatched: PushUnwatchedData;
   /** The number of members of a room, sent shortly after it changed. */
   size: PushSizeData;
   /** A cursor that covers all earlier pushes. The next connection resumes from there if this one breaks. */
@@ -5676,6 +5912,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   read_inbox: true,
   receipts: true,
   reports: true,
+  reset_nickname: true,
   restore: true,
   room: true,
   rooms: true,
@@ -5702,6 +5939,7 @@ export const REPEATABLE: Readonly<Record<string, true | string>> = {
   sessions: true,
   set_commands: true,
   set_my_webhook: true,
+  set_nickname: true,
   set_sections: true,
   sign_up_invitations: true,
   sign_up_policy: true,

@@ -33,6 +33,9 @@ const BODY_MS = 300_000;
 /** @internal The user of all server keys. */
 export const SERVER = '_server';
 
+/** @internal Whether it is the user of a watch link's code. */
+export const isGuest = (user: string): boolean => user.startsWith('_guest-');
+
 /** @internal The server has refused the token, or another tab has logged out. */
 export const SESSION_OVER = new Set(['logged_out', 'unauthenticated', 'suspended']);
 
@@ -45,6 +48,7 @@ type Online = Extract<ConnectionState, { state: 'online' }>;
  * - `applyToRoom`, `applyToMessage` and `withOwnVote` return an updated room or message.
  * - For a room that may be stale, store `mergeRoom(known, room)`. Never remove a room because a stale list lacks it.
  *   Fetch such a list until it is current, even after a resume that is `ok`.
+ * - `new WatchedRoom(client, room)` watches an open room, also if the token is the code of a watch link.
  * - `LiveTexts` keeps the texts of live messages up to date, and `new EventStore(client, options)` keeps events on the
  *   device.
  */
@@ -55,6 +59,8 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   protected readonly connection: ClientConnection;
   /** @internal */
   protected readonly calls: Calls;
+  /** @internal The rooms whose events are pushed, if not all. */
+  protected followed: readonly string[] | undefined;
   #typing: TypingNotices;
   #presses: Presses;
   #sender: Sender | null = null;
@@ -76,6 +82,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       urls: typeof urls === 'string' ? [urls] : urls,
       WebSocket,
       renewToken,
+      followed: () => this.followed,
       onState: (state) => this.#enter(state),
       onPush: (name, body) => {
         this.calls.plainWords.learn(body);
@@ -107,6 +114,11 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** @internal Aborts when the client is closed. */
   get session(): AbortSignal {
     return this.connection.session;
+  }
+
+  /** @internal The promise of the last `connect`. */
+  protected get ready(): Promise<void> {
+    return this.#ready.promise;
   }
 
   get state(): ConnectionState {
@@ -184,7 +196,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   async logOut(): Promise<void> {
     this.connection.endOthers();
     this.close();
-    const ended = this.connection.tokens.map((token) => endSession(this.url, token, this.settings.timeoutMs));
+    // A guest has no session.
+    const tokens = isGuest(this.#user) ? [] : this.connection.tokens;
+    const ended = tokens.map((token) => endSession(this.url, token, this.settings.timeoutMs));
     const cleared = clear(this.settings.storage, this.#user).catch((error: unknown) => {
       throw notCleared(error);
     });

@@ -1,10 +1,11 @@
 // The client: what most applications use. It adds rooms and timelines to the session.
 
 import type { OperationName, Operations, Pushes, UploadedFile } from './api.js';
-import { BaseClient, SERVER } from './base-client.js';
+import { BaseClient, isGuest, SERVER } from './base-client.js';
 import type { BaseClientEvents, Session } from './base-types.js';
 import type { CallOptions } from './connection/calls.js';
 import { unlessAborted } from './deferred.js';
+import { asMadangError, closed } from './errors.js';
 import type { ClientOptions } from './options.js';
 import { isPicked, type PickedFile, readPicked } from './picked-file.js';
 import type { MessageEvent } from './rooms/messages.js';
@@ -13,6 +14,7 @@ import { RoomSync, type RoomSyncEvents } from './rooms/room-sync.js';
 import type { Timeline } from './rooms/timeline.js';
 import { EventStore } from './store/event-store.js';
 import type { UploadOptions } from './upload.js';
+import { WatchedRoom, type WatchOptions } from './watch/watch.js';
 
 /** All pushes of docs/protocol.md, except those that the client itself turns into events and connections. */
 export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncEvents {}
@@ -21,6 +23,8 @@ export interface ClientEvents extends Omit<BaseClientEvents, 'event'>, RoomSyncE
 const HISTORY_PAGE = 50;
 /** For a client whose events only update its rooms and timelines. */
 const CATCH_UP_MAX = 1_000;
+/** The code of a link begins with the id of its room. */
+const ROOM_ID_CHARS = 26;
 const OF_LOGS = new Set<keyof ClientEvents>(['event', 'message', 'pressed']);
 
 export class Client extends BaseClient<ClientEvents> {
@@ -31,6 +35,7 @@ export class Client extends BaseClient<ClientEvents> {
   readonly #shed = new Map<string, string[]>();
   /** For each of the application's handlers of logged events, the function that removes it. */
   readonly #consumers = new Set<() => void>();
+  readonly #watches = new Map<string, WatchedRoom>();
 
   /** `urls` are addresses of one or more nodes: `https://chat.example.org`. The client learns of the others. */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
@@ -40,6 +45,8 @@ export class Client extends BaseClient<ClientEvents> {
     this.#sync = new RoomSync({
       store: this.store,
       isOnline: () => this.state.state === 'online',
+      isWatched: (room) => this.#watches.has(room),
+      isFollowed: (room) => this.#watches.has(room) || (this.followed?.includes(room) ?? true),
       call: this.calls.call,
       stream: (...given) => this.stream(...given),
       emit: (name, value, running) => this.emit(name, value as ClientEvents[typeof name], running),
@@ -102,6 +109,45 @@ export class Client extends BaseClient<ClientEvents> {
     return this.#sync.open(room);
   }
 
+  /**
+   * Watches an open room without joining it, and goes on after each break. Resolves with the newest messages. While a room
+   * is watched, another call gives the same watch.
+   */
+  async watch(room: string, options?: WatchOptions): Promise<WatchedRoom> {
+    if (this.state.state === 'closed') throw closed();
+    await this.ready;
+    const watch = this.#watches.get(room) ?? this.#beginWatch(room, options);
+    await watch.ready;
+    return watch;
+  }
+
+  /** Connects with the code of a watch link in place of a session, and watches the link's room. */
+  async watchAsGuest(code: string, options?: WatchOptions): Promise<WatchedRoom> {
+    await super.connect({ token: code });
+    return this.watch(code.slice(0, ROOM_ID_CHARS), options);
+  }
+
+  /**
+   * Gets the events of only these joined rooms, up to 100, also after a break; without `rooms`, of all again. The others
+   * stay current in `rooms`, some seconds late. Their events and timelines wait until they are followed again.
+   */
+  async follow(rooms?: readonly string[]): Promise<void> {
+    const before = this.followed;
+    const own = rooms && [...rooms];
+    this.followed = own;
+    this.#sync.followedChanged();
+    if (this.state.state === 'closed') return;
+    try {
+      await this.call('follow' as never, { rooms } as never);
+    } catch (error) {
+      // The next connection begins with the list.
+      if (asMadangError(error).name === 'offline') return;
+      if (this.followed === own) this.followed = before;
+      this.#sync.followedChanged();
+      throw error;
+    }
+  }
+
   /** @internal Whether it hears the events again that an earlier process has not finished. */
   get keepsPositions(): boolean {
     return this.settings.storage.readDelivered !== undefined;
@@ -128,13 +174,13 @@ export class Client extends BaseClient<ClientEvents> {
 
   /** @internal */
   protected override begin(user: string): void {
-    this.#sync.start(user);
+    this.#sync.start(isGuest(user) ? '' : user);
   }
 
   /** @internal */
   protected override synchronise(resume: Parameters<RoomSync['connected']>[0]): Promise<void> {
-    // A key is in no room, and may not ask for a list of them.
-    return this.user === SERVER ? Promise.resolve() : this.#sync.connected(resume);
+    // Keys and guests are in no room, and may not ask for a list of them.
+    return this.user === SERVER || isGuest(this.user) ? Promise.resolve() : this.#sync.connected(resume);
   }
 
   /** @internal */
@@ -159,6 +205,14 @@ export class Client extends BaseClient<ClientEvents> {
     this.#sync.hear(name as keyof Pushes, body as never);
     // These come out of the synchronisation, in order and without holes.
     if (name !== 'event') super.hear(name, body);
+  }
+
+  #beginWatch(room: string, options?: WatchOptions): WatchedRoom {
+    const watch = new WatchedRoom(this, room, options);
+    this.#watches.set(room, watch);
+    watch.on('end', () => this.#watches.delete(room));
+    watch.ready.catch(() => this.#watches.get(room) === watch && this.#watches.delete(room));
+    return watch;
   }
 
   #needsAllEvents(): boolean {

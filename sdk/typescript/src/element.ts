@@ -30,6 +30,8 @@ const TEXTS = {
   en: { title: 'Chat', close: 'Close', connecting: 'Connecting…', unread: ' unread' },
   ko: { title: '채팅', close: '닫기', connecting: '연결하는 중…', unread: '개 안 읽음' },
 };
+/** These attributes need another frame when they change. */
+const RESTARTING = ['server', 'button', 'live', 'code'];
 const COLORS = {
   accent: '#286f5e',
   onAccent: '#fff',
@@ -54,7 +56,7 @@ const withDefaults = <All extends object>(defaults: All, own: object | undefined
 
 const elementClass = (server: string): CustomElementConstructor =>
   class Chat extends HTMLElement implements MadangChatElement {
-    static observedAttributes = ['server', 'button', 'room', 'open', 'lang', 'theme', 'font', 'font-src'];
+    static observedAttributes = [...RESTARTING, 'room', 'open', 'lang', 'theme', 'font', 'font-src'];
     readonly #view = chatView(this);
     #holder = ++lastHolder;
     #frame: ChatFrame | undefined;
@@ -151,7 +153,7 @@ const elementClass = (server: string): CustomElementConstructor =>
     attributeChangedCallback(name: string, before: string | null, now: string | null) {
       if (before === now) return;
       if (name === 'server') this.#knownUrls = [];
-      if (name === 'server' || name === 'button') this.#restart();
+      if (RESTARTING.includes(name)) this.#restart();
       if (name === 'font-src') this.#sendFont();
       if (name === 'open') this.#emit('toggle', { open: this.open });
       this.#drawSoon();
@@ -195,11 +197,12 @@ const elementClass = (server: string): CustomElementConstructor =>
       const theme = this.getAttribute('theme') ?? 'light';
       const scheme = theme === 'auto' ? 'light dark' : theme;
       const font = this.getAttribute('font') ?? '';
+      const code = this.getAttribute('code');
       const isInline = !this.hasAttribute('button');
       const news = this.#unread + this.#threads;
       const count = news > 99 ? '99+' : news;
 
-      all.hidden = !this.#token || !this.isConnected;
+      all.hidden = !(this.#token || code) || !this.isConnected;
       all.style.colorScheme = scheme;
       all.style.fontFamily = font || 'system-ui';
       for (const [name, value] of Object.entries(colors)) all.style.setProperty(`--${name}`, value);
@@ -222,7 +225,10 @@ const elementClass = (server: string): CustomElementConstructor =>
       const isShown = isInline || this.open;
       const mayBegin = !!this.#begin && !room;
       const mustSend = unsent.waits(this.#holder);
-      frame?.tell({ settings: { room, isShown, language, scheme, font, colors, texts, mayBegin, mustSend } });
+      const isLive = !!code || this.hasAttribute('live');
+      frame?.tell({
+        settings: { room, isShown, language, scheme, font, colors, texts, mayBegin, mustSend, isLive, code },
+      });
       if (!status.hidden || !this.#sought) return;
       frame?.tell({ show: this.#sought });
       this.#sought = undefined;
@@ -291,7 +297,7 @@ const elementClass = (server: string): CustomElementConstructor =>
       // A token that comes late must not reach the next user's frame.
       const frame = this.#frame;
       try {
-        const token = await textOf(this.#token?.());
+        const token = (await textOf(this.#token ? this.#token() : null)) ?? this.getAttribute('code');
         frame?.tell({ token: token === null ? 'logged_out' : { token } });
       } catch (error) {
         frame?.tell({ token: 'later' });

@@ -41,20 +41,20 @@ export class MadangError extends Error {
     this.length = length;
     this.reason = reason ?? undefined;
   }
+}
 
-  /** @internal The error for another tab, where `new MadangError` makes it again. */
-  get fields(): ErrorFields {
-    const { name, message, code, temporary, retryAfterMs: retry_after_ms, length, reason } = this;
-    return {
-      name,
-      message,
-      code,
-      temporary,
-      retry_after_ms,
-      ...(length !== undefined && { length }),
-      ...(reason && { reason }),
-    };
-  }
+/** @internal The error for another tab, where `new MadangError` makes it again. As a method, a closed button would load it. */
+export function fieldsOf(error: MadangError): ErrorFields {
+  const { name, message, code, temporary, retryAfterMs: retry_after_ms, length, reason } = error;
+  return {
+    name,
+    message,
+    code,
+    temporary,
+    retry_after_ms,
+    ...(length !== undefined && { length }),
+    ...(reason && { reason }),
+  };
 }
 
 export const offline = () =>
@@ -63,7 +63,7 @@ export const offline = () =>
 /** `offline` before anything was sent: a repeat is harmless whatever was asked for. */
 export class NotSent extends MadangError {
   constructor() {
-    super(offline().fields);
+    super(fieldsOf(offline()));
   }
 }
 

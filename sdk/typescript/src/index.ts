@@ -34,5 +34,6 @@ export { indexedDbEvents } from './store/indexed-db.js';
 export type { EventStorage, EventTable } from './store/storage.js';
 export type { Streamed, StreamOptions } from './stream.js';
 export type { UploadOptions } from './upload.js';
+export { type WatchEvents, WatchedRoom, type WatchingClient, type WatchOptions } from './watch/watch.js';
 export { verifyPost, type WebhookPost } from './webhook.js';
 export { Assistant, type AssistantOptions } from './webhook-assistant.js';

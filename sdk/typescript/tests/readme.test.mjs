@@ -77,6 +77,16 @@ const CHECKS = {
     await until(() => timeline.messages[0].buttons === undefined);
   },
 
+  async Watching(_, { run, minji, jun }) {
+    const { room } = await jun.call('create_room', { kind: 'open', title: 'Stream' });
+    await jun.call('set_room', { room, features: { preview: true }, signals: ['heart'] });
+    await jun.send(room, 'hello');
+    const said = [];
+    await run({ client: minji, room, console: { log: (...words) => said.push(words.join(' ')) } });
+    await until(() => said.length === 3);
+    assert.deepEqual(said.sort(), ['1 hearts from 1', 'jun hello', '별빛 안녕']);
+  },
+
   async 'An assistant'(t, { run, url, room, minji }) {
     for (const name of ['helper', 'other']) {
       const { bot, session } = await botOf(t, url, minji, { name });

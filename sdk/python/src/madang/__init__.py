@@ -7,10 +7,12 @@ from .errors import MadangError
 from .events import Position
 from .stream import Ending, Streamed
 from .sync_client import SyncMadang
+from .watching import Crowd
 from .webhooks import WebhookPost, verify_post, verify_webhook
 
 __all__ = [
     "Assistant",
+    "Crowd",
     "Ending",
     "Madang",
     "MadangError",

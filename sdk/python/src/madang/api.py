@@ -32,6 +32,7 @@ AuditEntrySessionEnded = TypedDict("AuditEntrySessionEnded", {"act": Literal['se
 AuditEntrySuspended = TypedDict("AuditEntrySuspended", {"act": Literal['suspended'], "at_ms": int, "by": str, "reason": str, "room_title": NotRequired[str], "until_ms": int, "user": str})
 AuthenticatorSetup = TypedDict("AuthenticatorSetup", {"qr": list[str], "secret": str, "uri": str})
 BanInfo = TypedDict("BanInfo", {"at_ms": int, "by": str, "display_name": str, "reason": str, "until_ms": int, "user": str})
+BanOutcome = TypedDict("BanOutcome", {"deleted": NotRequired[int], "more": NotRequired[bool]})
 Bans = TypedDict("Bans", {"bans": "list[BanInfo]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 BlockInfo = TypedDict("BlockInfo", {"at_ms": int, "user": str})
 Blocks = TypedDict("Blocks", {"blocks": "list[BlockInfo]", "next": NotRequired[str]})
@@ -63,7 +64,7 @@ Edits = TypedDict("Edits", {"versions": "list[Version]"})
 Entry = TypedDict("Entry", {"at_ms": int, "change": NotRequired["ChangeOfAccount"], "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "reason_message": NotRequired["Event"], "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
 EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
-EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
+EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "frozen": NotRequired[bool], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "signals": NotRequired[list[str]], "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
 EventCommit = TypedDict("EventCommit", {"at_ms": int, "cid": str, "kind": Literal['commit'], "previous": int, "restart": NotRequired[bool], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventCreated = TypedDict("EventCreated", {"at_ms": int, "kind": Literal['created'], "room": str, "room_kind": "RoomKind", "seq": int, "subject": NotRequired[str], "title": str, "user": str})
 EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "thread": NotRequired[int], "thread_deleted": NotRequired[int], "user": str})
@@ -75,8 +76,9 @@ EventJoined = TypedDict("EventJoined", {"at_ms": int, "kind": Literal['joined'],
 EventKicked = TypedDict("EventKicked", {"at_ms": int, "kind": Literal['kicked'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventLeft = TypedDict("EventLeft", {"at_ms": int, "kind": Literal['left'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventListening = TypedDict("EventListening", {"at_ms": int, "kind": Literal['listening'], "name": str, "room": str, "seq": int, "subject": NotRequired[str], "user": str})
-EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "keep_unread": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "live_end_seq": NotRequired[int], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "seq": int, "server": NotRequired[bool], "stop_by": NotRequired[list[str]], "stopped_by": NotRequired[str], "subject": NotRequired[str], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
+EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "keep_unread": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "live_end_seq": NotRequired[int], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "sender": NotRequired["NameInRoom"], "seq": int, "server": NotRequired[bool], "stop_by": NotRequired[list[str]], "stopped_by": NotRequired[str], "subject": NotRequired[str], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
 EventMuted = TypedDict("EventMuted", {"at_ms": int, "kind": Literal['muted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
+EventNamed = TypedDict("EventNamed", {"at_ms": int, "kind": Literal['named'], "now": NotRequired["NameInRoom"], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventPinned = TypedDict("EventPinned", {"at_ms": int, "kind": Literal['pinned'], "on": bool, "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
 EventPollEnded = TypedDict("EventPollEnded", {"at_ms": int, "kind": Literal['poll_ended'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
 EventPressed = TypedDict("EventPressed", {"at_ms": int, "button": str, "kind": Literal['pressed'], "once": NotRequired[bool], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
@@ -88,6 +90,7 @@ EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['u
 EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventVoted = TypedDict("EventVoted", {"answers": NotRequired[list[int]], "at_ms": int, "counts": list[int], "kind": Literal['voted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str, "voters": int})
+EventWatchLinkRevoked = TypedDict("EventWatchLinkRevoked", {"at_ms": int, "kind": Literal['watch_link_revoked'], "link": str, "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 ExplainedNotification = TypedDict("ExplainedNotification", {"at_ms": int, "count": int, "devices": "list[SessionResult]", "outcome": "NotificationOutcome", "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "user": str})
 Features = TypedDict("Features", {"presence": bool, "preview": NotRequired[bool], "reactions": bool, "receipts": bool, "threads": bool, "typing": bool})
 FeaturesChange = TypedDict("FeaturesChange", {"presence": NotRequired[bool], "preview": NotRequired[bool], "reactions": NotRequired[bool], "receipts": NotRequired[bool], "threads": NotRequired[bool], "typing": NotRequired[bool]})
@@ -98,6 +101,7 @@ FollowedThreads = TypedDict("FollowedThreads", {"next": str | None, "partial": N
 Forwarded = TypedDict("Forwarded", {"at_ms": int, "room": str, "seq": int, "user": str})
 FoundEvent = TypedDict("FoundEvent", {"event": "Event", "marks": list[list[int]]})
 FoundMessages = TypedDict("FoundMessages", {"found": "list[FoundEvent]", "next": NotRequired[str], "partial": NotRequired[bool], "searched_for": NotRequired[str]})
+GuestRights = TypedDict("GuestRights", {"files": bool, "signals": bool})
 Inbox = TypedDict("Inbox", {"entries": "list[Entry]", "next": NotRequired[str], "stale": NotRequired[bool], "unread": int})
 InboxUnread = TypedDict("InboxUnread", {"unread": int})
 InspectedRoom = TypedDict("InspectedRoom", {"members": "list[SharedRoomMember]", "next": NotRequired[str], "room": "SharedRoom"})
@@ -106,22 +110,23 @@ Invitations = TypedDict("Invitations", {"invitations": "list[Invitation]", "part
 KeptMessages = TypedDict("KeptMessages", {"days": NotRequired[int], "messages": NotRequired[int]})
 LastDeviceResult = TypedDict("LastDeviceResult", {"at_ms": int, "detail": NotRequired[str], "result": "DeviceResult"})
 LinkCard = TypedDict("LinkCard", {"host": str, "members": int, "sign_up": bool, "title": str})
-LinkInfo = TypedDict("LinkInfo", {"by": str, "code": str, "created_ms": int, "link": str, "sign_up": NotRequired[bool], "until_ms": int, "uses": int, "uses_max": int | None})
+LinkInfo = TypedDict("LinkInfo", {"by": str, "code": str, "created_ms": int, "link": str, "sign_up": NotRequired[bool], "until_ms": int, "uses": int, "uses_max": int | None, "watch": NotRequired["GuestRights"]})
 Links = TypedDict("Links", {"links": "list[LinkInfo]"})
 LiveText = TypedDict("LiveText", {"length": int, "live": "LiveState", "text": str})
 LoggedCommit = TypedDict("LoggedCommit", {"commit": NotRequired[str], "roster": dict[str, list[str]], "welcome": NotRequired[str]})
 LoggedIn = TypedDict("LoggedIn", {"device_key": NotRequired[str], "nodes": list[str], "session": str, "token": str, "user": str})
 LoginProvider = TypedDict("LoginProvider", {"label": str, "url": str})
 MailTested = TypedDict("MailTested", {"accepted": bool, "reply": str})
-Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
+Member = TypedDict("Member", {"bot": NotRequired[bool], "display_name": str, "muted_until_ms": NotRequired[int], "nickname": NotRequired[str], "online": bool, "picture": NotRequired[str], "presence": "State", "role": "Role", "state": "MemberState", "user": str})
 Members = TypedDict("Members", {"members": "list[Member]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequired[list[str]]})
 MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]})
-My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "notify_all": NotRequired[bool], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
+My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "nickname": NotRequired[str], "notify": NotRequired["RoomNotify"], "notify_all": NotRequired[bool], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
 MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool, "pending": NotRequired[str]})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
 MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "reports": NotRequired[bool], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "unread_after_ms": NotRequired[int], "url": str, "why": NotRequired[str]})
+NameInRoom = TypedDict("NameInRoom", {"name": str, "nickname": NotRequired[bool], "role": NotRequired["Role"]})
 NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
@@ -133,7 +138,7 @@ OfferedCommand = TypedDict("OfferedCommand", {"bot": str, "description": str, "n
 OwnCommand = TypedDict("OwnCommand", {"description": str, "name": str, "usage": NotRequired[str]})
 OwnCommands = TypedDict("OwnCommands", {"commands": "list[OwnCommand]"})
 OwnSecretDevice = TypedDict("OwnSecretDevice", {"batch": int, "key": NotRequired[str], "packages": int, "person_since_ms": NotRequired[int]})
-Page = TypedDict("Page", {"cached": NotRequired[bool], "events": "list[Event]", "more": bool, "stale": NotRequired[bool]})
+Page = TypedDict("Page", {"cached": NotRequired[bool], "events": "list[Event]", "from_seq": NotRequired[int], "more": bool, "stale": NotRequired[bool], "through_seq": NotRequired[int]})
 People = TypedDict("People", {"next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Person]"})
 Person = TypedDict("Person", {"bot": NotRequired[bool], "display_name": str, "picture": NotRequired[str], "user": str})
 PinnedMessage = TypedDict("PinnedMessage", {"at_ms": int, "event": "Event", "user": str})
@@ -167,7 +172,7 @@ Reports = TypedDict("Reports", {"next": NotRequired[str], "reports": "list[Repor
 RetentionChange = TypedDict("RetentionChange", {"days": NotRequired[int], "messages": NotRequired[int]})
 Rights = TypedDict("Rights", {"delete_others": "Role", "describe": "Role", "invite": "Role", "mention_room": "Role", "pin": "Role", "send": "Role"})
 RightsChange = TypedDict("RightsChange", {"delete_others": NotRequired["Role"], "describe": NotRequired["Role"], "invite": NotRequired["Role"], "mention_room": NotRequired["Role"], "pin": NotRequired["Role"], "send": NotRequired["Role"]})
-Room = TypedDict("Room", {"archived": bool, "created_ms": int, "custom": NotRequired["Custom"], "default_title": NotRequired[str], "features": "Features", "key": NotRequired[str], "kind": "RoomKind", "last": "Event | None", "last_in_room": NotRequired["Event"], "last_seq": int, "members": int, "my": "My | None", "own_retention": NotRequired["KeptMessages"], "peer": NotRequired["Profile"], "picture": str, "picture_path": NotRequired[str], "places_max": int, "retention": NotRequired["KeptMessages"], "rights": "Rights", "room": str, "secret": NotRequired[bool], "slow_mode_s": int, "stale": NotRequired[bool], "title": str, "topic": str})
+Room = TypedDict("Room", {"archived": bool, "created_ms": int, "custom": NotRequired["Custom"], "default_title": NotRequired[str], "features": "Features", "frozen": NotRequired[bool], "key": NotRequired[str], "kind": "RoomKind", "last": "Event | None", "last_in_room": NotRequired["Event"], "last_seq": int, "members": int, "my": "My | None", "own_retention": NotRequired["KeptMessages"], "peer": NotRequired["Profile"], "picture": str, "picture_path": NotRequired[str], "places_max": int, "retention": NotRequired["KeptMessages"], "rights": "Rights", "room": str, "secret": NotRequired[bool], "signals": NotRequired[list[str]], "slow_mode_s": int, "stale": NotRequired[bool], "title": str, "topic": str})
 RoomCommands = TypedDict("RoomCommands", {"commands": "list[OfferedCommand]", "more": NotRequired[bool]})
 RoomEventsPost = TypedDict("RoomEventsPost", {"data": "RoomEventsPostData", "type": Literal['room.events']})
 RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "webhook": str})
@@ -226,10 +231,10 @@ ButtonStyle: TypeAlias = Literal['primary', 'danger']
 Content: TypeAlias = ContentImage | ContentVoice | ContentFile | ContentSystem | ContentOpaque | ContentPoll
 LiveState: TypeAlias = Literal['writing', 'finished', 'stopped', 'abandoned', 'failed']
 Role: TypeAlias = Literal['owner', 'admin', 'moderator', 'member']
-Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
+Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCommit | EventDevices | EventSecretChange | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventNamed | EventWatchLinkRevoked | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
 RoomNotify: TypeAlias = Literal['all', 'mentions', 'nothing']
 MemberState: TypeAlias = Literal['joined', 'invited']
-Permission: TypeAlias = Literal['find_people', 'create_rooms', 'rename', 'leave_rooms', 'create_bots', 'delete_account', 'set_picture', 'set_status', 'edit_messages', 'delete_messages', 'upload_files']
+Permission: TypeAlias = Literal['find_people', 'find_rooms', 'create_rooms', 'rename', 'leave_rooms', 'create_bots', 'delete_account', 'set_picture', 'set_status', 'edit_messages', 'delete_messages', 'upload_files']
 AuditActor: TypeAlias = Literal['staff', 'keys']
 ReportState: TypeAlias = Literal['open', 'taken', 'resolved', 'dismissed']
 RoomDeed: TypeAlias = Literal['kicked', 'role', 'banned', 'unbanned', 'muted', 'unmuted', 'archived', 'unarchived', 'deleted', 'message_deleted', 'configured', 'link_revoked', 'webhook_added', 'webhook_removed', 'default_set', 'default_unset', 'sign_up_link_made']
@@ -247,6 +252,7 @@ WebhookState: TypeAlias = Literal['working', 'failing', 'off']
 DeviceType: TypeAlias = Literal['page', 'web', 'fcm', 'apns', 'webhook']
 AccountNotify: TypeAlias = Literal['default', 'all', 'groups', 'mentions', 'nothing']
 Shows: TypeAlias = Literal['all', 'sender', 'nothing']
+DirectoryOrder: TypeAlias = Literal['title', 'largest', 'busiest']
 PageLayout: TypeAlias = Literal['bubbles', 'flat']
 SecondFactorPolicy: TypeAlias = Literal['optional', 'staff', 'everybody']
 SignUpBy: TypeAlias = Literal['open', 'invited', 'closed']
@@ -260,7 +266,7 @@ StateAsked: TypeAlias = Literal['online', 'idle', 'invisible', 'visible']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
 
-REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "follow_thread", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_notifications", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unfollow_thread", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
+REPEATABLE = frozenset({"account", "accounts", "all_rooms", "append", "archive", "ask_to_stop", "audit", "bans", "blocks", "bot_tokens", "bots", "check_password", "commands", "commit", "contacts", "default_rooms", "delete", "delete_my_webhook", "edits", "end_poll", "file_addresses", "find_users", "finish", "first_admin", "focus", "follow_thread", "forward", "history", "inbox", "inspect_room", "invitations", "link_card", "links", "listeners", "live_text", "mail", "mark_read", "mark_received", "mark_unread", "me", "members", "mentions", "my_webhook", "nodes", "notification_settings", "notification_shown", "open_rooms", "people", "pin", "pins", "poll_votes", "presence", "press", "preview_link", "privacy", "profile", "publish_key_packages", "react", "reactions", "read_inbox", "receipts", "reports", "reset_nickname", "restore", "room", "rooms", "save_message", "saved_messages", "search", "second_factor", "secret_commit", "secret_device", "secret_room", "secret_send", "sections", "send", "server_add_member", "server_delete_user", "server_keys", "server_notifications", "server_remove_member", "server_rooms", "server_send", "server_set_room", "server_user", "sessions", "set_commands", "set_my_webhook", "set_nickname", "set_sections", "sign_up_invitations", "sign_up_policy", "staff", "stream_ticket", "suspensions", "thread", "threads", "tunables", "unarchive", "unfollow_thread", "unread", "unsave_message", "vote", "web_preview", "webhooks"})
 """The operations that are safe to retry."""
 REPEATABLE_WITH = {"create_bot_token": "secret", "edit": "cid", "server_room": "key"}
 """These are safe to retry if the request has that field."""
@@ -312,7 +318,7 @@ class Calls(ABC):
         """Returns a page of the audit log, newest first."""
         return await self._call("audit", "GET", "/v1/audit", locals())
 
-    async def ban(self, room: str, *, user: str, for_ms: int | None = None, reason: str | None = None) -> Empty:
+    async def ban(self, room: str, *, user: str, delete_messages_ms: int | None = None, for_ms: int | None = None, reason: str | None = None) -> BanOutcome:
         """Bans a user from a room, whether or not the user is a member."""
         return await self._call("ban", "POST", "/v1/rooms/{room}/bans", locals())
 
@@ -395,6 +401,10 @@ class Calls(ABC):
     async def create_room(self, *, kind: RoomKind, members: list[str] | None = None, secret: bool | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
         """Creates a room, or returns the existing direct room of two users."""
         return await self._call("create_room", "POST", "/v1/rooms", locals())
+
+    async def create_watch_link(self, room: str, *, files: bool | None = None, for_ms: int | None = None, signals: bool | None = None) -> LinkInfo:
+        """Creates a link that lets people watch an open room without an account."""
+        return await self._call("create_watch_link", "POST", "/v1/rooms/{room}/watch-links", locals())
 
     async def create_webhook(self, room: str, *, name: str, address: str | None = None, bot: str | None = None) -> NewWebhook:
         """Creates a webhook for a room."""
@@ -492,7 +502,7 @@ class Calls(ABC):
         """Forwards a text or media message from a room that the caller has joined."""
         return await self._call("forward", "POST", "/v1/rooms/{room}/forwards", locals())
 
-    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None) -> Page:
+    async def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None, skip_members: bool | None = None) -> Page:
         """Returns a page of a room's events, oldest first."""
         return await self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
@@ -612,8 +622,8 @@ class Calls(ABC):
         """Reports that this device has shown a notification itself, so that its push service does not deliver it again."""
         return await self._call("notification_shown", "POST", "/v1/me/notifications/shown", locals())
 
-    async def open_rooms(self, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> Rooms:
-        """Lists the open rooms, which anybody may join, ordered by title."""
+    async def open_rooms(self, *, limit: int | None = None, next: str | None = None, order: DirectoryOrder | None = None, search: str | None = None) -> Rooms:
+        """Lists the open rooms, which anybody may join."""
         return await self._call("open_rooms", "GET", "/v1/open-rooms", locals())
 
     async def people(self, *, limit: int | None = None, next: str | None = None) -> People:
@@ -724,6 +734,10 @@ class Calls(ABC):
         """Sends a reset link to a mail address, if an account has confirmed it."""
         return await self._call("request_reset", "POST", "/v1/reset-links/request", locals())
 
+    async def reset_nickname(self, room: str, user: str) -> Empty:
+        """Removes a member's nickname. Mute the member too, to prevent a new one."""
+        return await self._call("reset_nickname", "DELETE", "/v1/rooms/{room}/nicknames/{user}", locals())
+
     async def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
         """Sets a new password with a reset link, ends all sessions, and logs in."""
         return await self._call("reset_password", "POST", "/v1/reset-links/use", locals())
@@ -828,8 +842,8 @@ class Calls(ABC):
         """Removes a member from a room, with the same effects as a kick."""
         return await self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
 
-    async def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
-        """Creates a group that no person owns, or returns the room with this `key`."""
+    async def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, open: bool | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
+        """Creates a group or an open room that no person owns, or returns the room with this `key`."""
         return await self._call("server_room", "POST", "/v1/server/rooms", locals())
 
     async def server_rooms(self, *, after: str | None = None, field: str | None = None, limit: int | None = None, value: str | None = None) -> Rooms:
@@ -880,6 +894,10 @@ class Calls(ABC):
         """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
         return await self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
 
+    async def set_nickname(self, room: str, *, nickname: str) -> Empty:
+        """Sets or removes the caller's nickname in an open room."""
+        return await self._call("set_nickname", "PUT", "/v1/rooms/{room}/nickname", locals())
+
     async def set_notification_settings(self, *, notify: AccountNotify | None = None, paused_for_ms: int | None = None, quiet_hours: QuietHoursAsked | None = None, show: Shows | None = None) -> NotificationSettings:
         """Changes the caller's notification settings."""
         return await self._call("set_notification_settings", "PATCH", "/v1/me/notifications", locals())
@@ -900,7 +918,7 @@ class Calls(ABC):
         """Changes a member's role."""
         return await self._call("set_role", "POST", "/v1/rooms/{room}/role", locals())
 
-    async def set_room(self, room: str, *, features: FeaturesChange | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
+    async def set_room(self, room: str, *, features: FeaturesChange | None = None, frozen: bool | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, signals: list[str] | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
         """Changes a room's title, topic, picture or settings."""
         return await self._call("set_room", "PATCH", "/v1/rooms/{room}", locals())
 
@@ -919,6 +937,10 @@ class Calls(ABC):
     async def sign_up_policy(self, *, invitation: str | None = None) -> SignUpPolicyInfo:
         """Returns who may sign up here, and checks an invitation."""
         return await self._call("sign_up_policy", "GET", "/v1/sign-up", locals())
+
+    async def signal(self, room: str, *, kind: str, count: int | None = None) -> Empty:
+        """Sends taps of one kind to an open room, such as hearts."""
+        return await self._call("signal", "POST", "/v1/rooms/{room}/signals", locals())
 
     async def staff(self) -> Staff:
         """Lists the staff of the cluster."""
@@ -1059,7 +1081,7 @@ class SyncCalls(ABC):
         """Returns a page of the audit log, newest first."""
         return self._call("audit", "GET", "/v1/audit", locals())
 
-    def ban(self, room: str, *, user: str, for_ms: int | None = None, reason: str | None = None) -> Empty:
+    def ban(self, room: str, *, user: str, delete_messages_ms: int | None = None, for_ms: int | None = None, reason: str | None = None) -> BanOutcome:
         """Bans a user from a room, whether or not the user is a member."""
         return self._call("ban", "POST", "/v1/rooms/{room}/bans", locals())
 
@@ -1142,6 +1164,10 @@ class SyncCalls(ABC):
     def create_room(self, *, kind: RoomKind, members: list[str] | None = None, secret: bool | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
         """Creates a room, or returns the existing direct room of two users."""
         return self._call("create_room", "POST", "/v1/rooms", locals())
+
+    def create_watch_link(self, room: str, *, files: bool | None = None, for_ms: int | None = None, signals: bool | None = None) -> LinkInfo:
+        """Creates a link that lets people watch an open room without an account."""
+        return self._call("create_watch_link", "POST", "/v1/rooms/{room}/watch-links", locals())
 
     def create_webhook(self, room: str, *, name: str, address: str | None = None, bot: str | None = None) -> NewWebhook:
         """Creates a webhook for a room."""
@@ -1239,7 +1265,7 @@ class SyncCalls(ABC):
         """Forwards a text or media message from a room that the caller has joined."""
         return self._call("forward", "POST", "/v1/rooms/{room}/forwards", locals())
 
-    def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None) -> Page:
+    def history(self, room: str, *, after: int | None = None, around: int | None = None, before: int | None = None, cached: bool | None = None, from_ms: int | None = None, limit: int | None = None, skip_members: bool | None = None) -> Page:
         """Returns a page of a room's events, oldest first."""
         return self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
@@ -1359,8 +1385,8 @@ class SyncCalls(ABC):
         """Reports that this device has shown a notification itself, so that its push service does not deliver it again."""
         return self._call("notification_shown", "POST", "/v1/me/notifications/shown", locals())
 
-    def open_rooms(self, *, limit: int | None = None, next: str | None = None, search: str | None = None) -> Rooms:
-        """Lists the open rooms, which anybody may join, ordered by title."""
+    def open_rooms(self, *, limit: int | None = None, next: str | None = None, order: DirectoryOrder | None = None, search: str | None = None) -> Rooms:
+        """Lists the open rooms, which anybody may join."""
         return self._call("open_rooms", "GET", "/v1/open-rooms", locals())
 
     def people(self, *, limit: int | None = None, next: str | None = None) -> People:
@@ -1471,6 +1497,10 @@ class SyncCalls(ABC):
         """Sends a reset link to a mail address, if an account has confirmed it."""
         return self._call("request_reset", "POST", "/v1/reset-links/request", locals())
 
+    def reset_nickname(self, room: str, user: str) -> Empty:
+        """Removes a member's nickname. Mute the member too, to prevent a new one."""
+        return self._call("reset_nickname", "DELETE", "/v1/rooms/{room}/nicknames/{user}", locals())
+
     def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
         """Sets a new password with a reset link, ends all sessions, and logs in."""
         return self._call("reset_password", "POST", "/v1/reset-links/use", locals())
@@ -1575,8 +1605,8 @@ class SyncCalls(ABC):
         """Removes a member from a room, with the same effects as a kick."""
         return self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
 
-    def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
-        """Creates a group that no person owns, or returns the room with this `key`."""
+    def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, open: bool | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
+        """Creates a group or an open room that no person owns, or returns the room with this `key`."""
         return self._call("server_room", "POST", "/v1/server/rooms", locals())
 
     def server_rooms(self, *, after: str | None = None, field: str | None = None, limit: int | None = None, value: str | None = None) -> Rooms:
@@ -1627,6 +1657,10 @@ class SyncCalls(ABC):
         """Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key."""
         return self._call("set_my_webhook", "POST", "/v1/me/webhook", locals())
 
+    def set_nickname(self, room: str, *, nickname: str) -> Empty:
+        """Sets or removes the caller's nickname in an open room."""
+        return self._call("set_nickname", "PUT", "/v1/rooms/{room}/nickname", locals())
+
     def set_notification_settings(self, *, notify: AccountNotify | None = None, paused_for_ms: int | None = None, quiet_hours: QuietHoursAsked | None = None, show: Shows | None = None) -> NotificationSettings:
         """Changes the caller's notification settings."""
         return self._call("set_notification_settings", "PATCH", "/v1/me/notifications", locals())
@@ -1647,7 +1681,7 @@ class SyncCalls(ABC):
         """Changes a member's role."""
         return self._call("set_role", "POST", "/v1/rooms/{room}/role", locals())
 
-    def set_room(self, room: str, *, features: FeaturesChange | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
+    def set_room(self, room: str, *, features: FeaturesChange | None = None, frozen: bool | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, signals: list[str] | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
         """Changes a room's title, topic, picture or settings."""
         return self._call("set_room", "PATCH", "/v1/rooms/{room}", locals())
 
@@ -1666,6 +1700,10 @@ class SyncCalls(ABC):
     def sign_up_policy(self, *, invitation: str | None = None) -> SignUpPolicyInfo:
         """Returns who may sign up here, and checks an invitation."""
         return self._call("sign_up_policy", "GET", "/v1/sign-up", locals())
+
+    def signal(self, room: str, *, kind: str, count: int | None = None) -> Empty:
+        """Sends taps of one kind to an open room, such as hearts."""
+        return self._call("signal", "POST", "/v1/rooms/{room}/signals", locals())
 
     def staff(self) -> Staff:
         """Lists the staff of the cluster."""

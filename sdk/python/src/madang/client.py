@@ -16,6 +16,7 @@ from .events import Listener, Position, frames
 from .paging import turn_page
 from .stream import Streamed, StreamOptions, Writer
 from .transport import PATIENCE_S, Transport, parse
+from .watching import Crowd, Watcher
 
 P = ParamSpec("P")
 PageT = TypeVar("PageT", bound=Mapping[str, object])
@@ -130,6 +131,16 @@ class Madang(Calls):
         """
         return Listener(self, self._transport, position or Position(), self.online, save).events()
 
+    def watch(
+        self, room: str, *, after: int | None = None, on_crowd: Callable[[Crowd], None] | None = None
+    ) -> AsyncGenerator[Event]:
+        """The events of an open room, each once and in order: its newest page, or all `after` a seq, and then new ones.
+
+        The `token` may be the code of a watch link. It reconnects until the watch ends, and then raises `banned`,
+        `closed`, `deleted` or the error of the token. `on_crowd` is called while the loop waits for an event.
+        """
+        return Watcher(self, self._transport, room, after, on_crowd).events()
+
     async def stream(
         self, room: str, texts: AsyncIterable[str], *, cid: str | None = None, **options: Unpack[StreamOptions]
     ) -> Streamed:
@@ -169,7 +180,7 @@ class Madang(Calls):
         """Only a connection is told the limits. A bot without the scope `read`, or with too many rooms, has none."""
 
         async def connect(url: str) -> None:
-            async with frames(self._transport, url, None) as received:
+            async with frames(self._transport, url, {}) as received:
                 while "connect" not in await anext(received):
                     pass
 

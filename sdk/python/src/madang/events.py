@@ -38,8 +38,13 @@ class Position:
 
 
 @asynccontextmanager
-async def frames(transport: Transport, url: str, cursor: str | None) -> AsyncIterator[AsyncIterator[dict[str, Any]]]:
-    """The pushes and pings of one connection, and the response to its `connect`. They end with a `MadangError`."""
+async def frames(
+    transport: Transport, url: str, connect: dict[str, Any], then: dict[str, Any] | None = None
+) -> AsyncIterator[AsyncIterator[dict[str, Any]]]:
+    """The pushes, pings and responses of one connection. They end with a `MadangError`.
+
+    `connect` has the fields of that command besides the token, and the command `then` follows its response.
+    """
     session, proxy = await transport.session(), transport.proxy_for(url)
     try:
         async with asyncio.timeout(SILENCE_S):
@@ -53,18 +58,19 @@ async def frames(transport: Transport, url: str, cursor: str | None) -> AsyncIte
         raise refusal from error
     except (aiohttp.ClientError, TimeoutError) as error:
         raise unreachable(url, error) from error
-    async with socket, aclosing(_read(transport, socket, cursor)) as received:
+    async with socket, aclosing(_read(transport, socket, connect, then)) as received:
         yield received
 
 
 async def _read(
-    transport: Transport, socket: aiohttp.ClientWebSocketResponse[bool], cursor: str | None
+    transport: Transport,
+    socket: aiohttp.ClientWebSocketResponse[bool],
+    connect: dict[str, Any],
+    then: dict[str, Any] | None,
 ) -> AsyncGenerator[dict[str, Any]]:
     silence_s: float = SILENCE_S
     try:
-        await socket.send_json(
-            {"id": 1, "connect": {"token": transport.credential} | ({"cursor": cursor} if cursor else {})}
-        )
+        await socket.send_json({"id": 1, "connect": {"token": transport.credential} | connect})
         while (message := await socket.receive(silence_s)).type is aiohttp.WSMsgType.TEXT:
             # `splitlines` would also split at U+2028 inside a text.
             for frame in map(json.loads, filter(None, message.data.split("\n"))):
@@ -76,6 +82,8 @@ async def _read(
                     silence_s = connected["ping_ms"] / 1000 + SILENCE_S
                     transport.text_bytes_max = connected["limits"]["text_bytes_max"]
                     transport.addresses.recommend(connected["nodes"])
+                    if then:
+                        await socket.send_json({"id": 2} | then)
                 elif drain := frame.get("drain"):
                     transport.addresses.redirect(drain["nodes"])
                     raise MadangError("draining", "the node is stopping", True, drain["reconnect_after_ms"])
@@ -86,6 +94,16 @@ async def _read(
     code = message.data if message.type is aiohttp.WSMsgType.CLOSE else 1006
     is_final = 3500 <= code < 4000 or 4500 <= code < 5000
     raise MadangError(CLOSE_NAMES.get(code, "closed"), f"the connection was closed with code {code}", not is_final)
+
+
+def pause_before_reconnect(transport: Transport, url: str, error: MadangError, failures: int) -> float:
+    """Chooses the next node after a connection has ended, and returns the seconds to wait. Raises a lasting error."""
+    if not error.temporary:
+        raise error
+    log.log(logging.WARNING if failures else logging.INFO, "connecting again after %s", error)
+    if error.name != "draining":
+        transport.addresses.give_up(url)
+    return pause_after(error, failures)
 
 
 class Listener:
@@ -113,20 +131,16 @@ class Listener:
     async def events(self) -> AsyncGenerator[Event]:
         while True:
             url = self._transport.addresses.current
+            cursor = self._position.cursor
             try:
-                async with frames(self._transport, url, self._position.cursor) as received:
+                async with frames(self._transport, url, {"cursor": cursor} if cursor else {}) as received:
                     async for event in self._events_of(received):
                         yield event
                         self._position.seqs[event["room"]] = event["seq"]
                         self._position.times_ms[event["room"]] = event["at_ms"]
                         self._save(self._position)
             except MadangError as error:
-                if not error.temporary:
-                    raise
-                log.log(logging.WARNING if self._failures else logging.INFO, "connecting again after %s", error)
-                if error.name != "draining":
-                    self._transport.addresses.give_up(url)
-                pause_s = pause_after(error, self._failures)
+                pause_s = pause_before_reconnect(self._transport, url, error, self._failures)
             finally:
                 self._online.clear()
             self._failures += 1
@@ -134,6 +148,7 @@ class Listener:
 
     async def _events_of(self, received: AsyncIterator[dict[str, Any]]) -> AsyncIterator[Event]:
         position, cursor, catch_up_at = self._position, self._position.cursor, 0.0
+        heads: dict[str, int] = {}
         async for frame in received:
             if event := frame.get("event"):
                 known = position.seqs.get(event["room"], event["seq"] - 1)
@@ -143,20 +158,23 @@ class Listener:
                 if event["seq"] > position.seqs.get(event["room"], 0):
                     yield event
             elif head := frame.get("head"):
-                async for missed in self._missed(head["room"], head["last_seq"]):
-                    yield missed
+                heads[head["room"]] = head["last_seq"]
             elif removed := frame.get("room_removed"):
                 self._forget(removed["room"])
             elif connected := frame.get("connect"):
                 self._begin(connected)
                 cursor = connected["cursor"]
             cursor = frame.get("cursor", cursor)
+            # The heads of a resume wait for the response to `connect`, which says who the bot is.
+            while heads and self._online.is_set():
+                async for missed in self._missed(*heads.popitem()):
+                    yield missed
             if self._behind and self._online.is_set() and time.monotonic() >= catch_up_at:
                 async for missed in self._catch_up():
                     yield missed
                 catch_up_at = time.monotonic() + CATCH_UP_AGAIN_S
             # After `limited` or `reset`, a new cursor also covers what has not been fetched yet.
-            if not self._behind and position.cursor != cursor:
+            if not self._behind and not heads and position.cursor != cursor:
                 position.cursor = cursor
                 self._save(position)
 

@@ -12,10 +12,14 @@ def turn_page(call: Callable[..., object], fields: dict[str, Any], page: Mapping
         return True
     if not page.get("more"):
         return False
-    if not (events := page.get("events")):
-        raise TypeError(f"the rest of {getattr(call, '__name__', 'this list')} cannot be read in pages")
     is_forward = fields.get("after") is not None or fields.get("from_ms") is not None
+    # With `skip_members` a page stands for more of the log than its events, and may have none.
+    edge = page.get("through_seq" if is_forward else "from_seq")
+    if edge is None and (events := page.get("events")):
+        edge = events[-1 if is_forward else 0]["seq"]
+    if edge is None:
+        raise TypeError(f"the rest of {getattr(call, '__name__', 'this list')} cannot be read in pages")
     for name in ("around", "from_ms", "cached"):
         fields.pop(name, None)
-    fields.update({"after": events[-1]["seq"]} if is_forward else {"before": events[0]["seq"]})
+    fields["after" if is_forward else "before"] = edge
     return True

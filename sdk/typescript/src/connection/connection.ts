@@ -38,6 +38,8 @@ export interface ConnectionOptions {
   urls: readonly string[];
   WebSocket: WebSocketClass;
   renewToken: RenewToken | undefined;
+  /** The rooms whose events are pushed, if not all. */
+  followed?(): readonly string[] | undefined;
   onState(state: ConnectionState): void;
   onPush(name: string, body: unknown): void;
   /** All that was pushed before can be left out after a break. */
@@ -233,7 +235,7 @@ export class Connection {
   }
 
   async #connect(socket: Socket, repeats = 0): Promise<void> {
-    const request = { token: this.#token, ...(this.#cursor !== undefined && { cursor: this.#cursor }) };
+    const request = { token: this.#token, cursor: this.#cursor, follow: this.#options.followed?.() };
     try {
       const answer = (await socket.command('connect', request, RESUME_MS)) as Connected;
       if (socket === this.#socket) this.#connected(socket, answer);

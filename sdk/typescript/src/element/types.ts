@@ -29,7 +29,9 @@ export type ChatTexts = Partial<
     | 'noAccess'
     | 'pickRoom'
     | 'greeting'
-    | 'begin',
+    | 'begin'
+    | 'guest'
+    | 'ended',
     string
   >
 >;
@@ -70,6 +72,10 @@ export interface FrameSettings {
   mayBegin?: boolean;
   /** Messages wait, so a closed button loads the chat too. */
   mustSend?: boolean;
+  /** It shows the live chat of one open room. */
+  isLive?: boolean;
+  /** That of a watch link. It comes as the token while there is no user. */
+  code?: string | null;
 }
 
 /** @internal What a user has written in one room, and no node has yet. Frames add fields of their own. */

@@ -3,7 +3,7 @@
 import type { Operations } from '../api.js';
 import { reconnectDelayMs } from '../connection/reconnect.js';
 import { Deferred } from '../deferred.js';
-import { asMadangError, closed, type ErrorFields, MadangError, reportBug } from '../errors.js';
+import { asMadangError, closed, type ErrorFields, fieldsOf, MadangError, reportBug } from '../errors.js';
 import { canShareTabs, TabGroup } from '../tabs/tab-group.js';
 import { keyOf, Outbox, type UnsentMessage } from './outbox.js';
 import type { OutboxStorage } from './storage.js';
@@ -133,7 +133,7 @@ export class Sender {
     try {
       await this.#options.storage.add(this.#user, message);
     } catch (error) {
-      return this.#settle({ room: message.room, cid: message.cid, refused: notStored(error).fields });
+      return this.#settle({ room: message.room, cid: message.cid, refused: fieldsOf(notStored(error)) });
     }
     if (this.#leads) {
       await this.#loaded;
@@ -234,7 +234,7 @@ export class Sender {
 
   #fail(message: UnsentMessage, error: MadangError): void {
     if (!this.#waiting.has(keyOf(message))) this.#options.onFailure({ message, error });
-    this.#finish(message, { room: message.room, cid: message.cid, refused: error.fields });
+    this.#finish(message, { room: message.room, cid: message.cid, refused: fieldsOf(error) });
   }
 
   #finish(message: UnsentMessage, notice: Outcome): void {

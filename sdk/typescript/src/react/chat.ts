@@ -9,12 +9,16 @@ type Handlers = { [Name in keyof ChatEvents as `on${Capitalize<Name>}`]?: (detai
 export interface MadangChatProps extends Handlers {
   server: string | readonly string[];
   /** Any name of who is logged in, or null for nobody. When it changes, everything of the user before is discarded. */
-  user: string | null | undefined;
-  /** It may be a new function at each render. */
-  token: ChatToken;
+  user?: string | null | undefined;
+  /** It may be a new function at each render. A live chat with a `code` needs none. */
+  token?: ChatToken | undefined;
   /** With it, a `user` of null is a visitor: `token` is called for her too. */
   begin?: ChatBegin | undefined;
   room?: string | null | undefined;
+  /** Shows `room` as a live chat. */
+  live?: boolean;
+  /** That of a watch link: a live chat that needs no user. */
+  code?: string | undefined;
   button?: boolean;
   /** A change opens or closes the chat. So does the user, which `onToggle` reports. */
   open?: boolean;
@@ -33,7 +37,8 @@ const HANDLERS = ['onReady', 'onUnread', 'onPress', 'onRoom', 'onToggle', 'onErr
 
 /** Its type names nothing of React, whose types are a package of their own that users of the hooks need not have. */
 export const MadangChat = /* @__PURE__ */ forwardRef<MadangChatElement, MadangChatProps>((props, ref) => {
-  const { server, user, room, button, open, lang, theme, font, fontSrc, colors, texts, className, style } = props;
+  const { server, user, room, live, code, button, open } = props;
+  const { lang, theme, font, fontSrc, colors, texts, className, style } = props;
   const element = useRef<MadangChatElement>(null as never);
   const latest = useRef(props);
   const mayBegin = props.begin !== undefined;
@@ -52,7 +57,7 @@ export const MadangChat = /* @__PURE__ */ forwardRef<MadangChatElement, MadangCh
   }, []);
   useEffect(() => {
     element.current.begin = mayBegin ? (message) => latest.current.begin?.(message) ?? null : null;
-    element.current.token = (user ?? null) === null && !mayBegin ? null : () => latest.current.token();
+    element.current.token = (user ?? null) === null && !mayBegin ? null : () => latest.current.token?.() ?? null;
   }, [user, mayBegin]);
   useEffect(() => void Object.assign(element.current, { colors: colors ?? {}, texts: texts ?? {} }), [colors, texts]);
   useEffect(() => void Object.assign(element.current, { open }), [open]);
@@ -60,9 +65,11 @@ export const MadangChat = /* @__PURE__ */ forwardRef<MadangChatElement, MadangCh
     ref: element,
     server: [server].flat().join(' '),
     button: button ? '' : undefined,
+    live: live ? '' : undefined,
     'font-src': fontSrc,
     class: className,
     room,
+    code,
     lang,
     theme,
     font,

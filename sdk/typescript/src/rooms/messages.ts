@@ -1,12 +1,15 @@
-// Applies later events to a message: the end of its writing, edits, its deletion, reactions, votes, pins, replies and presses.
+// Applies later events to a message: the end of its writing, edits, its deletion, reactions, votes, pins, replies, presses
+// and the name of its sender.
 
-import type { Event } from '../api.js';
+import type { Event, NameInRoom } from '../api.js';
+import { sameOr } from '../snapshot.js';
 
 export type MessageEvent = Extract<Event, { kind: 'message' }>;
 type Change<Kind extends Event['kind']> = Extract<Event, { kind: Kind }>;
 
 /** The message after an event. The object stays the same if the event is not about this message. `me` is the user. */
-export function applyToMessage(message: MessageEvent, event: Event, me: string): MessageEvent {
+export function applyToMessage(known: MessageEvent, event: Event, me: string): MessageEvent {
+  const message = withSender(known, event);
   if (event.kind === 'message') return event.thread === message.seq ? withReply(message, event) : message;
   if (event.kind === 'deleted' && event.thread === message.seq) return withoutReply(message, event);
   if (!('target' in event) || event.target !== message.seq) return message;
@@ -52,12 +55,16 @@ export const targetsOf = (event: Event): number[] =>
 export function applyToRows(rows: Event[], event: Event, me: string): Event[] {
   if (event.kind === 'expired')
     return rows[0] && rows[0].seq < event.before ? rows.filter(({ seq }) => seq >= event.before) : rows;
-  return targetsOf(event).reduce((all, target) => {
-    const message = all.findLast(({ seq }) => seq === target);
-    if (message?.kind !== 'message') return all;
-    const next = applyToMessage(message, event, me);
-    return next === message ? all : all.map((row) => (row === message ? next : row));
-  }, rows);
+  const named = rows.map((row) => (row.kind === 'message' ? withSender(row, event) : row));
+  return targetsOf(event).reduce(
+    (all, target) => {
+      const message = all.findLast(({ seq }) => seq === target);
+      if (message?.kind !== 'message') return all;
+      const next = applyToMessage(message, event, me);
+      return next === message ? all : all.map((row) => (row === message ? next : row));
+    },
+    sameOr(rows, named),
+  );
 }
 
 /** A poll with the user's own choice. Of a secret poll no event tells that. */
@@ -66,6 +73,26 @@ export function withOwnVote(message: MessageEvent, answers: readonly number[]): 
   const { mine: _, ...poll } = message.poll;
   const mine = [...new Set(answers)].sort((one, other) => one - other);
   return { ...message, poll: mine.length > 0 ? { ...poll, mine } : poll };
+}
+
+/** In an open room the newest name and role of a user hold for all of their messages. */
+function withSender(message: MessageEvent, event: Event): MessageEvent {
+  const known = message.sender;
+  if (known === undefined) return message;
+  const sender = senderAfter(known, message.user, event);
+  if (sender?.name === known.name && sender.nickname === known.nickname && sender.role === known.role) return message;
+  const { sender: _, ...rest } = message;
+  return sender ? { ...rest, sender } : rest;
+}
+
+function senderAfter(known: NameInRoom, user: string, event: Event): NameInRoom | undefined {
+  if (event.kind === 'message' && event.user === user) return event.sender ?? known;
+  if (event.kind === 'named' && event.target === user) return event.now;
+  if (event.kind !== 'role') return known;
+  const { role, ...name } = known;
+  if (event.target === user) return event.role === 'member' ? name : { ...name, role: event.role };
+  // There is one owner: a new one makes the old one an admin.
+  return role === 'owner' && event.role === 'owner' ? { ...name, role: 'admin' } : known;
 }
 
 function withReply(message: MessageEvent, { seq, thread_number }: MessageEvent): MessageEvent {
@@ -118,9 +145,10 @@ function ended(message: MessageEvent, event: Change<'edited'>, live: NonNullable
 
 /** Keeps what a page of history has of a deleted message. Replies in its thread stay. */
 function deleted(message: MessageEvent, { user: by, at_ms: deleted_ms }: Change<'deleted'>): MessageEvent {
-  const { room, seq, at_ms, user, kind, cid, thread, replies } = message;
+  const { room, seq, at_ms, user, kind, cid, thread, replies, sender } = message;
   return {
     ...{ room, seq, at_ms, user, kind, cid, text: '' },
+    ...(sender && { sender }),
     ...(thread !== undefined && { thread }),
     ...(replies !== undefined && { replies }),
     deleted: { user: by, at_ms: deleted_ms },

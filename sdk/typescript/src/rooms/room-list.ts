@@ -198,6 +198,11 @@ function afterEvent(room: Room, event: Event, me: string): Room {
       const { muted_until_ms: _, ...rest } = my;
       return { ...next, my: rest };
     }
+    case 'named': {
+      if (!my || event.target !== me) return next;
+      const { nickname: _, ...rest } = my;
+      return { ...next, my: event.now?.nickname ? { ...rest, nickname: event.now.name } : rest };
+    }
     case 'role':
       if (my && event.target === me) return { ...next, my: { ...my, role: event.role } };
       // There is one owner: a new one makes the old one an admin.
@@ -209,10 +214,9 @@ function afterEvent(room: Room, event: Event, me: string): Room {
 }
 
 function settingsIn(room: Room, event: Changed): Partial<Room> {
-  const { title, topic, picture, slow_mode_s, places_max, custom, retention: own_retention } = event;
-  const named = Object.entries({ title, topic, picture, slow_mode_s, places_max, custom, own_retention }).filter(
-    ([, value]) => value !== undefined,
-  );
+  const { title, topic, picture, slow_mode_s, places_max, custom, frozen, signals, retention: own_retention } = event;
+  const settings = { title, topic, picture, slow_mode_s, places_max, custom, frozen, signals, own_retention };
+  const named = Object.entries(settings).filter(([, value]) => value !== undefined);
   return {
     ...Object.fromEntries(named),
     features: { ...room.features, ...event.features },

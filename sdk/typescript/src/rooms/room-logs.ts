@@ -16,6 +16,10 @@ export interface RoomLogsOptions {
   /** Reads a page of the history. */
   read(room: string, where: { after: number } | { before: number; limit?: number }): Promise<Page>;
   me(): string;
+  /** Its events may be pushed although the user is not in it. */
+  isWatched?(room: string): boolean;
+  /** What the other rooms miss is read once they are followed again. */
+  isFollowed?(room: string): boolean;
   onEvent(event: Event): void;
   onSkipped(skipped: Skipped): void;
   /** A room is delivered through this seq. Null: it is forgotten. Called before the event. */
@@ -103,7 +107,8 @@ export class RoomLogs {
   /** An event was pushed. */
   hear(event: Event): void {
     const { room, seq } = event;
-    const log = this.#logs.get(room) ?? this.#add(room, seq - 1, this.#isComplete ? 'entering' : 'known');
+    const mayBeOutside = this.#isComplete || this.#options.isWatched?.(room);
+    const log = this.#logs.get(room) ?? this.#add(room, seq - 1, mayBeOutside ? 'entering' : 'known');
     log.end = Math.max(log.end, seq);
     const isNext = seq === log.through + 1 || (log.begins === 'listed' && seq <= log.through);
     if (isNext && log.begins !== 'entering' && log.begins !== 'doubted') this.#deliver(log, event);
@@ -178,6 +183,11 @@ export class RoomLogs {
     for (const [room, log] of this.#logs) this.#readAfter(room, log, PUSH_LATE_MS * Math.random());
   }
 
+  /** Reads what the rooms have missed that are followed now. */
+  followedChanged(): void {
+    for (const [room, log] of this.#logs) this.#readAfter(room, log, 0);
+  }
+
   disconnected(): void {
     this.#breaks += 1;
     for (const log of this.#logs.values()) {
@@ -209,6 +219,7 @@ export class RoomLogs {
   #readAfter(room: string, log: Log, delayMs: number): void {
     const isCurrent = log.end <= log.through && log.begins !== 'doubted';
     if (isCurrent || log.begins === 'entering' || log.reading || log.timer !== undefined) return;
+    if (this.#options.isFollowed?.(room) === false) return;
     const spreadMs = this.#spreads.get(room);
     const waitMs = spreadMs === undefined ? delayMs : spreadMs * Math.random();
     log.timer = setTimeout(() => {

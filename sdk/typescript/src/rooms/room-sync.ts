@@ -41,6 +41,9 @@ export interface RoomSyncOptions {
   storage: OutboxStorage;
   store: EventStore | undefined;
   isOnline(): boolean;
+  isWatched(room: string): boolean;
+  /** Whether the events of a joined room are pushed. */
+  isFollowed(room: string): boolean;
   /** The client cannot go on. */
   onFailure(error: MadangError): void;
   /** The most events that the server gives at once. */
@@ -65,6 +68,8 @@ const ANSWERS_ROOM = new Set<OperationName>([
 const ANSWERS_READ_MARK = new Set<OperationName>(['follow_thread', 'mark_read', 'mark_unread', 'unfollow_thread']);
 const ROOMS_PAGE = 100;
 const BLOCKS_PAGE = 200;
+/** A room that is not followed is read at most this often. */
+const UNFOLLOWED_EVERY_MS = 3_000;
 
 export class RoomSync {
   readonly rooms: RoomList;
@@ -87,6 +92,8 @@ export class RoomSync {
   /** For each list that is being read: the rooms that were added or removed meanwhile, which is newer than the list. */
   readonly #overtaking = new Set<Map<string, 'added' | 'removed'>>();
   #connections = 0;
+  /** The rooms that are not followed and have news, each with the timer of its next read. */
+  readonly #behind = new Map<string, ReturnType<typeof setTimeout>>();
   /** Null if the storage does not keep how far rooms were delivered. */
   #writer: DeliveredWriter | null = null;
   /** Set while the storage is read. No log moves meanwhile: the list of rooms and the history bring it afterwards. */
@@ -109,6 +116,8 @@ export class RoomSync {
         return options.call('history', { room, limit: options.historyPage(), ...where });
       },
       me: () => this.#me,
+      isWatched: options.isWatched,
+      isFollowed: options.isFollowed,
       onEvent: (event) => this.#deliver(event),
       onSkipped: (skipped) => options.emit('skipped', skipped),
       onMoved: (room, seq, atMs) => this.#writer?.note(room, seq, atMs),
@@ -173,10 +182,18 @@ export class RoomSync {
 
   disconnected(): void {
     this.#reread.stop();
+    // The cursor has passed their heads.
+    if (this.#behind.size > 0) this.#outdated = true;
+    for (const timer of this.#behind.values()) clearTimeout(timer);
+    this.#behind.clear();
     this.#logs.disconnected();
     this.#counter.pause();
     this.#writer?.flush();
     this.#stored?.flush();
+  }
+
+  followedChanged(): void {
+    if (this.#options.isOnline()) this.#logs.followedChanged();
   }
 
   /** Writes what the store does not have yet. */
@@ -225,7 +242,10 @@ export class RoomSync {
   readonly #handlers: { [Name in keyof Pushes]?: (body: Pushes[Name]) => void } = {
     event: (event) => this.#me !== '' && this.#restoring === null && this.#logs.hear(event),
     part: (part) => this.#timelines.get(part.room)?.hearPart(part),
-    head: ({ room, last_seq }) => this.#logs.reaches(room, last_seq),
+    head: ({ room, last_seq }) => {
+      this.#logs.reaches(room, last_seq);
+      if (!this.#options.isFollowed(room)) this.#readRoomSoon(room);
+    },
     shed: ({ room, level, spread_ms }) => this.#logs.spread(room, level === 'none' ? 0 : spread_ms),
     room_added: (room) => this.#add(room),
     room_removed: ({ room }) => this.#remove(room),
@@ -241,6 +261,21 @@ export class RoomSync {
     const connections = this.#connections;
     const rooms = await this.#stored?.read();
     if (rooms && connections === this.#connections) this.rooms.restore(rooms);
+  }
+
+  /** Without its events, only the room itself has its last message and its counts. */
+  #readRoomSoon(room: string): void {
+    if (this.#behind.has(room)) return;
+    const read = async () => {
+      this.#behind.delete(room);
+      try {
+        const sent = await this.#options.call('room', { room });
+        if (this.rooms.get(room) !== undefined) this.#add(sent);
+      } catch (error) {
+        if (asMadangError(error).temporary) this.#suspectOutdated();
+      }
+    };
+    this.#behind.set(room, setTimeout(read, UNFOLLOWED_EVERY_MS));
   }
 
   #roomsChanged(): void {

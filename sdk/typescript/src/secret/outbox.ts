@@ -3,7 +3,7 @@
 
 import type { Sent } from '../api.js';
 import { Deferred } from '../deferred.js';
-import { MadangError } from '../errors.js';
+import { fieldsOf, MadangError } from '../errors.js';
 import { withAbsent } from './audience.js';
 import { erased, refusal, temporaryError } from './errors.js';
 import type { MessageRecord } from './messages.js';
@@ -163,7 +163,7 @@ function takeOut(store: RoomStore, cid: string, error: MadangError): Promise<boo
     const unsent = await change.get<Unsent>(key);
     if (unsent === undefined || unsent.isDiscarded) return false;
     change.put(key, error.name === 'discarded' && unsent.sealed ? { ...unsent, isDiscarded: true } : null);
-    change.state.failures = [...change.state.failures.slice(1 - FAILURES_MAX), [cid, error.fields]];
+    change.state.failures = [...change.state.failures.slice(1 - FAILURES_MAX), [cid, fieldsOf(error)]];
     return true;
   });
 }

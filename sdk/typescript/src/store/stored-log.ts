@@ -179,6 +179,8 @@ export class StoredLog {
   async #apply(event: Event): Promise<void> {
     if (event.kind === 'expired') return this.#expire(event.before);
     const numbers = targetsOf(event).map(chunkOf);
+    // Any message may have the name or the role of its sender.
+    if (event.kind === 'named' || event.kind === 'role') numbers.push(...this.#numbers());
     // Earlier edits have the text too. They lie between the message and this event.
     if (event.kind === 'edited' || event.kind === 'deleted')
       numbers.push(...this.#numbers().filter((number) => number > chunkOf(event.target)));

@@ -1,7 +1,7 @@
 // Commands that go through the connection of another tab.
 
 import { PendingCommands } from '../connection/pending-commands.js';
-import { MadangError, NotSent } from '../errors.js';
+import { fieldsOf, MadangError, NotSent } from '../errors.js';
 import type { Answer, Broadcast, Command } from './broadcast.js';
 
 /** Commands of all other tabs that the holder sends at a time. */
@@ -42,7 +42,7 @@ export function serveCommands(
   return async ({ command, request, tab, id, untilMs }) => {
     const leftMs = untilMs - Date.now();
     if (leftMs <= 0) return;
-    const refuse = ({ fields }: MadangError, wasSent: boolean) => tell({ error: fields, wasSent, tab, id });
+    const refuse = (error: MadangError, wasSent: boolean) => tell({ error: fieldsOf(error), wasSent, tab, id });
     if (serving >= SERVED_MAX) return refuse(tooMany(), true);
     serving += 1;
     try {

@@ -11,7 +11,7 @@ import {
 } from '../connection/connection.js';
 import { endSession } from '../connection/http.js';
 import { abort } from '../deferred.js';
-import { closed, MadangError, NotSent, offline } from '../errors.js';
+import { closed, fieldsOf, MadangError, NotSent, offline } from '../errors.js';
 import { newId } from '../new-id.js';
 import { BROADCAST_VERSION, type Broadcast, follows, type Holding, type News, type Place } from './broadcast.js';
 import { RemoteCommands, serveCommands } from './remote-commands.js';
@@ -62,11 +62,7 @@ export class SharedConnection implements ClientConnection {
     this.#own = new Connection({
       ...options,
       onState: (state) => this.#holdingChanged(state),
-      onPush: (name, body) => {
-        if (name === 'shed') this.#noteShed(body as Pushes['shed']);
-        this.#tell({ push: [name, body] });
-        options.onPush(name, body);
-      },
+      onPush: (name, body) => this.#pushed(name, body),
       onCursor: (cursor) => {
         this.#cursor = cursor;
         this.#tell({ cursor });
@@ -78,7 +74,7 @@ export class SharedConnection implements ClientConnection {
     });
     this.#name = `madang-connection-${BROADCAST_VERSION} ${[...this.addresses.all].sort().join(' ')}`;
     this.#serve = serveCommands(
-      (...command) => this.#own.command(...command),
+      (...command) => this.#ownCommand(...command),
       (answer) => this.#group?.tell(answer),
     );
   }
@@ -168,12 +164,25 @@ export class SharedConnection implements ClientConnection {
   }
 
   async command(operation: string, request: unknown, timeoutMs: number): Promise<unknown> {
-    if (this.#isHolder) return this.#own.command(operation, request, timeoutMs);
+    if (this.#isHolder) return this.#ownCommand(operation, request, timeoutMs);
     if (this.#state.state !== 'online') throw new NotSent();
     // Here too, since the holder may be a tab of an older release.
     const sent = forNode(this.#state.server, operation, request);
     this.leaveIfSilent();
     return this.#commands.send(operation, sent, timeoutMs);
+  }
+
+  async #ownCommand(operation: string, request: unknown, timeoutMs: number): Promise<unknown> {
+    const response = await this.#own.command(operation, request, timeoutMs);
+    // The watch was that of all tabs. Those that still want it watch again, as after leaving the room.
+    if (operation === 'unwatch') this.#pushed('unwatched', { ...(request as object), reason: 'left' });
+    return response;
+  }
+
+  #pushed(name: string, body: unknown): void {
+    if (name === 'shed') this.#noteShed(body as Pushes['shed']);
+    this.#tell({ push: [name, body] });
+    this.#options.onPush(name, body);
   }
 
   /** This tab connects, and goes on where it has followed the holder before. */
@@ -202,7 +211,7 @@ export class SharedConnection implements ClientConnection {
   #holdingChanged(state: ConnectionState): void {
     if (!this.#isHolder) return;
     if (state.state === 'closed') {
-      this.#group?.tell({ ended: state.error.fields, refused: this.#own.token });
+      this.#group?.tell({ ended: fieldsOf(state.error), refused: this.#own.token });
       if (this.#own.token === this.#given) return this.stop(state.error);
       // It was that of another tab.
       this.#token = this.#given;

@@ -11,7 +11,10 @@ export async function* texts(...all) {
   yield* all;
 }
 
-/** `refuse(name, request)` may name an error. `my` is what it says of the user in each room. */
+/**
+ * `refuse(name, request)` may name an error, which may be `temporary`. `my` is what it says of the user in each room.
+ * With the pushes in `resume`, a `connect` is a resume that is `ok`.
+ */
 export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
   const logs = { r: [], s: [] };
   const sockets = new Set();
@@ -57,6 +60,7 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
       user,
       ping_ms: 1e6,
       cursor: 'c',
+      ...(node.resume && { resume: 'ok' }),
       nodes: [],
       cache,
       limits: { frame_bytes_max: 65_536, text_bytes_max: bytesMax },
@@ -95,8 +99,9 @@ export function fakeNode({ user = 'minji', bytesMax = 4_096, cache } = {}) {
       const [[name, request]] = Object.entries(command);
       node.asked.push({ name, ...request });
       setImmediate(() => {
+        if (name === 'connect') for (const push of node.resume ?? []) this.onmessage?.({ data: JSON.stringify(push) });
         const refused = node.refuse(name, request);
-        const answer = refused ? refusal(refused) : (operations[name]?.(request) ?? {});
+        const answer = refused ? refusal(refused, { temporary: node.temporary }) : (operations[name]?.(request) ?? {});
         this.onmessage?.({ data: `${JSON.stringify({ id, ...(answer.error ? answer : { [name]: answer }) })}\n` });
         if (name === 'connect') sockets.add(this);
       });

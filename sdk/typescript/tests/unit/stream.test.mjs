@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { repeat } from '../../dist/esm/connection/repeat.js';
+import { fieldsOf } from '../../dist/esm/errors.js';
 import { BaseClient, MadangError } from '../../dist/esm/index.js';
 import { fakeSockets, turns } from './fake-socket.mjs';
 
@@ -170,7 +171,7 @@ test('after a timeout only what is harmless is repeated', async (t) => {
 });
 
 test('wrong_offset keeps its length on the way to another tab', () => {
-  const { fields } = new MadangError({ name: 'wrong_offset', message: '', length: 0 });
+  const fields = fieldsOf(new MadangError({ name: 'wrong_offset', message: '', length: 0 }));
   assert.equal(new MadangError(structuredClone(fields)).length, 0);
 });
 
