@@ -36,6 +36,7 @@ export { indexedDbEvents } from './store/indexed-db.js';
 export { outlivesKeys, outlivesWipe } from './secret/lifetime.js';
 export { isWiped } from './secret/wipe.js';
 export { newId } from './new-id.js';
+export { sumTaps } from './watch/taps.js';
 import * as errors from './errors.js';
 ${SHARED_ERRORS} = errors;`;
 const SECRET_EXPORTS = "export * from './secret.js';";
@@ -247,14 +248,17 @@ async function embedded(page) {
 defineMadangChat(document.currentScript ? new URL('.', document.currentScript.src).href : '');`;
   const element = await build({ ...OPTIONS, stdin: { contents, resolveDir: SDK }, format: 'iife', outdir: DIST });
   const files = { 'embed.js': element.outputFiles[0].text };
-  const add = async (name, source, ending) => {
-    const [{ text }] = await scripts(source);
+  const add = async (name, source, ending, options) => {
+    const [{ text }] = await scripts(source, options);
     files[keptName(name, text, ending)] = text;
     return keptName(name, text, ending);
   };
+  // Each name in the frame's page counts for a closed button, so the live chat names its styles itself.
+  const define = { 'globalThis.MADANG_STYLE': JSON.stringify(await add('embed-live', 'style/embed-live.css', 'css')) };
   const own = {
     embed: await add('embed-chat', 'js/embed/chat.js', 'js'),
     look: await add('embed', 'style/embed.css', 'css'),
+    live: await add('embed-live', 'js/embed/live.js', 'js', { define }),
   };
   const data = Object.entries({ ...page, ...own }).map(([name, file]) => `data-${name}="${file}"`);
   // It stands in the page, which saves a closed button a request. The node's policy allows it by its hash.
@@ -302,7 +306,8 @@ async function bundle(found) {
   const embed = await embedded({ ...modules, style: kept.first[0] });
   for (const [name, text] of Object.entries(embed)) files.set(name, text);
   for (const [name, bytes] of files) files.set(name, Buffer.from(bytes));
-  for (const name of [...Object.values(kept).flatMap(Object.values), 'embed.js', 'embed.html', 'sw.js'])
+  const live = Object.keys(embed).filter((name) => name.includes('embed-live'));
+  for (const name of [...Object.values(kept).flatMap(Object.values), ...live, 'embed.js', 'embed.html', 'sw.js'])
     files.set(`${name}.br`, compressed(files.get(name), found.get(`${name}.br`)));
   return files;
 }

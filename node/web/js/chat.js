@@ -10,5 +10,6 @@ export { createWebPreviews } from './sync/web-previews.js';
 export { accountDialog } from './views/accounts/account.js';
 export { welcomeAdmin } from './views/accounts/invitations.js';
 export { createVoicePlayer } from './views/files/voice-player.js';
+export { createNotes } from './views/notifications/note.js';
 export { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 export { shellView } from './views/shell.js';

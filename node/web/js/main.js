@@ -43,7 +43,6 @@ import { createGate } from './views/accounts/gate.js';
 import { authView } from './views/accounts/login.js';
 import { handBackProof } from './views/accounts/provider-proof.js';
 import { guardDrops } from './views/files/drop-zone.js';
-import { createNotes } from './views/notifications/note.js';
 import { closeDialogs, openDialog } from './views/shared/dialog.js';
 import { deliverMovedClicks } from './views/shared/moved-clicks.js';
 import { isPageCovered } from './views/shared/panel.js';
@@ -135,6 +134,8 @@ const app = {
   call: userCall,
   callWithoutProof: createUserCall(client),
   request: (path, options) => client.request(path, options),
+  onPush: (listener) => client.on('push', listener),
+  callOnce: call,
   press: (room, seq, button) => client.press(room, seq, button),
   reportTyping: (room, on) => store.state.rooms.get(room)?.features?.typing !== false && client.typing(room, on),
   go: (room) => router.go(room),
@@ -152,7 +153,8 @@ const app = {
 
 const target = createNotificationTarget(app, () => chat.accountDialog(app, 'security'));
 const gate = createGate(app, { mount, user: () => (ownToken === null ? null : client.lastUser) });
-const notes = createNotes(app, target.follow);
+/** Null until the first session starts. */
+let notes = null;
 const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
 /** Whether somebody sees the open 'room' or 'thread' now. On narrow screens a thread or the members cover the room. */
@@ -202,6 +204,7 @@ function urlOf(path) {
 function startSession(value, code = null) {
   token.write(value);
   if (chat === null) return void startFirstSession(value, code);
+  notes ??= chat.createNotes(app, target.follow);
   acceptedCode = code;
   joinCode = code ?? joinCode;
   if (ownToken !== null) void unsent.end({ isLogout: false });

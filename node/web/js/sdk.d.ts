@@ -9,6 +9,7 @@ export {
   applyToMessage,
   applyToRoom,
   BaseClient,
+  type BaseClientEvents,
   countNotRead,
   LiveTexts,
   lastInRoom,
@@ -27,3 +28,4 @@ export { isWiped } from '../../../sdk/typescript/src/secret/wipe.js';
 export { EventStore, fetchPage } from '../../../sdk/typescript/src/store/event-store.js';
 export { indexedDbEvents } from '../../../sdk/typescript/src/store/indexed-db.js';
 export type { EventStorage } from '../../../sdk/typescript/src/store/storage.js';
+export { sumTaps } from '../../../sdk/typescript/src/watch/taps.js';

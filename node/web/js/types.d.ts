@@ -5,6 +5,7 @@ import type en from './i18n/en.js';
 import type { createRouter } from './routing/router.js';
 import type {
   BaseClient,
+  BaseClientEvents,
   ClientLimits,
   Contact,
   Event,
@@ -216,6 +217,10 @@ export interface App {
   call: Call;
   /** For what loads unasked: it rejects where `call` would ask the user for a fresh proof. */
   callWithoutProof: Call;
+  /** Now or never. */
+  callOnce: Call;
+  /** Returns the function that ends it. */
+  onPush(listener: (push: BaseClientEvents['push']) => void): () => void;
   request: BaseClient['request'];
   press: BaseClient['press'];
   actions: ReturnType<typeof createActions>;

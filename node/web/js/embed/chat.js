@@ -2,7 +2,9 @@
 // Makes the chat page the frame of `<madang-chat>`: it follows the element's settings, and reports to it. This runs before
 // the page's own script, which finds it as `host` (host.js). It is bundled alone, so it shares no state with the page.
 
+import { h } from '../dom.js';
 import { beginView } from './begin.js';
+import { followLook, withListeners } from './link.js';
 import { NOTHING, watchBand } from './sight.js';
 import { showSigns, unreadOf } from './signs.js';
 import { keepUnsent } from './unsent.js';
@@ -23,20 +25,14 @@ const TEXT_KEYS = {
 /** Items of menus that need the page's own address, its storage or its notifications. */
 const NOT_IN_FRAME = ['copyLink', 'save', 'unsave', 'hide', 'my-room', 'listeners'];
 const NOT_IN_ONE_ROOM = ['forward', 'move-room'];
-const FONT_FILE = 'product';
 /** Less of the frame shows no more than its header or its composer. */
 const IN_SIGHT_PX = 96;
 
 /** `user` is empty for a visitor, for whom the page does not run. @type {(port: ElementLink, user: string, token: string, knownUrls: readonly string[]) => void} */
 export function prepare(port, user, token, knownUrls) {
   isolate();
-  /** @type {ElementLink['hear'][]} */
-  const listeners = [];
-  /** @type {Link} */
-  const link = Object.assign(port, { listen: listeners.push.bind(listeners) });
-  link.hear = (message) => {
-    for (const listener of listeners) listener(message);
-  };
+  document.body.append(h('div', { id: 'app' }), h('div', { id: 'toasts', class: 'toasts', role: 'status' }));
+  const link = withListeners(port);
   followLook(link);
   const begin = beginView(link, user);
   if (!user) return welcome(link, begin);
@@ -108,31 +104,6 @@ const wordsOf = ({ settings: { language, texts } }) => ({
   language,
   texts: Object.fromEntries(Object.entries(TEXT_KEYS).map(([name, key]) => [key, Reflect.get(texts, name)])),
 });
-
-/** @param {Link} link */
-function followLook(link) {
-  const root = document.documentElement;
-  const ownFonts = getComputedStyle(root).fontFamily;
-
-  function apply() {
-    const { room, language, scheme, font, colors } = link.settings;
-    root.lang = language;
-    root.style.colorScheme = scheme;
-    root.style.fontFamily = ['emoji', FONT_FILE, font, ownFonts].filter(Boolean).join();
-    for (const [name, value] of Object.entries(colors)) root.style.setProperty(`--product-${name}`, value);
-    root.classList.toggle('one-room', room !== null);
-  }
-
-  link.listen(({ settings, fontFile }) => {
-    if (settings) apply();
-    if (fontFile)
-      new FontFace(FONT_FILE, fontFile).load().then(
-        (face) => document.fonts.add(face),
-        () => link.tell({ error: { name: 'no_font', message: 'font-src is not the address of a font file' } }),
-      );
-  });
-  apply();
-}
 
 /** @type {(link: Link, host: Host, app: App) => void} */
 function follow(link, host, app) {

@@ -12,7 +12,7 @@ const COUNT_EVERY_MS = 1_000;
 const WAIT_MAX_MS = 30_000;
 const CHANGES_COUNT = ['event', 'head', 'shed', 'read', 'room_added', 'room_removed', 'block'];
 /** The addresses of the chat's files. */
-const files = /** @type {Record<'embed' | 'page' | 'chat' | 'en' | 'ko' | 'style' | 'look', string>} */ (
+const files = /** @type {Record<'embed' | 'page' | 'chat' | 'en' | 'ko' | 'style' | 'look' | 'live', string>} */ (
   document.body.dataset
 );
 
@@ -20,7 +20,11 @@ const files = /** @type {Record<'embed' | 'page' | 'chat' | 'en' | 'ko' | 'style
 addEventListener('message', function greeted({ source, data, ports: [port] }) {
   if (source !== parent || parent === window || data !== 'madang' || !port) return;
   removeEventListener('message', greeted);
-  port.onmessage = (first) => void run(linkTo(port, first.data.settings));
+  port.onmessage = (first) => {
+    const link = linkTo(port, first.data.settings);
+    // The node has gone, or has another release by now.
+    (link.settings.isLive ? runLive : run)(link).catch(() => link.tell({ wants: 'reload' }));
+  };
 });
 
 /** @type {(port: MessagePort, settings: ElementLink['settings']) => ElementLink} */
@@ -68,6 +72,15 @@ function linkTo(port, settings) {
   return link;
 }
 
+const evaluate = (/** @type {string} */ file) => import(new URL(file, location.href).href);
+
+/** @param {ElementLink} link */
+async function runLive(link) {
+  // The element gives up a frame that stays silent.
+  link.tell({});
+  await (await evaluate(files.live)).showLive(link);
+}
+
 /** @param {ElementLink} link */
 async function run(link) {
   const { connection, user, recount } = countUnread(link);
@@ -83,19 +96,13 @@ async function run(link) {
     new Promise((onload, onerror) => {
       document.head.append(Object.assign(document.createElement('link'), { rel, href, onload, onerror }));
     });
-  const evaluate = (/** @type {string} */ file) => import(new URL(file, location.href).href);
-  try {
-    for (const file of [files.page, files.chat, files[link.settings.language]])
-      load('modulepreload', file).catch(() => {});
-    const styles = [files.style, files.look].map((file) => load('stylesheet', file));
-    const [{ prepare }] = await Promise.all([evaluate(files.embed), user, ...styles]);
-    connection.stop();
-    prepare(link, await user, connection.token, connection.urls);
-    if (await user) await evaluate(files.page);
-  } catch {
-    // The node has gone, or has another release by now.
-    link.tell({ wants: 'reload' });
-  }
+  for (const file of [files.page, files.chat, files[link.settings.language]])
+    load('modulepreload', file).catch(() => {});
+  const styles = [files.style, files.look].map((file) => load('stylesheet', file));
+  const [{ prepare }] = await Promise.all([evaluate(files.embed), user, ...styles]);
+  connection.stop();
+  prepare(link, await user, connection.token, connection.urls);
+  if (await user) await evaluate(files.page);
 }
 
 /** @param {ElementLink} link */

@@ -2,6 +2,7 @@
 
 import accounts from './en/accounts.js';
 import cluster from './en/cluster.js';
+import crowds from './en/crowds.js';
 import files from './en/files.js';
 import history from './en/history.js';
 import list from './en/list.js';
@@ -25,6 +26,7 @@ import writing from './en/writing.js';
 export default {
   ...accounts,
   ...cluster,
+  ...crowds,
   ...files,
   ...history,
   ...list,

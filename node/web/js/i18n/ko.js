@@ -2,6 +2,7 @@
 
 import accounts from './ko/accounts.js';
 import cluster from './ko/cluster.js';
+import crowds from './ko/crowds.js';
 import files from './ko/files.js';
 import history from './ko/history.js';
 import list from './ko/list.js';
@@ -25,6 +26,7 @@ import writing from './ko/writing.js';
 export default {
   ...accounts,
   ...cluster,
+  ...crowds,
   ...files,
   ...history,
   ...list,

@@ -11,7 +11,9 @@ const EVERYONE_NAMES = ['all', 'everyone', '모두', '전체'];
 /** The joined members that the page knows, as a map from ids to names. `more` are members that a search found. */
 export function knownMembers(state, room, more = []) {
   const joined = [...(state.members.get(room)?.list ?? []), ...more].filter((member) => member.state === 'joined');
-  return new Map(joined.map(({ user, display_name }) => [user, state.names.get(user) ?? display_name]));
+  return new Map(
+    joined.map(({ user, nickname, display_name }) => [user, nickname ?? state.names.get(user) ?? display_name]),
+  );
 }
 
 /** People who are not in the room, if the page knows all members. Invited ones are neither in nor out. */

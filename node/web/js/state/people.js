@@ -11,9 +11,11 @@ export const people = {
   members_loaded(state, { room, members, next, first, partial = false }) {
     const before = first ? undefined : state.members.get(room);
     const list = [...(before?.list ?? []), ...members];
+    // A closed server gives the nickname in place of the name, which must not outlast it.
+    const profiles = members.filter(({ nickname, display_name }) => !nickname || nickname !== display_name);
     return {
       ...state,
-      ...withProfiles(state, members, { partial }),
+      ...withProfiles(state, profiles, { partial }),
       members: new Map(state.members).set(room, { list, next, partial: partial || before?.partial === true }),
     };
   },
@@ -21,7 +23,7 @@ export const people = {
 
 /** The members of a room in three lists: online, offline and invited. Each is sorted by role, then by name. */
 export function membersByPresence(state, room) {
-  const name = (member) => state.names.get(member.user) ?? member.user;
+  const name = (member) => member.nickname ?? state.names.get(member.user) ?? member.user;
   const list = [...(state.members.get(room)?.list ?? [])];
   list.sort((a, b) => rankOf(b.role) - rankOf(a.role) || name(a).localeCompare(name(b)));
   return {

@@ -37,18 +37,22 @@ export const rankOf = (role) => RANK[role] ?? 0;
 
 export const isMuted = (room, now_ms = Date.now()) => room?.my?.muted_until_ms > now_ms;
 
+/** Whether the room is frozen for this user. */
+export const isFrozen = (room) => room?.frozen === true && rankOf(room.my?.role) < RANK.moderator;
+
 export function may(room, what, now_ms = Date.now()) {
   const { my, kind, archived, rights } = room;
   if (my?.state !== 'joined' || (SPEAKING.has(what) && isMuted(room, now_ms))) return false;
+  if (what === 'send' && isFrozen(room)) return false;
   if (kind === 'direct') return IN_DIRECT.has(what);
   if (archived && !IN_ARCHIVE.has(what)) return false;
   return rankOf(my.role) >= rankOf(FIXED[what] ?? rights?.[what] ?? SETTABLE[what]);
 }
 
-/** Whether the user reads this room without having joined it. They change nothing there, and get no files or pushes. */
+/** Whether the user reads this room without having joined it. They change nothing there, and get no files. */
 export function isPreviewed(state, id) {
   const { my, features, archived } = state.rooms.get(id) ?? {};
-  return my?.state !== 'joined' && features?.preview === true && !archived && allows(state, 'find_people');
+  return my?.state !== 'joined' && features?.preview === true && !archived && findsRooms(state);
 }
 
 export const mayRead = (state, id) => state.rooms.get(id)?.my?.state === 'joined' || isPreviewed(state, id);
@@ -62,6 +66,7 @@ export function readOnlyReason(room, now_ms) {
     return muted_until_ms < Number.MAX_SAFE_INTEGER
       ? { why: 'muted', until_ms: muted_until_ms }
       : { why: 'mutedForGood' };
+  if (isFrozen(room)) return { why: 'frozen' };
   return may(room, 'send', now_ms) ? null : { why: 'role' };
 }
 
@@ -109,9 +114,11 @@ export function messageRights(room, message, me, may_not) {
 /**
  * Whether the server lets the user do this at all. Only on a closed server the profile has a list.
  * @param {{ me: { may?: string[] } | null }} state
- * @param {'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots'} what
+ * @param {'find_people' | 'find_rooms' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots'} what
  */
 export const allows = ({ me }, what) => me?.may?.includes(what) ?? true;
+
+export const findsRooms = (state) => allows(state, 'find_rooms') || allows(state, 'find_people');
 
 /**
  * Whether a closed server has taken this from the user.

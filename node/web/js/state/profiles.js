@@ -20,12 +20,24 @@ const nameOf = ({ display_name }) => (display_name === DELETED_NAME ? t('delete.
 export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
 
 /**
- * Who wrote a message, as readers know them. Each webhook shows a name of its own.
+ * Who wrote a message or did something in a `room`, as readers know them. Each webhook shows a name of its own.
  * @param {import('../types.js').State} state
- * @param {{ user: string, webhook?: { name: string } }} message
+ * @param {{ user: string, room?: string, sender?: import('../sdk.js').NameInRoom, webhook?: { name: string } }} message
+ * @returns {string}
  */
-export const authorName = (state, { user, webhook }) =>
-  user === SYSTEM ? systemName(state) : (webhook?.name ?? state.names.get(user) ?? user);
+export function authorName(state, { user, room, webhook, sender = senderIn(state, room, user) }) {
+  if (user === SYSTEM) return systemName(state);
+  if (webhook) return webhook.name;
+  return sender?.nickname ? sender.name : (state.names.get(user) ?? sender?.name ?? user);
+}
+
+/** How an open room shows a user, as far as its loaded messages and members tell. */
+export function senderIn({ rooms, timelines, members }, room, user) {
+  if (rooms.get(room)?.kind !== 'open') return undefined;
+  const written = timelines.get(room)?.events.findLast((event) => event.user === user && event.sender);
+  const name = members.get(room)?.list.find((member) => member.user === user)?.nickname;
+  return written?.sender ?? (name && { name, nickname: true });
+}
 
 /** The width of a name that shares one line with a text, in Latin letters. Those of East Asia count twice. */
 const BRIEF_NAME_WIDTH = 18;

@@ -26,7 +26,9 @@ export const quotedAt = (state, room, seq) =>
  * @returns {State}
  */
 function after(state, room, events) {
-  const changes = events.filter(({ kind }) => ['edited', 'secret_change', 'deleted', 'expired'].includes(kind));
+  const changes = events.filter(({ kind }) =>
+    ['edited', 'secret_change', 'deleted', 'expired', 'named'].includes(kind),
+  );
   if (changes.length === 0 || !state.quoted.some((message) => message.room === room)) return state;
   const changed = (/** @type {Event} */ message) =>
     changes.reduce((kept, event) => applyToRows(kept, { ...event, room }, ''), [message]);

@@ -29,6 +29,7 @@ const SHOWN_EVENTS = new Set([
   'invited',
   'kicked',
   'role',
+  'named',
   'changed',
   'pinned',
   'poll_ended',
@@ -196,6 +197,12 @@ export const timelines = {
   },
 
   event_heard: (state, { event }) => withEvents(state, event.room, [event], event.seq - 1),
+  /** A watched room has events that watchers do not get. */
+  events_skipped: (state, { room, after, through }) =>
+    inWindows(state, placesIn(state, room), (log) => {
+      if (lacksFirstPage(log) || log.applied < after || log.applied >= through) return false;
+      return { applied: through, ...(log.newest && !('root' in log) && { through }) };
+    }),
   /** The server has taken a vote of the user, or has told it. */
   own_vote_known: (state, input) => withMessage(state, input, (poll) => withOwnVote(poll, input.answers)),
   /** A message that is being written has this text now (sync/live.js). */

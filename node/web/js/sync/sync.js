@@ -17,9 +17,7 @@ const MEMBERS_PAGE = 200;
 /** The page asks for the presence of the peer in this many direct rooms at the top of the list. */
 const PEERS_LOADED = 20;
 const RETRY_MS = 1_500;
-/** Nothing is pushed to a preview, so it asks this often. */
-const PREVIEW_EVERY_MS = 5_000;
-const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'banned', 'muted', 'unmuted']);
+const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'named', 'banned', 'muted', 'unmuted']);
 
 /**
  * `sees(part)` tells whether somebody sees the open 'room' or 'thread' now. `userCall` reads what the next connection
@@ -39,9 +37,8 @@ export function createSync(
   /** Room id → the time over which clients spread their reads, for rooms whose pushes the server sheds. */
   const spreads = new Map();
   const scheduled = new Set();
-  /** Rooms outside the loaded list in which something happened before the page could ask for them. */
+  /** Rooms in which something happened that the list lacks, before the page could ask for them. */
   const missedRooms = new Set();
-  let previewTimer = 0;
 
   /** What was stale or partial is read again until it is current. */
   const rereads = {
@@ -202,7 +199,6 @@ export function createSync(
       if (reload || !store.state.rooms.has(room)) await loadRoom(room);
       else if (isPreviewed(store.state, room)) await reloadPreview(room);
       if (!mayRead(store.state, room)) return;
-      followPreview(room);
       if (store.state.thread?.room === room) void windows.openThread(room, store.state.thread.seq);
       await windows.open({ room });
       if (document.hidden) store.dispatch({ type: 'page_hidden' });
@@ -222,13 +218,6 @@ export function createSync(
     const answer = await call('room', { room });
     // A join may have overtaken the response.
     if (isPreviewed(store.state, room)) store.dispatch({ type: 'room_loaded', room: answer });
-  }
-
-  function followPreview(room) {
-    const isShown = () => store.state.open === room && isPreviewed(store.state, room);
-    if (!isShown()) return;
-    clearTimeout(previewTimer);
-    previewTimer = setTimeout(() => isShown() && (document.hidden ? followPreview : openRoom)(room), PREVIEW_EVERY_MS);
   }
 
   /** Loads a page at one end of a window, the `newest`, the `first` with an unread message, or what has failed `again`. */
@@ -280,7 +269,7 @@ export function createSync(
     setTimeout(() => {
       refreshing.delete(room);
       loadRoom(room).catch(ifOverloaded(rereads.rooms));
-      if (store.state.open === room) loadMembers(room).catch(ignore);
+      if (store.state.open === room && !isPreviewed(store.state, room)) loadMembers(room).catch(ignore);
     }, 150);
   }
 
@@ -318,7 +307,14 @@ export function createSync(
     },
     head(body) {
       store.dispatch({ type: 'head_heard', ...body });
+      // A resume has left out its events, so the list lacks its last message and its counts.
+      if (store.state.connection.state !== 'online') missedRooms.add(body.room);
       fillGapSoon(body.room);
+    },
+    skip({ room, after, through }) {
+      store.dispatch({ type: 'events_skipped', room, after, through });
+      store.dispatch({ type: 'head_heard', room, last_seq: through });
+      if (isBehind(store.state, room)) fillGapSoon(room);
     },
     shed({ room, level, spread_ms }) {
       if (level !== 'none') {

@@ -6,7 +6,7 @@ import { deviceChanges } from '../../state/secret.js';
 
 export function eventText(event, state) {
   if (event.kind === 'commit') return devicesText(event, state);
-  const name = (user) => authorName(state, { user });
+  const name = (user) => authorName(state, { user, room: event.room });
   const values = {
     user: name(event.user),
     target: name(event.target),
@@ -15,18 +15,19 @@ export function eventText(event, state) {
     name: event.name,
   };
   if (event.kind === 'changed') return t(changedKey(event), values);
+  if (event.kind === 'named') return t(event.user === event.target ? 'event.named' : 'event.nameReset', values);
   if (event.kind === 'pinned') return t(event.on ? 'event.pinned' : 'event.unpinned', values);
   return t(`event.${event.kind}`, values);
 }
 
 /** So many of those who joined one after the other are named. */
-const JOINS_NAMED = 3;
+export const JOINS_NAMED = 3;
 
 export function joinsText(events, state) {
   const users = [...new Set(events.map(({ user }) => user))];
   const names = users
     .slice(0, JOINS_NAMED)
-    .map((user) => authorName(state, { user }))
+    .map((user) => authorName(state, { user, room: events[0].room }))
     .join(', ');
   const n = users.length - JOINS_NAMED;
   return n > 0 ? t('event.joinedMore', { names, n }) : t('event.joined', { user: names });
@@ -47,5 +48,6 @@ function devicesText(event, state) {
 
 function changedKey(event) {
   if (event.title !== undefined) return 'event.title';
+  if (event.frozen !== undefined) return event.frozen ? 'event.frozen' : 'event.thawed';
   return event.topic !== undefined ? 'event.topic' : 'event.settings';
 }

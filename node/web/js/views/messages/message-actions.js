@@ -2,17 +2,19 @@
 
 import { copyText } from '../../clipboard.js';
 import { h, icon, plainButton } from '../../dom.js';
-import { t } from '../../i18n/index.js';
+import { errorText, t } from '../../i18n/index.js';
 import { draftKey } from '../../state/drafts.js';
 import { isPicture } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
-import { isPreviewed, messageRights } from '../../state/permissions.js';
+import { isPreviewed, mayActOn, messageRights } from '../../state/permissions.js';
+import { authorName } from '../../state/profiles.js';
 import { isSaved, offersSaved } from '../../state/saved.js';
 import { messageAt } from '../../state/thread.js';
 import { withWaitingChanges } from '../../state/waiting.js';
 import { opener } from '../files/message-file.js';
 import { personDialog } from '../people/person-card.js';
 import { reportDialog } from '../people/report.js';
+import { sanctionDialog } from '../rooms/bans.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { openEmojiPicker, recentEmoji, rememberEmoji } from '../shared/emoji-picker.js';
 import { openMenu, SEPARATOR } from '../shared/menu.js';
@@ -87,6 +89,20 @@ function items(app, { room, thread }, message, rights) {
     message.user !== app.store.state.me?.user && one('sender', 'person', () => personDialog(app, message.user)),
     rights.report && one('report', 'alert', () => reportDialog(app, { room, seq })),
     rights.delete && { ...one('delete', 'bin', remove), danger: true },
+    ...againstSender(app, message),
+  ];
+}
+
+/** The list of members is no way to find one writer in a crowd. */
+function againstSender(app, message) {
+  const { state } = app.store;
+  const { room, user, sender } = message;
+  if (!sender || user === state.me?.user || !mayActOn(state.rooms.get(room), 'moderate', sender.role)) return [];
+  const reset = () => app.call('reset_nickname', { room, user }).catch((error) => toast(errorText(error)));
+  const ban = () => sanctionDialog(app, room, user, authorName(state, message), 'ban');
+  return [
+    sender.nickname && { name: 'reset-nickname', icon: 'pen', run: reset, label: t('nickname.reset') },
+    { name: 'ban', icon: 'leave', run: ban, label: t('moderation.ban'), danger: true },
   ];
 }
 

@@ -143,11 +143,15 @@ const gutter = (app, row) =>
       ),
   );
 
+/** It stands before the name in a box of its own, which no name can imitate. */
+const roleMark = (role) => role && v('small', { class: 'role' }, t(`role.${role}`));
+
 const senderName = (app, row) =>
   row.named
     ? v(
         'span',
         { class: 'sender', onclick: row.event?.webhook ? null : () => personDialog(app, row.user) },
+        roleMark(row.event?.sender?.role),
         row.name,
         row.program && v('small', { class: 'program' }, t('message.program')),
         row.namesake && v('small', {}, ` @${row.user}`),

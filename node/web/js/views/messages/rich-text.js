@@ -3,6 +3,7 @@
 import { t } from '../../i18n/index.js';
 import { splitMentions } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
+import { authorName } from '../../state/profiles.js';
 import { parseMarkdown } from '../../text/markdown.js';
 import { boxOf, bulletOf, HIDDEN, leavesOf } from '../../text/plain-text.js';
 import { shortened } from '../../text/shortened.js';
@@ -107,7 +108,7 @@ function drawer(app, message, state) {
       return v(
         'span',
         { class: `mention${mine ? ' mine' : ''}`, title: `@${user}`, onclick: () => personDialog(app, user) },
-        `@${state.names.get(user) ?? user}`,
+        `@${authorName(state, { user, room: message.room })}`,
       );
     });
   }

@@ -5,7 +5,7 @@ import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
 import { isWriting, newsAt, wasSentBy } from '../../state/messages.js';
-import { isMuted, isPreviewed, mayStop } from '../../state/permissions.js';
+import { isFrozen, isMuted, isPreviewed, mayStop } from '../../state/permissions.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread, messageAt } from '../../state/thread.js';
@@ -160,7 +160,7 @@ function receiptText(state, room, seq, lacking) {
   if (state.rooms.get(room)?.kind === 'direct') return t('receipt.read');
   const names = read
     .slice(0, 3)
-    .map((user) => state.names.get(user) ?? user)
+    .map((user) => authorName(state, { user, room }))
     .join(', ');
   return read.length > 3 ? t('receipt.readByMore', { names, n: read.length - 3 }) : t('receipt.readBy', { names });
 }
@@ -205,8 +205,9 @@ function addLooks(rows, state, { room: id, isFlat = false }) {
     row.program = Boolean(event.bot || event.webhook) && row.user !== SYSTEM;
     row.picture = row.first && !row.own && state.pictures.get(row.user);
     row.named = row.first && !row.own && (isFlat || !direct || row.user === SYSTEM);
-    row.namesake = row.named && members.filter(({ user }) => state.names.get(user) === row.name).length > 1;
-    if (event.buttons) row.mayPress = !isMuted(room) && !isPreviewed(state, id);
+    row.namesake =
+      row.named && members.filter((each) => (each.nickname ?? state.names.get(each.user)) === row.name).length > 1;
+    if (event.buttons) row.mayPress = !isMuted(room) && !isFrozen(room) && !isPreviewed(state, id);
     if (isWriting(event))
       row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
   });

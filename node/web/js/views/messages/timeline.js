@@ -12,6 +12,7 @@ import { mentionedInPlain } from '../../state/secret.js';
 import { PAGE, WINDOW } from '../../state/timeline.js';
 import { createQuoteLoader } from '../../sync/quotes.js';
 import { createAnnouncer } from './announcer.js';
+import { JOINS_NAMED } from './event-text.js';
 import { dateDialog } from './go-to-date.js';
 import { messageKeyHandler } from './keyboard.js';
 import { isFlat, onLayout } from './layout.js';
@@ -188,8 +189,12 @@ export function timelineView(app, room, thread) {
 
   /** Asks for the names and the quoted messages of the rows near the view. */
   function requestMissing() {
+    let joins = 0;
     for (const event of rows.nearEvents()) {
-      const users = [event.user, 'target' in event && event.target];
+      joins = event.kind === 'joined' ? joins + 1 : 0;
+      // A crowd must not cost a request for each stranger.
+      if (joins > JOINS_NAMED) continue;
+      const users = [!('sender' in event) && event.user, 'target' in event && event.target];
       if (event.kind === 'message')
         users.push(event.forward?.user ?? false, ...mentionedInPlain(store.state, room, event));
       for (const user of users) if (typeof user === 'string') app.sync.requestName(user);

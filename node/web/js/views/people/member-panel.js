@@ -57,7 +57,7 @@ export function peopleView(app, id, close) {
   }
 
   function memberRow(state, member, room) {
-    const name = state.names.get(member.user) ?? member.user;
+    const name = member.nickname ?? state.names.get(member.user) ?? member.user;
     const here = presenceOf(state, member.user);
     const status = statusOf(state, member.user, Date.now());
     const own = member.user === state.me?.user;
@@ -136,6 +136,7 @@ function memberActions(app, about, member, name) {
       mayActOn(about, 'roles', role) &&
       ROLES.filter((each) => each !== role && rankOf(each) < rankOf(about.my.role)).map(roleButton),
     joined && may(about, 'hand_over') && vButton('hand-over', t('people.handOver'), handOver),
+    mayModerate && member.nickname && vButton('reset-nickname', t('nickname.reset'), act('reset_nickname')),
     mayModerate &&
       (muted_until_ms > Date.now() ? vButton('unmute', t('moderation.unmute'), act('unmute')) : sanctionButton('mute')),
     mayModerate && vButton('kick', t('people.kick'), kick, 'danger'),

@@ -3,13 +3,14 @@
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { typingIn } from '../../state/presence.js';
+import { authorName, senderIn } from '../../state/profiles.js';
 
 export function typingText(state, room) {
   const users = typingIn(state, room);
   if (users.length === 0) return '';
   const names = users
     .slice(0, 2)
-    .map((user) => state.names.get(user) ?? user)
+    .map((user) => authorName(state, { user, room }))
     .join(', ');
   return users.length > 2
     ? t('typing.many', { names, n: users.length - 2 })
@@ -21,7 +22,7 @@ export function typingView(app, id) {
   return {
     el,
     update(state) {
-      for (const user of typingIn(state, id)) app.sync.requestName(user);
+      for (const user of typingIn(state, id)) if (!senderIn(state, id, user)) app.sync.requestName(user);
       const text = typingText(state, id);
       if (el.textContent !== text) el.textContent = text;
     },

@@ -2,11 +2,12 @@
 
 import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { may } from '../../state/permissions.js';
 import { v } from '../../vdom.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { SPANS, untilText } from '../shared/durations.js';
-import { choice, field, form } from '../shared/form.js';
+import { choice, field, form, selectField } from '../shared/form.js';
 import { vButton } from '../shared/live-list.js';
 import { pagedList } from '../shared/paged-list.js';
 
@@ -42,6 +43,10 @@ export function sanctionDialog(app, room, user, name, op, then = () => {}) {
     const whom = user === null && peoplePicker(app, { name: 'user', label: t('people.who'), autofocus: true });
     const text = user === null ? t('moderation.banOtherText') : t(`moderation.${op}Text`, { name });
     const reason = field(t('moderation.reason'), { name: 'reason', maxlength: 200 });
+    const purge = selectField(t('moderation.purge'), 'purge', [
+      ['', t('purge.none')],
+      ...['hour', 'day', 'week'].map((key) => [SPANS[key], t(`purge.${key}`)]),
+    ]);
     return form({
       fields: [
         h('p', {}, text),
@@ -54,6 +59,7 @@ export function sanctionDialog(app, room, user, name, op, then = () => {}) {
             span = value;
           },
         ),
+        op === 'ban' && may(app.store.state.rooms.get(room), 'delete_others') && purge.el,
         op === 'ban' && reason.el,
       ].filter(Boolean),
       submit: t(`moderation.${op}`),
@@ -63,12 +69,17 @@ export function sanctionDialog(app, room, user, name, op, then = () => {}) {
         if (users === null) return;
         const for_ms = SPANS[span];
         const words = reason.input.value.trim();
-        await app.call(op, {
+        const delete_messages_ms = Number(purge.input.value);
+        const request = {
           room,
           user: users[0],
           ...(for_ms !== null && { for_ms }),
           ...(op === 'ban' && words && { reason: words }),
-        });
+          ...(delete_messages_ms > 0 && { delete_messages_ms }),
+        };
+        // One request deletes only so many messages.
+        let outcome = { more: true };
+        while (outcome.more) outcome = await app.call(op, request);
         close();
         await Promise.all([app.sync.loadMembers(room), then()]);
       },

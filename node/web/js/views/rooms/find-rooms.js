@@ -1,7 +1,7 @@
 // Finds rooms by what is typed of their name, or of the other user's name or id.
 
 import { matching, serverPrefixes } from '../../name-match.js';
-import { allows } from '../../state/permissions.js';
+import { findsRooms } from '../../state/permissions.js';
 import { listedRooms, roomName, sortedRooms } from '../../state/rooms.js';
 
 /** The rooms that match, best first, and otherwise in the order of the list. Hidden ones are found by their name. */
@@ -24,14 +24,14 @@ export async function loadAllRooms(app) {
 
 /**
  * Returns `find(typed)`, which loads the user's rooms and resolves with open rooms beside them: the first page of the
- * directory, which is read once, and from a longer one those that begin with the first word.
+ * directory, which is read once, and from a longer one those with a word that begins with the first one.
  */
 export function openRoomFinder(app) {
   const page = (fields) => app.call('open_rooms', { limit: 100, ...fields });
   let first = null;
   return async (typed = '') => {
     await loadAllRooms(app);
-    if (!allows(app.store.state, 'find_people')) return [];
+    if (!findsRooms(app.store.state)) return [];
     first ??= await page();
     const prefixes = first.next ? serverPrefixes(typed.split(/[\s_-]/)[0]) : [];
     const pages = [first, ...(await Promise.all(prefixes.map((search) => page({ search }))))];

@@ -2,7 +2,7 @@
 
 import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { allows } from '../../state/permissions.js';
+import { allows, findsRooms } from '../../state/permissions.js';
 import { hasNoRooms } from '../../state/rooms.js';
 import { teamLogo } from '../../team.js';
 import { inviteDialog, offersInvite } from './invite.js';
@@ -34,7 +34,7 @@ export function firstStepsView(app) {
   function update(state) {
     el.hidden = !hasNoRooms(state);
     create.hidden = !allows(state, 'create_rooms');
-    browse.hidden = !allows(state, 'find_people');
+    browse.hidden = !findsRooms(state);
     const words = t(create.hidden ? 'start.waitText' : 'start.welcomeText');
     if (text.textContent !== words) text.textContent = words;
     // A product's customers do not run its server.

@@ -4,7 +4,7 @@
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { requestsWaiting } from '../../state/contacts.js';
-import { allows } from '../../state/permissions.js';
+import { allows, findsRooms } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { teamLogo, teamName } from '../../team.js';
 import { render, v } from '../../vdom.js';
@@ -40,7 +40,7 @@ export function frameView(app) {
 
   /** @param {State} state */
   function draw(state) {
-    browse.hidden = !allows(state, 'find_people');
+    browse.hidden = !findsRooms(state);
     create.hidden = !allows(state, 'create_rooms');
     // A phone has no room for a foot.
     if (PHONE.matches && !foot.hidden) head.append(contacts, account);

@@ -19,6 +19,21 @@ import { localLinkNote } from './link-card.js';
 const addressOf = (code) => new URL(`#join/${code}`, location.href.split('#')[0]).href;
 
 export function linksSection(app, room) {
+  const list = linkList(app, room, { isWatch: false, copy });
+  const make = plainButton('create-link', t('links.create'), () => createLinkDialog(app, room, list.reload));
+  return h(
+    'section',
+    {},
+    h('h3', {}, t('links.title')),
+    list.el,
+    list.show,
+    localLinkNote(),
+    h('div', { class: 'actions' }, make),
+  );
+}
+
+/** The room's invitations, or its watch links. `copy` takes a code. */
+export function linkList(app, room, { isWatch, copy }) {
   // A link with which people sign up is shown only after a fresh proof.
   const show = actionButton(
     t('links.show'),
@@ -32,30 +47,26 @@ export function linksSection(app, room) {
         .callWithoutProof('links', { room })
         .catch((error) => (needsProof(error) ? {} : Promise.reject(error)));
       show.hidden = links !== undefined;
-      return { rows: links ?? [], next: null };
+      return { rows: links?.filter(({ watch }) => Boolean(watch) === isWatch) ?? [], next: null };
     },
-    row: (link, reload) => linkRow(app, room, link, reload),
+    row: (link, reload) => linkRow(app, room, link, { reload, copy }),
   });
-  const make = plainButton('create-link', t('links.create'), () => createLinkDialog(app, room, list.reload));
-  return h(
-    'section',
-    {},
-    h('h3', {}, t('links.title')),
-    list.el,
-    show,
-    localLinkNote(),
-    h('div', { class: 'actions' }, make),
-  );
+  return { el: list.el, reload: list.reload, show };
 }
 
-function linkRow(app, room, { link, code, until_ms, uses, uses_max, sign_up }, reload) {
+function linkRow(app, room, { link, code, until_ms, uses, uses_max, sign_up, watch }, { reload, copy }) {
   const ends = untilText(until_ms, t('links.noEnd'));
-  const used = t('links.uses', { n: uses_max ? `${uses}/${uses_max}` : uses });
+  const used = !watch && t('links.uses', { n: uses_max ? `${uses}/${uses_max}` : uses });
   const remove = () =>
-    confirmDialog(t('links.revoke'), t('links.revokeText'), t('links.revoke'), async () => {
-      await app.call('revoke_link', { room, link });
-      await reload();
-    });
+    confirmDialog(
+      t('links.revoke'),
+      t(watch ? 'crowd.revokeText' : 'links.revokeText'),
+      t('links.revoke'),
+      async () => {
+        await app.call('revoke_link', { room, link });
+        await reload();
+      },
+    );
   return v(
     'li',
     { key: link, 'data-link': link },
@@ -101,8 +112,8 @@ export function quickLink(app, room, props = {}) {
 async function ownLink(app, room, policy) {
   const { links } = await app.call('links', { room });
   const known = links.findLast(
-    ({ by, until_ms, uses_max }) =>
-      by === app.store.state.me?.user && uses_max === null && until_ms > Date.now() + SPANS.day,
+    ({ by, until_ms, uses_max, watch }) =>
+      !watch && by === app.store.state.me?.user && uses_max === null && until_ms > Date.now() + SPANS.day,
   );
   const fields = { room, for_ms: SPANS.week };
   if (known?.sign_up) return known;

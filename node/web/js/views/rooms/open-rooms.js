@@ -4,16 +4,24 @@ import { h, plainButton, searchInput } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { v } from '../../vdom.js';
 import { openDialog } from '../shared/dialog.js';
-import { actionButton } from '../shared/form.js';
+import { actionButton, selectField } from '../shared/form.js';
 import { drawList, vButton } from '../shared/live-list.js';
 import { partialNote } from '../shared/partial-note.js';
 import { toast } from '../shared/toast.js';
 import { joinLinkDialog } from './join-link.js';
 import { vRoomAvatar } from './room-avatar.js';
 
+const ORDERS = ['title', 'busiest', 'largest'];
+
 export function browseDialog(app) {
   openDialog(t('rooms.browse'), (close) => {
     const filter = searchInput(t('browse.filter'), { autofocus: true, class: 'search', oninput: draw });
+    const order = selectField(
+      t('browse.order'),
+      'order',
+      ORDERS.map((name) => [name, t(`order.${name}`)]),
+    );
+    order.input.addEventListener('change', reload);
     const list = h('ul', { class: 'open-rooms', 'data-loading': true });
     const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
     const more = actionButton(t('rooms.more'), () => load(next), { class: 'quiet', hidden: true }, toast);
@@ -23,8 +31,13 @@ export function browseDialog(app) {
     let isPartial = false;
 
     async function load(from) {
-      const answer = await app.call('open_rooms', { limit: 100, ...(from && { next: from }) });
-      rooms = [...(from ? rooms : []), ...answer.rooms];
+      const asked = order.input.value;
+      const fields = { limit: 100, ...(asked !== 'title' && { order: asked }), ...(from && { next: from }) };
+      const answer = await app.call('open_rooms', fields);
+      if (asked !== order.input.value) return;
+      // A room that has moved up or down may be on two pages.
+      const all = [...(from ? rooms : []), ...answer.rooms];
+      rooms = [...new Map(all.map((room) => [room.room, room])).values()];
       isPartial = answer.partial === true || (isPartial && from !== null);
       partial.show(isPartial);
       next = answer.next;
@@ -52,7 +65,7 @@ export function browseDialog(app) {
       close();
       joinLinkDialog(app);
     });
-    return [filter, partial.el, note, list, more, byLink];
+    return [filter, order.el, partial.el, note, list, more, byLink];
   });
 }
 

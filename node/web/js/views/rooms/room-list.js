@@ -243,6 +243,6 @@ function preview(app, state, room) {
   for (const user of mentionedInPlain(state, room.room, last)) app.sync.requestName(user);
   if (last.user === state.me?.user) return `${t('room.you')}: ${previewText(last, state)}`;
   if (room.kind === 'direct') return previewText(last, state);
-  app.sync.requestName(last.user);
+  if (!last.sender) app.sync.requestName(last.user);
   return `${briefAuthorName(state, last)}: ${previewText(last, state)}`;
 }

@@ -11,6 +11,7 @@ import { toast } from '../shared/toast.js';
 import { editRoomDialog } from './edit-room.js';
 import { inviteDialog, offersInvite } from './invite.js';
 import { confirmLeaving, hideRoom, mustHandOver } from './leave.js';
+import { nicknameDialog } from './nickname.js';
 import { FOREVER_MS, roomPreferencesDialog, setPreferences } from './room-preferences.js';
 import { hasSettings, settingsDialog } from './room-settings.js';
 import { moveRoomMenu, rowMenuButton, sectionMenu } from './sections.js';
@@ -72,6 +73,7 @@ export function titleMenu(app, id, anchor) {
   const room = app.store.state.rooms.get(id);
   if (room?.my?.state !== 'joined') return;
   const settings = [
+    room.kind === 'open' && one('nickname', 'person', 'nickname.title', () => nicknameDialog(app, id)),
     may(room, 'describe') && one('edit-room', 'pen', 'room.edit', () => editRoomDialog(app, room)),
     hasSettings(room) && one('settings', 'settings', 'settings.title', () => settingsDialog(app, id)),
     room.kind !== 'direct' &&

@@ -3,14 +3,16 @@
 
 import { h, plainButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { may, RIGHTS, ROLES, rankOf } from '../../state/permissions.js';
+import { isMuted, may, RIGHTS, ROLES, rankOf } from '../../state/permissions.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, field, form } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
 import { acceptsNumber } from '../shared/whole-number.js';
 import { bansSection } from './bans.js';
+import { calmSection, slowModeField, watchLinksSection } from './crowd-settings.js';
 import { defaultRoomSection } from './default-room.js';
 import { linksSection } from './invite-links.js';
+import { SIGNS, signOf } from './signals.js';
 import { webhooksSection } from './webhooks.js';
 
 const FEATURES = ['typing', 'receipts', 'reactions', 'threads', 'presence'];
@@ -23,8 +25,10 @@ export function settingsDialog(app, id) {
   const room = app.store.state.rooms.get(id);
   openDialog(t('settings.title'), (close) =>
     [
+      may(room, 'moderate') && !room.archived && !isMuted(room) && calmSection(app, room),
       may(room, 'configure') && rulesSection(app, room),
       may(room, 'invite') && linksSection(app, id),
+      room.kind === 'open' && may(room, 'links') && watchLinksSection(app, id),
       room.kind !== 'direct' && !room.secret && defaultRoomSection(app, id),
       may(room, 'moderate') && bansSection(app, id),
       may(room, 'configure') && !room.secret && webhooksSection(app, id),
@@ -34,11 +38,7 @@ export function settingsDialog(app, id) {
 }
 
 function rulesSection(app, room) {
-  const slow = field(
-    t('settings.slow'),
-    { type: 'number', name: 'slow_mode_s', min: 0, max: 86400, value: String(room.slow_mode_s ?? 0) },
-    t('settings.slowHint'),
-  );
+  const slow = slowModeField(room);
   const places = field(
     t('settings.places'),
     { type: 'number', name: 'places_max', min: 2, value: String(room.places_max) },
@@ -57,6 +57,7 @@ function rulesSection(app, room) {
     tick(`feature.${name}`, name, room.features?.[name] !== false),
   );
   if (room.kind === 'open') features.push(tick('feature.preview', 'preview', room.features?.preview === true));
+  const signals = signalChoices(room);
   const rights = RIGHTS.map((name) => roleChoice(room, name));
   return h(
     'section',
@@ -72,6 +73,7 @@ function rulesSection(app, room) {
           h('legend', {}, t('settings.features')),
           features.map((each) => each.el),
         ),
+        room.kind === 'open' && signals.el,
         h(
           'fieldset',
           { class: 'option-list' },
@@ -88,6 +90,7 @@ function rulesSection(app, room) {
           ...(await retention(kept, shown, async () => (await app.call('room', { room: room.room })).own_retention)),
           ...part('features', features, { preview: false, ...room.features }),
           ...part('rights', rights, room.rights),
+          ...signals.changed(),
         };
         if (Object.keys(changed).length > 0)
           app.store.dispatch({
@@ -96,6 +99,7 @@ function rulesSection(app, room) {
           });
         room = app.store.state.rooms.get(room.room);
         shown = typedRetention(kept);
+        signals.saved();
         toast(t('account.saved'));
       },
     }),
@@ -143,6 +147,23 @@ function part(name, controls, known = {}) {
 function tick(key, name, checked) {
   const input = h('input', { type: 'checkbox', name, checked });
   return { name, el: h('label', {}, input, t(key)), value: () => input.checked };
+}
+
+/** The kinds that have a sign, and those that a program has given the room. */
+function signalChoices({ signals = [] }) {
+  const inputs = [...new Set([...signals, ...Object.keys(SIGNS)])].map((kind) =>
+    h('input', { type: 'checkbox', name: 'signals', value: kind, checked: signals.includes(kind) }),
+  );
+  const labels = inputs.map((input) => h('label', {}, input, signOf(input.value)));
+  const chosen = () => inputs.filter(({ checked }) => checked).map(({ value }) => value);
+  let shown = signals.join();
+  return {
+    el: h('fieldset', { class: 'option-list signal-choices' }, h('legend', {}, t('crowd.signals')), labels),
+    changed: () => chosen().join() !== shown && { signals: chosen() },
+    saved() {
+      shown = chosen().join();
+    },
+  };
 }
 
 function roleChoice(room, name) {

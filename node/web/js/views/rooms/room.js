@@ -24,6 +24,7 @@ import { closePanel, panelTitle } from '../shared/panel.js';
 import { partialNote } from '../shared/partial-note.js';
 import { PHONE, THREE_COLUMNS } from '../shared/screen.js';
 import { toast } from '../shared/toast.js';
+import { crowdView, firstMessageForm } from './crowd.js';
 import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
@@ -74,6 +75,7 @@ export function roomView(app, id) {
   const composer = composerView(app, id);
   const typing = typingView(app, id);
   const alone = aloneView(app, id);
+  const crowd = crowdView(app, id);
   const people = peopleView(app, id, () => togglePeople());
   const whyEmpty = whyEmptyView(id);
   const body = h('div', { class: 'room-body' });
@@ -181,6 +183,7 @@ export function roomView(app, id) {
     const by = inviterOf(state, id);
     if (next !== mode || isPreview !== isPreviewed(state, id)) show(next);
     if (mode === 'invited') render(by ? t('invitation.by', { name: by }) : '\u00a0', body.querySelector('.inviter'));
+    crowd.update(state);
     whyEmpty.update(state);
     secret.update(state);
     kept.update(state);
@@ -192,7 +195,7 @@ export function roomView(app, id) {
     timeline.update(app.store.state);
     if (pendingSeq !== null) timeline.show(pendingSeq);
     pendingSeq = null;
-    if (isPreview) return updateThread(state);
+    if (isPreview) return updatePreview(state, room);
     typing.update(state);
     alone.update(state);
     composer.update(state);
@@ -200,6 +203,12 @@ export function roomView(app, id) {
     updateThread(state);
     updatePeople(state);
     peopleButton.setAttribute('aria-expanded', String(showsPeople()));
+  }
+
+  function updatePreview(state, { frozen = false, rights }) {
+    body.querySelector('.first-message').hidden = frozen || rights.send !== 'member';
+    body.querySelector('.read-only-note').hidden = !frozen;
+    updateThread(state);
   }
 
   function drawHead(state, room) {
@@ -230,10 +239,14 @@ export function roomView(app, id) {
     }
     [mode, isPreview] = [next, isPreviewed(app.store.state, id)];
     pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
-    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
+    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, crowd.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
-    if (isPreview) body.prepend(timeline.el);
+    if (isPreview) {
+      const frozen = h('p', { class: 'read-only-note', role: 'status' }, t('readonly.frozen'));
+      body.querySelector('.actions').prepend(firstMessageForm(app, id), frozen);
+      body.prepend(timeline.el, crowd.el);
+    }
     // A frame does not take the focus from the product's page.
     if (host && !document.hasFocus()) return;
     if (mode === 'joined' && matchMedia('(hover: hover)').matches) composer.focus();
@@ -244,6 +257,7 @@ export function roomView(app, id) {
     app.player.stop();
     timeline.destroy();
     composer.destroy();
+    crowd.destroy();
     thread?.view.destroy();
   }
 
@@ -257,7 +271,12 @@ function describe(state, room, here) {
     return [t(`presence.${here}`), room.peer && statusOf(state, room.peer.user, Date.now())]
       .filter(Boolean)
       .join(' · ');
-  return [room.archived && t('room.archived'), t('room.members', { n: room.members }), room.topic]
+  return [
+    room.archived && t('room.archived'),
+    room.frozen && t('crowd.isFrozen'),
+    t('room.members', { n: room.members }),
+    room.topic,
+  ]
     .filter(Boolean)
     .join(' · ');
 }

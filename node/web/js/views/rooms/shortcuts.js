@@ -2,7 +2,7 @@
 
 import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { allows } from '../../state/permissions.js';
+import { findsRooms } from '../../state/permissions.js';
 import { threadsTotal } from '../../state/rooms.js';
 import { offersSaved } from '../../state/saved.js';
 import { threadsPanel } from '../messages/my-threads.js';
@@ -35,7 +35,7 @@ const SHORTCUTS = [
     icon: 'book',
     label: 'directory.short',
     open: directoryPanel,
-    isOffered: (app) => allows(app.store.state, 'find_people'),
+    isOffered: (app) => findsRooms(app.store.state),
   },
   {
     name: 'saved',
