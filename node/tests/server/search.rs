@@ -57,6 +57,12 @@ async fn a_page_of_long_messages_or_of_many_marks_ends_at_its_size_and_the_pages
         for number in 0..20 {
             sent.insert(0, minji.send(&room, &format!("c{number}"), &text).await["seq"].clone());
         }
+        // The index follows the log, and the response to a send does not wait for it.
+        let newest = json!({ "text": word, "room": room, "limit": 1 });
+        ask_until("all is indexed", LIMIT, async || {
+            minji.ask("search", newest.clone()).await["found"][0]["event"]["seq"] == sent[0]
+        })
+        .await;
         let (mut fields, mut seqs) = (json!({ "text": word, "room": room, "limit": 100 }), Vec::new());
         loop {
             let page = minji.ask("search", fields.clone()).await;

@@ -25,7 +25,7 @@ async fn halfway(wires: &Arc<TestNetwork>) -> [Node; 3] {
     let nodes: BTreeMap<u64, EmptyNode> = all.iter().map(|id| (*id, EmptyNode {})).collect();
     let halfway = Membership::new(vec![all, fewer], nodes);
     first.raft.append_membership(halfway.unwrap(), EntryPayload::Blank, []).await.unwrap();
-    assert!(first.members().joint);
+    wait_until("the first entry shows", LIMIT, || first.members().joint).await;
     three
 }
 
@@ -37,7 +37,8 @@ async fn a_change_of_voters_that_was_cut_short_goes_on_to_its_end() {
     let finished = GroupMembers { voters: fewer, learners: [third.replica()].into(), joint: false };
     for time in ["once", "twice"] {
         first.change(MembershipChange::Finish).await.unwrap();
-        assert_eq!(first.members(), finished, "{time}");
+        // openraft responds to a change before it publishes its metrics, from which the members are read.
+        wait_until(time, LIMIT, || first.members() == finished).await;
     }
 }
 
