@@ -124,6 +124,8 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("actors/src/presence/homes.rs", 1),
     ("actors/src/presence/shared_state.rs", 1),
     ("actors/src/room/actor.rs", 3),
+    ("actors/src/room/display_names.rs", 1),
+    ("actors/src/rooms/crowd_reports.rs", 1),
     ("actors/src/shard_router/actor.rs", 1),
     ("cluster/link/src/accept.rs", 1),
     ("cluster/link/src/links.rs", 1),

@@ -2,13 +2,15 @@
 
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::RoomLife;
+use madang_model::row::{RoomKind, RoomLife};
 
 /// Whether a room is secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RoomSecrecy {
     /// It is not, and never will be.
     Plain,
+    /// It is plain, and an open room.
+    Open,
     /// It is.
     Secret {
         /// Whether the user has joined it, or is invited.
@@ -26,6 +28,7 @@ pub(super) async fn read_secrecy(
     let Some(row) = reader.room(room).await? else { return Ok(None) };
     Ok(Some(match (row.is_secret, row.life) {
         (_, RoomLife::Deleted) => RoomSecrecy::Deleted,
+        (false, _) if row.kind == RoomKind::Open => RoomSecrecy::Open,
         (false, _) => RoomSecrecy::Plain,
         (true, _) => RoomSecrecy::Secret { is_member: reader.member(room, user).await?.is_some() },
     }))

@@ -27,7 +27,7 @@ use super::mailbox::{Deliver, DeliveryPace, Notice, NoticeTopic, Receivers, Tran
 use super::notices::Notices;
 use super::options::HubOptions;
 use super::room_feed::AfterRun;
-use super::rooms::{FrameQueued, HubRooms, ListenerKind};
+use super::rooms::{FrameQueued, HubList, HubRooms};
 use super::sessions::{HubSessions, SessionKey};
 use super::write_pacing::WritePacing;
 use crate::feed_position::{ExactCursor, FeedPos, Positions, SessionStart};
@@ -199,7 +199,7 @@ impl HubMachine {
         match self.rooms.find(room) {
             Some(index) if to != Receivers::Watchers => {
                 if self.queue(index, OutgoingFrame::of_room(logged, frame), pace) {
-                    listeners += self.rooms.listeners(room, ListenerKind::Member);
+                    listeners += self.rooms.listeners(room, HubList::Member);
                 }
             }
             _ => self.backlog.remove(frame.len()),

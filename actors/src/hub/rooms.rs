@@ -19,14 +19,14 @@ pub(super) const HOLE: u32 = u32::MAX;
 
 /// A room has a list of listeners for each kind, because they get different frames.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ListenerKind {
+pub(super) enum HubList {
     Member,
     Watcher,
 }
 
 pub(super) struct HubRoom {
     pub(super) id: RoomId,
-    pub(super) kind: ListenerKind,
+    pub(super) kind: HubList,
     /// Session indices, or [`HOLE`].
     pub(super) members: Vec<u32>,
     holes: usize,
@@ -59,7 +59,7 @@ pub(super) struct HubRooms {
     pacing: WritePacing,
     slots: Slab<HubRoom>,
     /// A tree, because the hash maps of all threads would grow at nearly the same number of rooms.
-    index: BTreeMap<(RoomId, ListenerKind), u32>,
+    index: BTreeMap<(RoomId, HubList), u32>,
     /// How many rooms have not passed their mark.
     marked: usize,
 }
@@ -71,7 +71,7 @@ impl HubRooms {
     }
 
     /// The room's index, created if necessary. `None`: there are 2^32 rooms already.
-    pub(super) fn open(&mut self, id: RoomId, kind: ListenerKind) -> Option<u32> {
+    pub(super) fn open(&mut self, id: RoomId, kind: HubList) -> Option<u32> {
         if let Some(index) = self.index.get(&(id, kind)) {
             return Some(*index);
         }
@@ -92,7 +92,7 @@ impl HubRooms {
     }
 
     /// How many sessions of this thread listen to a room as this kind.
-    pub(super) fn listeners(&self, id: RoomId, kind: ListenerKind) -> usize {
+    pub(super) fn listeners(&self, id: RoomId, kind: HubList) -> usize {
         let room = self.find_kind(id, kind).and_then(|index| self.slots.get(index as usize));
         room.map_or(0, HubRoom::listeners)
     }
@@ -114,10 +114,10 @@ impl HubRooms {
 
     /// The list of a room's members.
     pub(super) fn find(&self, id: RoomId) -> Option<u32> {
-        self.find_kind(id, ListenerKind::Member)
+        self.find_kind(id, HubList::Member)
     }
 
-    pub(super) fn find_kind(&self, id: RoomId, kind: ListenerKind) -> Option<u32> {
+    pub(super) fn find_kind(&self, id: RoomId, kind: HubList) -> Option<u32> {
         self.index.get(&(id, kind)).copied()
     }
 
@@ -202,7 +202,7 @@ impl HubRooms {
         }
         let id = room.id;
         self.close_if_unused(index);
-        let left = self.listeners(id, ListenerKind::Member) + self.listeners(id, ListenerKind::Watcher);
+        let left = self.listeners(id, HubList::Member) + self.listeners(id, HubList::Watcher);
         (left == 0).then_some(id)
     }
 

@@ -34,7 +34,7 @@ pub(super) struct HubSession {
     /// The rooms that it watches.
     pub(super) watches: Vec<RoomWatch>,
     /// Set if it gets the events of only some of its rooms.
-    pub(super) following: Option<Box<Following>>,
+    pub(super) following: Option<Box<FollowedRooms>>,
     /// The session has read its user's room list up to this position of the feed. The hub takes care of later changes.
     pub(super) list_pos: u64,
     /// When it last got a ping.
@@ -48,7 +48,7 @@ pub(super) struct HubSession {
 }
 
 /// The rooms whose events a session gets, and how far the others have come.
-pub(super) struct Following {
+pub(super) struct FollowedRooms {
     pub(super) rooms: Vec<RoomId>,
     /// The newest event of each other room that no head has announced yet.
     pub(super) heads: BTreeMap<RoomId, Logged>,

@@ -10,7 +10,7 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, Outcome, Refusal, Reply, RoomOp};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
-use super::display_names::DisplayNames;
+use super::display_names::{self, DisplayNames};
 use super::heat_report::{HeatReport, NextLook, until_next_look};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
@@ -178,7 +178,7 @@ impl OwnerState {
         if let Some(refusal) = self.plain_words.refusal(&self.around, (&self.room, &user), &op) {
             return answer.send(Ok(Err(refusal)));
         }
-        if matches!(op.without_key(), RoomOp::Send { .. }) {
+        if self.plain_words.is_room_open() && matches!(op.without_key(), RoomOp::Send { .. }) {
             self.display_names.before_send(&self.around, self.room, &user, now_us / 1_000);
         }
         let entrant = (RequestKind::by(&op) == Some(RequestKind::Join)).then(|| user.clone());
@@ -195,7 +195,7 @@ impl OwnerState {
         };
         self.around.cluster.submit(self.around.shard, op, Box::new(then));
         if let Some(user) = entrant {
-            self.display_names.after_join(&self.around, self.room, &user);
+            display_names::after_join(&self.around, self.room, &user);
         }
     }
 

@@ -21,15 +21,13 @@ const CHECK_EVERY_MS: u64 = 10_000;
 /// Whose names were compared lately.
 #[derive(Debug, Default)]
 pub(super) struct DisplayNames {
-    /// A room's kind never changes, so it is read only once.
-    kind: Option<RoomKind>,
     /// When the name of each recent sender was compared.
     checked_ms: HashMap<UserId, u64>,
     pruned_ms: u64,
 }
 
 impl DisplayNames {
-    /// To be called before a message is proposed.
+    /// To be called before a message to an open room is proposed.
     pub(super) fn before_send(
         &mut self,
         around: &Arc<ShardContext>,
@@ -37,49 +35,41 @@ impl DisplayNames {
         user: &UserId,
         now_ms: u64,
     ) {
-        if !self.is_open(around, &room) {
-            return;
-        }
         if now_ms >= self.pruned_ms + CHECK_EVERY_MS {
             self.checked_ms.retain(|_, checked_ms| now_ms < *checked_ms + CHECK_EVERY_MS);
             self.pruned_ms = now_ms;
         }
         if self.checked_ms.get(user).is_none_or(|checked_ms| now_ms >= checked_ms + CHECK_EVERY_MS) {
             self.checked_ms.insert(user.clone(), now_ms);
-            start_copy(around, room, user, Entering::No);
+            start_copy(around, room, user, IsJoining::No);
         }
     }
+}
 
-    /// To be called after a join is proposed.
-    pub(super) fn after_join(&mut self, around: &Arc<ShardContext>, room: RoomId, user: &UserId) {
-        if self.is_open(around, &room) {
-            start_copy(around, room, user, Entering::Yes);
-        }
-    }
-
-    /// A leader reads its own rows at once. If it cannot, no command waits for that.
-    fn is_open(&mut self, around: &ShardContext, room: &RoomId) -> bool {
-        if self.kind.is_none()
-            && let Ok(reader) = around.cluster.reader_now(around.shard)
-            && let Some(Ok(Some(head))) = reader.head(room).now_or_never()
-        {
-            self.kind = Some(head.kind);
-        }
-        self.kind == Some(RoomKind::Open) && around.cluster.supports(Since::Crowds)
+/// To be called after a join of any room is proposed. A leader reads its own rows at once. If it cannot, no command waits.
+pub(super) fn after_join(around: &Arc<ShardContext>, room: RoomId, user: &UserId) {
+    if let Ok(reader) = around.cluster.reader_now(around.shard)
+        && let Some(Ok(Some(head))) = reader.head(&room).now_or_never()
+        && head.kind == RoomKind::Open
+    {
+        start_copy(around, room, user, IsJoining::Yes);
     }
 }
 
 /// Whether the user's row may be about to be written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Entering {
+enum IsJoining {
     Yes,
     No,
 }
 
-fn start_copy(around: &Arc<ShardContext>, room: RoomId, user: &UserId, entering: Entering) {
+fn start_copy(around: &Arc<ShardContext>, room: RoomId, user: &UserId, joining: IsJoining) {
+    if !around.cluster.supports(Since::Crowds) {
+        return;
+    }
     let (around, user) = (Arc::clone(around), user.clone());
     let mut task = Box::pin(async move {
-        if let Err(error) = copy(&around, room, user, entering).await {
+        if let Err(error) = copy(&around, room, user, joining).await {
             tracing::debug!(%error, "a display name is copied with a later message");
         }
     });
@@ -92,11 +82,11 @@ async fn copy(
     around: &ShardContext,
     room: RoomId,
     user: UserId,
-    entering: Entering,
+    joining: IsJoining,
 ) -> Result<(), ClusterError> {
     let cluster = &around.cluster;
     let stored = cluster.reader_now(around.shard)?.copied_name(&room, &user).await?;
-    if stored.is_none() && entering == Entering::No {
+    if stored.is_none() && joining == IsJoining::No {
         return Ok(());
     }
     let name = cluster.reader_now(cluster.slots().of_user(&user))?.display_name(&user).await?;

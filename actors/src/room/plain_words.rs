@@ -12,9 +12,15 @@ use crate::cluster_port::RoomSecrecy;
 #[derive(Debug, Default)]
 pub(super) struct PlainWordsCheck {
     is_room_plain: bool,
+    is_room_open: bool,
 }
 
 impl PlainWordsCheck {
+    /// Whether the room was found to be an open one, so that a message needs no second read of its row.
+    pub(super) fn is_room_open(&self) -> bool {
+        self.is_room_open
+    }
+
     /// Why the command must not be proposed. A leader reads its own rows at once. If it cannot, as when they are damaged,
     /// the state machine decides: the room's commands must not wait for a read.
     pub(super) fn refusal(
@@ -31,8 +37,9 @@ impl PlainWordsCheck {
         // The system sends to any room. Other outsiders must not learn that it exists.
         let is_system = user.is_server() && matches!(op, RoomOp::Send { .. });
         match secrecy {
-            RoomSecrecy::Plain => {
+            RoomSecrecy::Plain | RoomSecrecy::Open => {
                 self.is_room_plain = true;
+                self.is_room_open = matches!(secrecy, RoomSecrecy::Open);
                 None
             }
             RoomSecrecy::Secret { is_member } if is_member || is_system => Some(Refusal::SecretRoom),

@@ -169,7 +169,7 @@ fn the_tags_of_the_openapi_document_stay_the_same() {
     let names: Vec<_> = tags.iter().map(|tag| tag["name"].as_str().unwrap()).collect();
     assert_eq!(
         names.join(", "),
-        "Connecting, Accounts, Rooms, Keeping rooms, Messages, Files and search, People, Notifications, Safety, \
+        "Connecting, Accounts, Rooms, Keeping rooms, Crowds, Messages, Files and search, People, Notifications, Safety, \
          Bots and webhooks, Presence and typing, Server keys, Buttons and commands, One webhook for all rooms, \
          Live messages, Secret rooms, Operators"
     );

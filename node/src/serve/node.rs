@@ -439,7 +439,7 @@ fn start_edge(
     let (directory, files) = (operations.directory().clone(), Some(operations.clone()));
     let dispatch = Arc::new(LoginRate::new(operations.clone(), &config.limits));
     let sessions = Arc::new(SessionParts {
-        guest_links: GuestLinks::default(),
+        guest_links: GuestLinks::new(cluster.supervisor().clone()),
         operations,
         public: dispatch.clone(),
         hubs: hubs.clone(),

@@ -26,11 +26,12 @@ use madang_protocol::response::WebSocketReply;
 use madang_protocol::watching::Watch;
 use madang_protocol::{ApiError, ClientCommand, IncomingObject, Request, Response};
 use madang_service::service::caller::Caller;
+use madang_supervision::TaskGuard;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 
 use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
-use super::guest_links::{CheckedLink, GuestLinks};
+use super::guest_links::GuestLinks;
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
 use super::transient_login::TransientLogin;
 use crate::admission::RequestPermit;
@@ -191,7 +192,7 @@ struct HubRegistration {
     caller: Caller,
     _token_watch: Option<token_expiry::TokenWatch>,
     /// Set once a guest watches.
-    checked_link: Option<Arc<CheckedLink>>,
+    checked_link: Option<Arc<TaskGuard>>,
 }
 
 impl SessionShared {

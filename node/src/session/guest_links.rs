@@ -9,6 +9,7 @@ use madang_actors::hub::Hubs;
 use madang_actors::outbound::Close;
 use madang_model::id::{LinkId, RoomId, SessionId};
 use madang_service::service::Service;
+use madang_supervision::{TaskGuard, TaskSupervisor};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
@@ -17,39 +18,45 @@ const CHECK_EVERY: Duration = Duration::from_secs(4);
 const UNCHECKED_MAX: Duration = Duration::from_secs(12);
 
 /// The links that have guests on this node.
-#[derive(Default)]
-pub struct GuestLinks(Mutex<HashMap<LinkId, Weak<CheckedLink>>>);
-
-/// A link is checked as long as a guest keeps this.
-pub(super) struct CheckedLink;
+pub struct GuestLinks {
+    supervisor: TaskSupervisor,
+    checks: Mutex<HashMap<LinkId, Weak<TaskGuard>>>,
+}
 
 impl GuestLinks {
+    /// Without any link.
+    pub fn new(supervisor: TaskSupervisor) -> Self {
+        Self { supervisor, checks: Mutex::default() }
+    }
+
+    /// The link is checked as long as one of its guests keeps the result.
     pub(super) fn keep_checking(
         &self,
         service: &Service,
         hubs: &Hubs,
         room: RoomId,
         link: LinkId,
-    ) -> Arc<CheckedLink> {
-        let mut links = self.0.lock();
-        if let Some(checked) = links.get(&link).and_then(Weak::upgrade) {
-            return checked;
+    ) -> Arc<TaskGuard> {
+        let mut checks = self.checks.lock();
+        if let Some(running) = checks.get(&link).and_then(Weak::upgrade) {
+            return running;
         }
-        links.retain(|_, checked| checked.strong_count() > 0);
-        let checked = Arc::new(CheckedLink);
-        links.insert(link, Arc::downgrade(&checked));
-        tokio::spawn(check(service.clone(), hubs.clone(), (room, link), Arc::downgrade(&checked)));
-        checked
+        checks.retain(|_, task| task.strong_count() > 0);
+        let (service, hubs) = (service.clone(), hubs.clone());
+        let task = self
+            .supervisor
+            .start("check of a watch link", move || check(service.clone(), hubs.clone(), room, link));
+        let task = Arc::new(task);
+        checks.insert(link, Arc::downgrade(&task));
+        task
     }
 }
 
-async fn check(service: Service, hubs: Hubs, (room, link): (RoomId, LinkId), guests: Weak<CheckedLink>) {
+async fn check(service: Service, hubs: Hubs, room: RoomId, link: LinkId) {
     let mut valid_at = Instant::now();
     loop {
         sleep(CHECK_EVERY).await;
-        if guests.strong_count() == 0 {
-            return;
-        }
+
         // A guest's session has the id of its link.
         match service.is_watch_link_valid(room, link).await {
             Ok(true) => valid_at = Instant::now(),

@@ -6,7 +6,7 @@ use madang_model::id::RoomId;
 
 use super::HubMachine;
 use crate::hub::delivery::OutgoingFrame;
-use crate::hub::sessions::{Following, SessionKey};
+use crate::hub::sessions::{FollowedRooms, SessionKey};
 
 impl HubMachine {
     /// From now on a session gets only heads of its other rooms. `None`: it gets the events of all.
@@ -17,7 +17,7 @@ impl HubMachine {
         }
         let joined = session.rooms.iter().filter_map(|(index, _)| Some(self.rooms.get(*index)?.id));
         let left_out: Vec<RoomId> = joined.filter(|room| !session.follows(*room)).collect();
-        session.following = rooms.map(|rooms| Box::new(Following { rooms, heads: BTreeMap::new() }));
+        session.following = rooms.map(|rooms| Box::new(FollowedRooms { rooms, heads: BTreeMap::new() }));
         for room in left_out {
             if session.follows(room)
                 && let Some(shed) = self.levels.frame(&room)

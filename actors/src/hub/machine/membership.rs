@@ -9,7 +9,7 @@ use madang_model::id::{RoomId, UserId};
 use super::HubMachine;
 use crate::hub::delivery::{EnteredRoom, FrameOrigin, OutgoingFrame};
 use crate::hub::mailbox::{RoomAdmission, RoomListEntry, RoomSeat};
-use crate::hub::rooms::ListenerKind;
+use crate::hub::rooms::HubList;
 use crate::hub::sessions::SessionKey;
 use crate::outbound::Close;
 
@@ -143,7 +143,7 @@ impl HubMachine {
     /// True if this is the thread's first session in the room.
     fn subscribe(&mut self, index: u32, room: RoomId, seq: u64) -> bool {
         let shed = self.levels.frame(&room);
-        let Some(room) = self.rooms.open(room, ListenerKind::Member) else { return false };
+        let Some(room) = self.rooms.open(room, HubList::Member) else { return false };
         if let Some(room) = self.rooms.get(room) {
             room.entered_seq_max = room.entered_seq_max.max(seq);
         }

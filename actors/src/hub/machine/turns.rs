@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::{HubMachine, HubWork, SessionPass, TurnEnd};
 use crate::hub::heartbeat::check_heartbeat;
 use crate::hub::room_feed::{AfterRun, RUN_BYTES_MAX};
-use crate::hub::rooms::{HOLE, ListenerKind};
+use crate::hub::rooms::{HOLE, HubList};
 use crate::hub::sessions::SessionKey;
 
 /// Checking this many sessions costs as much as one write.
@@ -67,7 +67,7 @@ impl HubMachine {
                 continue;
             }
             let Some(session) = self.sessions.by_index(*member) else { continue };
-            if room.kind == ListenerKind::Watcher {
+            if room.kind == HubList::Watcher {
                 feed.run.iter().for_each(|frame| session.put_watched(room.id, frame));
             } else if let Some(seq) = is_early.then(|| session.entered_seq(index)).flatten() {
                 let since = feed.run.iter().flat_map(|frame| frame.since(seq));

@@ -8,7 +8,7 @@ use super::{HubMachine, RoomChanges};
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::delivery::{FrameOrigin, OutgoingFrame};
 use crate::hub::mailbox::{ChangeWatches, Deliver, DeliveryPace, Logged, Receivers};
-use crate::hub::rooms::ListenerKind;
+use crate::hub::rooms::HubList;
 use crate::hub::sessions::SessionKey;
 use crate::hub::watch::{RoomWatch, WATCHES_MAX, WatchGrant};
 use crate::outbound::Close;
@@ -28,7 +28,7 @@ impl HubMachine {
         if session.watches.len() >= WATCHES_MAX {
             return None;
         }
-        let index = self.rooms.open(room, ListenerKind::Watcher)?;
+        let index = self.rooms.open(room, HubList::Watcher)?;
         let watchers = self.rooms.get(index)?;
         session.watches.reserve_exact(1);
         session.watches.push(new);
@@ -134,7 +134,7 @@ impl HubMachine {
 
     /// Queues a frame for a room's watchers. Returns how many get it.
     pub(super) fn deliver_to_watchers(&mut self, message: &Deliver) -> usize {
-        let Some(index) = self.rooms.find_kind(message.room, ListenerKind::Watcher) else { return 0 };
+        let Some(index) = self.rooms.find_kind(message.room, HubList::Watcher) else { return 0 };
         let Some(watchers) = self.rooms.get(index) else { return 0 };
         let frame = match (message.to, message.logged) {
             (Receivers::Members, Some(Logged { seq, .. })) => {
@@ -180,7 +180,7 @@ impl HubMachine {
     }
 
     fn concerned_watchers(&mut self, room: RoomId, change: &WatchChange) -> Vec<u32> {
-        let Some(index) = self.rooms.find_kind(room, ListenerKind::Watcher) else { return Vec::new() };
+        let Some(index) = self.rooms.find_kind(room, HubList::Watcher) else { return Vec::new() };
         let all = self.rooms.get(index).map_or(&[][..], |watchers| &watchers.members).iter().copied();
         match change {
             WatchChange::Joined(user)
@@ -199,7 +199,7 @@ impl HubMachine {
 
     /// The push `skip` for the newest events, if watchers have not got it yet.
     fn pending_skip(&mut self, room: RoomId) -> Option<Bytes> {
-        let index = self.rooms.find_kind(room, ListenerKind::Watcher)?;
+        let index = self.rooms.find_kind(room, HubList::Watcher)?;
         let skipped = self.rooms.get(index)?.skipped.as_ref()?;
         Some(self.encoder.get()?.skip(&room, skipped.start() - 1, *skipped.end()))
     }
@@ -210,7 +210,7 @@ impl HubMachine {
         if session.watch_of(room).is_none() {
             return;
         }
-        let Some(watchers) = self.rooms.find_kind(room, ListenerKind::Watcher) else { return };
+        let Some(watchers) = self.rooms.find_kind(room, HubList::Watcher) else { return };
         for frame in self.rooms.due(watchers, index).iter().filter(|frame| frame.last_seq.is_some()) {
             session.put_watched(room, frame);
         }
@@ -235,7 +235,7 @@ impl HubMachine {
 
     /// Takes a session out of a room's watchers. Returns the room if the thread has no listener there any more.
     pub(super) fn leave_watchers(&mut self, index: u32, room: RoomId) -> Option<RoomId> {
-        let watchers = self.rooms.find_kind(room, ListenerKind::Watcher)?;
+        let watchers = self.rooms.find_kind(room, HubList::Watcher)?;
         self.rooms.leave(watchers, index)
     }
 }

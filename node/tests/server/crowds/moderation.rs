@@ -121,10 +121,11 @@ async fn the_hook_sees_the_custom_data_of_messages_and_checks_nicknames() {
         fields["custom"] = json!({ "gift": operation });
         sender.ask(operation, fields).await;
         let mut asked = hook.next().await.json();
-        while asked["text"] != operation {
+        while asked["custom"] != json!({ "gift": operation }) {
             asked = hook.next().await.json();
         }
-        assert_eq!(asked["custom"], json!({ "gift": operation }));
+        // The text of a live message is checked as a whole, in a request of its own.
+        assert_eq!(asked["text"], if operation == "finish" { "" } else { operation });
         check("the request to the hook", schema, &asked);
     }
     let forged = json!({ "room": room, "cid": "c", "text": "thanks", "custom": { "gift": "forged" } });
