@@ -163,7 +163,7 @@ async function tryAssistant(t, name, code, ...command) {
 test('each block of the two pages has its test', () => {
   const counts = (blocks) => Object.fromEntries(Object.entries(blocks).map(([name, all]) => [name, all.length]));
   // ../browser/embed-visitors.test.mjs runs the second block of JavaScript.
-  assert.deepEqual(counts(product), { toml: 1, sh: 4, python: 1, js: 2 });
+  assert.deepEqual(counts(product), { toml: 1, sh: 5, python: 1, js: 2 });
   assert.deepEqual(counts(readme), { python: 4 });
 });
 

@@ -25,14 +25,14 @@ pub(crate) struct WatchedProcesses {
 
 /// Somebody who watches until asked for it.
 #[derive(Debug)]
-pub(crate) struct Watch {
+pub(crate) struct ResourceWatch {
     end: watch::Sender<bool>,
     task: JoinHandle<Vec<Look>>,
 }
 
 impl WatchedProcesses {
     /// Begins to watch these processes.
-    pub(crate) fn begin(pids: &[u32]) -> Watch {
+    pub(crate) fn begin(pids: &[u32]) -> ResourceWatch {
         let (end, mut ended) = watch::channel(false);
         let pids = pids.to_vec();
         let task = tokio::spawn(async move {
@@ -48,7 +48,7 @@ impl WatchedProcesses {
                 }
             }
         });
-        Watch { end, task }
+        ResourceWatch { end, task }
     }
 
     /// Cores that the servers used in each second.
@@ -91,7 +91,7 @@ impl WatchedProcesses {
     }
 }
 
-impl Watch {
+impl ResourceWatch {
     /// What was seen until now.
     pub(crate) async fn end(self) -> WatchedProcesses {
         self.end.send_replace(true);

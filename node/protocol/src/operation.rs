@@ -375,7 +375,8 @@ macro_rules! for_each_operation {
                 ///
                 /// With `search`, users whose id matches come first, then users whose display name matches, ordered by
                 /// name. Nobody is listed twice, but a user who is renamed between two pages may be on both or on
-                /// neither.
+                /// neither. Nicknames are not searched. On a closed server, a user without `find_people` sees the members of an
+                /// open room only by their names there, and searches only their ids.
                 ///
                 /// Who: Members and invited users.
                 /// Errors: `not_found`; `forbidden`; `bad_request` if `next` comes from a page with another `search`.
@@ -782,6 +783,8 @@ macro_rules! for_each_operation {
                 /// Use them in `<img>` and `<audio>`, which cannot send a token. They work on every node for one to two
                 /// hours, and only as long as the session lasts. A path stays the same for an hour, so that browsers
                 /// can cache the file.
+                ///
+                /// A guest's paths contain the link's code instead, so whoever gets one can watch the room.
                 ///
                 /// Who: Members of the room, and guests whose link has `files`.
                 /// Errors: `not_found`; `forbidden`.

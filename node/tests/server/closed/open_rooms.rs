@@ -58,6 +58,9 @@ async fn find_rooms_opens_the_open_rooms_of_a_key_whose_members_stay_strangers()
         assert!(seen.contains("Owl") && !seen.contains("Real jun"), "{operation}: {seen}");
     }
 
+    let members = eve.ask("members", here.clone()).await["members"].take();
+    assert_eq!((&members[1]["user"], &members[1]["presence"]), (&json!("jun"), &json!("offline")));
+
     shop.ask("server_add_member", json!({ "room": room, "user": "eve", "role": "moderator" })).await;
     eve.ask("report", json!({ "room": room, "seq": seq, "reason": "spam" })).await;
     eve.ask("report", json!({ "user": "jun", "reason": "spam" })).await;

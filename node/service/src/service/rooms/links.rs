@@ -163,12 +163,11 @@ impl Service {
         let reader = readers.of_room(&code.room).await?;
         let room_row = reader.room(&code.room).await?.filter(|row| row.life != RoomLife::Deleted);
         let id = link_id(&code.secret);
-        let link = reader
-            .links(&code.room)
-            .await?
-            .links
-            .into_iter()
-            .find(|link| link.id == id && link.watch.is_none());
+        let link = reader.links(&code.room).await?.links.into_iter().find(|link| link.id == id);
+        if link.as_ref().is_some_and(|link| link.watch.is_some()) {
+            let why = "this is a watch link, which admits nobody: use its code in place of a token, or ask for an invitation";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::LinkExpired, why });
+        }
         Ok(room_row.zip(link).ok_or(Refusal::LinkExpired)?)
     }
 

@@ -13,7 +13,7 @@ use futures_util::TryStreamExt;
 use madang_actors::presence::{Availability, VisiblePresence};
 use madang_actors::views::ProfileView;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberRow, RoomKind};
+use madang_model::row::{Feature, MemberRow, RoomKind};
 use madang_protocol::Operation;
 use madang_protocol::rooms::{Member, Members, MembersPage};
 use madang_protocol::rows::{muted_until_ms, picture_path};
@@ -74,7 +74,11 @@ impl Service {
             }
         };
         let users: Vec<UserId> = rows.iter().map(|(user, _)| user.clone()).collect();
-        let shown = self.shown(caller, &readers, &users).await?;
+        let shown = if room_row.features.has(Feature::Presence) && !hides_profiles {
+            self.shown(caller, &readers, &users).await?
+        } else {
+            vec![VisiblePresence::hidden(); users.len()]
+        };
         let mut profiles = readers.profiles_or_ids(users).await?;
         if hides_profiles {
             for ((user, row), profile) in rows.iter().zip(&mut profiles) {

@@ -38,7 +38,9 @@ impl Service {
         };
         let is_person = caller.scopes.is_none() && !caller.is_key();
         if !(row.has_preview() && is_person) {
-            return Err(Refusal::NotMember.into());
+            let why = "you have not joined this room: join it first. Without that, people can read only an open room that has \
+                       `preview`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::NotMember, why });
         }
         // Boxed, so that the reads of members do not carry these futures.
         Box::pin(self.check_permission(caller, Permission::FindRooms)).await?;
