@@ -55,6 +55,9 @@ mod receipts;
 #[cfg(test)]
 mod receipts_tests;
 pub(crate) mod restrictions;
+mod retries;
+#[cfg(test)]
+mod retries_tests;
 pub mod rights;
 #[cfg(test)]
 mod rights_tests;
@@ -114,6 +117,21 @@ pub use webhooks::WEBHOOKS_MAX;
 
 /// Applies one command. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    op: &RoomOp,
+) -> Result<Option<Reply>, CommandStop> {
+    match apply_op(scope, room, user, op) {
+        Err(CommandStop::Refused(refusal @ (Refusal::NoRoom | Refusal::NotMember))) => {
+            let first = retries::first_result(scope, room, user, op)?.ok_or(refusal)?;
+            Ok(Some(first))
+        }
+        decided => decided,
+    }
+}
+
+fn apply_op(
     scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,

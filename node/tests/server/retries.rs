@@ -42,6 +42,42 @@ async fn a_retried_send_is_answered_as_before_although_its_words_are_not_allowed
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_retry_is_answered_as_before_although_its_sender_was_kicked() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let (room, from) = (minji.create_room("group", &["jun"]).await, jun.create_room("open", &[]).await);
+    jun.ask("join", json!({ "room": room })).await;
+    let source = jun.send(&from, "c1", "the words").await["seq"].take();
+    let forward = json!({ "room": room, "cid": "f", "from_room": from, "from_seq": source });
+    let plain = json!({ "room": room, "cid": "c1", "text": "a casino" });
+    let custom = json!({ "room": room, "cid": "c2", "text": "order", "custom": { "a": 1, "b": 2 } });
+    let mut stored = Vec::new();
+    for (operation, fields) in [("forward", forward), ("send", plain), ("send", custom)] {
+        let mut first = jun.ask(operation, fields.clone()).await;
+        first["dup"] = json!(true);
+        stored.push((operation, fields, first));
+    }
+    jun.ask("delete", json!({ "room": from, "seq": source })).await;
+    minji.ask("kick", json!({ "room": room, "user": "jun" })).await;
+
+    let token = jun.token.clone();
+    let forbid = |config: &mut Config| config.safety.words = vec!["casino".to_owned()];
+    let node = TestNode::start_in(node.stop().await, forbid).await;
+    let mut jun = Client::open(&node).await;
+    jun.connect(&token).await;
+    for (operation, mut fields, first) in stored {
+        assert_eq!(jun.ask(operation, fields.clone()).await, first, "{fields}");
+        fields["cid"] = json!("new");
+        jun.refused(operation, fields).await;
+    }
+    let reordered = format!(r#""room":"{room}","cid":"c2","text":"order","custom":{{"b":2,"a":1}}"#);
+    jun.say(&format!(r#"{{"id":900,"send":{{{reordered}}}}}"#)).await;
+    assert_eq!(jun.reply(900).await["send"]["dup"], true);
+    let other = json!({ "room": room, "cid": "c2", "text": "order", "custom": { "a": 3 } });
+    assert_eq!(jun.refused("send", other).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn what_was_closed_can_be_reported_again_with_the_new_reason_and_what_was_shown() {
     let node = TestNode::start_with(|config| config.safety.admins = vec!["root".to_owned()]).await;
     let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);

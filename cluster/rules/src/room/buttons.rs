@@ -17,8 +17,7 @@ pub(super) fn press(
     button: &str,
 ) -> Result<Reply, CommandStop> {
     context.joined()?;
-    let digest = Sha256::new().chain_update(b"\xffpress").chain_update(target.to_be_bytes());
-    let hash = send::hash_of(digest.chain_update(button));
+    let hash = press_hash(target, button);
     if let Some(reply) = send::repeated(scope, &context, cid, hash)? {
         return Ok(reply);
     }
@@ -45,4 +44,10 @@ pub(super) fn press(
     let sent = SentRow { seq, at_ms: context.room_row.last_event_ms, hash: Some(hash) };
     scope.rows.save(table::SENT, (context.room, context.user, cid), &sent)?;
     Ok(message::logged(&context))
+}
+
+/// A hash that distinguishes a retry from another command with the same cid.
+pub(super) fn press_hash(target: u64, button: &str) -> u64 {
+    let digest = Sha256::new().chain_update(b"\xffpress").chain_update(target.to_be_bytes());
+    send::hash_of(digest.chain_update(button))
 }

@@ -348,7 +348,7 @@ fn forget_hash(
     }
 }
 
-fn edit_hash(target: u64, to: &EditedTo) -> u64 {
+pub(super) fn edit_hash(target: u64, to: &EditedTo) -> u64 {
     let mut hash = Sha256::new();
     hash.update(b"edit");
     hash.update(target.to_be_bytes());

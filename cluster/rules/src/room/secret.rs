@@ -242,21 +242,30 @@ fn send_message(
     said: &SecretSend<'_>,
     file: Option<FileId>,
 ) -> Result<Reply, CommandStop> {
-    let content = Content::Opaque { scheme: MLS_SCHEME.to_owned(), data: said.data.to_owned(), file };
-    let extra = Extra { content, ..Extra::default() };
-    let command = SendCommand {
-        cid: said.cid,
-        text: "",
-        extra: Some(&extra),
-        after: None,
-        stands_in: StandsIn::ByContent,
-    };
+    let extra = message_extra(said.data, file);
+    let command = message_command(said.cid, &extra);
     // Clients encrypt again after a refusal, so a retry of what is in the log must never get one.
     if let Some(reply) = send::repeated(scope, &context, said.cid, command.hash()?)? {
         return Ok(reply);
     }
     check_sender((&context, row), said)?;
     send::send(scope, context, &command)
+}
+
+/// The content of an encrypted message.
+pub(super) fn message_extra(data: &str, file: Option<FileId>) -> Extra {
+    let content = Content::Opaque { scheme: MLS_SCHEME.to_owned(), data: data.to_owned(), file };
+    Extra { content, ..Extra::default() }
+}
+
+/// The ordinary send as which an encrypted message is logged.
+pub(super) fn message_command<'a>(cid: &'a Cid, extra: &'a Extra) -> SendCommand<'a> {
+    SendCommand { cid, text: "", extra: Some(extra), after: None, stands_in: StandsIn::ByContent }
+}
+
+/// The hash of an edit or a reaction.
+pub(super) fn change_hash(target: u64, data: &str) -> u64 {
+    hash_with("change", &(target, data))
 }
 
 /// Logs an edit or a reaction.
@@ -266,7 +275,7 @@ fn send_change(
     said: &SecretSend<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
-    let hash = hash_with("change", &(target, said.data));
+    let hash = change_hash(target, said.data);
     if let Some(reply) = send::repeated(scope, &context, said.cid, hash)? {
         return Ok(reply);
     }

@@ -170,6 +170,18 @@ fn of_two_commits_for_one_epoch_the_log_takes_one_and_recognizes_retries() {
 }
 
 #[test]
+fn a_message_and_a_change_are_recognized_after_their_sender_has_left() {
+    let mut yard = TestSecretRoom::of(RoomKind::Group);
+    let message = yard.next_send(1, None, None);
+    yard.run("jun", message.clone()).unwrap();
+    let change = yard.next_send(1, None, Some(yard.last_seq()));
+    yard.run("jun", change.clone()).unwrap();
+    yard.run("jun", RoomOp::Leave).unwrap();
+    assert!(is_repeat(&yard.run("jun", message)) && is_repeat(&yard.run("jun", change)));
+    assert_eq!(yard.say(1), Err(Refusal::NoRoom));
+}
+
+#[test]
 fn the_first_commit_is_a_restart_and_no_message_comes_before_it() {
     let mut yard = TestSecretRoom::without_commit(RoomKind::Group);
     assert_eq!(yard.say(0), Err(Refusal::CommitNeeded));

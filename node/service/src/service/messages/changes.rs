@@ -170,10 +170,9 @@ impl Service {
         self.submit_message(caller, room, NewMessage { cid, text, extra, after })
     }
 
-    /// Whether the caller has used this `cid` for a message in the room.
+    /// Whether the caller has used this `cid` for a message in the room, also as a former member.
     pub async fn was_sent(&self, caller: &Caller, room: RoomId, cid: &Cid) -> Result<bool, ServiceError> {
         let readers = self.readers();
-        readers.joined(&caller.user, &room).await?;
         Ok(readers.of_room(&room).await?.sent(&room, &caller.user, &caller.stored_cid(cid)).await?.is_some())
     }
 
@@ -186,20 +185,22 @@ impl Service {
         cid: &Cid,
     ) -> Result<Option<Sent>, ServiceError> {
         let readers = self.readers();
-        readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
         let Some(row) = reader.sent(&room, &caller.user, &caller.stored_cid(cid)).await? else {
+            readers.joined(&caller.user, &room).await?;
             return Ok(None);
         };
         let event = reader.event(&room, row.seq).await?;
-        let is_forward = event.is_some_and(|event| match &event.row.body {
-            EventBody::Message { extra, .. } => extra.as_ref().is_some_and(|extra| extra.forward.is_some()),
-            // It is unknown what the deleted message was.
-            EventBody::Tombstone { .. } => true,
-            _ => false,
-        });
+        let body = event.as_ref().map(|event| &event.row.body);
+        let is_forward =
+            matches!(body, Some(EventBody::Message { extra: Some(extra), .. }) if extra.forward.is_some());
         if !is_forward {
-            return Err(Refusal::CidConflict.into());
+            // A former member learns only of a forward that is still stored.
+            readers.joined(&caller.user, &room).await?;
+            // It is unknown what a deleted message was.
+            if !matches!(body, Some(EventBody::Tombstone { .. })) {
+                return Err(Refusal::CidConflict.into());
+            }
         }
         Ok(Some(Sent { seq: row.seq, at_ms: row.at_ms, dup: true }))
     }

@@ -91,6 +91,13 @@ impl PendingCommand {
         let Self(command, retry) = self;
         let reply = match (command.answered().await?, retry) {
             (Err(Refusal::CidConflict), Some(retry)) => Box::pin(retry.answer()).await?,
+            // The room tells a former member of no conflict.
+            (Err(refusal @ (Refusal::NoRoom | Refusal::NotMember)), Some(retry)) => {
+                match Box::pin(retry.answer()).await {
+                    Err(ServiceError::Refused(_)) => return Err(refusal.into()),
+                    answer => answer?,
+                }
+            }
             (outcome, _) => outcome?,
         };
         sent_response("send", reply)
