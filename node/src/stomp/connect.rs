@@ -42,7 +42,7 @@ impl ConnectRequest {
 impl ConnectIdentity {
     fn parse(frame: &ClientFrame) -> Result<Self, ApiError> {
         let word = |name| frame.header(name).map(str::trim).filter(|word| !word.is_empty());
-        let bearer = word("authorization").map(|text| text.strip_prefix("Bearer ").unwrap_or(text).trim());
+        let bearer = word("authorization").map(without_scheme);
         // Spaces are a part of a password.
         match (bearer, word("login"), frame.header("passcode").filter(|passcode| !passcode.is_empty())) {
             (Some(token), ..) | (None, None, Some(token)) => Ok(Self::Token(token.trim().to_owned())),
@@ -54,6 +54,14 @@ impl ConnectIdentity {
                 Err(ApiError::new(ErrorKind::Unauthenticated, what))
             }
         }
+    }
+}
+
+/// The token in the header `authorization`. Its scheme is optional, and in any case as in HTTP (RFC 9110, 11.1).
+fn without_scheme(header: &str) -> &str {
+    match header.split_once(char::is_whitespace) {
+        Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => token,
+        _ => header,
     }
 }
 

@@ -331,3 +331,11 @@ fn the_inbox_begins_with_what_is_in_it() {
     assert_eq!(connection.says(r#"{"notification_changed":{"id":"n"}}"#).len(), 1);
     assert_eq!(connection.says(&event(1)).len(), 0);
 }
+
+#[test]
+fn the_scheme_of_a_token_is_optional_and_in_any_case() {
+    for header in ["authorization:bearer md1.x", "Authorization: BEARER  md1.x ", "authorization:md1.x"] {
+        let asked = Connection::new().frame(&format!("CONNECT\naccept-version:1.2\n{header}\n\n\0"));
+        assert_eq!(asked, [r#"> {"connect":{"token":"md1.x"},"id":2}"#], "{header}");
+    }
+}
