@@ -9,6 +9,7 @@ use anyhow::{anyhow, bail};
 use futures_util::future::BoxFuture;
 use goose::config::GooseConfiguration;
 use goose::goose::{GooseUser, Scenario, Transaction, TransactionResult};
+use goose::metrics::GooseMetrics;
 use goose::test_plan::TestPlan;
 use goose::threshold::ThresholdResult;
 use goose::{GooseAttack, GooseError, GooseScheduler, client::GooseClientBuilder};
@@ -154,15 +155,23 @@ fn note_begin(begun: &Arc<AtomicBool>) -> Transaction {
 /// What goose says, in words; its own are without the details of an option.
 fn complaints(error: &GooseError) -> Vec<String> {
     match error {
-        GooseError::ThresholdsFailed { failed, .. } => {
-            let missed = |result: &ThresholdResult| {
-                format!("threshold {} missed: observed {}", result.rule, result.observed)
-            };
-            failed.iter().map(missed).collect()
+        GooseError::ThresholdsFailed { failed, metrics } => {
+            failed.iter().map(|result| missed_threshold(result, metrics)).collect()
         }
         GooseError::InvalidOption { option, value, detail } => vec![format!("{option} {value}: {detail}")],
         other => vec![other.to_string()],
     }
+}
+
+/// A threshold without samples usually names a row of another scenario, so the rows of this run are listed.
+fn missed_threshold(result: &ThresholdResult, metrics: &GooseMetrics) -> String {
+    let missed = format!("threshold {} missed: observed {}", result.rule, result.observed);
+    if result.value.is_some() || metrics.requests.is_empty() {
+        return missed;
+    }
+    let mut rows: Vec<String> = metrics.requests.keys().map(|row| format!("'{row}'")).collect();
+    rows.sort();
+    format!("{missed}; the rows of this run are {}", rows.join(", "))
 }
 
 /// With a plan, `users` and `ramp` are not used.
@@ -245,6 +254,15 @@ mod tests {
         assert_eq!(wrong.len(), 1, "{wrong:?}");
         assert!(wrong[0].starts_with("threshold p95<1ms for WS send missed: observed 5"), "{wrong:?}");
         assert!(report.metadata().unwrap().len() > 0);
+    }
+
+    #[tokio::test]
+    async fn a_threshold_for_a_row_that_the_run_lacks_is_told_with_the_rows_that_it_has() {
+        let thresholds = vec!["p95<10s for WS hot ack".to_owned()];
+        let options =
+            AttackOptions { thresholds, goose_reports: vec![], tables: Tables::Hidden, ..options("a.md") };
+        let wrong = run(&options, one_row()).await.unwrap();
+        assert!(wrong[0].ends_with("no samples; the rows of this run are 'WS send'"), "{wrong:?}");
     }
 
     #[tokio::test]

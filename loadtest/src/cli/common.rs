@@ -53,8 +53,8 @@ pub(super) struct CommonArgs {
     /// Write goose's own report, as .md, .json or .html, whose charts need the internet; may be given more than once
     #[arg(long, value_name = "FILE")]
     goose_report: Vec<PathBuf>,
-    /// A threshold of goose, for example 'p95<50ms for WS send'; may be repeated. It is checked at the end, and the
-    /// report lists a missed one as WRONG
+    /// A threshold of goose, such as 'error-rate<1%'; may be repeated. 'p95<50ms for ROW' judges one row, such as 'WS send'
+    /// in `chat` or 'WS hot ack' in `hot-room`. It is checked at the end, and the report lists a missed one as WRONG
     #[arg(long, value_name = "RULE")]
     threshold: Vec<String>,
 }
