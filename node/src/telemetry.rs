@@ -8,6 +8,7 @@ mod metric_tables;
 mod metrics;
 mod prometheus_text;
 mod readiness;
+mod slow_requests;
 pub(crate) mod traces;
 
 pub(crate) use log::unknown_level;
@@ -15,3 +16,4 @@ pub use log::{LogFilter, LogGuard, start_logging};
 pub use metric_tables::MeasuredParts;
 pub use metrics::{HttpMetrics, Metrics, OperationTimes};
 pub use readiness::{Finding, Readiness, Ready};
+pub(crate) use slow_requests::SlowRequestLog;

@@ -36,6 +36,8 @@ pub struct ClientCommand {
     pub bytes: usize,
     /// The text of the request, if it was [kept](IncomingObject::parse_keeping).
     pub written: Option<WrittenRequest>,
+    /// The trace to which the client counts it, as in the HTTP header of that name. It is not checked.
+    pub traceparent: Option<String>,
 }
 
 /// An object that is not a valid command. The client gets an error, and the connection stays open.
@@ -91,7 +93,12 @@ impl IncomingObject {
             error: ApiError { message: format!("{name}: {}", error.message), ..error },
         })?;
         let written = keeps(&request).then(|| WrittenRequest::Text(fields.get().to_owned()));
-        Ok(Self::Command(ClientCommand { id, request, bytes: text.len(), written }))
+        let traceparent = match frame.traceparent {
+            Some(raw) => serde_json::from_str(raw.get())
+                .map_err(|_| invalid("field `traceparent`: a string is wanted".into()))?,
+            None => None,
+        };
+        Ok(Self::Command(ClientCommand { id, request, bytes: text.len(), written, traceparent }))
     }
 }
 
@@ -110,6 +117,7 @@ fn suggestion(name: &str) -> String {
 #[derive(Default)]
 struct RequestFrame<'a> {
     id: Option<&'a RawValue>,
+    traceparent: Option<&'a RawValue>,
     operation: Option<(String, &'a RawValue)>,
     further: Option<String>,
 }
@@ -137,6 +145,11 @@ impl<'de> Visitor<'de> for FrameVisitor {
                     return Err(de::Error::duplicate_field("id"));
                 }
                 frame.id = Some(map.next_value()?);
+            } else if key == "traceparent" {
+                if frame.traceparent.is_some() {
+                    return Err(de::Error::duplicate_field("traceparent"));
+                }
+                frame.traceparent = Some(map.next_value()?);
             } else if frame.operation.is_none() {
                 frame.operation = Some((key, map.next_value()?));
             } else {
@@ -176,6 +189,18 @@ mod tests {
     }
 
     #[test]
+    fn a_command_may_name_its_trace_before_or_after_its_operation() {
+        for (text, expected) in [
+            (r#"{"id":7,"traceparent":"00-a","me":{}}"#, Some("00-a")),
+            (r#"{"id":7,"me":{},"traceparent":"00-a"}"#, Some("00-a")),
+            (r#"{"id":7,"me":{},"traceparent":null}"#, None),
+        ] {
+            let Ok(IncomingObject::Command(command)) = IncomingObject::parse(text) else { panic!("{text}") };
+            assert_eq!(command.traceparent.as_deref(), expected, "{text}");
+        }
+    }
+
+    #[test]
     fn an_empty_object_is_a_ping() {
         assert_eq!(IncomingObject::parse(" {} "), Ok(IncomingObject::Ping));
     }
@@ -193,6 +218,7 @@ mod tests {
             (r#"{"id":7}"#, Some(7), "no operation"),
             (r#"{"id":7,"sned":{}}"#, Some(7), "no operation `sned`; did you mean `send`?"),
             (r#"{"id":7,"me":{},"logout":{}}"#, Some(7), "`logout` is one too many"),
+            (r#"{"id":7,"me":{},"traceparent":5}"#, Some(7), "field `traceparent`"),
             (r#"{"id":7,"me":{"x":1}}"#, Some(7), "unknown field `x`"),
             (r#"{"id":7,"me":5}"#, Some(7), "me: invalid type: integer `5`"),
             (r#"{"id":7,"send":{"cid":"a","text":"t"}}"#, Some(7), "send: missing field `room`"),
@@ -300,7 +326,7 @@ mod tests {
         fn every_valid_id_is_given_back(id in 1..=ID_MAX) {
             let text = format!(r#"{{"id":{id},"me":{{}}}}"#);
             let request = Request::Me(Default::default());
-            let expected = ClientCommand { id, request, bytes: text.len(), written: None };
+            let expected = ClientCommand { id, request, bytes: text.len(), written: None, traceparent: None };
             proptest::prop_assert_eq!(IncomingObject::parse(&text), Ok(IncomingObject::Command(expected)));
         }
     }

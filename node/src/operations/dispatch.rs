@@ -27,7 +27,7 @@ use crate::identity::Issuers;
 use crate::mail::Mailer;
 use crate::nodes::Directory;
 use crate::rate_limit::UserRateLimits;
-use crate::telemetry::{OperationTimes, traces};
+use crate::telemetry::{OperationTimes, SlowRequestLog, traces};
 use crate::web_previews::WebPreviews;
 use crate::webhooks::WebhookPace;
 
@@ -81,6 +81,7 @@ pub struct Operations {
     /// Cleared for good once the cluster is seen to have an admin.
     pub(super) may_lack_admin: Arc<AtomicBool>,
     times: OperationTimes,
+    slow_requests: SlowRequestLog,
     admission: AdmissionControl,
     turns: Arc<UserTurns>,
 }
@@ -109,6 +110,7 @@ impl Operations {
             may_be_empty: Arc::new(AtomicBool::new(true)),
             may_lack_admin: Arc::new(AtomicBool::new(true)),
             times: OperationTimes::default(),
+            slow_requests: SlowRequestLog::default(),
             admission: parts.admission,
             turns: Arc::default(),
         }
@@ -138,12 +140,15 @@ impl Operations {
             return ready(Err(error)).boxed();
         }
         let name = request.operation().name();
-        let (span, noted) = (traces::of_operation(name), self.note_command(&caller.user, &request));
+        let room = request.room_in_path();
+        let span = traces::of_operation(name, room);
+        let watched = self.slow_requests.watch(name, room, &span);
+        let noted = self.note_command(&caller.user, &request);
         let response = if span.is_disabled() {
-            self.times.measure(name, begin(caller, request)).boxed()
+            self.times.measure(name, begin(caller, request)).inspect(move |_| drop(watched)).boxed()
         } else {
             let response = span.in_scope(|| begin(caller, request));
-            self.times.measure(name, traces::follow(span, response)).boxed()
+            self.times.measure(name, traces::follow(span, response)).inspect(move |_| drop(watched)).boxed()
         };
         match noted {
             Some(noted) => response.inspect(move |_| drop(noted)).boxed(),

@@ -21,13 +21,14 @@ use madang_actors::presence::PresenceHandle;
 use madang_model::id::RoomId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;
-use madang_protocol::operation::AnswerSize;
+use madang_protocol::operation::{AnswerSize, WrittenRequest};
 use madang_protocol::response::WebSocketReply;
 use madang_protocol::watching::Watch;
 use madang_protocol::{ApiError, ClientCommand, IncomingObject, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_supervision::TaskGuard;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
+use tracing::{Instrument, Span};
 
 use super::command_order::CommandOrder;
 use super::expected_bytes::ExpectedOutput;
@@ -39,6 +40,7 @@ use crate::dispatch::{ClientCaller, Dispatch};
 use crate::edge::{Closed, SessionHandler, SessionLink};
 use crate::operations::Operations;
 use crate::session::expected_bytes;
+use crate::telemetry::traces;
 
 /// How often presence is told that a session is in use.
 const ACTIVITY_REPORT_INTERVAL_MS: u32 = 20_000;
@@ -228,7 +230,8 @@ impl SessionShared {
                 let answer = self.parts.public.dispatch(self.client(), request);
                 self.answer(id, answer, AfterAnswer::Continue, None, permit);
             }
-            SessionEffect::Run { id, caller, request, written, then, brings } => {
+            SessionEffect::Run { id, caller, request, written, traceparent, then, brings } => {
+                let span = traceparent.map_or_else(Span::none, traces::of_websocket);
                 let echo = Some(ExpectedOutput::of(&request, brings, then));
                 self.used(&caller);
                 match then {
@@ -243,7 +246,7 @@ impl SessionShared {
                     let live = Rc::clone(self);
                     let answer = async move {
                         let _turn = live.page_turn().await;
-                        let page = live.run(caller, request, written).await;
+                        let page = live.run_in(span, caller, request, written).await;
                         live.pages_in_flight.update(|pages| pages - 1);
                         page
                     };
@@ -253,11 +256,11 @@ impl SessionShared {
                 if written.is_none()
                     && let Some(turn) = self.marker_turn(&request)
                 {
-                    let answer = self.run(caller, request, None);
+                    let answer = self.run_in(span, caller, request, None);
                     return self.answer(id, turn.then(|()| answer), then, echo, permit);
                 }
                 // Called here and not in the spawned task, so that sends keep the order in which they arrive.
-                let answer = self.run(caller, request, written);
+                let answer = self.run_in(span, caller, request, written);
                 self.answer(id, answer, then, echo, permit);
             }
             SessionEffect::Refuse { id, error } => self.reply(id, Err(&error)),
@@ -266,6 +269,18 @@ impl SessionShared {
                 self.link.close(close);
             }
         }
+    }
+
+    /// Carries out a request in a span, whether it begins at once or when it is polled.
+    fn run_in(
+        self: &Rc<Self>,
+        span: Span,
+        caller: Caller,
+        request: Request,
+        written: Option<WrittenRequest>,
+    ) -> impl Future<Output = Result<Response, ApiError>> + use<> {
+        let answer = span.in_scope(|| self.run(caller, request, written));
+        answer.instrument(span)
     }
 
     async fn check_token(self: Rc<Self>, id: u64, token: Secret, mut permit: RequestPermit) {

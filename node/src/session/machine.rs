@@ -54,6 +54,8 @@ pub(super) enum SessionEffect {
         request: Request,
         /// Its text, if another node may run it.
         written: Option<WrittenRequest>,
+        /// The trace that the client has named.
+        traceparent: Option<String>,
         /// What to do after the response.
         then: AfterAnswer,
         /// The approximate number of bytes sent to this client as a result; passed back to
@@ -294,7 +296,7 @@ impl SessionMachine {
 
     fn begin(
         &mut self,
-        ClientCommand { id, request, written, .. }: ClientCommand,
+        ClientCommand { id, request, written, traceparent, .. }: ClientCommand,
         brings: u32,
     ) -> SessionEffect {
         match (&self.phase, request) {
@@ -319,7 +321,7 @@ impl SessionMachine {
                 if then == AfterAnswer::Close {
                     self.phase = SessionPhase::Ended;
                 }
-                SessionEffect::Run { id, caller, request, written, then, brings }
+                SessionEffect::Run { id, caller, request, written, traceparent, then, brings }
             }
             (_, request) => {
                 let what = format!("`{}` needs `connect` first", request.operation().name());

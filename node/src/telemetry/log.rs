@@ -210,7 +210,7 @@ mod tests {
         let (none, _) = traces::layer(&Traces::default()).unwrap().unzip();
         let lines = fmt::layer().with_writer(io::sink).with_filter(shown(EnvFilter::new("info")));
         tracing::dispatcher::with_default(&joined(lines, none), || {
-            assert!(traces::of_operation("send").is_disabled());
+            assert!(traces::of_operation("send", None).is_disabled());
             assert!(!tracing::info_span!("of others").is_disabled(), "the log names these");
         });
     }

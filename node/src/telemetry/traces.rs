@@ -2,13 +2,15 @@
 //!
 //! A span belongs to a trace if its target is [`TRACED`]. Spans that are taken too slowly are dropped.
 
+use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use actix_web::HttpRequest;
 use madang_cluster::TRACED;
+use madang_model::id::RoomId;
 use madang_protocol::{ApiError, Response};
 use opentelemetry::propagation::{Extractor, TextMapPropagator};
-use opentelemetry::trace::TracerProvider;
+use opentelemetry::trace::{TraceContextExt, TraceId, TracerProvider};
 use opentelemetry::{Key, KeyValue};
 use opentelemetry_otlp::{SpanExporter, WithExportConfig, WithHttpConfig};
 use opentelemetry_sdk::Resource;
@@ -139,9 +141,29 @@ pub(crate) fn of_http(request: &HttpRequest, route: &str) -> Span {
     span
 }
 
+/// The span of a command over WebSocket that names a trace. As over HTTP, a malformed name begins a new trace.
+pub(crate) fn of_websocket(traceparent: String) -> Span {
+    let span = tracing::info_span!(target: TRACED, "websocket", otel.kind = "server");
+    if !span.is_disabled() {
+        let fields = HashMap::from([("traceparent".to_owned(), traceparent)]);
+        // Refused only if the span has begun already.
+        let _ = span.set_parent(TraceContextPropagator::new().extract(&fields));
+    }
+    span
+}
+
 /// The span of an operation, whichever way it came.
-pub(crate) fn of_operation(name: &'static str) -> Span {
-    tracing::info_span!(target: TRACED, "operation", otel.name = name, error.type = field::Empty)
+pub(crate) fn of_operation(name: &'static str, room: Option<RoomId>) -> Span {
+    tracing::info_span!(
+        target: TRACED, "operation", otel.name = name, madang.room = room.map(field::display), error.type = field::Empty,
+    )
+}
+
+/// The trace of a span, if it is sent to the collector.
+pub(super) fn sampled_trace(span: &Span) -> Option<TraceId> {
+    let context = span.context();
+    let ids = context.span().span_context().clone();
+    ids.is_sampled().then(|| ids.trace_id())
 }
 
 /// Carries out an operation in its span, which names the error.

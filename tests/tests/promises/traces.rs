@@ -6,6 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
+use futures_util::{SinkExt, StreamExt};
 use madang_test_support::push_service::PushService as Refusing;
 use madang_test_support::wait_until;
 use madang_tests::node::Node;
@@ -76,6 +77,31 @@ async fn a_request_belongs_to_the_trace_of_its_caller_and_tells_nothing_that_peo
         .send();
     assert!(sent.await.unwrap().status().is_success());
 
+    check_trace_of_send(&received, "POST /v1/rooms/{room}/messages", &room);
+
+    let address = format!("{}/v1/ws", node.url.replacen("http", "ws", 1));
+    let (mut socket, _) = tokio_tungstenite::connect_async(address).await.unwrap();
+    let send = json!({ "room": room, "cid": "c2", "text": SAID });
+    for command in [
+        json!({ "id": 1, "connect": { "token": person.token } }),
+        json!({ "id": 2, "traceparent": format!("00-{TRACE}-{CALLER}-01"), "send": send }),
+    ] {
+        socket.send(command.to_string().into()).await.unwrap();
+    }
+    loop {
+        let frame = tokio::time::timeout(LIMIT, socket.next()).await.unwrap().unwrap().unwrap().to_string();
+        assert!(!frame.contains(r#""error""#), "{frame}");
+        if frame.contains(r#""send""#) {
+            break;
+        }
+    }
+    drop(socket);
+    check_trace_of_send(&received, "websocket", &room);
+    assert!(node.stop().await.success());
+}
+
+/// Waits for the next send in the caller's trace, whose first span is called `entry`.
+fn check_trace_of_send(received: &Receiver<ExportTraceServiceRequest>, entry: &str, room: &str) {
     let mut spans: Vec<Span> = Vec::new();
     while !spans.iter().any(|span| hex(&span.parent_span_id) == CALLER) {
         let taken = received.recv_timeout(LIMIT).unwrap();
@@ -84,11 +110,13 @@ async fn a_request_belongs_to_the_trace_of_its_caller_and_tells_nothing_that_peo
         spans.extend(of_scopes.flat_map(|scope| scope.spans).filter(|span| hex(&span.trace_id) == TRACE));
     }
     // Right after its start a node also reads whether the session has ended.
-    ["POST /v1/rooms/{room}/messages", "send", "room"].into_iter().fold(CALLER.to_owned(), |parent, name| {
+    [entry, "send", "room"].into_iter().fold(CALLER.to_owned(), |parent, name| {
         let span = spans.iter().find(|span| hex(&span.parent_span_id) == parent && span.name == name);
         hex(&span.unwrap_or_else(|| panic!("no span {name} below {parent}")).span_id)
     });
-    assert!(node.stop().await.success());
+    let send = spans.iter().find(|span| span.name == "send").unwrap();
+    let named = send.attributes.iter().find(|attribute| attribute.key == "madang.room").unwrap();
+    assert!(format!("{:?}", named.value).contains(room), "{named:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -18,8 +18,8 @@ section! {
 }
 
 section! {
-    /// Traces of requests, for OpenTelemetry. They contain the names of operations, times and errors, but nothing that
-    /// users write.
+    /// Traces of requests, for OpenTelemetry. They contain the names of operations, the ids of rooms, times and errors,
+    /// but nothing that users write.
     Traces = "traces" {
         /// The collector's URL for OTLP over HTTP, such as `http://localhost:4318/v1/traces`. Empty: no traces.
         collector_url: String = String::new(), ValueShape::Url, Restart, Machine;
