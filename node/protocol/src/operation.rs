@@ -1084,10 +1084,12 @@ macro_rules! for_each_operation {
                     Service::readmit { closed: Staff, way_in: Fresh };
                 /// Lists all groups and open rooms of the cluster, newest first.
                 ///
+                /// A server key gets those in which it can act as the owner.
+                ///
                 /// Who: Staff.
                 /// Errors: `forbidden`.
                 AllRooms "all_rooms" [GET "/v1/all-rooms" 200] (FindAllRooms => AllRooms)
-                    Service::all_rooms { closed: Nothing, way_in: No, size: Pages(50) };
+                    Service::all_rooms { closed: Nothing, way_in: No, bots: Never + KeyRead, size: Pages(50) };
                 /// Returns a group or open room with a page of its members, ordered by user id.
                 ///
                 /// Who: Staff.

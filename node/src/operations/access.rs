@@ -100,7 +100,7 @@ mod tests {
         );
         assert_eq!(
             names(shared),
-            "connect nodes profile reports move_report delete_reported suspend restore accounts account end_session create_bot bots delete_bot create_bot_token bot_tokens revoke_bot_token set_my_webhook my_webhook delete_my_webhook append finish live_text"
+            "connect nodes profile reports move_report delete_reported suspend restore accounts account end_session all_rooms create_bot bots delete_bot create_bot_token bot_tokens revoke_bot_token set_my_webhook my_webhook delete_my_webhook append finish live_text"
         );
     }
 }

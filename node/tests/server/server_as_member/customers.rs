@@ -59,6 +59,12 @@ async fn on_an_open_server_a_key_changes_its_messages_in_private_talk_and_learns
     let of_user = buyer.ask("report", json!({ "user": "seller", "reason": "spam" })).await["report"].take();
     assert_eq!(each(&shop.socket.ask("reports", json!({})).await["reports"], "report"), [of_user]);
     writer.is_refused("", "GET /v1/reports", "`moderate`").await;
+
+    buyer.create_room("group", &["seller"]).await;
+    let order = shop.room(json!({ "title": "Order", "members": ["buyer"] })).await;
+    let listed = shop.ok("", "GET /v1/all-rooms", Value::Null).await;
+    assert_eq!(each(&listed["rooms"], "room"), [json!(order)]);
+    writer.is_refused("", "GET /v1/all-rooms", "`read`").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -117,6 +123,9 @@ async fn on_a_closed_server_a_key_governs_the_rooms_and_reports_of_customers_and
         is_hidden(&shop, format!("GET /v1/rooms/{room}/messages")).await;
         is_hidden(&shop, format!("DELETE /v1/rooms/{room}")).await;
     }
+    let of_customers = of_buyer(&shop, json!({ "kind": "group", "title": "Theirs" })).await;
+    let listed = shop.socket.ask("all_rooms", json!({})).await;
+    assert_eq!(each(&listed["rooms"], "room"), [json!(of_customers)]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -6,7 +6,7 @@
 
 use madang_cluster::SharedRooms;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{Role, RoomKind, RoomLife, RoomRow};
+use madang_model::row::{BotScope, Role, RoomKind, RoomLife, RoomRow};
 use madang_protocol::Operation;
 use madang_protocol::rooms::InRoom;
 use madang_protocol::staff::rooms::{
@@ -28,12 +28,16 @@ const STEPS_MAX: usize = 8;
 
 impl Service {
     /// Rooms whose title has `search` in it, or all; the newest first. A page may have fewer than `limit` although more
-    /// follow. Only for the staff.
+    /// follow. For the staff, and for a server key, which gets only the rooms that keys govern.
     pub async fn all_rooms(&self, caller: &Caller, request: FindAllRooms) -> Result<AllRooms, ServiceError> {
         let limit = Operation::AllRooms.page_items(request.limit);
         let now_ms = self.now_ms();
         let place = page_cursor::parse::<SharedRoomsCursor>(request.next.as_deref())?;
-        self.check_staff(caller).await?;
+        if caller.is_server() {
+            self.key_name(caller, BotScope::Read).await?;
+        } else {
+            self.check_staff(caller).await?;
+        }
         let readers = self.readers();
         let search = search_names::fold(request.search.as_ref().map_or("", |search| search.as_str()));
         let fits = |row: &RoomRow| search.is_empty() || search_names::fold(&row.title).contains(&search);
@@ -44,6 +48,11 @@ impl Service {
             let asked = (place.before, limit.max(OF_EACH_MIN));
             let answers = readers.look_up_available(&SHARED_ROOMS, &asked, readers.shards()).await?;
             found.extend(walk.take(answers, limit - found.len(), fits));
+        }
+        if caller.is_server() {
+            let mut judged = readers.look_up_all(&GOVERNED_BY_KEYS, &(), found).await?;
+            judged.retain(|(_, is_governed)| *is_governed == Some(true));
+            found = judged.into_iter().map(|(room, _)| room).collect();
         }
         let rooms = readers.look_up_all(&ROOM_OWNERS, &(), found).await?.into_iter();
         let rooms = rooms.filter_map(|((room, row), owner)| Some(shared_room(room, row, owner?))).collect();
@@ -113,6 +122,10 @@ lookup!(SHARED_ROOMS(readers, (before, limit): (RoomId, usize), shard: ShardId) 
 
 lookup!(ROOM_OWNERS(readers, (): (), (room, row): (RoomId, RoomRow)) -> Option<UserId> {
     readers.owner_of(room, row).await
+});
+
+lookup!(GOVERNED_BY_KEYS(readers, (): (), (room, row): (RoomId, RoomRow)) -> bool {
+    Ok(readers.standing_of_keys(room, row).await?.is_some())
 });
 
 fn shared_room(room: RoomId, row: RoomRow, owner: Option<UserId>) -> SharedRoom {
