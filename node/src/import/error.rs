@@ -1,22 +1,39 @@
 //! Why an export cannot be read. Each error says what to do.
 
+mod other_program;
+
 use std::path::PathBuf;
 
 use madang_text::TextError;
+
+pub(super) use other_program::{head_of, refuse_other_program, refuse_other_program_among};
+
+/// A part of each refusal of a file in an unknown form.
+const FORMATS: &str = "madang reads its own JSON Lines, and the exports of Slack (a ZIP file or folder with channels.json), \
+                       Mattermost (import.jsonl) and KakaoTalk (text or CSV files)";
 
 /// Why an export cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
     /// The file is in no form that is known here.
-    #[error(
-        "{file} is neither an export of Slack (a ZIP file or folder with channels.json) nor one of Mattermost \
-         (import.jsonl) nor one of KakaoTalk (text or CSV files): {why}"
-    )]
+    #[error("{file} is in no known format: {why}. {formats}", formats = FORMATS)]
     Unknown {
         /// The file.
         file: PathBuf,
         /// What is missing.
         why: &'static str,
+    },
+    /// The export of a program for which there is no importer.
+    #[error(
+        "{file} seems to be an export of {program}, which is not read. {formats}. Convert it to the first of these, as \
+         docs/operating/import.md describes",
+        formats = FORMATS
+    )]
+    OtherProgram {
+        /// The file, or the one within a ZIP file or folder.
+        file: String,
+        /// The program's name.
+        program: &'static str,
     },
     /// The file cannot be read, or is no text.
     #[error(transparent)]
@@ -89,7 +106,8 @@ pub enum ImportError {
     #[error(
         "{place}: `{value}` is not understood, and no line is a message of KakaoTalk. Its dates are read in Korean, \
          English, Japanese and Chinese: save the chat again with one of these languages. A table needs the columns \
-         Date, User and Message"
+         Date, User and Message. If another program wrote the file: {formats}",
+        formats = FORMATS
     )]
     NoMessage {
         /// The file, and its first line that is not understood.

@@ -219,6 +219,10 @@ impl ChatExport {
         if SlackExport::is_among(files.names()) {
             return Ok(Self::Slack(Box::new(SlackExport::open(files, &path, remarks)?)));
         }
+        let has_pipe = paths.iter().any(|path| !path.is_file() && !path.is_dir());
+        if !has_pipe && !files.names().iter().any(|name| is_of_kakaotalk(name)) {
+            super::error::refuse_other_program_among(&mut files)?;
+        }
         if chats.is_empty() {
             return Err(ImportError::Unknown { file: path, why: "it holds none of these files" });
         }

@@ -38,7 +38,7 @@ use super::remarks::Remarks;
 use super::{
     ExportedMessage, ExportedPerson, ExportedRoom, ImportError, MemberList, PersonKind, ReadOptions,
 };
-use chat::{ChatEntry, LineOfFile, UNKNOWN_NAMES, excerpt};
+use chat::{ChatEntry, LineOfFile, PROGRAM_NAMES, UNKNOWN_NAMES, excerpt};
 use heading::is_date_saved;
 use members::ChatPeople;
 use merge::MergedChat;
@@ -149,7 +149,7 @@ impl KakaoTalkExport {
             identity,
             user_name: name.to_owned(),
             display_name,
-            kind: PersonKind::Ordinary,
+            kind: if PROGRAM_NAMES.contains(&name) { PersonKind::Program } else { PersonKind::Ordinary },
             subject: None,
             program: "KakaoTalk",
             login: super::ExportedLogin::default(),

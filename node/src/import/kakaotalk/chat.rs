@@ -13,6 +13,8 @@ use crate::import::remarks::LeftOut;
 
 /// What KakaoTalk calls people whose account is gone. The first stands for messages without a name too.
 pub(super) const UNKNOWN_NAMES: [&str; 3] = ["(Unknown)", "(알 수 없음)", "(알수없음)"];
+/// The names under which KakaoTalk itself writes in an open chat: its greeting bot, and its moderation.
+pub(super) const PROGRAM_NAMES: [&str; 3] = ["방장봇", "오픈채팅봇", "채팅방 관리자"];
 
 /// What KakaoTalk has saved at once: a file, or one of several that somebody has joined.
 pub(super) struct SavedChat<'a> {

@@ -301,3 +301,29 @@ fn a_chat_that_would_take_too_much_memory_is_refused_with_the_flag_that_allows_i
     let said = refusal(&[("a.txt", &half), ("b.txt", &half)]);
     assert!(said.contains("may take 719 MiB of memory; `--unpacked-max 288` allows that"), "{said}");
 }
+
+#[test]
+fn the_bot_of_an_open_chat_is_an_author_but_neither_owner_nor_member() {
+    for bot in PROGRAM_NAMES {
+        let chat = read(&android(&format!("9:00, {bot} : 환영합니다|9:01, 민지 : 안녕")));
+        assert_eq!(chat.room.members, ["민지"]);
+        assert_eq!(chat.said[0], format!("04 09:00 {bot}: 환영합니다"));
+        assert_eq!(chat.export.person(bot).kind, PersonKind::Program);
+    }
+}
+
+#[test]
+fn the_notice_of_several_hidden_messages_is_understood_and_left_out() {
+    let hidden = "채팅방 관리자가 3개의 메시지를 가렸습니다.";
+    for file in [
+        android(&format!("9:00, 민지 : 안녕|9:01, {hidden}")),
+        android("9:00, 민지 : 안녕|9:01, 관리자가 12개의 메시지를 가렸습니다."),
+        windows(&format!("[민지] [오전 9:00] 안녕\n{hidden}")),
+        format!("Date,User,Message\n2025-03-04 9:00,민지,안녕\n2025-03-04 9:01,채팅방 관리자,{hidden}"),
+    ] {
+        let chat = read(&file);
+        assert_eq!(chat.said, ["04 09:00 민지: 안녕"], "{file}");
+        assert!(!chat.doubts("not understood"), "{:?}", chat.remarks);
+    }
+    assert_eq!(read(&android("9:00, 민지 : 관리자가 몇 개의 메시지를 가렸습니다.")).said.len(), 1);
+}

@@ -222,7 +222,7 @@ fn what_cannot_be_read_is_refused_with_its_line() {
             "Chat\nSaved : 2025-03-10 9:00\n\n4 mars 2025 à 09:00, a : b".to_owned(),
             "a.txt, line 4: `4 mars 2025 à 09:00, a : b`",
         ),
-        (String::new(), "export is neither"),
+        (String::new(), "export is in no known format"),
     ] {
         let said = refusal(&[("a.txt", &text)]);
         assert!(said.starts_with(begins), "{said}");

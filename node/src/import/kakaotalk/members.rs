@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use jiff::civil::DateTime;
 
 use super::EXPORTER_NAMES;
-use super::chat::{ChatEntry, UNKNOWN_NAMES, excerpt};
+use super::chat::{ChatEntry, PROGRAM_NAMES, UNKNOWN_NAMES, excerpt};
 use super::notice::{ChatNotice, NoticeKind};
 use crate::import::remarks::{Remarks, some_of};
 
@@ -106,6 +106,7 @@ impl<'a> PeopleSoFar<'a> {
     fn finish(self, remarks: &mut Remarks) -> ChatPeople {
         let mut people: Vec<(&str, PersonInChat<'_>)> = self.people.into_iter().collect();
         people.retain(|(name, _)| !name.is_empty() && !UNKNOWN_NAMES.contains(name));
+        people.retain(|(name, _)| !PROGRAM_NAMES.contains(name));
         people.sort_by_key(|(name, person)| {
             let first = person.wrote_in.unwrap_or(person.named_in);
             (Some(*name) != self.host, !EXPORTER_NAMES.contains(name), first, *name)

@@ -16,7 +16,7 @@ pub(super) enum NoticeKind {
 }
 
 /// A notice is a whole line of one of these forms. The last `*` is whom it concerns.
-const FORMS: [(&str, NoticeKind); 36] = [
+const FORMS: [(&str, NoticeKind); 38] = [
     ("*님이 들어왔습니다.", NoticeKind::Joined),
     ("* joined this chatroom.", NoticeKind::Joined),
     ("* has joined.", NoticeKind::Joined),
@@ -39,6 +39,8 @@ const FORMS: [(&str, NoticeKind); 36] = [
     ("메시지가 삭제되었습니다.", NoticeKind::Deleted),
     ("관리자가 메시지를 가렸습니다.", NoticeKind::Deleted),
     ("채팅방 관리자가 메시지를 가렸습니다.", NoticeKind::Deleted),
+    ("관리자가 *개의 메시지를 가렸습니다.", NoticeKind::Deleted),
+    ("채팅방 관리자가 *개의 메시지를 가렸습니다.", NoticeKind::Deleted),
     ("This message was deleted.", NoticeKind::Deleted),
     ("The message has been deleted.", NoticeKind::Deleted),
     ("This message has been hidden by the chatroom managers.", NoticeKind::Deleted),
@@ -128,7 +130,9 @@ impl<'a> ChatNotice<'a> {
 
 /// Whether a text stands where a message was deleted, with its author's name or without.
 pub(super) fn is_deleted(text: &str) -> bool {
-    FORMS.iter().any(|(form, kind)| *kind == NoticeKind::Deleted && *form == text.trim())
+    let forms = FORMS.iter().filter(|(_, kind)| *kind == NoticeKind::Deleted);
+    let mut counts = forms.filter_map(|(form, _)| blanks(form, text.trim()));
+    counts.any(|(count, _)| count.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
 /// What stands for the first and the last `*` of a form with at most two, if the line has that form.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 use crate::import::ImportError;
+use crate::import::error::{head_of, refuse_other_program};
 use crate::import::export::is_of_kakaotalk;
 use crate::import::files::{ExportFiles, is_of_the_system, unreadable};
 use crate::import::memory::{check_memory, memory_max, memory_of};
@@ -64,7 +65,14 @@ impl BulkSource {
         if !files.add(path)? {
             return Self::in_zip(files, bytes_max).map(Vec::from_iter);
         }
-        if !is_named_so(&files.shown(0)) && !begins_like_json(path) {
+        // A pipe is not looked into, since it can be read only once.
+        let head = if path.is_file() { head_of(&mut files, 0) } else { String::new() };
+        refuse_other_program(&files.shown(0), &head)?;
+        if is_other_json(&head) {
+            let why = "it is one JSON document, where JSON Lines has a whole object on each line";
+            return Err(ImportError::Unknown { file: path.to_owned(), why });
+        }
+        if !is_named_so(&files.shown(0)) && !begins_with(&head, "{\"") {
             return Ok(Vec::new());
         }
         Ok(vec![Self::on_disk(path, "data", bytes_max)?])
@@ -192,12 +200,14 @@ fn is_named_so(path: &str) -> bool {
     name.ends_with(".jsonl") || name == "export.json"
 }
 
-/// A pipe is not looked into, since it can be read only once.
-fn begins_like_json(path: &Path) -> bool {
-    let mut head = Vec::new();
-    path.is_file()
-        && File::open(path).and_then(|file| file.take(64).read_to_end(&mut head)).is_ok()
-        && madang_text::decode_lossy(&head).split_whitespace().collect::<String>().starts_with("{\"")
+/// Whether a file is an indented object, and no bulk export that somebody has indented.
+fn is_other_json(head: &str) -> bool {
+    head.lines().next().is_some_and(|line| line.trim() == "{") && !begins_with(head, "{\"type\":")
+}
+
+/// Whether a file begins so, apart from white space.
+fn begins_with(head: &str, beginning: &str) -> bool {
+    head.split_whitespace().collect::<String>().starts_with(beginning)
 }
 
 fn names_in(folder: &Path) -> Vec<String> {
