@@ -166,8 +166,12 @@ export class RoomSync {
       this.#counter.forget();
       await this.#readRooms();
     } else {
-      // Another device may have read meanwhile. Where this fails, the next connection brings the numbers.
-      await this.#counter.recountAll('if totals differ').catch(reportBug);
+      // Another device may have read meanwhile. The totals stay equal if it has also marked as much as unread, so they
+      // are trusted only if there was nothing to read, or if the list takes several requests.
+      const rooms = this.rooms.list();
+      const trustsTotals = rooms.length > ROOMS_PAGE || rooms.every(({ my }) => !my?.unread);
+      // Where this fails, the next connection brings the numbers.
+      await this.#counter.recountAll(trustsTotals ? 'if totals differ' : 'always').catch(reportBug);
     }
     this.#wasReady = true;
     this.#readBlocks().catch(reportBug);
