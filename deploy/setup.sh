@@ -12,7 +12,7 @@
 #   deploy/setup.sh dist           what `make dist` needs (Helm, mdBook, and tools for the Debian package and the image)
 #   deploy/setup.sh test           what `make test` needs: build, node, python, and small tools
 #   deploy/setup.sh test-all       also what `make test-all` needs (nextest, Chromium, fonts, libfaketime)
-#   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes)
+#   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd, Kubernetes, OpenAPI Generator)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 verb=${1:-build}
@@ -223,6 +223,8 @@ check_test_release() {
   check_dist
   want "Firefox at $firefox (FIREFOX), $skipped" firefox-esr firefox - test -x "$firefox"
   want "HAProxy, $skipped" haproxy haproxy - has_program haproxy
+  want "Java's javax.annotation, $skipped" libgeronimo-annotation-1.3-spec-java - - \
+    test -e /usr/share/java/geronimo-annotation-1.3-spec.jar
   want "man, $skipped" man-db man-db - has mandb
   want "Pebble, $skipped" pebble - - has pebble
   want "skopeo, $skipped" skopeo skopeo - has skopeo
@@ -352,6 +354,16 @@ python_packages() {
   cp $python_list "$cache/python"
 }
 
+# It has a folder of its own, since only the tests of a release need it.
+openapi_generator() {
+  local dir=$cache/openapi-generator version=7.29.0
+  ! any_exists "$dir"/lib/*/site-packages/openapi_generator_cli-$version.dist-info || return 0
+  echo "installing OpenAPI Generator $version from PyPI" >&2
+  { python3 -m venv --clear "$dir" &&
+    "$dir/bin/pip" install --quiet --disable-pip-version-check openapi-generator-cli==$version; } >&2 ||
+    echo "not installed: OpenAPI Generator, for the tests of generated clients" >&2
+}
+
 # Without it `cargo test` runs the test programs one after the other.
 nextest() {
   ! works cargo nextest --version || return 0
@@ -398,6 +410,8 @@ case $verb in
     from_conda_forge seaweedfs "the tests of files.s3_endpoint" seaweedfs
     from_conda_forge proxies "the tests of deploy/proxy" nginx caddy
     promtool_program
+    openapi_generator
+    from_conda_forge compilers "the tests of generated clients" go-nocgo kotlin openjdk
     from_conda_forge kubernetes "the tests of deploy/chart" kubernetes-server=1.34 kubernetes-client=1.34 etcd
     ;;
   *) sed -n '2,15p' "$0" >&2; exit 2 ;;

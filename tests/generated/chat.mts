@@ -23,7 +23,7 @@ async function newcomer(user: string) {
 function pictureIn(events: Event[]) {
   for (const event of events) {
     // @ts-expect-error: only some kinds have a text
-    event.text;
+    event.text satisfies string;
     if (event.kind === 'message' && event.content?.type === 'image')
       return [event.text, event.content.name, event.content.width];
   }
@@ -52,7 +52,7 @@ let heard: ReturnType<typeof pictureIn>;
 while (heard === undefined) {
   const polled = await done(jun.GET('/v1/poll', { params: { query: { cursor } } }));
   cursor = polled.cursor;
-  heard = pictureIn(polled.pushes.flatMap((push) => ('event' in push ? [push.event] : [])));
+  heard = pictureIn(polled.pushes.flatMap((push) => push.event ?? []));
 }
 
 const { events } = await done(jun.GET('/v1/rooms/{room}/messages', { params }));

@@ -9,7 +9,9 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { needs } from '../browser/skip.mjs';
 
-const PYTHON = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'madang/python/bin');
+/** Where deploy/setup.sh installs programs. */
+export const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'madang');
+const PYTHON = join(CACHE, 'python/bin');
 export const MODULES = join(import.meta.dirname, 'node_modules');
 export const ROOT = join(import.meta.dirname, '../..');
 export const PYTHON_SDK = join(ROOT, 'sdk/python');

@@ -68,7 +68,7 @@ REPEATABLE_WITH = {${withField.join(', ')}}
 
 function declaration(name, schema, named) {
   const fields = Object.entries(schema.properties ?? {});
-  if (fields.length === 0) return `${name}: TypeAlias = ${typeOf(schema, named)}`;
+  if (schema.oneOf || fields.length === 0) return `${name}: TypeAlias = ${typeOf(schema, named)}`;
   const quoted = (type) => (/\b(?!Literal|Any|None)[A-Z]/.test(type.replace(/'.*?'/g, '')) ? `"${type}"` : type);
   const entries = fields.map(([field, inner]) =>
     schema.required?.includes(field)

@@ -71,6 +71,8 @@ pub struct CreateBotToken {
 
 /// A new token of a bot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+// In Go, `NewBotToken` is the constructor of `BotToken`.
+#[schema(as = CreatedBotToken)]
 pub struct NewBotToken {
     /// The id of the token.
     #[schema(value_type = String)]

@@ -137,8 +137,8 @@ fn each_variant_in_the_openapi_document_is_a_named_flat_object_that_may_gain_fie
     assert!(!schemas.to_string().contains(r#""additionalProperties":false"#));
     let unions = [("Content", "type", "image"), ("Event", "kind", "message"), ("AuditEntry", "act", "room")];
     for (name, tag, example) in unions {
-        let (union, mapping) = (&schemas[name], &schemas[name]["discriminator"]["mapping"]);
-        assert_eq!(union["discriminator"]["propertyName"], tag);
+        let (union, mapping) = (&schemas[name], &schemas[name]["x-discriminator"]["mapping"]);
+        assert_eq!(union["x-discriminator"]["propertyName"], tag);
         assert!(mapping[example].is_string(), "{name}");
         assert_eq!(mapping.as_object().unwrap().len(), union["oneOf"].as_array().unwrap().len());
         for (word, reference) in mapping.as_object().unwrap() {
@@ -171,7 +171,7 @@ fn the_tags_of_the_openapi_document_stay_the_same() {
         names.join(", "),
         "Connecting, Accounts, Rooms, Keeping rooms, Crowds, Messages, Files and search, People, Notifications, Safety, \
          Bots and webhooks, Presence and typing, Server keys, Buttons and commands, One webhook for all rooms, \
-         Live messages, Secret rooms, Operators"
+         Live messages, Secret rooms, Operators, Posts to programs"
     );
     for route in ROUTES {
         let is_chapter =

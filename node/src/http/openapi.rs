@@ -10,6 +10,7 @@ mod programs;
 mod pushes;
 mod row_comment;
 mod schema;
+mod unions;
 
 use std::collections::BTreeMap;
 
@@ -52,7 +53,7 @@ pub fn document() -> Value {
     schemas.extend(written.into_iter().flatten().map(|(name, schema)| (name.to_owned(), schema)));
     let mut chapters: Vec<_> = Operation::ALL.iter().map(|operation| operation.chapter()).collect();
     chapters.dedup();
-    chapters.push(operators::CHAPTER);
+    chapters.extend([operators::CHAPTER, programs::POSTS]);
     let bearer = |about| json!({ "type": "http", "scheme": "bearer", "description": about });
     json!({
         "openapi": "3.1.0",
@@ -63,7 +64,7 @@ pub fn document() -> Value {
         "paths": by_path(endpoints),
         "webhooks": by_path(programs::webhooks()),
         "components": {
-            "schemas": schemas,
+            "schemas": unions::with_all_fields(&schemas),
             "securitySchemes": {
                 (endpoint::TOKEN): bearer("The token of a session or a bot, or a server key."),
                 (operators::SECRET): bearer("The cluster's secret (`peer.secret`)."),

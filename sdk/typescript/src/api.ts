@@ -769,6 +769,14 @@ export interface ContentVoice {
   width?: number;
 }
 
+/** A new token of a bot. */
+export interface CreatedBotToken {
+  /** The id of the token. */
+  session: string;
+  /** The token. Without a `secret` it is shown only now. */
+  token: string;
+}
+
 /** Data of your own: a JSON object of up to 4,096 bytes, up to 8 deep. */
 export type Custom = Record<string, unknown>;
 
@@ -1997,14 +2005,6 @@ export interface NameInRoom {
   /** Present and true if it is a nickname. */
   nickname?: boolean;
   role?: Role;
-}
-
-/** A new token of a bot. */
-export interface NewBotToken {
-  /** The id of the token. */
-  session: string;
-  /** The token. Without a `secret` it is shown only now. */
-  token: string;
 }
 
 /** A new reset link. */
@@ -4042,7 +4042,7 @@ export interface Operations {
       /** A random text of 32 to 256 bytes, which makes the request repeatable. Keep it as secret as the token. */
       secret?: string;
     };
-    answer: NewBotToken;
+    answer: CreatedBotToken;
   };
   /** Creates an invitation link to a room. */
   create_link: {

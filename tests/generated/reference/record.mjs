@@ -62,7 +62,7 @@ async function settings(folder) {
 }
 
 /** A caller is `{ user, token }`, without `user` for a server key, or null for a request without a token. */
-function recorder(url, routes, examples) {
+export function recorder(url, routes, examples) {
   async function send(caller, method, target, body, type) {
     const headers = { 'content-type': type, ...(caller && { authorization: `Bearer ${caller.token}` }) };
     const response = await fetch(url + target, { method, headers, body });

@@ -49,7 +49,8 @@ export class Schemas {
 
   #section(name) {
     const schema = this.#all[name];
-    const body = schema.discriminator ? this.#variants(name, schema.discriminator) : [this.fields(schema)];
+    const discriminator = schema['x-discriminator'];
+    const body = discriminator ? this.#variants(name, discriminator) : [this.fields(schema)];
     const isFreeForm = !schema.properties && schema.additionalProperties;
     return [`## ${name}`, oneLine(schema.description), ...(isFreeForm ? [] : body)].join('\n\n');
   }

@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use super::schema::{NAMED, named, with};
 
 /// Schemas by name.
-type NamedSchemas = Map<String, Value>;
+pub(super) type NamedSchemas = Map<String, Value>;
 
 pub(super) fn flatten(derived: &NamedSchemas) -> NamedSchemas {
     let parts = derived.values().flat_map(|schema| members(schema, "allOf"));
@@ -84,7 +84,10 @@ fn union(name: &str, variants: Vec<Value>, flat: &mut NamedSchemas) -> Value {
         flat.insert(variant_name, variant);
     }
     match tag {
-        Some(tag) => json!({ "oneOf": one_of, "discriminator": { "propertyName": tag, "mapping": mapping } }),
+        // With a standard `discriminator`, OpenAPI Generator makes a Kotlin interface that nothing implements.
+        Some(tag) => {
+            json!({ "oneOf": one_of, "x-discriminator": { "propertyName": tag, "mapping": mapping } })
+        }
         None => json!({ "oneOf": one_of }),
     }
 }
@@ -105,15 +108,15 @@ fn described_as(schema: Value, other: &Value) -> Value {
 }
 
 /// The name of the schema that a reference leads to.
-fn target(reference: &Value) -> Option<&str> {
+pub(super) fn target(reference: &Value) -> Option<&str> {
     reference.get("$ref")?.as_str()?.strip_prefix(NAMED)
 }
 
-fn members<'a>(schema: &'a Value, keyword: &str) -> &'a [Value] {
+pub(super) fn members<'a>(schema: &'a Value, keyword: &str) -> &'a [Value] {
     schema.get(keyword).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
-fn properties(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
+pub(super) fn properties(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
     object.get("properties").and_then(Value::as_object).into_iter().flatten()
 }
 

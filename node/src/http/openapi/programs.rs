@@ -8,6 +8,8 @@ use super::schema::{flag, list, named, number, object, partial, text, word};
 use crate::http::PlainRoute;
 
 const WEBHOOKS: &str = Operation::CreateWebhook.chapter();
+/// The tag of what a node posts. If a route had it too, OpenAPI Generator would overwrite that route's file.
+pub(super) const POSTS: &str = "Posts to programs";
 
 pub(super) fn endpoints() -> Vec<Endpoint> {
     vec![
@@ -37,23 +39,23 @@ pub(super) fn webhooks() -> [Endpoint; 5] {
     };
     [
         signed("room_events")
-            .about(WEBHOOKS, "The events of a room, to the `address` of `create_webhook`.")
+            .about(POSTS, "The events of a room, to the `address` of `create_webhook`.")
             .takes([(JSON, named("RoomEventsPost"))])
             .returns(410, "turns the webhook off", []),
         signed("room_unread")
-            .about(Operation::SetMyWebhook.chapter(), "Messages that stay unread, to the product's webhook.")
+            .about(POSTS, "Messages that stay unread, to the product's webhook.")
             .takes([(JSON, named("RoomUnreadPost"))])
             .returns(410, "turns the webhook off", []),
         signed("report_created")
-            .about(Operation::SetMyWebhook.chapter(), "A new report, to the product's webhook.")
+            .about(POSTS, "A new report, to the product's webhook.")
             .takes([(JSON, named("ReportPost"))])
             .returns(410, "turns the webhook off", []),
         signed("notification")
-            .about(Operation::Subscribe.chapter(), "A notification for a device, to `push.webhook_url`.")
+            .about(POSTS, "A notification for a device, to `push.webhook_url`.")
             .takes([(JSON, named("NotificationPost"))])
             .returns(410, "the device does not exist any more", []),
         Endpoint::webhook("content_filter")
-            .about(Operation::Report.chapter(), "Asks `safety.hook_url` whether a text may be published.")
+            .about(POSTS, "Asks `safety.hook_url` whether a text may be published.")
             .takes([(JSON, named("FilterQuestion"))])
             .returns(200, "the decision", [(JSON, named("FilterAnswer"))]),
     ]

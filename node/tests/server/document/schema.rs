@@ -59,7 +59,7 @@ pub(super) fn fits(schema: &Value, value: &Value) -> Result<(), Mismatch> {
             "minItems" => at_least(items()),
             "maxItems" => at_most(items()),
             // With `type` and `oneOf`.
-            "properties" | "additionalProperties" | "discriminator" => true,
+            "properties" | "additionalProperties" | "x-discriminator" => true,
             "description" | "format" | "default" | "examples" | "deprecated" => true,
             _ => panic!("teach {} the keyword `{keyword}`", file!()),
         };
@@ -76,7 +76,7 @@ fn follow(reference: &Value) -> &'static Value {
 }
 
 fn one_of(schema: &Value, value: &Value) -> Result<bool, Mismatch> {
-    if let Some(discriminator) = schema.get("discriminator") {
+    if let Some(discriminator) = schema.get("x-discriminator") {
         let tag = value[discriminator["propertyName"].as_str().unwrap()].as_str();
         let variant = tag.and_then(|tag| discriminator["mapping"].get(tag));
         return variant.map_or(Ok(false), |variant| fits(follow(variant), value).map(|()| true));

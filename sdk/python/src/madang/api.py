@@ -55,6 +55,7 @@ ContentOpaque = TypedDict("ContentOpaque", {"data": str, "file": NotRequired[str
 ContentPoll = TypedDict("ContentPoll", {"answers": list[str], "for_ms": NotRequired[int], "multiple": NotRequired[bool], "secret": NotRequired[bool], "type": Literal['poll']})
 ContentSystem = TypedDict("ContentSystem", {"type": Literal['system']})
 ContentVoice = TypedDict("ContentVoice", {"bytes": NotRequired[int], "duration_ms": NotRequired[int], "file": NotRequired[str], "height": NotRequired[int], "media": NotRequired[str], "mime": NotRequired[str], "name": NotRequired[str], "type": Literal['voice'], "url": NotRequired[str], "waveform": NotRequired[list[int]], "width": NotRequired[int]})
+CreatedBotToken = TypedDict("CreatedBotToken", {"session": str, "token": str})
 DefaultRoom = TypedDict("DefaultRoom", {"by": str, "paused": NotRequired["DefaultRoomPause"], "room": str, "title": str})
 DefaultRooms = TypedDict("DefaultRooms", {"rooms": "list[DefaultRoom]"})
 DeleteMark = TypedDict("DeleteMark", {"at_ms": int, "user": str})
@@ -127,7 +128,6 @@ MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool, "p
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
 MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "reports": NotRequired[bool], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "unread_after_ms": NotRequired[int], "url": str, "why": NotRequired[str]})
 NameInRoom = TypedDict("NameInRoom", {"name": str, "nickname": NotRequired[bool], "role": NotRequired["Role"]})
-NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
 Nodes = TypedDict("Nodes", {"limits": "ClientLimits", "nodes": list[str]})
@@ -386,7 +386,7 @@ class Calls(ABC):
         """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
         return await self._call("create_bot", "POST", "/v1/me/bots", locals())
 
-    async def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> NewBotToken:
+    async def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> CreatedBotToken:
         """Creates a token for one of the caller's bots."""
         return await self._call("create_bot_token", "POST", "/v1/me/bots/{bot}/tokens", locals())
 
@@ -1149,7 +1149,7 @@ class SyncCalls(ABC):
         """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
         return self._call("create_bot", "POST", "/v1/me/bots", locals())
 
-    def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> NewBotToken:
+    def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None, secret: str | None = None) -> CreatedBotToken:
         """Creates a token for one of the caller's bots."""
         return self._call("create_bot_token", "POST", "/v1/me/bots/{bot}/tokens", locals())
 
