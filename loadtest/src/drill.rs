@@ -50,6 +50,7 @@ pub mod slow;
 pub mod split;
 pub mod steady;
 pub mod storm;
+pub mod transfer;
 
 pub use faults::Wrong;
 pub(crate) use report::headline;

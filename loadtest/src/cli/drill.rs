@@ -9,7 +9,7 @@ use super::row::RowArgs;
 use crate::drill::{
     DrillFigures, DrillReport, DrillSetting, aged, cost, everybody, failover, far, gateways, grow, headline,
     idle, life, lists, live, members, neighbour, notifications, proportion, recovery, rolling, scale, slow,
-    split, steady, storm,
+    split, steady, storm, transfer,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
@@ -112,6 +112,12 @@ enum DrillName {
     /// their times are medians. CPU times include the nodes' background jobs. Two probes are members of 20 and of 2,000
     /// further rooms, which are spread over the year and hold the same in every folder.
     Aged(DrillCommand<aged::AgedDrillArgs>),
+    /// Import a made-up file in madang's format and export the cluster, and measure the time, the memory and others' acks
+    ///
+    /// The file has read markers, threads and reactions, and is not sorted by room. Four other users send 20 messages a
+    /// second in total. The export begins once the search index has caught up, and must have as many messages as the
+    /// file. `peak memory` is that of the command, not of the nodes.
+    Transfer(DrillCommand<transfer::TransferDrillArgs>),
 }
 
 // A drill's own flags, and those that all drills have.
@@ -157,6 +163,7 @@ impl DrillArgs {
             DrillName::Far(command) => command.run(row, knobs, far::run).await,
             DrillName::Gateways(command) => command.run(row, knobs, gateways::run).await,
             DrillName::Aged(command) => command.run(row, knobs, aged::run).await,
+            DrillName::Transfer(command) => command.run(row, knobs, transfer::run).await,
         }
     }
 }

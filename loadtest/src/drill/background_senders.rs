@@ -18,7 +18,7 @@ pub(super) const TALK_EVERY: Duration = Duration::from_millis(200);
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Sign-ups at a time.
 const AT_ONCE: usize = 8;
-const TEXT: &str = "Is anybody else having trouble today?";
+pub(super) const TEXT: &str = "Is anybody else having trouble today?";
 
 /// One message.
 #[derive(Debug, Clone, Copy)]
@@ -62,8 +62,18 @@ impl Talkers {
         run_id: &str,
         listeners: &[&[String]],
     ) -> anyhow::Result<Self> {
+        Self::begin_some(TALKERS, nodes, run_id, listeners).await
+    }
+
+    /// The same with another number of them.
+    pub(super) async fn begin_some(
+        talkers: usize,
+        nodes: &NodeUrls,
+        run_id: &str,
+        listeners: &[&[String]],
+    ) -> anyhow::Result<Self> {
         let http = HttpClient::among(nodes, PATIENCE)?;
-        let crowd = Crowd::gather(http.clone(), &format!("{run_id}-t"), TALKERS, AT_ONCE).await?;
+        let crowd = Crowd::gather(http.clone(), &format!("{run_id}-t"), talkers, AT_ONCE).await?;
         let (hush, hushed) = watch::channel(false);
         let (mut running, begun, aside) = (JoinSet::new(), Instant::now(), Aside::start()?);
         for (number, session) in crowd.sessions.iter().enumerate() {
@@ -72,7 +82,7 @@ impl Talkers {
                 join_room(&http.numbered(number).with_token(token), &room).await?;
             }
             let (url, token, hushed) = (nodes.home(number).to_owned(), session.token.clone(), hushed.clone());
-            let first = begun + TALK_EVERY.mul_f64(number as f64 / TALKERS as f64);
+            let first = begun + TALK_EVERY.mul_f64(number as f64 / talkers as f64);
             running.spawn(aside.clone().live(async move {
                 let (connection, ..) =
                     ClientConnection::connect(&url, &token, Pushes::Ignored, PATIENCE).await?;

@@ -2,14 +2,17 @@
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use anyhow::ensure;
 
 use super::SECRET;
-use crate::program;
+use crate::process::peak_memory_bytes;
+use crate::program::Program;
 
 /// Lines of what it said that an error repeats.
 const LAST_LINES: usize = 10;
+const READ_MEMORY_EVERY: Duration = Duration::from_millis(20);
 
 /// A command that can be run, also more than once, while its cluster is changed.
 #[derive(Debug)]
@@ -23,10 +26,22 @@ pub(crate) struct LocalCommand {
 impl LocalCommand {
     /// Runs it to its end, which must be a good one.
     pub(crate) async fn run(&self) -> anyhow::Result<()> {
+        self.run_for_peak_memory().await.map(drop)
+    }
+
+    /// The same, and returns the most bytes of memory that it has occupied until shortly before its end.
+    pub(crate) async fn run_for_peak_memory(&self) -> anyhow::Result<u64> {
         let log = tempfile::NamedTempFile::new_in(&self.folder)?;
         let mut command = self.command();
         command.stdout(log.as_file().try_clone()?).stderr(log.as_file().try_clone()?);
-        let status = program::run(&mut command).await?;
+        let mut program = Program::start(&mut command)?;
+        let mut peak_bytes = 0;
+        let status = loop {
+            peak_bytes = peak_memory_bytes(program.pid()).unwrap_or(peak_bytes);
+            if let Ok(status) = tokio::time::timeout(READ_MEMORY_EVERY, program.wait()).await {
+                break status?;
+            }
+        };
         let said = std::fs::read_to_string(log.path())?;
         let last: Vec<&str> = said.lines().skip(said.lines().count().saturating_sub(LAST_LINES)).collect();
         ensure!(
@@ -35,7 +50,7 @@ impl LocalCommand {
             self.words.join(" "),
             last.join("\n")
         );
-        Ok(())
+        Ok(peak_bytes)
     }
 
     /// Runs it to its end, which must be a good one, and returns its standard output.

@@ -15,7 +15,7 @@ struct MeasuredDrill {
 }
 
 /// Those that do bad things to nodes come first; the others measure what something costs.
-const DRILLS: [MeasuredDrill; 23] = [
+const DRILLS: [MeasuredDrill; 26] = [
     MeasuredDrill { name: "failover", row: "node with all clients killed", words: "failover" },
     MeasuredDrill { name: "rolling", row: "rolling restart", words: "rolling" },
     MeasuredDrill {
@@ -52,6 +52,17 @@ const DRILLS: [MeasuredDrill; 23] = [
     MeasuredDrill { name: "poll", row: "a message to a long poll", words: "poll" },
     MeasuredDrill { name: "far", row: "round trips from far away", words: "far" },
     MeasuredDrill { name: "gateways", row: "connections on gateways", words: "gateways" },
+    MeasuredDrill {
+        name: "transfer-small",
+        row: "import and export, a tenth",
+        words: "transfer --messages 100000",
+    },
+    MeasuredDrill { name: "transfer", row: "import and export, groups", words: "transfer" },
+    MeasuredDrill {
+        name: "transfer-direct",
+        row: "import and export, direct rooms",
+        words: "transfer --rooms direct --create-rooms 200000",
+    },
 ];
 /// Those that run unless others are named.
 const USUAL: [&str; 3] = ["failover", "rolling", "grow"];

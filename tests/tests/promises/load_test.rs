@@ -225,6 +225,17 @@ mod further_runs {
     }
 
     #[test]
+    fn the_drill_transfer_gets_back_every_message_that_it_imports() {
+        for rooms in ["groups", "direct"] {
+            let report = drill(&format!(
+                "transfer --nodes 1 --messages 500 --users 20 --rooms {rooms} --create-rooms 30"
+            ));
+            assert_eq!([&report["exported_messages"], &report["created"]["rooms"]], [500, 30], "{report}");
+            assert!(report["import"]["peak_memory_bytes"].as_u64().unwrap() > 0, "{report}");
+        }
+    }
+
+    #[test]
     fn the_listeners_of_the_drill_gateways_miss_nothing() {
         let report = drill("gateways --gateways 2 --few 50 --many 200 --turns 1 --warm-up 1 --duration 2");
         for (turn, connections) in [(&report["turns"][0], 100), (&report["turns"][1], 400)] {
