@@ -181,9 +181,10 @@ bench-compare: build ## the scenarios at small sizes, compared with the run befo
 scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3)
 	@$(LOADTEST) measure scenarios --nodes $(or $(NODES),1) $(SCENARIOS)
 
-docs: ## regenerate docs/madang.toml, the API reference in docs/api, the Python package's calls and deploy/kubernetes
+docs: ## regenerate docs/madang.toml, docs/transfer.schema.json, the API reference in docs/api, the Python package's calls and deploy/kubernetes
 	@deploy/setup.sh node
 	@$(CARGO) run --quiet --locked -p madang-node --bin madang -- config print --defaults > docs/madang.toml
+	@$(CARGO) run --quiet --locked -p madang-node --bin madang -- export --schema > docs/transfer.schema.json
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/reference/write.mjs'
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/write-python-api.mjs'
 	@deploy/setup.sh helm

@@ -9,10 +9,13 @@ mod config;
 mod confirmation;
 mod dev;
 mod exit;
+mod export;
 mod import;
 mod losses;
 mod operator;
 pub mod output;
+mod patience;
+mod progress;
 mod recover;
 mod replaces;
 mod serve;
@@ -114,8 +117,10 @@ enum CliCommand {
     /// Check the server keys, webhooks and links that a restore or a recovery has brought back. Until then they do not work.
     #[command(subcommand)]
     Credentials(operator::credentials::CredentialAction),
-    /// Import an export of Slack, Mattermost or KakaoTalk into the running cluster.
+    /// Import a file in madang's format, or an export of Slack, Mattermost or KakaoTalk, into the running cluster.
     Import(import::ImportArgs),
+    /// Write the users, rooms, messages and files of the running cluster into a folder, as JSON Lines.
+    Export(export::ExportArgs),
     /// List accounts, reset passwords, suspend users, appoint admins.
     #[command(subcommand)]
     User(operator::user::UserAction),
@@ -181,6 +186,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Recover(args) => recover::run(args),
         CliCommand::Credentials(action) => operator::credentials::run(action),
         CliCommand::Import(args) => import::run(args),
+        CliCommand::Export(args) => done(export::run(args)),
         CliCommand::User(action) => operator::user::run(action),
         CliCommand::Key(action) => operator::key::run(action),
         CliCommand::Config(action) => done(config::run(action)),

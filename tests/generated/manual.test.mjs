@@ -177,11 +177,45 @@ test('the settings close the server, and the shell makes, reads and closes the r
   assert.deepEqual([archived, custom], [true, { status: 'done' }]);
 });
 
-test("the history of docs/operating/import.md has the product's subjects and keys", async () => {
-  const [example] = (await blocksOf('docs/operating/import.md')).sh;
+/** A history as the manual of 0.6.0 had products write it. */
+const HISTORY_FOR_MATTERMOST = `mkdir -p history/data && echo 'Paid: 12,000 won' > history/data/receipt.txt
+cat > history/import.jsonl <<'END'
+{"type":"version","version":1}
+{"type":"team","team":{"name":"shop"}}
+{"type":"channel","channel":{"team":"shop","name":"3","display_name":"Order 3","key":"order-3","custom":{"status":"sent"}}}
+{"type":"user","user":{"username":"minji","subject":"4711","teams":[{"name":"shop","channels":[{"name":"3"}]}]}}
+{"type":"user","user":{"username":"jun","subject":"4712","nickname":"Jun","teams":[{"name":"shop","channels":[{"name":"3"}]}]}}
+{"type":"post","post":{"team":"shop","channel":"3","user":"minji","create_at":1700000000000,"message":"Is it paid?"}}
+{"type":"post","post":{"team":"shop","channel":"3","user":"jun","create_at":1700000060000,"message":"Yes.","attachments":[{"path":"receipt.txt"}]}}
+END
+madang import history
+`;
+
+/** Runs a script in which `madang` asks the test's node. */
+async function run(code) {
   const { peer } = JSON.parse(await readFile(join(node.folder, '../ready.json'), 'utf8'));
-  const run = (code) =>
-    runner(folder)('bash', '-ec', `madang() { command '${binary()}' "$@" --node ${peer} 2>&1; }\n${code}`);
+  return runner(folder)('bash', '-ec', `madang() { command '${binary()}' "$@" --node ${peer} 2>&1; }\n${code}`);
+}
+
+test('the history of docs/operating/transfer.md arrives with its unread message, and leaves again', async () => {
+  const [example] = (await blocksOf('docs/operating/transfer.md')).sh;
+  assert.match(await run(`mkdir -p own && cd own\n${example}`), /1 new room, 2 new messages/);
+  const server = createClient(node.url, exported.MADANG_KEY);
+  const [{ room: id }] = (await server.get('server/rooms?field=status&value=paid')).rooms;
+  assert.equal((await server.post('server/rooms', { key: 'order-5', title: 'new' })).room, id);
+  assert.equal((await minji.get(`rooms/${id}`)).my.unread, 1);
+  assert.deepEqual(
+    (await messages(id)).map(({ user, imported_id, content }) => [user, imported_id, content?.name]),
+    [
+      ['minji', '901', undefined],
+      ['jun', '902', 'receipt.txt'],
+    ],
+  );
+  assert.match(await run(`madang export one --room ${id}; cat one/data/*`), /1 room with 2 messages.*\nPaid/);
+});
+
+test("a history in Mattermost's format has the product's subjects and keys", async () => {
+  const example = HISTORY_FOR_MATTERMOST;
   assert.match(await run(example), /2 imported \(2 new/);
   assert.match(await run(example), /2 imported \(0 new/);
   const server = createClient(node.url, exported.MADANG_KEY);

@@ -291,7 +291,7 @@ fn deletion() -> Arc<RoomEvent> {
 
 fn tombstone() -> EventBody {
     let cid = Cid::parse("c").unwrap();
-    EventBody::Tombstone { cid, thread: None, by: user("minji"), deleted_ms: 1 }
+    EventBody::Tombstone { cid, thread: None, by: user("minji"), deleted_ms: 1, imported_id: None }
 }
 
 #[test]

@@ -30,6 +30,7 @@ mod golden_split_tests;
 #[cfg(test)]
 mod golden_tests;
 mod import;
+mod import_item;
 mod live;
 mod message;
 mod meta;
@@ -67,6 +68,10 @@ pub use contacts::ContactOp;
 pub use crowd::CrowdOp;
 pub use file::FileOp;
 pub use import::{ImportOp, ImportedMessage};
+pub use import_item::{
+    ImportItem, MergeCounts, MergedMember, MergedMessage, MergedThread, MessageKey, ReadPoint, RoomFinish,
+    RoomStart,
+};
 pub use live::LiveOp;
 pub use message::MessageOp;
 pub use meta::serde_id;
@@ -260,6 +265,9 @@ pub enum Reply {
         /// The number.
         added: u64,
     },
+    /// What [`ImportOp::Merge`] has changed, and the ids of its effects in the shard's outbox.
+    #[serde(rename = "161")]
+    Merged(MergeCounts, Vec<u64>),
     /// The read markers are moved. With the counts if nothing is unread; else only the log tells them.
     #[serde(rename = "131")]
     Marked(Option<Box<UnreadCounts>>),

@@ -80,11 +80,16 @@ pub(crate) struct CommandScope<'t, 'b> {
     pub(super) key: Option<String>,
     /// Whether that key stands as the owner whoever has made the room.
     pub(super) is_key_owner: bool,
+    /// Whether events get the time of their room's newest one, since an import may bring older messages after them.
+    pub(super) is_backdated: bool,
 }
 
 impl CommandScope<'_, '_> {
     /// The time of the next event in a room. It goes back only if the newest event's time is wrong.
     pub(super) fn time(&self, room_row: &RoomRow) -> u64 {
+        if self.is_backdated {
+            return room_row.last_event_ms;
+        }
         self.later(self.at_ms, room_row.last_event_ms)
     }
 
@@ -131,7 +136,7 @@ impl CommandScope<'_, '_> {
         self.append(room, room_row, (user, at_ms), body, changes)
     }
 
-    /// Like [`Self::log_changing`], for what happened elsewhere before now. It never counts as unread.
+    /// Like [`Self::log_changing`], for what happened elsewhere before now. It does not count it as unread.
     pub(super) fn log_imported(
         &mut self,
         room: &RoomId,

@@ -202,6 +202,7 @@ impl Reconciler<'_> {
             outbox: Vec::new(),
             key: None,
             is_key_owner: false,
+            is_backdated: false,
         };
         match run(&mut scope) {
             Ok(()) => rows.save(table::shard_rows(), COUNTERS_KEY, &counters)?,

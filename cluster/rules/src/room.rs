@@ -33,6 +33,7 @@ mod member_context;
 mod member_rows;
 mod membership;
 mod mentions;
+mod merge;
 mod message;
 #[cfg(test)]
 mod message_tests;

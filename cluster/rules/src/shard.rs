@@ -39,6 +39,7 @@ pub fn apply(
         outbox: Vec::new(),
         key: None,
         is_key_owner: false,
+        is_backdated: false,
     };
     let done = match &command.op {
         Op::Room { room, user, op } => room::decide(&mut scope, room, user, op),

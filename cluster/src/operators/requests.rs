@@ -28,11 +28,12 @@ use crate::router::ClusterRouter;
 pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
 
 /// The services above the cluster layer that operators may use.
-const FOR_OPERATORS: [ServiceId; 8] = [
+const FOR_OPERATORS: [ServiceId; 9] = [
     ServiceId::HEAT,
     ServiceId::ACCOUNTS,
     ServiceId::STORED_FILES,
     ServiceId::IMPORTS,
+    ServiceId::EXPORTS,
     ServiceId::BACKLOGS,
     ServiceId::JOBS,
     ServiceId::OVERLOAD,

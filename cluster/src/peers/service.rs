@@ -33,6 +33,8 @@ impl ServiceId {
     pub const STORED_FILES: Self = Self(120);
     /// Imports from other programs, for operators.
     pub const IMPORTS: Self = Self(130);
+    /// Exports, for operators.
+    pub const EXPORTS: Self = Self(131);
     /// Whether a node that leaves may go.
     pub const HANDOFF: Self = Self(40);
     /// Closes the connections of sessions that have ended.

@@ -21,6 +21,7 @@ pub mod search;
 pub mod secret;
 pub mod server;
 pub mod staff;
+pub mod transfer;
 pub mod watching;
 pub mod web_previews;
 pub mod webhooks;

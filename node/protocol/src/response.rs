@@ -83,6 +83,7 @@ mod tests {
             mentions: None,
             bot: false,
             imported: false,
+            imported_id: None,
             webhook: None,
             forward: None,
             edited: None,

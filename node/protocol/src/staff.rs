@@ -375,6 +375,7 @@ pub enum Act {
     CommunitySet {
         /// A field of `set_community`, `team_logo`, or a setting such as `safety.admins`.
         /// With `subject_given` or `subject_removed`, the user in `value` has got or lost a login by single sign-on.
+        /// With `exported` or `exported_with_hashes`, `madang export` has read the rooms in `value`, or all if it is empty.
         field: String,
         /// The new value as text. Empty if it was removed.
         value: String,

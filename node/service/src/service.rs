@@ -13,6 +13,7 @@ pub mod backlogs;
 mod cluster_rules;
 mod command_line;
 mod crowds;
+pub mod export;
 pub(crate) mod files;
 #[doc(hidden)]
 pub mod fuzz;
@@ -313,6 +314,7 @@ impl Service {
         let requests = Arc::new(operators::OperatorRequests::of(&service));
         service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
+        service.0.cluster.serve(ServiceId::EXPORTS, Arc::new(export::ExportRequests::of(&service)));
         service.serve_backlogs();
         let shared = Arc::downgrade(&service.0);
         let readers = move || Some(Self(shared.upgrade()?).readers());

@@ -15,7 +15,6 @@ mod folder;
 mod holes;
 mod lineage;
 mod manifest;
-mod progress;
 mod prune;
 mod restore;
 mod rows;

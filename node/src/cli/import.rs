@@ -1,20 +1,23 @@
 //! `madang import`: brings what people said in another program into a running cluster.
 //!
-//! The whole export is read first (`survey`) and compared with the cluster (`people`, `logins`, `present`, `comparison`). That gives
-//! a `plan`, which `--check` only shows (`report`). If it has no open question, the rooms come one after the other
-//! (`dedup`, `send`). Everything is named after the export, so the same command goes on where an earlier one has stopped,
-//! and adds what a later export has more.
+//! Every importer writes the steps of its rooms into a `spool`, which `lanes` sends. A file in madang's format says all that is
+//! needed for that (`own`). Of another program, the whole export is read first (`survey`) and compared with the cluster
+//! (`people`, `logins`, `present`, `comparison`). That gives a `plan`, which `--check` only shows (`report`), and which `dedup`
+//! and `send` turn into steps. Everything is named after the export, so the same command goes on where an earlier one has
+//! stopped, and adds what a later export has more.
 
 mod args;
 mod comparison;
 mod dedup;
+mod lanes;
 mod logins;
-mod patience;
+mod own;
 mod people;
 mod plan;
 mod present;
 mod report;
 mod send;
+mod spool;
 mod survey;
 
 use anyhow::bail;
@@ -24,7 +27,7 @@ use super::confirmation;
 use super::operator::contact::OperatorContact;
 use super::operator::wait;
 use super::output::{CommandEnd, note, print};
-use crate::import::{ChatExport, Remarks};
+use crate::import::{ChatExport, OwnFile, Remarks};
 use crate::plural::counted;
 pub(super) use args::ImportArgs;
 use plan::ImportPlan;
@@ -32,6 +35,9 @@ use survey::ExportSurvey;
 
 /// Reads the export and sends it to a node.
 pub(super) fn run(args: ImportArgs) -> anyhow::Result<CommandEnd> {
+    if let Some(file) = OwnFile::open(&args.files, args.choices.reading().unpacked_bytes_max)? {
+        return wait(own::run(file, args));
+    }
     let ImportArgs { files, check, yes, choices, contact } = args;
     let mut remarks = Remarks::default();
     let mut export = ChatExport::open(&files, &choices.reading(), &mut remarks)?;
@@ -81,21 +87,31 @@ fn too_old(export: &mut ChatExport, days: u32) -> anyhow::Result<Option<String>>
     if days == 0 {
         return Ok(None);
     }
-    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
-    let kept_ms = now_ms.saturating_sub(u64::from(days) * 24 * 3_600_000);
+    let kept_ms = expired_ms(days);
     let (mut old, mut all) = (0, 0);
     for (index, room) in export.rooms().to_vec().into_iter().enumerate() {
         for part in 0..room.parts {
             let messages = export.messages(index, part, &mut Remarks::default())?;
-            old += messages.iter().filter(|message| message.at_ms <= kept_ms).count();
-            all += messages.len();
+            old += messages.iter().filter(|message| message.at_ms <= kept_ms).count() as u64;
+            all += messages.len() as u64;
         }
     }
-    Ok((old > 0).then(|| {
+    Ok(retention_warning(old, all, days))
+}
+
+/// Retention removes the messages up to this time.
+fn expired_ms(days: u32) -> u64 {
+    if days == 0 {
+        return 0;
+    }
+    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
+    now_ms.saturating_sub(u64::from(days) * 24 * 3_600_000)
+}
+
+fn retention_warning(old: u64, all: u64, days: u32) -> Option<String> {
+    (old > 0).then(|| {
         let (all, are) = (counted(all, "message", "messages"), if old == 1 { "is" } else { "are" });
         format!(
             "{old} of {all} {are} older than retention.days={days}. Retention removes them permanently, and no \
-             later import brings them back. `madang tune retention.days=0` before the import keeps them."
-        )
-    }))
+             later import brings them back. `madang tune retention.days=0` before the import keeps them." ) })
 }

@@ -26,7 +26,7 @@ pub enum ImportError {
     /// The export of a program for which there is no importer.
     #[error(
         "{file} seems to be an export of {program}, which is not read. {formats}. Convert it to the first of these, as \
-         docs/operating/import.md describes",
+         docs/operating/transfer.md describes",
         formats = FORMATS
     )]
     OtherProgram {

@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 
 use super::files::ExportFiles;
 use super::kakaotalk::KakaoTalkExport;
-use super::mattermost::{BulkSource, MattermostExport};
+use super::mattermost::MattermostExport;
 use super::slack::SlackExport;
+use super::source::BulkSource;
 use super::{ImportError, Remarks};
 
 /// The longest message that is read, in bytes. Longer ones are no words of people.
@@ -312,6 +313,15 @@ impl ChatExport {
             Self::Mattermost(export) => Ok(export.without_forgotten(export.messages(index, part)?, remarks)),
             Self::KakaoTalk(export) => Ok(export.messages(part, remarks)),
         }
+    }
+}
+
+/// The kind and the members of a conversation of these people. Somebody's notes to themselves have that person twice.
+pub(super) fn conversation(people: Vec<String>) -> (RoomKind, Vec<String>) {
+    match people.as_slice() {
+        [one] => (RoomKind::Direct, vec![one.clone(), one.clone()]),
+        [_, _] => (RoomKind::Direct, people),
+        _ => (RoomKind::Group, people),
     }
 }
 

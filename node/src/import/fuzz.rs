@@ -5,6 +5,7 @@ use std::io::{Cursor, Write};
 use std::path::Path;
 
 use jiff::tz::TimeZone;
+use madang_protocol::transfer::TransferLine;
 use serde::de::IgnoredAny;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -12,8 +13,10 @@ use zip::{CompressionMethod, ZipWriter};
 use super::export::{ExportedMessage, MemberList, ReadOptions, TEXT_BYTES_MAX};
 use super::files::{ExportFiles, NamedText};
 use super::kakaotalk::KakaoTalkExport;
-use super::mattermost::{BulkSource, MattermostExport};
+use super::mattermost::MattermostExport;
+use super::own::{ClusterLimits, OwnFile};
 use super::slack::SlackExport;
+use super::source::BulkSource;
 use super::{ImportError, Remarks};
 
 /// Files are small here, so that a bomb is one early.
@@ -95,14 +98,16 @@ pub fn mattermost_lines(text: &str) {
     }
 }
 
-/// Reads these lines from a ZIP file that also has the attachment `a.txt`.
 pub(super) fn read_bulk(text: &str, remarks: &mut Remarks) -> Result<Option<MattermostExport>, ImportError> {
+    source_of(text)?.map(|source| MattermostExport::read(vec![source], remarks)).transpose()
+}
+
+/// These lines in a ZIP file that also has the attachment `a.txt`.
+fn source_of(text: &str) -> Result<Option<BulkSource>, ImportError> {
     let mut files = ExportFiles::new(UNPACKED_BYTES_MAX);
     files
         .add_zip(Box::new(pack(&[("import.jsonl", text), ("data/a.txt", "a")])?), Path::new("export.zip"))?;
-    BulkSource::in_zip(files, UNPACKED_BYTES_MAX)?
-        .map(|source| MattermostExport::read(vec![source], remarks))
-        .transpose()
+    BulkSource::in_zip(files, UNPACKED_BYTES_MAX)
 }
 
 fn pack(files: &[(&str, &str)]) -> std::io::Result<Cursor<Vec<u8>>> {
@@ -112,4 +117,35 @@ fn pack(files: &[(&str, &str)]) -> std::io::Result<Cursor<Vec<u8>>> {
         zip.write_all(text.as_bytes())?;
     }
     Ok(zip.finish()?)
+}
+
+/// The text is a file in madang's format. A line that is read is written so that it reads the same, and a file that passes
+/// its checks hands out each room before its other lines.
+pub fn madang_lines(text: &str) {
+    for line in text.lines().filter_map(|line| TransferLine::read(line).ok()) {
+        let written = serde_json::to_string(&line).unwrap_or_default();
+        assert_eq!(TransferLine::read(&written).as_ref(), Ok(&line), "{written}");
+    }
+    let Ok(Some(mut file)) = read_own(text) else { return };
+    if file.check(ClusterLimits { text_bytes_max: 4_096, expired_ms: 0 }).is_err() {
+        return;
+    }
+    let mut room = None;
+    let handed_out = file.for_each(|line| {
+        match line {
+            TransferLine::Room(line) => room = Some(line.id),
+            TransferLine::Member(line) => assert_eq!(room.as_ref(), Some(&line.room)),
+            TransferLine::Ban(line) => assert_eq!(room.as_ref(), Some(&line.room)),
+            TransferLine::Message(line) => assert_eq!(room.as_ref(), Some(&line.room)),
+            TransferLine::Block(_) | TransferLine::Madang(_) | TransferLine::User(_) => {
+                assert!(room.is_none())
+            }
+        }
+        std::io::Result::Ok(())
+    });
+    assert!(handed_out.is_ok(), "what was sorted cannot be read");
+}
+
+pub(super) fn read_own(text: &str) -> Result<Option<OwnFile>, ImportError> {
+    source_of(text)?.map(OwnFile::read).transpose()
 }

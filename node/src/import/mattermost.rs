@@ -1,15 +1,13 @@
-//! Mattermost's bulk export: one JSON object a line, and the attached files below `data/`. Products write it too.
+//! Mattermost's bulk export: one JSON object a line, and the attached files below `data/`.
 //!
-//! `source` finds the files and reads lines, `directory` keeps teams, channels and people, and `post` reads messages.
-//! Mattermost writes posts in the order of their random ids, each with its replies, so `sorter` orders them on disk. All
+//! `directory` keeps teams, channels and people, and `post` reads messages.
+//! Mattermost writes posts in the order of their random ids, each with its replies, so they are sorted on disk. All
 //! of that happens before anything is imported.
 //!
 //! The format has no ids. A message is known by its author and its time, which an edit does not change.
 
 mod directory;
 mod post;
-mod sorter;
-mod source;
 #[cfg(test)]
 mod tests;
 
@@ -25,14 +23,18 @@ use serde_json::Value;
 use super::memory::{check_memory, memory_of};
 use super::names::{self, one_line};
 use super::slack::value::{number, string};
+use super::sorter::{LineSorter, read_range};
+use super::source::BulkSource;
 use super::{ExportedFile, ExportedMessage, ImportError, LeftOut, Remarks, fields};
 use crate::webhooks::payload::mended;
 use directory::BulkDirectory;
 use post::BulkPost;
-use sorter::{LineSorter, read_range};
-pub(super) use source::BulkSource;
 
 const PROGRAM: &str = "mattermost";
+const FIRST_LINES: &str = concat!(
+    r#"a bulk export of Mattermost begins with {"type":"version","version":1}, "#,
+    r#"and a file in madang's format with {"type":"madang","version":1,"source":"NAME"}"#
+);
 /// The fields with names and paths. Names are copied for each reply, file and membership.
 const NAME_FIELDS: [&str; 7] = ["name", "username", "user", "team", "channel", "override_username", "path"];
 /// Up to this length, `memory_of` covers those copies.
@@ -111,9 +113,9 @@ impl MattermostExport {
         kept
     }
 
-    fn store(&mut self, sorter: LineSorter, remarks: &mut Remarks) -> Result<(), ImportError> {
+    fn store(&mut self, mut sorter: LineSorter, remarks: &mut Remarks) -> Result<(), ImportError> {
         let (mut writer, mut numbers, mut end) = (BufWriter::new(&self.sorted), PostNumbers::default(), 0);
-        sorter.for_each(|line| {
+        sorter.for_each(|line| -> Result<(), ImportError> {
             let post = BulkPost::of_sortable(line)?;
             let Some((cids, parts)) = numbers.cids(&post).zip(self.parts.get_mut(post.room)) else {
                 remarks.leave_out(LeftOut::Repeated);
@@ -197,7 +199,7 @@ fn read_line(
         directory.has_version = true;
         return match (kind, number(&line, "version")) {
             ("version", Some(1)) => Ok(Vec::new()),
-            _ => Err(r#"a bulk export of Mattermost begins with {"type":"version","version":1}"#.to_owned()),
+            _ => Err(FIRST_LINES.to_owned()),
         };
     }
     let body = || {

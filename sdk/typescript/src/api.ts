@@ -149,7 +149,7 @@ export interface AuditEntryCommunitySet {
   at_ms: number;
   /** The user who took it. */
   by: string;
-  /** A field of `set_community`, `team_logo`, or a setting such as `safety.admins`. With `subject_given` or `subject_removed`, the user in `value` has got or lost a login by single sign-on. */
+  /** A field of `set_community`, `team_logo`, or a setting such as `safety.admins`. With `subject_given` or `subject_removed`, the user in `value` has got or lost a login by single sign-on. With `exported` or `exported_with_hashes`, `madang export` has read the rooms in `value`, or all if it is empty. */
   field: string;
   /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
   room_title?: string;
@@ -831,7 +831,7 @@ export interface DroppedReply {
 export interface EditMark {
   /** When it was last edited. */
   at_ms: number;
-  /** How often it was edited. */
+  /** How often it was edited here: 0 if all its edits were before an import. */
   count: number;
 }
 
@@ -1164,8 +1164,10 @@ export interface EventMessage {
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
-  /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
+  /** Present and true if it was imported without read markers, as from Slack. It sends no notification and never counts as unread. */
   imported?: boolean;
+  /** The id that it had in the program from which `madang import` has brought it. It has sent no notification. */
+  imported_id?: string;
   /** Present and true if it was sent with `keep_unread`: it has marked nothing as read for its sender. */
   keep_unread?: boolean;
   kind: 'message';
@@ -1889,8 +1891,10 @@ export interface Message {
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
-  /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
+  /** Present and true if it was imported without read markers, as from Slack. It sends no notification and never counts as unread. */
   imported?: boolean;
+  /** The id that it had in the program from which `madang import` has brought it. It has sent no notification. */
+  imported_id?: string;
   /** Present and true if it was sent with `keep_unread`: it has marked nothing as read for its sender. */
   keep_unread?: boolean;
   live?: LiveState;

@@ -111,7 +111,7 @@ pub use presence::{PresenceRow, Status, Visibility};
 pub use read_markers::{ReadMarkers, ThreadCounts, ThreadMarker, UnreadCounts};
 pub use retention::{DefaultRetention, ExpiredLog, Retention, RoomRetention};
 pub use revocation::{RevocationRow, RevokedTokens};
-pub use room::{MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
+pub use room::{ImportedRow, MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
 pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};

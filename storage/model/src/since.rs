@@ -42,8 +42,7 @@ features! {
         CompleteErasures,
         /// The quotes of a closed report end.
         EndingQuotes,
-        /// An import tells namesakes apart by their mail addresses.
-        ImportedAddresses,
+
         /// What a new password or a revoked key ends in a shard that is down ends when the shard returns.
         Revocations,
         /// An account-wide webhook that is off goes on where it was.
@@ -68,6 +67,8 @@ features! {
         ThreadOrders,
         /// Open rooms have watchers, signals and nicknames, and moderators freeze rooms.
         Crowds,
+        /// An import merges whole rooms with their read markers, and a cluster is exported.
+        Transfers,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

@@ -238,6 +238,15 @@ pub const TARGETS: &[FuzzTarget] = &[
         ],
     ),
     text(
+        "madang_lines",
+        import::fuzz::madang_lines,
+        &[r#"{"type":"madang","version":1,"source":"s"}
+             {"type":"user","id":1,"display_name":"A","custom":{"a":1.50}}
+             {"type":"message","room":"r","id":"m","at_ms":1700000000000,"user":1,"attachment":{"path":"a.txt"},"reactions":[{"emoji":"x","users":[1]}]}
+             {"type":"member","room":"r","user":1,"role":"owner","read":"m","threads":[{"thread":"m","follows":true}]}
+             {"type":"room","id":"r","kind":"open","features":{"preview":true},"complete":true}"#],
+    ),
+    text(
         "mattermost_lines",
         import::fuzz::mattermost_lines,
         &[

@@ -33,6 +33,7 @@ mod forwarding;
 mod gateway_cache;
 mod gateways;
 mod growth;
+mod imports;
 mod lagging_replica;
 mod late_split;
 mod lead_region;

@@ -46,6 +46,7 @@ mod single_thread;
 mod spare;
 mod tls;
 mod traces;
+mod transfer;
 mod upgrade;
 mod webhooks;
 mod work_classes;

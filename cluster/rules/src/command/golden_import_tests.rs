@@ -69,3 +69,50 @@ fn commands_of_imports_keep_their_bytes() {
     run(ImportOp::EnterKeyed { members: vec![user()], life }, "81a1389291a56d696e6a69a131");
     check(Reply::Imported { added: 3 }, "81a33133309103");
 }
+
+#[test]
+fn the_items_of_a_merge_keep_their_bytes() {
+    let run = |item, golden: &str| {
+        let merge = RoomOp::Import(ImportOp::Merge(vec![item]));
+        check(room(merge), &format!("{ROOM_HEAD}81a331333081a2313091{golden}"));
+    };
+    let jun = madang_model::id::UserId::parse("jun").unwrap();
+    let start = RoomStart {
+        kind: RoomKind::Group,
+        pair: None,
+        creator: jun.clone(),
+        title: "t".into(),
+        topic: String::new(),
+        created_ms: 5,
+        server: None,
+    };
+    run(ImportItem::Start(Box::new(start)), "81a13197a132c0a36a756ea174a005c0");
+    let message = MergedMessage::plain(MessageKey::Id("m".into()), jun.clone(), 7, "x".into());
+    run(
+        ImportItem::Message(Box::new(message)),
+        "81a132dc001181a131a16da36a756e07a178a131c0c09290a131c0c0c0c0c090c0c0c2",
+    );
+    let member = MergedMember::plain(jun.clone(), madang_model::row::Role::Owner);
+    run(ImportItem::Member(Box::new(member)), "81a1339ba36a756ea131c0a13300a0c092c0c0a1319090");
+    run(ImportItem::Departure(jun.clone()), "81a134a36a756e");
+    run(ImportItem::Handover { from: jun.clone(), to: jun.clone() }, "81a13592a36a756ea36a756e");
+    run(ImportItem::Ban(jun, None), "81a13692a36a756ec0");
+    let finish = RoomFinish {
+        kind: RoomKind::Open,
+        life: RoomLife::Live,
+        change: Default::default(),
+        sort_title: "s".into(),
+        terms: vec![1],
+        is_update: true,
+    };
+    run(ImportItem::Finish(Box::new(finish)), "81a13796a133a13197c0c0c09090c0c0a1739101c3");
+    run(ImportItem::Delete, "a138");
+    check(
+        Reply::Merged(MergeCounts { added: 2, ..MergeCounts::default() }, vec![3]),
+        "81a331363192960002000000009103",
+    );
+    assert_eq!(
+        MessageKey::Id("abc".into()).cid().unwrap().as_str(),
+        "import-ba7816bf8f01cfea414140de5dae2223"
+    );
+}

@@ -5,9 +5,10 @@ use madang_model::row::{FileDetails, RoomKind, RoomLife, ServerRoomRow};
 use madang_model::serialize_row;
 use serde::{Deserialize, Serialize};
 
-use super::StandsIn;
+use super::{ImportItem, StandsIn};
 
-/// An operation of an import, by an operator. All may be repeated.
+/// An operation of an import, by an operator. All may be repeated. All but [`Self::Merge`] are only in logs from before
+/// format 16.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ImportOp {
     /// Create the room, if it does not exist. It is empty and in no directory until [`ImportOp::Admit`].
@@ -90,6 +91,9 @@ pub enum ImportOp {
         /// The title as the directory sorts it, computed by the node that accepts the command.
         sort_title: String,
     },
+    /// Bring a part of a room up to date with what it is elsewhere. From format 16 on.
+    #[serde(rename = "10")]
+    Merge(Vec<ImportItem>),
 }
 
 /// A message as it was said elsewhere.
@@ -146,6 +150,7 @@ impl ImportOp {
             }
             Self::AdmitTeam { members, admins, .. } => (members.len() + admins.len()) * 32,
             Self::BeginDirect { .. } => 32,
+            Self::Merge(items) => items.iter().map(ImportItem::approx_bytes).sum(),
         }
     }
 }

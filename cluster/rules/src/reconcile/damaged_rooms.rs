@@ -229,7 +229,13 @@ fn fill_log(
             user: user.clone(),
             pos: history.pos.max(1),
             messages: step(history.row.messages, messages),
-            body: EventBody::Tombstone { cid, thread: None, by: user.clone(), deleted_ms: all.now_ms },
+            body: EventBody::Tombstone {
+                cid,
+                thread: None,
+                by: user.clone(),
+                deleted_ms: all.now_ms,
+                imported_id: None,
+            },
             messages_in_threads: step(history.row.messages_in_threads, in_threads),
         };
         all.count(Repair::LostEvent);

@@ -102,6 +102,7 @@ kinds! {
     "begin the import of a keyed room": Op::Room { op: RoomOp::Import(ImportOp::BeginKeyed { .. }), .. },
     "enter an imported keyed room": Op::Room { op: RoomOp::Import(ImportOp::EnterKeyed { .. }), .. },
     "enter an imported room": Op::Room { op: RoomOp::Import(ImportOp::Enter(_)), .. },
+    "merge an imported room": Op::Room { op: RoomOp::Import(ImportOp::Merge(_)), .. },
     "hear of a deleted bot": Op::Effect(Effect::BotDeleted { .. }),
     "hear of a deleted owner": Op::Effect(Effect::OwnerDeleted { .. }),
     "hear of a suspended owner": Op::Effect(Effect::OwnerSuspended { .. }),

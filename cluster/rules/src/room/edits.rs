@@ -49,34 +49,19 @@ pub(super) fn edit(
     if message.text == text && message.extra == extra {
         return Ok(message::unchanged(&context));
     }
-    let mut overlay = message::annotations(scope, context.room, target)?;
+    let overlay = message::annotations(scope, context.room, target)?;
     if overlay.edited.is_some_and(|edited| edited.count >= EDITS_MAX) {
         return Err(Refusal::TooMany { what: "edits of this message".to_owned(), max: EDITS_MAX }.into());
     }
-    let mut changes = Vec::new();
     // Only a member who has markers makes followers by an edit: before format 9 nobody has any.
     let has_markers = !context.joined()?.markers.is_empty();
     let is_kept = |root: &u64| has_markers && *root > context.room_row.retention.expired.through;
     let thread = message.extra.thread.map(|thread| thread.root).filter(is_kept);
-    keep_version(scope, context.room, &message, overlay.edited, cid)?;
-    let last = newest_edit(scope, context.room, overlay.edited, &message.extra)?;
-    let now = logged_edit(to, text.clone(), &extra, last.as_deref());
-    let rest = last.filter(|_| to.details.is_some()).and_then(|last| end_without_content(*last));
-    changes.extend(replace_edit(scope, context.room, newest_edit_seq(overlay.edited, &message.extra), rest)?);
-    mentions::change(scope, &mut context, target, (&message.extra.mentions, &extra.mentions))?;
     let named = extra.mentions.users.clone();
     let mut newly_named = named.clone();
     newly_named.retain(|user| !message.extra.mentions.users.contains(user));
-    let count = overlay.edited.map_or(1, |edited| edited.count + 1);
-    overlay.edited =
-        Some(EditMark { seq: context.room_row.last_seq + 1, at_ms: scope.time(&context.room_row), count });
-    let body = EventBody::Message { cid: message.cid.clone(), text, extra: extra.boxed() };
-    let before = message.extra.clone();
-    message.rewrite(scope, context.room, body.clone())?;
-    changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
-    let body = EventBody::Edited { target, cid: cid.cloned(), now: Some(Box::new(now)) };
-    let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
-    scope.note_named_before(before);
+    let edit = AcceptedEdit { text, extra, asked: to, cid, at_ms: scope.time(&context.room_row) };
+    let seq = store_edit(scope, &mut context, *message, edit)?;
     if let Some(root) = thread {
         markers::add_followers(scope, &context, root, &named, markers::IfUnfollowed::StaysOut)?;
         markers::add_followers(scope, &context, root, &newly_named, markers::IfUnfollowed::FollowsAgain)?;
@@ -86,6 +71,46 @@ pub(super) fn edit(
         scope.rows.save(table::SENT, (context.room, context.user, cid), &sent)?;
     }
     Ok(message::logged(&context))
+}
+
+/// An edit that is allowed, and the message after it.
+pub(super) struct AcceptedEdit<'a> {
+    pub(super) text: String,
+    pub(super) extra: Extra,
+    pub(super) asked: &'a EditedTo,
+    pub(super) cid: Option<&'a Cid>,
+    pub(super) at_ms: u64,
+}
+
+/// Keeps the present version, rewrites the message and logs the edit. Returns its seq.
+pub(super) fn store_edit(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    message: LoggedMessage,
+    edit: AcceptedEdit<'_>,
+) -> Result<u64, CommandStop> {
+    let AcceptedEdit { text, extra, asked, cid, at_ms } = edit;
+    let target = message.seq;
+    let mut overlay = message::annotations(scope, context.room, target)?;
+    let mut changes = Vec::new();
+    keep_version(scope, context.room, &message, overlay.edited, cid)?;
+    let last = newest_edit(scope, context.room, overlay.edited, &message.extra)?;
+    let now = logged_edit(asked, text.clone(), &extra, last.as_deref());
+    let rest = last.filter(|_| asked.details.is_some()).and_then(|last| end_without_content(*last));
+    changes.extend(replace_edit(scope, context.room, newest_edit_seq(overlay.edited, &message.extra), rest)?);
+    mentions::change(scope, context, target, (&message.extra.mentions, &extra.mentions))?;
+
+    let count = overlay.edited.map_or(1, |edited| edited.count + 1);
+    overlay.edited = Some(EditMark { seq: context.room_row.last_seq + 1, at_ms, count });
+    let body = EventBody::Message { cid: message.cid.clone(), text, extra: extra.boxed() };
+    let before = message.extra.clone();
+    message.rewrite(scope, context.room, body.clone())?;
+    changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
+
+    let body = EventBody::Edited { target, cid: cid.cloned(), now: Some(Box::new(now)) };
+    let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
+    scope.note_named_before(before);
+    Ok(seq)
 }
 
 /// The content after the edit. Refuses if the sender may not edit it that way.
@@ -221,7 +246,7 @@ fn replace_edit(
 /// Deletes a message with all its versions. Deleting a deleted message succeeds.
 pub(super) fn delete(
     scope: &mut CommandScope<'_, '_>,
-    context: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
@@ -237,13 +262,13 @@ pub(super) fn delete(
             audit_deletion(scope, &context, &message)?;
         }
     }
-    erase(scope, context, *message, count)
+    erase(scope, &mut context, *message, count)
 }
 
 /// The same for the staff, who need no role in the room.
 pub(super) fn delete_by_staff(
     scope: &mut CommandScope<'_, '_>,
-    context: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
@@ -251,7 +276,7 @@ pub(super) fn delete_by_staff(
         return Ok(message::unchanged(&context));
     };
     audit_deletion(scope, &context, &message)?;
-    erase(scope, context, *message, count)
+    erase(scope, &mut context, *message, count)
 }
 
 fn audit_deletion(
@@ -263,9 +288,10 @@ fn audit_deletion(
     scope.audit(context.user, audit::in_room(context.room, Some(&message.user), act))
 }
 
-fn erase(
+/// Deletes a message, whoever asks.
+pub(super) fn erase(
     scope: &mut CommandScope<'_, '_>,
-    mut context: MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     message: LoggedMessage,
     count: ReplyCount,
 ) -> Result<Reply, CommandStop> {
@@ -285,12 +311,13 @@ fn erase(
         before.mentions = Mentions::default();
         live::forget(scope, context.room, &message.user, target)?;
     }
-    mentions::change(scope, &mut context, target, (&before.mentions, &Mentions::default()))?;
+    mentions::change(scope, context, target, (&before.mentions, &Mentions::default()))?;
     let body = EventBody::Tombstone {
         cid: message.cid.clone(),
         thread: message.extra.thread.map(|thread| thread.root),
         by: context.user.clone(),
         deleted_ms: scope.time(&context.room_row),
+        imported_id: message.extra.imported_id.clone(),
     };
     message.rewrite(scope, context.room, body.clone())?;
     let AnnotationsRow { thread, imported_reactors, followers, .. } = overlay;
@@ -310,7 +337,7 @@ fn erase(
         changes,
     )?;
     scope.note_named_before(before);
-    Ok(message::logged(&context))
+    Ok(message::logged(context))
 }
 
 /// Deletes the older versions of the message at `seq`, and the hashes by which somebody could test a guess at a

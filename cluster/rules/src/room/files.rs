@@ -66,6 +66,24 @@ pub(super) fn import(
     Ok(if kind == FileKind::Image { Content::Image(media) } else { Content::File(media) })
 }
 
+/// Adds the file of the merged message at `seq`, as if it had been uploaded and sent. Returns that message's content.
+pub(super) fn merge(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    seq: u64,
+    (file, details): (FileId, &FileDetails),
+    content: Content,
+) -> Result<Content, CommandStop> {
+    count(scope, context.room, context.user, i128::from(details.bytes()))?;
+    let row = FileRow {
+        user: context.user.clone(),
+        at_ms: scope.at_ms,
+        state: FileState::Waiting,
+        details: details.clone(),
+    };
+    WaitingFile { file, row }.send(scope, context.room, seq, content)
+}
+
 /// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
 pub(super) fn named(
     scope: &CommandScope<'_, '_>,
@@ -273,7 +291,7 @@ fn count(
 }
 
 /// The uploaded file that a message names.
-fn file_of(content: &Content) -> Option<FileId> {
+pub(super) fn file_of(content: &Content) -> Option<FileId> {
     match content {
         Content::Image(media) | Content::Voice(media) | Content::File(media) => match media.place {
             MediaPlace::File(file) => Some(file),

@@ -1,6 +1,4 @@
-//! Rooms that come from another program: with their dates and authors, without calling anybody.
-//!
-//! The room stays empty until all messages are in it. So nobody has to read them, and no list shows half a room.
+//! The operations of imports before format 16, which logs still have. `merge` has replaced them.
 
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{
@@ -23,6 +21,7 @@ pub(super) fn decide(
     op: &ImportOp,
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
+        ImportOp::Merge(items) => super::merge::decide(scope, room, user, items).map(Some),
         ImportOp::Begin { title, topic, created_ms } => {
             begin(scope, room, user, (title, topic, *created_ms), None).map(|()| None)
         }

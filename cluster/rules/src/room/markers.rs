@@ -80,6 +80,37 @@ pub(super) fn read_all(
     read_room(scope, context, me, seq)
 }
 
+/// Moves the markers of the member of `context` forwards to where they are elsewhere, and tells the member's devices. The
+/// caller saves the row.
+pub(super) fn import(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    me: &mut MemberRow,
+    read_seq: u64,
+    threads: &[ThreadMarker],
+) -> Result<(), StorageError> {
+    let before = me.clone();
+    read_room(scope, context, me, read_seq)?;
+    for thread in threads {
+        let mut marker = *thread;
+        if newest_reply(scope, context, marker.root)?.is_none_or(|newest| newest <= marker.read_seq) {
+            marker.read_seq = marker.read_seq.max(me.read_seq);
+        }
+        if let Some(known) = me.markers.of_thread(marker.root) {
+            marker.read_seq = marker.read_seq.max(known.read_seq);
+        }
+        if marker.follows == Switch::On {
+            follow(me, marker.root, marker.read_seq);
+        } else if marker.read_seq > me.read_seq {
+            keep(me, marker);
+        }
+    }
+    if *me != before {
+        announce(scope, context, (context.user, me), None);
+    }
+    Ok(())
+}
+
 /// Moves the room's marker to the event that was logged last.
 pub(super) fn read_room_to_end(
     scope: &CommandScope<'_, '_>,

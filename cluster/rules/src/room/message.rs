@@ -48,6 +48,18 @@ pub(super) fn find(
     }
 }
 
+/// The message at `seq`, unless retention has removed it.
+pub(super) fn find_kept(
+    scope: &CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<Option<FoundMessage>, CommandStop> {
+    match find(scope, room, seq) {
+        Err(CommandStop::Refused(_)) => Ok(None),
+        found => found.map(Some),
+    }
+}
+
 /// The message at `seq`. Refuses if there is none or it was deleted.
 pub(super) fn find_alive(
     scope: &CommandScope<'_, '_>,

@@ -48,6 +48,20 @@ pub(super) fn copy_display_name(
     Ok(save_member(scope, context.room, context.user, &row)?)
 }
 
+/// Gives the member of `context` an imported nickname, unless another member has it.
+pub(super) fn import(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    row: MemberRow,
+    nickname: Option<&Nickname>,
+) -> Result<(), CommandStop> {
+    if let Some(nickname) = nickname {
+        check_free(scope, context, nickname)?;
+    }
+    let user = context.user;
+    Ok(change(scope, context, user, row, nickname)?)
+}
+
 /// Lets others take the nickname of this member.
 pub(super) fn release(scope: &mut CommandScope<'_, '_>, room: &RoomId, member: &MemberRow) {
     if let Some(nickname) = &member.nickname {

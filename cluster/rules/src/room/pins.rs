@@ -21,12 +21,23 @@ pub(super) fn pin(
 ) -> Result<Reply, CommandStop> {
     context.may(RoomAction::Use(Right::Pin))?;
     message::find_alive(scope, context.room, target)?;
+    let at_ms = scope.time(&context.room_row);
+    set(scope, &mut context, target, to, at_ms)
+}
+
+/// Pins or unpins a message that exists, whoever asks.
+pub(super) fn set(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    target: u64,
+    to: Switch,
+    at_ms: u64,
+) -> Result<Reply, CommandStop> {
     let mut overlay = message::annotations(scope, context.room, target)?;
     match (to, overlay.pinned_ms) {
-        (Switch::On, Some(_)) | (Switch::Off, None) => return Ok(message::unchanged(&context)),
+        (Switch::On, Some(_)) | (Switch::Off, None) => return Ok(message::unchanged(context)),
         (Switch::On, None) => {
-            let at_ms = scope.time(&context.room_row);
-            put_on(scope, &context, target, at_ms)?;
+            put_on(scope, context, target, at_ms)?;
             overlay.pinned_ms = Some(at_ms);
         }
         (Switch::Off, Some(_)) => {
@@ -37,7 +48,7 @@ pub(super) fn pin(
     let changes = vec![message::save_annotations(scope, context.room, target, overlay, None)?];
     let body = EventBody::Pinned { target, to };
     scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
-    Ok(message::logged(&context))
+    Ok(message::logged(context))
 }
 
 /// Pins the imported message that was logged last, without an event of its own.
@@ -51,6 +62,13 @@ pub(super) fn import(scope: &mut CommandScope<'_, '_>, room: &RoomId, pin: Pin) 
     let saved = message::save_annotations(scope, room, pin.seq, overlay, None)?;
     scope.annotate_last_event(saved.overlay);
     row.pins.push(pin);
+    scope.rows.save(table::PINS, room, &row)
+}
+
+/// Orders the pins by their times, since an import brings them in the order of their messages.
+pub(super) fn sort(scope: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<(), StorageError> {
+    let mut row = load(scope, room)?;
+    row.pins.sort_by_key(|pin| pin.at_ms);
     scope.rows.save(table::PINS, room, &row)
 }
 

@@ -26,11 +26,22 @@ pub(super) fn react(
         context.has(Feature::Reactions)?;
     }
     message::find_alive(scope, context.room, target)?;
+    set(scope, &mut context, target, emoji, to)
+}
+
+/// Adds or removes a reaction to a message that exists, whoever asks.
+pub(super) fn set(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    target: u64,
+    emoji: &Emoji,
+    to: Switch,
+) -> Result<Reply, CommandStop> {
     let my_key = (context.room, context.user, target);
     let mut mine = scope.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
     let mut overlay = message::annotations(scope, context.room, target)?;
     let count = match (to, mine.emojis.contains(emoji)) {
-        (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&context)),
+        (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(context)),
         (Switch::On, false) => one_more(&mut overlay, emoji)?,
         (Switch::Off, true) => one_less(&mut overlay, emoji),
     };
@@ -55,7 +66,7 @@ pub(super) fn react(
     let changes = vec![message::save_annotations(scope, room, target, overlay, None)?];
     let body = EventBody::Reacted { target, emoji: emoji.clone(), to, count };
     scope.log_changing(room, &mut context.room_row, context.user, body, changes)?;
-    Ok(message::logged(&context))
+    Ok(message::logged(context))
 }
 
 /// Gives the message that was logged last the reactions that it had in another program. They have no events, so they

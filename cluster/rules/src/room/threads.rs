@@ -47,6 +47,23 @@ pub(super) fn root(
     Ok(Root { seq, overlay })
 }
 
+/// The root at `seq` for an import, which may also be deleted, or in a room that has switched threads off.
+pub(super) fn imported_root(
+    scope: &CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<Option<Root>, CommandStop> {
+    let is_root = match message::find_kept(scope, room, seq)? {
+        Some(FoundMessage::Message(message)) => message.extra.thread.is_none(),
+        Some(FoundMessage::Tombstone { thread }) => thread.is_none(),
+        None => false,
+    };
+    if !is_root {
+        return Ok(None);
+    }
+    Ok(Some(Root { seq, overlay: message::annotations(scope, room, seq)? }))
+}
+
 /// Notes that the event at `seq` ends a live reply.
 pub(super) fn note_live_end(
     scope: &mut CommandScope<'_, '_>,

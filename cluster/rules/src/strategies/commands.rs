@@ -165,7 +165,7 @@ fn room_op() -> impl Strategy<Value = RoomOp> {
         4 => super::moderation::op().boxed(),
         4 => super::files::op().boxed(),
         3 => super::bots::webhook_op().prop_map(RoomOp::Webhook).boxed(),
-        3 => super::imports::op().prop_map(RoomOp::Import).boxed(),
+        4 => super::imports::op().prop_map(RoomOp::Import).boxed(),
     ]
 }
 

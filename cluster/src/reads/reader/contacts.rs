@@ -65,6 +65,12 @@ reads! {
         scope: of_shard(), many_rows: true,
         read: |local| account_ids(local, after.as_ref(), *limit);
 
+    /// All accounts of this shard, deleted ones too, ordered by their ids, after `after`. From format 16 on.
+    pub fn accounts_after(after: Option<UserId>, limit: usize) -> Vec<(UserId, UserRow)>,
+        wire: "9" AccountsAfter { after: Option<UserId>, limit: usize } => "9" AccountsAfter,
+        scope: of_shard(), many_rows: true,
+        read: |local| accounts_after(local, after.as_ref().map(UserId::as_str), *limit);
+
     /// Deleted accounts of this shard that are still in rooms or in lists of others, ordered by their ids, after
     /// `after`.
     pub fn deleted_accounts(after: Option<&UserId>, limit: usize) -> Vec<UserId>,
@@ -85,16 +91,23 @@ reads! {
         read: |local| never_in(local, room, after.as_ref(), *limit);
 }
 
+fn accounts_after(
+    local: &LocalReader,
+    after: Option<&str>,
+    limit: usize,
+) -> Result<Vec<(UserId, UserRow)>, ClusterError> {
+    local.list(table::USER, &[], after.map(str::as_bytes), limit, |key, bytes| {
+        Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?))
+    })
+}
+
 fn account_ids(local: &LocalReader, after: Option<&Name>, limit: usize) -> Result<Vec<Name>, ClusterError> {
     let mut after = after.map(|(id, _)| id.clone());
     let mut ids = Vec::new();
     while ids.len() < limit {
-        let accounts =
-            local.list(table::USER, &[], after.as_deref().map(str::as_bytes), limit, |key, bytes| {
-                Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?.is_deleted()))
-            })?;
+        let accounts = accounts_after(local, after.as_deref(), limit)?;
         after = accounts.last().filter(|_| accounts.len() == limit).map(|(user, _)| user.as_str().to_owned());
-        let listed = accounts.into_iter().filter(|(user, is_deleted)| !is_deleted && !user.is_server());
+        let listed = accounts.into_iter().filter(|(user, row)| !row.is_deleted() && !user.is_server());
         ids.extend(listed.map(|(user, _)| (user.as_str().to_owned(), user)));
         if after.is_none() {
             break;
@@ -121,10 +134,7 @@ fn never_in(
     after: Option<&UserId>,
     limit: usize,
 ) -> Result<(Vec<UserId>, Option<UserId>), ClusterError> {
-    let after = after.map(|after| after.as_str().as_bytes());
-    let accounts = local.list(table::USER, &[], after, limit, |key, bytes| {
-        Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?))
-    })?;
+    let accounts = accounts_after(local, after.map(UserId::as_str), limit)?;
     let next = accounts.last().filter(|_| accounts.len() >= limit).map(|(user, _)| user.clone());
     let mut found = Vec::new();
     for (user, row) in accounts {

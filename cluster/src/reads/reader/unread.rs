@@ -257,7 +257,7 @@ fn countable(seq: u64, row: EventRow, user: &UserId) -> Option<CountableMessage>
     let has_no_words = extra
         .as_ref()
         .is_some_and(|extra| extra.counts_at_end && (extra.is_being_written() || text.is_empty()));
-    if row.user == *user || row.body.is_imported() || has_no_words {
+    if row.user == *user || row.body.is_never_unread() || has_no_words {
         return None;
     }
     let seq = extra.as_ref().map_or(seq, |extra| extra.news_seq(seq));

@@ -223,10 +223,14 @@ pub struct Message {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub bot: bool,
-    /// Present and true if it was imported from another program. It sends no notification and never counts as unread.
+    /// Present and true if it was imported without read markers, as from Slack. It sends no notification and never counts
+    /// as unread.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub imported: bool,
+    /// The id that it had in the program from which `madang import` has brought it. It has sent no notification.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub imported_id: Option<String>,
     /// The webhook that posted it. The `user` of the event is then `webhook`, which is not an account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub webhook: Option<WebhookAuthor>,
@@ -311,7 +315,7 @@ pub struct Forwarded {
 pub struct EditMark {
     /// When it was last edited.
     pub at_ms: u64,
-    /// How often it was edited.
+    /// How often it was edited here: 0 if all its edits were before an import.
     pub count: u64,
 }
 

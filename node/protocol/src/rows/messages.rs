@@ -36,6 +36,7 @@ impl Message {
             stop_by,
             stopped_by,
             keeps_unread,
+            imported_id,
         } = extra;
         let bot = automatic == Some(AutomaticAuthor::Bot);
         let imported = automatic == Some(AutomaticAuthor::Import);
@@ -60,6 +61,7 @@ impl Message {
             }),
             bot,
             imported,
+            imported_id,
             webhook,
             edited: None,
             deleted: None,

@@ -3,7 +3,7 @@
 
 mod guests;
 mod moderation;
-mod nicknames;
+pub(super) mod nicknames;
 mod watching;
 
 use madang_model::Since;

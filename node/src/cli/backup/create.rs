@@ -14,13 +14,13 @@ use madang_service::files::read_stored;
 use super::catalog::{BackupCatalog, begun_note, damaged_note};
 use super::lineage::BackupLineage;
 use super::manifest::{BackupManifest, BackupObject};
-use super::progress::BackupProgress;
 use super::prune::prune;
 use super::target::{BackupTarget, OtherBytesArrived};
 use crate::cli::losses::{OlderBackupsStay, SavedWithLosses};
 use crate::cli::operator::contact::ContactFlags;
 use crate::cli::operator::{self, patiently, wait};
 use crate::cli::output::{CommandEnd, note, print};
+use crate::cli::progress::CommandProgress;
 use crate::plural::counted;
 
 const AFTER_DAMAGE: &str = "If the damaged node is the only one, stop it and run `madang recover`, which also corrects \
@@ -230,7 +230,7 @@ impl RunningBackup<'_> {
     /// Copies those files that are not there. A full copy of a shard also reads those that are, and replaces damaged ones.
     async fn files(&mut self) -> anyhow::Result<()> {
         let named = self.named_files().await?;
-        let mut progress = BackupProgress::begin("files", named.values().map(|(bytes, ..)| bytes).sum());
+        let mut progress = CommandProgress::begin("files", named.values().map(|(bytes, ..)| bytes).sum());
         let (node, target, budget, known) = (self.node, self.target, &self.budget, &self.known);
         let chains = &self.manifest.chains;
         let copies = stream::iter(&named).map(|(&sha256, &(bytes, shard, _))| async move {

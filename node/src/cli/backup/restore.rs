@@ -10,12 +10,12 @@ use madang_storage::FileStore;
 
 use super::lineage::rival_of;
 use super::manifest::{BackupManifest, BackupObject, DamagedManifest};
-use super::progress::BackupProgress;
 use super::salvage::{ReadableBackup, salvage};
 use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
 use crate::cli::losses::{CREDENTIALS_WAIT, LockoutFlag, SavedWithLosses};
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note, print};
+use crate::cli::progress::CommandProgress;
 use crate::cli::replaces::ReplacesFlag;
 use crate::cli::set_aside::SetAsideFlag;
 use crate::config::{Config, UsedSettings, unused_shards};
@@ -73,7 +73,7 @@ pub(in crate::cli) fn restore(args: RestoreArgs) -> anyhow::Result<CommandEnd> {
         let (log, state) = open_stores(&config).await?;
         let restore = old_cluster.mark(Restore::begin(log, state, &meta).await?);
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
-        let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());
+        let mut progress = CommandProgress::begin("restored", manifest.objects().values().sum());
         let mut written = 0;
         let mut count = |object: &BackupObject| {
             written += object.bytes;

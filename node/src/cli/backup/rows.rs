@@ -18,10 +18,10 @@ use super::catalog::{BackupCatalog, begun_note, damaged_note};
 use super::chain::BackupChain;
 use super::create::{OBJECTS_AT_ONCE, RunningBackup, stopped, track};
 use super::manifest::{BackupManifest, BackupObject};
-use super::progress::BackupProgress;
 use super::target::BackupObjectError;
 use crate::cli::operator::patiently;
 use crate::cli::output::note;
+use crate::cli::progress::CommandProgress;
 
 /// How often the nodes hear that the backup goes on. They keep the rows for five minutes.
 const KEPT_EVERY: Duration = Duration::from_secs(60);
@@ -131,7 +131,7 @@ impl RunningBackup<'_> {
         self.manifest.chains.resize_with(cut.nodes.len(), BackupChain::default);
         let shards = cut.nodes.len().saturating_sub(1) as u64;
         let (mut progress, mut kept) =
-            (BackupProgress::begin("rows", shards * BackupStep::WHOLE), Instant::now());
+            (CommandProgress::begin("rows", shards * BackupStep::WHOLE), Instant::now());
         for group in (0_u16..).take(cut.nodes.len()) {
             let (mut after, mut done, mut is_last) = (Bytes::new(), 0, false);
             while !is_last {

@@ -11,11 +11,11 @@ use madang_rules::reconcile::Losses;
 
 use super::catalog::damaged_note;
 use super::manifest::{BackupManifest, BackupObject};
-use super::progress::BackupProgress;
 use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
 use crate::cli::losses::SavedWithLosses;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, print};
+use crate::cli::progress::CommandProgress;
 use crate::config::UsedSettings;
 use crate::plural::counted;
 
@@ -29,7 +29,7 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
     wait(async {
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
         let mut check = ObjectCheck {
-            progress: BackupProgress::begin("verified", manifest.objects().values().sum()),
+            progress: CommandProgress::begin("verified", manifest.objects().values().sum()),
             target: &target,
             seen: BTreeSet::new(),
             read: 0,
@@ -56,7 +56,7 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
 }
 
 struct ObjectCheck<'f> {
-    progress: BackupProgress,
+    progress: CommandProgress,
     target: &'f BackupTarget,
     /// Objects that were read already: several groups may have equal parts.
     seen: BTreeSet<FileHash>,

@@ -12,8 +12,9 @@ use crate::import::ReadOptions;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ImportArgs {
-    /// The export: the ZIP file or folder of a Slack workspace; the ZIP file, folder or JSONL file of a Mattermost bulk
-    /// export; or the text, CSV or ZIP files of one KakaoTalk chat. Several files are one export; name the oldest first
+    /// The export: a JSONL file in madang's format or of Mattermost, or its folder or ZIP file; the ZIP file or folder of a
+    /// Slack workspace; or the text, CSV or ZIP files of one KakaoTalk chat. Several files of another program are one export;
+    /// name the oldest first
     #[arg(value_name = "FILE", required = true)]
     pub(super) files: Vec<PathBuf>,
 
@@ -36,7 +37,7 @@ pub(in crate::cli) struct ImportArgs {
 /// What the operator says of an export.
 #[derive(Debug, Default, clap::Args)]
 pub(super) struct ImportChoices {
-    /// Map a person in the export to an account; may be repeated. NAME is a user name, an id in Slack, or a name in
+    /// Map a person in the export to an account; may be repeated. NAME is a user name, an id, or a name in
     /// KakaoTalk
     #[arg(long = "user", value_name = "NAME=ACCOUNT", value_parser = person_and_account)]
     pub(super) users: Vec<(String, UserId)>,
@@ -143,6 +144,26 @@ pub(super) enum SubjectsChoice {
 }
 
 impl ImportChoices {
+    /// The first flag that is given although it answers a question which madang's format does not raise.
+    pub(super) fn flag_of_other_programs(&self) -> Option<&'static str> {
+        let flags = [
+            ("--same-people", self.same_people),
+            ("--owner", self.owner.is_some()),
+            ("--public-channels", self.public_channels.is_some()),
+            ("--subjects", self.subjects.is_some()),
+            ("--mail-addresses", self.mail_addresses),
+            ("--admins", self.admins),
+            ("--into", self.into.is_some()),
+            ("--new-room", self.new_room),
+            ("--keep-members", self.keep_members),
+            ("--without-user-list", self.without_user_list),
+            ("--time-zone", self.time_zone.is_some()),
+            ("--title", self.title.is_some()),
+            ("--source", self.source.is_some()),
+        ];
+        flags.into_iter().find(|(_, is_given)| *is_given).map(|(flag, _)| flag)
+    }
+
     pub(super) fn reading(&self) -> ReadOptions {
         ReadOptions {
             unpacked_bytes_max: self.unpacked_max << 20,

@@ -5,11 +5,12 @@ use std::collections::{HashMap, HashSet};
 use madang_cluster::Operator;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
-use madang_rules::command::{ImportedMessage, StandsIn};
+use madang_model::row::AutomaticAuthor;
+use madang_rules::command::{MergedMessage, MessageKey};
 use madang_service::service::import::{PresentMessage, client};
 
-use super::patience::patiently;
 use super::people::ImportedPeople;
+use crate::cli::patience::patiently;
 use crate::import::{ChatExport, ExportedMessage};
 
 /// The words of a root that is made for replies whose own is missing.
@@ -100,7 +101,7 @@ impl MessageDedup {
         &mut self,
         message: ExportedMessage,
         account: impl Fn(&str) -> Option<UserId>,
-    ) -> Vec<ImportedMessage> {
+    ) -> Vec<MergedMessage> {
         let ExportedMessage { by, cid, at_ms, text, root, is_in_room, reactions, root_by, file, is_pinned } =
             message;
         let mut sent = Vec::new();
@@ -115,7 +116,7 @@ impl MessageDedup {
         let user = account(&by);
         let each = reactions.iter().flat_map(|(emoji, keys)| keys.iter().map(move |key| (emoji, key)));
         let reactions: Vec<_> = each.map(|(emoji, key)| (emoji.clone(), account(key))).collect();
-        let stands_in = if root.is_none() || is_in_room { StandsIn::Room } else { StandsIn::Thread };
+
         if !self.is_streamed {
             self.authors.insert(cid.clone(), user.clone());
         }
@@ -123,7 +124,10 @@ impl MessageDedup {
         self.counts.messages += 1;
         self.counts.pins += u64::from(is_pinned);
         self.counts.reactions += reactions.len() as u64;
-        sent.push(ImportedMessage { user, cid, at_ms, text, root, stands_in, reactions, is_pinned });
+        let thread = root.map(|(author, cid)| MessageKey::Sent(author, cid));
+        let reply = if is_in_room { thread.clone() } else { None };
+        let pin = is_pinned.then(|| (user.clone(), at_ms));
+        sent.push(MergedMessage { thread, reply, reactions, pin, ..never_unread(user, cid, at_ms, text) });
         sent
     }
 
@@ -132,25 +136,21 @@ impl MessageDedup {
     }
 
     /// A root with its author. One that is made has a cid of its own, so that an older export still brings the real one.
-    fn root(&mut self, root: Cid, at_ms: u64, sent: &mut Vec<ImportedMessage>) -> Option<(UserId, Cid)> {
+    fn root(&mut self, root: Cid, at_ms: u64, sent: &mut Vec<MergedMessage>) -> Option<(UserId, Cid)> {
         if let Some(author) = self.authors.get(&root) {
             return Some((author.clone(), root));
         }
         let (user, cid) = (self.operator.clone(), Cid::parse(&format!("{root}-root")).ok()?);
         if self.authors.insert(cid.clone(), user.clone()).is_none() {
             self.counts.made_roots += 1;
-            let (user, cid, text) = (user.clone(), cid.clone(), MADE_ROOT.to_owned());
-            sent.push(ImportedMessage {
-                user,
-                cid,
-                at_ms,
-                text,
-                root: None,
-                stands_in: StandsIn::Room,
-                reactions: Vec::new(),
-                is_pinned: false,
-            });
+            sent.push(never_unread(user.clone(), cid.clone(), at_ms, MADE_ROOT.to_owned()));
         }
         Some((user, cid))
     }
+}
+
+/// These exports do not say who has read what.
+fn never_unread(user: UserId, cid: Cid, at_ms: u64, text: String) -> MergedMessage {
+    let plain = MergedMessage::plain(MessageKey::Sent(user.clone(), cid), user, at_ms, text);
+    MergedMessage { automatic: Some(AutomaticAuthor::Import), ..plain }
 }

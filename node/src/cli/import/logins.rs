@@ -12,10 +12,10 @@ use madang_service::service::import::{
 };
 
 use super::args::{ImportChoices, SubjectsChoice, TakenNamesChoice};
-use super::patience::patiently;
 use super::people::{AccountSource, request};
 use super::plan::ImportPlan;
 use crate::cli::operator::stopped;
+use crate::cli::patience::patiently;
 use crate::import::{ChatExport, ExportedPerson, PersonKind, some_of};
 
 type PeopleByKey = BTreeMap<String, ExportedPerson>;

@@ -9,9 +9,9 @@ use madang_service::service::import::{
 };
 
 use super::args::TakenNamesChoice;
-use super::patience::patiently;
 use crate::cli::operator::stopped;
-use crate::import::{ExportedPerson, PersonKind};
+use crate::cli::patience::patiently;
+use crate::import::{ExportedPerson, PersonKind, some_of};
 
 /// Everybody in an export, by key.
 pub(super) struct ImportedPeople(pub(super) BTreeMap<String, PlannedPerson>);
@@ -132,6 +132,25 @@ impl ImportedPeople {
     pub(super) fn forgotten(&self) -> Vec<String> {
         let deleted = self.0.iter().filter(|(_, planned)| planned.source == AccountSource::Deleted);
         deleted.filter(|(_, planned)| planned.person.subject.is_some()).map(|(key, _)| key.clone()).collect()
+    }
+
+    /// What the operator must answer before these people get accounts.
+    pub(super) fn question_of_taken_names<'a>(
+        &self,
+        keys: impl IntoIterator<Item = &'a String>,
+    ) -> Option<String> {
+        let people = keys.into_iter().filter_map(|key| self.0.get(key));
+        let undecided = people.filter(|planned| planned.source == AccountSource::Undecided);
+        let names: BTreeSet<&str> = undecided.map(|planned| planned.account.as_str()).collect();
+        if names.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "accounts here have the user names of people in the export: {}\nAre they the same people? If so, add \
+                 `--taken-names use`; if not, `--taken-names avoid`. `--user NAME=ACCOUNT` decides it for one \
+                 person, and is required if several people have the same name",
+            some_of(names)
+        ))
     }
 
     /// Makes the accounts of these people, and has the node remember those that were chosen.

@@ -20,14 +20,14 @@ use super::args::ImportChoices;
 use super::comparison::ChatComparison;
 use super::dedup::{MessageDedup, NewCounts};
 use super::logins::LoginPlan;
-use super::patience::patiently;
-use super::people::{AccountSource, ImportedPeople};
+use super::people::ImportedPeople;
 use super::present::PresentRoom;
 use super::report::date;
 use super::survey::{ExportSurvey, SurveyedRoom};
 use crate::cli::output::{CommandEnd, note};
+use crate::cli::patience::patiently;
 use crate::import::{
-    ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, one_line, other_room_id, some_of,
+    ChatExport, EXPORTER_NAMES, ExportedMessage, ExportedRoom, Remarks, one_line, other_room_id,
 };
 use crate::plural::counted;
 pub(super) use members::MemberChanges;
@@ -130,7 +130,7 @@ impl ImportPlan {
                     .to_owned(),
             );
         }
-        plan.ask_for_taken_names();
+        plan.questions.extend(plan.people.question_of_taken_names(plan.needed()));
         plan.ask_for_namesakes(node, export, &chosen, choices).await?;
         plan.warn_of_namesakes(choices);
         plan.warn_of_outsiders();
@@ -161,20 +161,6 @@ impl ImportPlan {
         }
     }
 
-    fn ask_for_taken_names(&mut self) {
-        let people = self.needed().into_iter().filter_map(|key| self.people.0.get(key));
-        let undecided = people.filter(|planned| planned.source == AccountSource::Undecided);
-        let names: BTreeSet<&str> = undecided.map(|planned| planned.account.as_str()).collect();
-        if !names.is_empty() {
-            self.questions.push(format!(
-                "accounts here have the user names of people in the export: {}\nAre they the same people? If so, add \
-                 `--taken-names use`; if not, `--taken-names avoid`. `--user NAME=ACCOUNT` decides it for one \
-                 person, and is required if several people have the same name",
-                some_of(names)
-            ));
-        }
-    }
-
     /// The keys of those who need an account.
     pub(super) fn needed(&self) -> BTreeSet<&String> {
         self.rooms.iter().filter(|room| room.is_imported()).flat_map(|room| &room.surveyed.people).collect()
@@ -202,11 +188,12 @@ async fn check_bulk(node: Option<&Operator>, file_bytes: u64) -> anyhow::Result<
     Ok(())
 }
 
-/// The id of the direct room of a room's two members, if they are two here as well.
+/// The id of the direct room of a room's two members, unless two people there are one here.
 pub(super) fn direct_id(room: &ExportedRoom, people: &ImportedPeople) -> Option<RoomId> {
     let (RoomKind::Direct, [one, other]) = (room.kind, room.members.as_slice()) else { return None };
+    let is_one_person = one == other;
     let (one, other) = people.account(one).zip(people.account(other))?;
-    (one != other).then(|| direct_room(&one, &other))
+    (is_one_person || one != other).then(|| direct_room(&one, &other))
 }
 
 struct RoomPlanner<'a> {

@@ -10,7 +10,7 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::RoomLife;
 use madang_service::service::import::{PresentHead, PresentMessage, client};
 
-use super::patience::patiently;
+use crate::cli::patience::patiently;
 use crate::import::ChatExport;
 
 /// What a room has, as far as it concerns an import.

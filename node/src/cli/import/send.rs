@@ -1,31 +1,24 @@
-//! Carries a plan out. Nobody sees a new room before all its messages are in it, except for a direct room.
+//! Carries a plan out: makes the accounts, and turns the rooms of another program into steps.
 
 use std::collections::BTreeSet;
-use std::io::Read;
+use std::io::{self, Read};
 
-use anyhow::Context;
 use madang_cluster::Operator;
-use madang_model::id::{RoomId, UserId};
-use madang_model::row::{RoomKind, RoomLife};
-use madang_rules::command::{ImportOp, ImportedMessage};
-use madang_service::service::import::ImportRequest;
-use madang_service::service::import::client::{self, ImportOutcome};
+use madang_model::id::{FileId, UserId};
+use madang_model::reserved_names::OPERATOR_NAME;
+use madang_model::row::{Content, Feature, Media, MediaPlace, Role, RoomChange, RoomKind, Switch};
+use madang_rules::command::{ImportItem, MergedMember, RoomFinish, RoomStart};
+use madang_service::service::import::{RoomOutcome, RoomStep};
 
 use super::dedup::MessageDedup;
-use super::patience::patiently;
+use super::lanes::{self, RoomSource};
 use super::people::ImportedPeople;
 use super::plan::{ImportPlan, MemberChanges, RoomFate, RoomPlan, direct_id};
 use super::present::PresentRoom;
-use crate::cli::operator::stopped;
+use super::spool::{RoomSpool, SpooledRoom};
 use crate::cli::output::note;
 use crate::import::{ChatExport, ExportedFile, ExportedRoom, Remarks};
 use crate::plural::counted;
-
-/// Messages, and about their bytes, in one request. One request is one write of the cluster.
-const MESSAGES_AT_ONCE: usize = 200;
-const BYTES_AT_ONCE: usize = 256 * 1024;
-/// Bytes of a file in one request, which may have 1 MiB.
-const FILE_BYTES_AT_ONCE: u64 = 768 * 1024;
 
 /// Makes the accounts, then the rooms. Afterwards the plan says what has happened.
 pub(super) async fn all(
@@ -37,196 +30,204 @@ pub(super) async fn all(
     plan.note_addresses(node).await?;
     plan.people.create(node, &needed.iter().collect::<BTreeSet<_>>()).await?;
     plan.grant_logins(node).await?;
-    let total = plan.rooms.len();
+
+    let mut spool = RoomSpool::new()?;
     for (index, planned) in plan.rooms.iter_mut().enumerate().filter(|(_, room)| room.is_imported()) {
         let room = &mut planned.surveyed.room;
         if matches!(planned.fate, RoomFate::New) {
             room.id = direct_id(room, &plan.people).unwrap_or(room.id);
         }
-        let by = match room.kind {
-            RoomKind::Direct => room.members.first(),
-            _ => room.creator.as_ref(),
-        };
-        let by = by
-            .and_then(|key| plan.people.account(key))
-            .or_else(|| room.keyed.is_some().then(UserId::of_server));
-        let sender = RoomSender { node, people: &plan.people, id: room.id, by };
-        match sender.send(export, index, planned).await? {
-            Some(added) => planned.new.messages = added,
-            None => planned.fate = RoomFate::Deleted,
-        }
-        let RoomPlan { surveyed, new, .. } = planned;
-        let (title, messages) =
-            (&surveyed.room.title, counted(surveyed.whole.messages, "message", "messages"));
-        note(&format!("{}/{total} {title}: {messages}, {} new\n", index + 1, new.messages));
+        let spooled = SpooledRoom { id: room.id, name: room.title.clone(), index, is_deleted: false };
+        let mut writer = StepWriter { node, people: &plan.people, spool: &mut spool };
+        planned.new.messages = writer.room(export, index, planned).await?;
+        spool.end_room(&spooled)?;
     }
-    Ok(())
+    lanes::send(node, spool, &mut PlannedRooms { export, rooms: &mut plan.rooms }).await
 }
 
-struct RoomSender<'a> {
+struct PlannedRooms<'a> {
+    export: &'a mut ChatExport,
+    rooms: &'a mut [RoomPlan],
+}
+
+impl RoomSource for PlannedRooms<'_> {
+    fn file(&mut self, file: &ExportedFile) -> io::Result<Box<dyn Read + '_>> {
+        self.export.file(file)
+    }
+
+    fn done(&mut self, room: &SpooledRoom, outcome: RoomOutcome) {
+        let total = self.rooms.len();
+        let Some(planned) = self.rooms.get_mut(room.index) else { return };
+        match outcome {
+            // The node also counts placeholders, and each part of a message that it has to cut.
+            RoomOutcome::Merged(counts) => planned.new.messages = planned.new.messages.min(counts.added),
+            RoomOutcome::Gone => planned.fate = RoomFate::Deleted,
+            RoomOutcome::Refused(why) => planned.fate = RoomFate::LeftOut(why),
+        }
+        let messages = counted(planned.surveyed.whole.messages, "message", "messages");
+        note(&format!(
+            "{}/{total} {}: {messages}, {} new\n",
+            room.index + 1,
+            room.name,
+            planned.new.messages
+        ));
+    }
+}
+
+struct StepWriter<'a> {
     node: &'a Operator,
     people: &'a ImportedPeople,
-    id: RoomId,
-    /// Who created the room.
-    by: Option<UserId>,
+    spool: &'a mut RoomSpool,
 }
 
-impl RoomSender<'_> {
-    /// Answers how many messages are new; `None`: somebody has deleted the room meanwhile.
-    async fn send(
-        &self,
-        export: &mut ChatExport,
-        index: usize,
-        plan: &RoomPlan,
-    ) -> anyhow::Result<Option<u64>> {
+impl StepWriter<'_> {
+    /// Returns how many of the room's messages may be new.
+    async fn room(&mut self, export: &mut ChatExport, index: usize, plan: &RoomPlan) -> anyhow::Result<u64> {
         let room = &plan.surveyed.room;
-        let (mut dedup, changes) = match &plan.fate {
-            RoomFate::Present { members, .. } if export.is_streamed() => {
-                (MessageDedup::new(export)?, members.as_ref())
-            }
-            RoomFate::Present { reworded, members } => {
-                let present =
-                    PresentRoom::read(self.node, self.id, export).await?.map(|present| present.messages);
-                (
-                    MessageDedup::behind(export, &present.unwrap_or_default(), reworded.clone())?,
-                    members.as_ref(),
-                )
-            }
-            _ => (MessageDedup::new(export)?, None),
+        let changes = match &plan.fate {
+            RoomFate::Present { members, .. } => members.as_ref(),
+            _ => None,
         };
         // Before the messages, which those who go must not get.
         match changes {
-            Some(changes) => self.change_members(room, changes).await?,
-            None => drop(self.change(self.begin(plan)).await?),
+            Some(changes) => self.change_members(room, changes)?,
+            None => self.spool.item(ImportItem::Start(Box::new(self.start(plan)?)))?,
         }
-        let (mut batch, mut bytes, mut added) = (Vec::<ImportedMessage>::new(), 0, 0);
+        let new = self.messages(export, index, plan).await?;
+        if room.kind == RoomKind::Direct {
+            return Ok(new);
+        }
+        if changes.is_none() {
+            self.admit(room)?;
+        }
+        self.spool.item(ImportItem::Finish(Box::new(finish(room))))?;
+        Ok(new)
+    }
+
+    async fn messages(
+        &mut self,
+        export: &mut ChatExport,
+        index: usize,
+        plan: &RoomPlan,
+    ) -> anyhow::Result<u64> {
+        let room = &plan.surveyed.room;
+        let mut dedup = match &plan.fate {
+            RoomFate::Present { reworded, .. } if !export.is_streamed() => {
+                let present =
+                    PresentRoom::read(self.node, room.id, export).await?.map(|present| present.messages);
+                MessageDedup::behind(export, &present.unwrap_or_default(), reworded.clone())?
+            }
+            _ => MessageDedup::new(export)?,
+        };
         let mut surplus_pins = 0..plan.surplus_pins;
         for part in 0..room.parts {
             let mut messages = export.messages(index, part, &mut Remarks::default())?;
             if !matches!(plan.fate, RoomFate::New) {
-                messages = dedup.lacking((self.node, self.id), self.people, messages).await?;
+                messages = dedup.lacking((self.node, room.id), self.people, messages).await?;
             }
             for mut message in messages {
                 message.is_pinned = message.is_pinned && surplus_pins.next().is_none();
                 let file = message.file.take();
-                for message in dedup.new_messages(message, |key| self.people.account(key)) {
-                    let is_full =
-                        batch.len() == MESSAGES_AT_ONCE || bytes + message.approx_bytes() > BYTES_AT_ONCE;
-                    if is_full || file.is_some() {
-                        let Some(new) = self.add(std::mem::take(&mut batch)).await? else { return Ok(None) };
-                        (bytes, added) = (0, added + new);
+                for mut message in dedup.new_messages(message, |key| self.people.account(key)) {
+                    if file.is_some() {
+                        message.content = picture_or_file();
                     }
-                    if let Some(file) = &file {
-                        let ImportOutcome::Added(new) = self.add_file(export, file, message).await? else {
-                            return Ok(None);
-                        };
-                        added += new.min(1);
-                    } else {
-                        bytes += message.approx_bytes();
-                        batch.push(message);
-                    }
+                    self.spool.message(message, file.clone())?;
                 }
             }
         }
-        let Some(new) = self.add(batch).await? else { return Ok(None) };
-        if changes.is_none() && room.kind != RoomKind::Direct {
-            self.change(self.admit(room)).await?;
-        }
-        Ok(Some((added + new).saturating_sub(dedup.counts.made_roots)))
+        Ok(dedup.counts.messages)
     }
 
-    fn admit(&self, room: &ExportedRoom) -> ImportOp {
-        let (members, admins) = (self.accounts(&room.members), self.accounts(&room.admins));
-        let (kind, life, sort_title) = (room.kind, room.life, String::new());
-        match room.keyed {
-            Some(_) => ImportOp::EnterKeyed { members, life },
-            None => ImportOp::AdmitTeam { members, admins, kind, life, sort_title },
-        }
-    }
-
-    fn begin(&self, plan: &RoomPlan) -> ImportOp {
+    fn start(&self, plan: &RoomPlan) -> anyhow::Result<RoomStart> {
         let room = &plan.surveyed.room;
         let first_ms = plan.surveyed.span_ms.map_or(u64::MAX, |(first_ms, _)| first_ms);
-        let created_ms = room.created_ms.unwrap_or(first_ms).min(first_ms);
-        let (title, topic) = (room.title.clone(), room.topic.clone());
-        if let Some(row) = room.keyed.clone().map(Box::new) {
-            return ImportOp::BeginKeyed { title, topic, created_ms, row };
+        let creator =
+            if room.kind == RoomKind::Direct { room.members.first() } else { room.creator.as_ref() };
+        let creator = match creator.and_then(|key| self.people.account(key)) {
+            Some(creator) => creator,
+            None if room.keyed.is_some() => UserId::of_server(),
+            None => UserId::parse(OPERATOR_NAME)?,
+        };
+        let mut start = RoomStart {
+            kind: room.kind,
+            pair: None,
+            creator,
+            title: String::new(),
+            topic: String::new(),
+            created_ms: room.created_ms.unwrap_or(first_ms).min(first_ms),
+            server: room.keyed.clone(),
+        };
+        if room.kind == RoomKind::Direct {
+            let users = || room.members.iter().filter_map(|key| self.people.account(key));
+            start.pair = users().min().zip(users().max());
+        } else {
+            start.title.clone_from(&room.title);
+            start.topic.clone_from(&room.topic);
         }
-        match room.members.last().and_then(|key| self.people.account(key)) {
-            Some(with) if room.kind == RoomKind::Direct => ImportOp::BeginDirect { with, created_ms },
-            _ => ImportOp::Begin { title, topic, created_ms },
-        }
+        Ok(start)
     }
 
-    async fn change_members(&self, room: &ExportedRoom, changes: &MemberChanges) -> anyhow::Result<()> {
+    /// The first member becomes the owner. The admins follow, so that an import which is cut short has given them their roles.
+    fn admit(&mut self, room: &ExportedRoom) -> io::Result<()> {
+        let (admins, mut members) = (self.accounts(&room.admins), self.accounts(&room.members));
+        if let Some((_, others)) = members.split_first_mut() {
+            others.sort_by_key(|user| !admins.contains(user));
+        }
+        members.dedup();
+        for user in members {
+            let role = if admins.contains(&user) { Role::Admin } else { Role::Member };
+            self.spool.item(ImportItem::Member(Box::new(MergedMember::plain(user, role))))?;
+        }
+        Ok(())
+    }
+
+    fn change_members(&mut self, room: &ExportedRoom, changes: &MemberChanges) -> io::Result<()> {
         let entering = self.accounts(&changes.entering);
-        if !entering.is_empty() {
-            let (members, life) = (entering.clone(), RoomLife::Live);
-            let enter = if room.keyed.is_some() {
-                ImportOp::EnterKeyed { members, life }
-            } else {
-                ImportOp::Enter(members)
-            };
-            self.change(enter).await?;
+        for user in &entering {
+            self.spool.item(ImportItem::Member(Box::new(MergedMember::plain(user.clone(), Role::Member))))?;
         }
         // If the owner goes: the export's choice, else anybody. The last one to go needs nobody.
         let inside: BTreeSet<&UserId> = changes.staying.iter().chain(&entering).collect();
         let successor = self.accounts(&room.members).into_iter().find(|user| inside.contains(user));
         let successor = successor.or_else(|| changes.staying.first().or(changes.leaving.last()).cloned());
         for user in &changes.leaving {
-            let leave = async || client::leave(self.node, self.id, user.clone(), successor.clone()).await;
-            patiently(leave).await.map_err(stopped)?;
+            self.spool.step(RoomStep::Leave { user: user.clone(), successor: successor.clone() })?;
         }
         Ok(())
-    }
-
-    /// Answers how many are new. The node counts each part of a message that it has to cut.
-    async fn add(&self, batch: Vec<ImportedMessage>) -> anyhow::Result<Option<u64>> {
-        let sent = batch.len() as u64;
-        if sent == 0 {
-            return Ok(Some(0));
-        }
-        Ok(match self.change(ImportOp::Add(batch)).await? {
-            ImportOutcome::Added(added) => Some(added.min(sent)),
-            ImportOutcome::RoomGone => None,
-        })
-    }
-
-    /// Uploads a file, and adds its message.
-    async fn add_file(
-        &self,
-        export: &mut ChatExport,
-        file: &ExportedFile,
-        message: ImportedMessage,
-    ) -> anyhow::Result<ImportOutcome> {
-        let changed =
-            || format!("{} has changed during the import. Run the same command again to resume", file.name);
-        let begin = async || {
-            client::begin_file(self.node, self.id, message.user.clone(), file.name.clone(), file.bytes).await
-        };
-        let id = patiently(begin).await.map_err(stopped)?;
-        let (mut reader, mut at) = (export.file(file).with_context(changed)?, 0);
-        while at < file.bytes {
-            let length = FILE_BYTES_AT_ONCE.min(file.bytes - at);
-            let mut bytes = vec![0; usize::try_from(length)?];
-            reader.read_exact(&mut bytes).with_context(changed)?;
-            self.ask(ImportRequest::WriteFile(self.id, id, at, bytes.into())).await?;
-            at += length;
-        }
-        self.ask(ImportRequest::SendFile(self.id, id, message)).await
-    }
-
-    async fn ask(&self, request: ImportRequest) -> anyhow::Result<ImportOutcome> {
-        patiently(async || client::carry_out(self.node, &request).await).await.map_err(stopped)
     }
 
     fn accounts(&self, keys: &[String]) -> Vec<UserId> {
         keys.iter().filter_map(|key| self.people.living_account(key)).collect()
     }
+}
 
-    async fn change(&self, op: ImportOp) -> anyhow::Result<ImportOutcome> {
-        patiently(async || client::change_room(self.node, self.id, self.by.clone(), op.clone()).await)
-            .await
-            .map_err(stopped)
+/// A public channel can be read before joining.
+fn finish(room: &ExportedRoom) -> RoomFinish {
+    let mut change = RoomChange { title: Some(room.title.clone()), ..RoomChange::default() };
+    if room.kind == RoomKind::Open {
+        change.features.push((Feature::Preview, Switch::On));
     }
+    RoomFinish {
+        kind: room.kind,
+        life: room.life,
+        change,
+        sort_title: String::new(),
+        terms: Vec::new(),
+        is_update: false,
+    }
+}
+
+/// The node fills it in, and makes a file of it unless it is a picture.
+fn picture_or_file() -> Content {
+    Content::Image(Media {
+        place: MediaPlace::File(FileId([0; 16])),
+        name: String::new(),
+        mime: String::new(),
+        bytes: None,
+        width: None,
+        height: None,
+        duration_ms: None,
+        waveform: Vec::new(),
+    })
 }

@@ -16,6 +16,7 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 
 use super::{PROGRAM, items, required};
+use crate::import::export::conversation;
 use crate::import::names::{self, one_line};
 use crate::import::slack::value::{digits, is_true, number, string};
 use crate::import::{ExportedLogin, ExportedPerson, ExportedRoom, MemberList, PersonKind, Remarks, some_of};
@@ -93,7 +94,7 @@ impl BulkDirectory {
         self.relisted.insert(index);
         let Some(room) = self.rooms.get_mut(index) else { return Ok(()) };
         let id = key.as_ref().map_or(room.id, |key| keyed_room(key, 0));
-        let is_public = string(entry, "type") == Some("O") && key.is_none();
+        let is_public = string(entry, "type") == Some("O");
         let kind = if is_public { RoomKind::Open } else { RoomKind::Group };
         if room.member_list == MemberList::Whole && (room.id, room.kind) != (id, kind) {
             return Err(
@@ -342,13 +343,14 @@ impl BulkDirectory {
         if index == self.rooms.len() {
             let room = empty_group(id, &some_of(people.iter().map(|person| &person.display_name)));
             self.conversations.push(index);
-            let kind = if members.len() == 2 { RoomKind::Direct } else { RoomKind::Group };
+
             let by_names =
                 names::room_id("mattermost direct", &Vec::from_iter(members.iter().map(String::as_str)));
+            let (kind, members) = conversation(members.into_iter().collect());
             self.rooms.push(ExportedRoom {
                 earlier_ids: vec![by_names],
                 kind,
-                members: members.into_iter().collect(),
+                members,
                 member_list: MemberList::Whole,
                 ..room
             });

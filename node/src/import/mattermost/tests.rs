@@ -71,9 +71,9 @@ fn a_room_is_open_only_if_everybody_could_join_its_channel() {
     let kinds =
         |text: String| read(&text).unwrap().directory.rooms.iter().map(|room| room.kind).collect::<Vec<_>>();
     let outsider = |roles: &str| HEAD.to_owned() + &line("user", json!({ "username": "b", "roles": roles }));
-    assert_eq!(kinds(outsider("system_guest")), [Open, Group]);
+    assert_eq!(kinds(outsider("system_guest")), [Open, Open]);
     assert_eq!(kinds(outsider("system_user")), [Group, Group]);
-    assert_eq!(kinds(outsider("system_user").replace("false", "true")), [Open, Group]);
+    assert_eq!(kinds(outsider("system_user").replace("false", "true")), [Open, Open]);
     assert_eq!(kinds(HEAD.replace('O', "P") + &post(json!({ "channel": "x" }))), [Group; 3]);
 }
 
@@ -178,7 +178,7 @@ proptest! {
         lines.iter().for_each(|line| sorter.add(line.clone()).unwrap());
         let keep = |line: &str| {
             sorted.push(line.to_owned());
-            Ok(())
+            std::io::Result::Ok(())
         };
         sorter.for_each(keep).unwrap();
         lines.sort();

@@ -7,6 +7,7 @@ use super::PROGRAM;
 use super::message::plain_text;
 use super::people::SlackNames;
 use super::value::{is_true, list, number, string};
+use crate::import::export::conversation;
 use crate::import::names::{self, one_line};
 use crate::import::{ExportedRoom, MemberList};
 
@@ -37,12 +38,13 @@ pub(super) fn room(channel: &Value, id: &str, kind: RoomKind, names: &SlackNames
     let described = |field: &str| channel.get(field).and_then(|text| string(text, "value"));
     let topic = described("topic").filter(|topic| !topic.trim().is_empty()).or_else(|| described("purpose"));
     members.sort_by_key(|member| creator.as_ref() != Some(member));
+    let (kind, members) = if kind == RoomKind::Direct { conversation(members) } else { (kind, members) };
     ExportedRoom {
         id: names::room_id(PROGRAM, &[id]),
         earlier_ids: Vec::new(),
         title: one_line(&title, 128),
         topic: plain_text(topic.unwrap_or_default(), names).chars().take(512).collect(),
-        kind: if kind == RoomKind::Direct && members.len() != 2 { RoomKind::Group } else { kind },
+        kind,
         life: if is_true(channel, "is_archived") { RoomLife::Archived } else { RoomLife::Live },
         created_ms: number(channel, "created")
             .filter(|created| *created > 0)

@@ -154,7 +154,7 @@ fn lists_are_read_as_old_exports_and_other_programs_write_them() {
         open(&[("org_users.json", users()), ("channels.json", channels), ("groups.json", Value::Null)])
             .unwrap();
     let kinds: Vec<RoomKind> = export.rooms().iter().map(|room| room.kind).collect();
-    assert_eq!(kinds, [RoomKind::Open, RoomKind::Group, RoomKind::Group]);
+    assert_eq!(kinds, [RoomKind::Open, RoomKind::Group, RoomKind::Direct]);
     assert_eq!(
         (export.rooms()[0].created_ms, export.rooms()[2].title.as_str()),
         (Some(1_433_558_319_000), "민지")

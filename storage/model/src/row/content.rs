@@ -55,6 +55,9 @@ pub struct Extra {
     /// Whether sending it has marked nothing as read for its sender.
     #[serde(default)]
     pub keeps_unread: bool,
+    /// The id that it had in the program from which it was imported. From format 16 on.
+    #[serde(default)]
+    pub imported_id: Option<String>,
 }
 
 serialize_row! { Extra {
@@ -69,6 +72,7 @@ serialize_row! { Extra {
     stop_by if stop_by.is_some(),
     stopped_by if stopped_by.is_some(),
     keeps_unread if *keeps_unread,
+    imported_id if imported_id.is_some(),
 } }
 
 /// What wrote a message that no person wrote.
@@ -85,7 +89,7 @@ pub enum AutomaticAuthor {
         /// The name shown with the message.
         name: String,
     },
-    /// An import, in the name of the event's user, who said it in another program.
+    /// An import, in the name of the event's user, who said it in another program. It is never unread.
     #[serde(rename = "130")]
     Import,
 }
@@ -128,7 +132,8 @@ impl Extra {
         let buttons: usize = self.buttons.iter().map(Button::approx_bytes).sum();
         let custom = self.custom.as_ref().map_or(0, |custom| custom.0.len());
         let users = self.mentions.users.len() + self.stop_by.as_ref().map_or(0, Vec::len);
-        BASE + self.content.approx_bytes() + users * 16 + buttons + custom
+        let imported_id = self.imported_id.as_ref().map_or(0, String::len);
+        BASE + self.content.approx_bytes() + users * 16 + buttons + custom + imported_id
     }
 }
 

@@ -18,7 +18,7 @@ pub struct EventRow {
     pub user: UserId,
     /// Position in the shard's feed: without gaps over all rooms of the shard, from 1.
     pub pos: u64,
-    /// The number of messages in the room up to and including this event, without imported ones.
+    /// The number of messages in the room up to and including this event, without those that are never unread.
     pub messages: u64,
     /// What happened.
     pub body: EventBody,
@@ -150,6 +150,9 @@ pub enum EventBody {
         by: UserId,
         /// When it was deleted, milliseconds since the epoch.
         deleted_ms: u64,
+        /// As [`Extra::imported_id`].
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        imported_id: Option<String>,
     },
     /// The user edited a message.
     #[serde(rename = "21")]
@@ -344,9 +347,23 @@ impl EditedTo {
 }
 
 impl EventBody {
-    /// Whether it is a message that came from another program: it calls nobody and is never unread.
+    /// Whether it is a message that came from another program. It notifies nobody.
     pub fn is_imported(&self) -> bool {
+        self.is_never_unread() || self.imported_id().is_some()
+    }
+
+    /// Whether it is a message from a program that does not say who has read it.
+    pub fn is_never_unread(&self) -> bool {
         matches!(self, Self::Message { extra: Some(extra), .. } if extra.automatic == Some(AutomaticAuthor::Import))
+    }
+
+    /// The id that a message had in the program from which it was imported, also after its deletion.
+    pub fn imported_id(&self) -> Option<&str> {
+        match self {
+            Self::Message { extra: Some(extra), .. } => extra.imported_id.as_deref(),
+            Self::Tombstone { imported_id, .. } => imported_id.as_deref(),
+            _ => None,
+        }
     }
 
     /// Whether it only says who is in the room, or may be. Watchers do not get such events.

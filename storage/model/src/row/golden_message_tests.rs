@@ -71,7 +71,7 @@ fn messages_with_parts_keep_their_bytes() {
 fn what_became_of_messages_keeps_its_bytes() {
     let emoji = Emoji::parse("+1").unwrap();
     event(
-        EventBody::Tombstone { cid: cid(), thread: Some(7), by: user(), deleted_ms: 9 },
+        EventBody::Tombstone { cid: cid(), thread: Some(7), by: user(), deleted_ms: 9, imported_id: None },
         "81a2323094a16307a36a756e09",
     );
     let now = Box::new(EditedTo {

@@ -25,7 +25,7 @@ pub struct RoomRow {
     pub last_message_seq: u64,
     /// When the newest event happened, milliseconds since the epoch.
     pub last_event_ms: u64,
-    /// The number of messages in the log that count as unread for who has not read them: all but imported ones.
+    /// The number of messages in the log that count as unread for who has not read them.
     pub messages: u64,
     /// The number of joined members.
     pub joined: u64,
@@ -336,3 +336,12 @@ pub enum Role {
     #[serde(rename = "3")]
     Owner,
 }
+
+/// The record of something that an import has brought into a room. It outlives it, so that no import brings it back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportedRow {
+    /// The room's newest seq at that time: of a message, its own.
+    pub seq: u64,
+}
+
+impl Row for ImportedRow {}

@@ -71,6 +71,8 @@ tables! {
     SUBSCRIBER = 84: (&RoomId, &UserId) => SubscriberRow, slot: Room, deleted_with: Room;
     /// By the key of the nickname.
     NICKNAME = 175: (&RoomId, u64) => NicknameRow, slot: Room, deleted_with: Room;
+    /// By a name that the import derives from a message's old id, a member or a ban.
+    IMPORTED = 176: (&RoomId, &str) => ImportedRow, slot: Room, deleted_with: Room;
     ARCHIVED_FOR = 170: &RoomId => ArchivedForRow, slot: Room, deleted_with: Room;
     /// Which of the two users of a direct room blocks the other. It holds for their secret room too.
     DIRECT_BLOCKS = 42: &RoomId => DirectBlocksRow, slot: Room;

@@ -6,11 +6,11 @@ use futures_util::future::join_all;
 use madang_cluster::{ClockReport, ClocksBefore, RetentionPause};
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::SendMessage;
-use madang_model::id::{Cid, RoomId, UserId};
-use madang_model::row::{BotScope, RoomKind, RoomLife};
-use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::BotScope;
+
 use madang_service::service::backlogs::request_jobs;
-use madang_service::service::import::client::{ImportOutcome, change_room};
+
 use madang_service::service::operators::client::create_key;
 use madang_test_support::{ask_until, wait_for};
 use madang_tests::clock::now_ms;
@@ -19,6 +19,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
+use super::imports::import_old_message;
 use crate::machine::Machine;
 use crate::neighbours::text;
 use crate::operator::operator_at;
@@ -336,26 +337,7 @@ impl Scene {
 
     async fn import_into(&self, room: RoomId) -> String {
         let user = UserId::parse(&self.minji.user).unwrap();
-        let message = ImportedMessage {
-            user: user.clone(),
-            cid: Cid::parse("old").unwrap(),
-            at_ms: LONG_AGO_MS,
-            text: "old".to_owned(),
-            root: None,
-            stands_in: StandsIn::Room,
-            reactions: Vec::new(),
-            is_pinned: false,
-        };
-        let (members, kind, life) = (vec![user.clone()], RoomKind::Group, RoomLife::Live);
-        let mut outcomes = Vec::new();
-        for op in [
-            ImportOp::Begin { title: "old".to_owned(), topic: String::new(), created_ms: LONG_AGO_MS },
-            ImportOp::Add(vec![message]),
-            ImportOp::Admit { members, kind, life, sort_title: String::new() },
-        ] {
-            outcomes.push(change_room(&operator_at(self.node), room, Some(user.clone()), op).await.unwrap());
-        }
-        assert_eq!(outcomes[1], ImportOutcome::Added(1));
+        import_old_message(&operator_at(self.node), room, &user, LONG_AGO_MS).await;
         room.to_string()
     }
 }

@@ -36,7 +36,7 @@ const BUSY_ROOMS: Limits = &[
 ];
 /// The name of a table counts its reads, also those from the row cache.
 const SILENT_ROOMS: Limits = &[
-    ("the room, by each replica, its owner, notifications, their class and presence", &["ROOM"], 7.2),
+    ("the room, by each replica, its owner, notifications, presence, and the log for names", &["ROOM"], 7.5),
     ("members, by each replica, typing and notifications", &["MEMBER"], 6.9),
     ("the record of the send and the blocks of a pair, by each replica", &["SENT", "DIRECT_BLOCKS"], 5.7),
     ("the log, by read markers and notifications", &["ROOM_LOG", "ANNOTATIONS"], 5.4),

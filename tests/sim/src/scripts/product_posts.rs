@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::BotScope;
-use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
-use madang_service::service::import::client::{ImportOutcome, change_room};
+
 use madang_service::service::operators::client::create_key;
 use madang_test_support::ask_until;
 use madang_tests::people::{PASSWORD, Person};
@@ -14,6 +13,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
+use super::imports::add_old_message;
 use crate::machine::Machine;
 use crate::operator::PATIENCE;
 use crate::script::{Script, ScriptSetup, SimCluster, request, say, secs};
@@ -134,24 +134,7 @@ fn only_a_new_message_that_is_still_there_is_posted() -> Script {
             .await["at_ms"]
             .as_u64()
             .unwrap();
-        let old = ImportedMessage {
-            user: user.clone(),
-            cid: Cid::parse("old").unwrap(),
-            at_ms,
-            text: "old".to_owned(),
-            root: None,
-            stands_in: StandsIn::Room,
-            reactions: Vec::new(),
-            is_pinned: false,
-        };
-        let added = change_room(
-            &cluster.operator(),
-            RoomId::parse(&imported).unwrap(),
-            Some(user),
-            ImportOp::Add(vec![old]),
-        )
-        .await;
-        assert_eq!(added.unwrap(), ImportOutcome::Added(1));
+        add_old_message(&cluster.operator(), RoomId::parse(&imported).unwrap(), &user, at_ms).await;
 
         let path = format!("rooms/{}/messages", shop.room("live", &both).await);
         let live =

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use madang_tests::cluster::TestCluster;
 use madang_tests::people::Person;
+use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use zip::ZipWriter;
@@ -51,6 +52,7 @@ fn lines() -> Vec<String> {
         line("post", said("haru", 1, "at once", place("town"))),
         line("direct_channel", json!({ "participants": [{ "username": "minji" }, { "username": "haru" }] })),
         line("direct_post", said("haru", 5, "we two", json!({ "channel_members": ["haru", "minji"] }))),
+        line("direct_post", said("haru", 7, "a note", json!({ "channel_members": ["haru", "haru"] }))),
         line(
             "direct_post",
             said("bora", 6, "we three", json!({ "channel_members": ["minji", "bora", "haru"] })),
@@ -81,7 +83,7 @@ async fn a_bulk_export_comes_whole_or_not_at_all_and_only_once() {
     let (whole, mut swapped) = (lines().concat(), lines());
     swapped.swap(6, 7);
     for (text, why) in [
-        (&whole[..whole.len() - 9], "line 14: it is cut off"),
+        (&whole[..whole.len() - 9], "line 15: it is cut off"),
         (&swapped.concat(), "line 8: it is out of order"),
     ] {
         let said = import(&write(folder.path(), "bad.jsonl", text)).unwrap_err();
@@ -128,9 +130,14 @@ async fn a_bulk_export_comes_whole_or_not_at_all_and_only_once() {
     assert_eq!(texts(&minji, "").await.unwrap(), ["we two"]);
     assert_eq!(texts(&minji, "bora, haru, minji").await.unwrap(), ["we three"]);
 
+    let with_herself = json!({ "kind": "direct", "with": "haru" });
+    let notes: Value =
+        haru.request(Method::POST, "/v1/rooms", &json!({}), Some(&with_herself)).await.unwrap();
+    assert_eq!(messages(&events(&haru, &notes).await)[0]["text"], "a note");
+
     let edited = write(folder.path(), "unpacked/import.jsonl", &whole.replace("last", "edited"));
     for again in [&zip, &edited, edited.trim_end_matches("import.jsonl")] {
-        assert!(import(again).unwrap().contains("9 imported (0 new"), "{again}");
+        assert!(import(again).unwrap().contains("10 imported (0 new"), "{again}");
     }
     assert_eq!(events(&minji, &town).await, log);
 }

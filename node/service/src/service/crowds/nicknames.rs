@@ -31,7 +31,7 @@ impl Service {
 }
 
 /// Only letters and digits count, unless the name has none. Keys are stored, so how they are derived never changes.
-fn key_of(nickname: &str) -> u64 {
+pub(in crate::service) fn key_of(nickname: &str) -> u64 {
     let folded = search_names::fold(nickname);
     let letters: String = folded.chars().filter(|it| it.is_alphanumeric()).collect();
     let hash = Sha256::digest(if letters.is_empty() { folded } else { letters });

@@ -11,7 +11,7 @@ use crate::service::accounts::identity_names;
 use crate::service::{Expiry, Service, ServiceError, VouchedIdentity, search_names};
 
 /// Accounts that are created at the same time.
-const ACCOUNTS_AT_ONCE: usize = 8;
+pub(super) const ACCOUNTS_AT_ONCE: usize = 25;
 
 /// Why an import suspends a guest, or somebody whom the export does not describe.
 pub const GUEST_SUSPENSION: &str = "a guest in Slack";
@@ -141,7 +141,10 @@ impl Service {
     }
 
     /// Gives those who have a subject the identity of their tokens.
-    fn with_issuer(&self, mut people: Vec<ImportedPerson>) -> Result<Vec<ImportedPerson>, ServiceError> {
+    pub(super) fn with_issuer(
+        &self,
+        mut people: Vec<ImportedPerson>,
+    ) -> Result<Vec<ImportedPerson>, ServiceError> {
         let issuer = self.0.options.import_issuer.clone();
         for person in &mut people {
             let Some(subject) = &person.subject else { continue };

@@ -2,23 +2,13 @@
 
 use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_model::Since;
 use madang_model::id::{Cid, FileId, IdentityId, RoomId, UserId};
-use madang_rules::command::ImportOp;
 
+use super::steps::{RoomOutcome, StepBatch};
 use super::wire::{
     AccountForecast, AddressMatch, ExportedAddress, ImportAnswer, ImportRequest, ImportedPerson, PresentLog,
     TakenNames,
 };
-
-/// What became of an operation on a room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ImportOutcome {
-    /// Done. So many messages are new.
-    Added(u64),
-    /// Somebody has deleted the room here since an earlier import.
-    RoomGone,
-}
 
 /// Which accounts people have or would get, in order. A refusal is [`ClusterError::Misfit`].
 pub async fn forecast(
@@ -73,24 +63,21 @@ pub async fn brought_in(
     }
 }
 
-/// Takes somebody out of a room. `successor` gets it, if that is its owner.
-pub async fn leave(
-    node: &Operator,
-    room: RoomId,
-    user: UserId,
-    successor: Option<UserId>,
-) -> Result<(), ClusterError> {
-    ask(node, &ImportRequest::Leave { room, user, successor }).await.map(drop)
+/// Carries out the next steps of several rooms.
+pub async fn merge(node: &Operator, batches: Vec<StepBatch>) -> Result<Vec<RoomOutcome>, ClusterError> {
+    let count = batches.len();
+    match ask(node, &ImportRequest::Merge(batches)).await? {
+        ImportAnswer::Merged(outcomes) if outcomes.len() == count => Ok(outcomes),
+        other => Err(odd(&other)),
+    }
 }
 
-/// Carries out an operation on a room. A refusal is [`ClusterError::Misfit`].
-pub async fn change_room(
-    node: &Operator,
-    room: RoomId,
-    by: Option<UserId>,
-    op: ImportOp,
-) -> Result<ImportOutcome, ClusterError> {
-    carry_out(node, &ImportRequest::Room { room, by, op }).await
+/// Sends a request of which parts may be refused, and returns a sentence for each of those.
+pub async fn refusals(node: &Operator, request: &ImportRequest) -> Result<Vec<String>, ClusterError> {
+    match ask(node, request).await? {
+        ImportAnswer::Refusals(refusals) => Ok(refusals),
+        other => Err(odd(&other)),
+    }
 }
 
 /// For each of these messages whether the room has or had it.
@@ -136,42 +123,32 @@ pub async fn holder(node: &Operator, identity: IdentityId) -> Result<Option<User
     }
 }
 
-/// How the addresses of people compare with those of their accounts, in order. An unfinished upgrade knows none.
+/// How the addresses of people compare with those of their accounts, in order.
 pub async fn compare_addresses(
     node: &Operator,
     people: Vec<(ExportedAddress, UserId)>,
 ) -> Result<Vec<AddressMatch>, ClusterError> {
     let count = people.len();
-    if !Since::ImportedAddresses.is_in(node.format().await?.version) {
-        return Ok(vec![AddressMatch::Unknown; count]);
-    }
     match ask(node, &ImportRequest::CompareAddresses(people)).await? {
         ImportAnswer::Addresses(matches) if matches.len() == count => Ok(matches),
         other => Err(odd(&other)),
     }
 }
 
-/// Has the cluster remember addresses, unless its upgrade is unfinished.
+/// Has the cluster remember addresses.
 pub async fn note_addresses(node: &Operator, people: Vec<ExportedAddress>) -> Result<(), ClusterError> {
-    if !Since::ImportedAddresses.is_in(node.format().await?.version) {
-        return Ok(());
-    }
     ask(node, &ImportRequest::NoteAddresses(people)).await.map(drop)
 }
 
 /// How many pins a room has.
 pub async fn pins(node: &Operator, room: RoomId) -> Result<u64, ClusterError> {
-    match ask(node, &ImportRequest::Pins(room)).await? {
-        ImportAnswer::Done(pins) => Ok(pins),
-        other => Err(odd(&other)),
-    }
+    carry_out(node, &ImportRequest::Pins(room)).await
 }
 
-/// Sends a request that asks for no data. A refusal is [`ClusterError::Misfit`].
-pub async fn carry_out(node: &Operator, request: &ImportRequest) -> Result<ImportOutcome, ClusterError> {
+/// Sends a request that is answered with a number at most. A refusal is [`ClusterError::Misfit`].
+pub async fn carry_out(node: &Operator, request: &ImportRequest) -> Result<u64, ClusterError> {
     match ask(node, request).await? {
-        ImportAnswer::Done(added) => Ok(ImportOutcome::Added(added)),
-        ImportAnswer::RoomGone => Ok(ImportOutcome::RoomGone),
+        ImportAnswer::Done(number) => Ok(number),
         other => Err(odd(&other)),
     }
 }

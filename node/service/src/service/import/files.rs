@@ -1,9 +1,7 @@
 //! The files of imported messages. They are stored like uploads, but without the limits for one file and one user.
 
 use madang_model::id::{FileId, RoomId, UserId};
-use madang_rules::command::{ImportOp, ImportedMessage, Refusal};
 
-use super::operator;
 use crate::files::UploadAbout;
 use crate::service::{Service, ServiceError, fresh_id};
 
@@ -55,25 +53,5 @@ impl Service {
         let mut writer = self.continue_upload(&room, file, at);
         writer.write(bytes).await?;
         Ok(writer.flush().await?)
-    }
-
-    /// Adds the message of a file whose bytes are all there. Answers how many of its parts are new.
-    pub(super) async fn send_imported_file(
-        &self,
-        room: RoomId,
-        file: FileId,
-        message: ImportedMessage,
-    ) -> Result<u64, ServiceError> {
-        // A repeat waits for the first request, and finds what that has stored.
-        let _turn = self.0.completing.lock(&file).await;
-        if self.readers().of_room(&room).await?.file(&room, &file).await?.is_some() {
-            return Ok(1);
-        }
-        let upload = self.0.files.upload(&room, file).await?.ok_or(Refusal::NoFile)?;
-        let details = Box::new(self.0.files.complete(file, &upload.about).await?.details);
-        let op = ImportOp::AddWithFile { messages: vec![message], file, details };
-        let added = self.import_into(room, operator()?, op).await?;
-        self.remove_upload(&room, file).await;
-        Ok(added)
     }
 }

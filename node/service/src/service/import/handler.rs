@@ -1,20 +1,15 @@
 //! Answers the requests of imports.
 
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
 
 use super::wire::{ImportAnswer, ImportRequest};
-use super::{is_gone, operator};
-use crate::service::command_line::respond;
-use crate::service::{Service, ServiceError, ServiceShared};
 
-/// How long each request waits while the node refuses clients.
-const OVERLOAD_PAUSE: Duration = Duration::from_secs(1);
+use crate::service::command_line::{refusal, respond};
+use crate::service::{Service, ServiceError, ServiceShared};
 
 /// The handler of these requests.
 pub(in crate::service) struct ImportRequests(Weak<ServiceShared>);
@@ -28,12 +23,10 @@ impl ImportRequests {
 impl PeerService for ImportRequests {
     fn request(&self, _: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         respond(&self.0, &payload, |service, request| async move {
-            if service.0.is_overloaded.load(Ordering::Relaxed) {
-                tokio::time::sleep(OVERLOAD_PAUSE).await;
-            }
+            service.yield_to_clients().await;
             match answer(&service, request).await {
                 Ok(answer) => Ok(answer),
-                Err(error) if is_gone(&error) => Ok(ImportAnswer::RoomGone),
+
                 Err(error) => Ok(ImportAnswer::Refused(refusal(error)?)),
             }
         })
@@ -46,12 +39,17 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
             service.end_first_look().await?;
             service.import_people(people, taken).await
         }
-        ImportRequest::Room { room, by, op } => {
+        ImportRequest::Merge(rooms) => {
             service.end_first_look().await?;
-            let by = by.map_or_else(operator, Ok)?;
-            Ok(ImportAnswer::Done(service.import_into(room, by, op).await?))
+            service.merge_rooms(rooms).await
         }
-        ImportRequest::Forecast(people) => service.forecast_accounts(people).await,
+        ImportRequest::Describe(accounts) => service.describe_accounts(accounts).await,
+        ImportRequest::Blocks(blocks) => service.import_blocks(blocks).await,
+        ImportRequest::TextBytesMax => Ok(ImportAnswer::Done(service.text_bytes_max() as u64)),
+        ImportRequest::Forecast(people) => {
+            service.check_transfers_format()?;
+            service.forecast_accounts(people).await
+        }
         ImportRequest::Log { room, after } => service.present_log(room, after).await,
         ImportRequest::Members { room, after } => service.present_members(room, after).await,
         ImportRequest::BroughtIn { room, after } => service.present_brought_in(room, after).await,
@@ -64,9 +62,6 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         }
         ImportRequest::WriteFile(room, file, at, bytes) => {
             service.write_imported_file(room, file, at, &bytes).await.map(|_| ImportAnswer::Done(0))
-        }
-        ImportRequest::SendFile(room, file, message) => {
-            service.send_imported_file(room, file, message).await.map(ImportAnswer::Done)
         }
         ImportRequest::Issuers => Ok(service.import_issuers()),
         ImportRequest::Holder(identity) => {
@@ -81,21 +76,5 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         }
         ImportRequest::CompareAddresses(people) => service.compare_addresses(people).await,
         ImportRequest::NoteAddresses(people) => service.note_addresses(people).await,
-        ImportRequest::Leave { room, user, successor } => {
-            Ok(ImportAnswer::Done(service.import_leaving(room, user, successor).await?))
-        }
-    }
-}
-
-/// The refusal for the operator. Errors: the cluster cannot answer now.
-fn refusal(error: ServiceError) -> Result<String, String> {
-    match error {
-        ServiceError::NoUser(user) => {
-            Ok(format!("there is no user {user}; `madang user add {user}` makes one"))
-        }
-        ServiceError::BadRequest { .. } | ServiceError::Refused(_) | ServiceError::TooLarge { .. } => {
-            Ok(error.to_string())
-        }
-        other => Err(other.to_string()),
     }
 }

@@ -5,8 +5,11 @@ use bytes::Bytes;
 use madang_model::id::{Cid, FileId, IdentityId, RoomId, UserId};
 use madang_model::row::{RoomKind, RoomLife};
 use madang_model::serialize_row;
-use madang_rules::command::{ImportOp, ImportedMessage};
+
 use serde::{Deserialize, Serialize};
+
+use super::profiles::{DescribedAccount, ImportedBlock};
+use super::steps::{RoomOutcome, StepBatch};
 
 /// The most people in one request.
 pub const PEOPLE_AT_ONCE_MAX: usize = 50;
@@ -23,16 +26,6 @@ pub enum ImportRequest {
         people: Vec<ImportedPerson>,
         /// What to do if an account has the name of one of them.
         taken: TakenNames,
-    },
-    /// An operation on a room.
-    #[serde(rename = "2")]
-    Room {
-        /// The room. Its id follows from the export.
-        room: RoomId,
-        /// Who created it, if the export says so.
-        by: Option<UserId>,
-        /// The operation. The node fills in `sort_title` itself.
-        op: ImportOp,
     },
     /// Which accounts these people have or would get. At most [`PEOPLE_AT_ONCE_MAX`].
     #[serde(rename = "3")]
@@ -52,16 +45,6 @@ pub enum ImportRequest {
         room: RoomId,
         /// The user behind whom the page begins.
         after: Option<UserId>,
-    },
-    /// Somebody leaves a room.
-    #[serde(rename = "6")]
-    Leave {
-        /// The room.
-        room: RoomId,
-        /// Who leaves.
-        user: UserId,
-        /// Who gets the room, if that is its owner.
-        successor: Option<UserId>,
     },
     /// A page of those who were brought into a default room. Only if [`PresentLog::has_brought_in`].
     #[serde(rename = "7")]
@@ -92,9 +75,6 @@ pub enum ImportRequest {
     /// Its bytes from a position on.
     #[serde(rename = "11")]
     WriteFile(RoomId, FileId, u64, Bytes),
-    /// Its message, once all bytes are there.
-    #[serde(rename = "12")]
-    SendFile(RoomId, FileId, ImportedMessage),
     /// Who vouches for users.
     #[serde(rename = "13")]
     Issuers,
@@ -114,6 +94,18 @@ pub enum ImportRequest {
     /// Remembers the addresses of people for later imports. At most [`PEOPLE_AT_ONCE_MAX`].
     #[serde(rename = "18")]
     NoteAddresses(Vec<ExportedAddress>),
+    /// The next steps of several rooms.
+    #[serde(rename = "19")]
+    Merge(Vec<StepBatch>),
+    /// Brings accounts up to date, which [`Self::People`] has made.
+    #[serde(rename = "20")]
+    Describe(Vec<DescribedAccount>),
+    /// Begins and ends blocks.
+    #[serde(rename = "21")]
+    Blocks(Vec<ImportedBlock>),
+    /// How long the text of a message may be.
+    #[serde(rename = "22")]
+    TextBytesMax,
 }
 
 /// The mail address of somebody in an export.
@@ -272,9 +264,6 @@ pub(super) enum ImportAnswer {
     /// Done. So many messages are new.
     #[serde(rename = "2")]
     Done(u64),
-    /// The room was deleted here.
-    #[serde(rename = "3")]
-    RoomGone,
     /// The request is refused, for this reason.
     #[serde(rename = "4")]
     Refused(String),
@@ -302,12 +291,17 @@ pub(super) enum ImportAnswer {
     /// In the order of the request.
     #[serde(rename = "12")]
     Addresses(Vec<AddressMatch>),
+    /// In the order of the request.
+    #[serde(rename = "13")]
+    Merged(Vec<RoomOutcome>),
+    /// A sentence for each part of the request that was refused. The other parts are done.
+    #[serde(rename = "14")]
+    Refusals(Vec<String>),
 }
 
 #[cfg(test)]
 mod tests {
     use madang_actors::wire::read;
-    use madang_rules::command::StandsIn;
 
     use super::*;
     use crate::test_values::check;
@@ -334,13 +328,10 @@ mod tests {
             &ImportRequest::Forecast(vec![guest]),
             &format!("81a1339195c420{}c0a16aa14aa167", "01".repeat(32)),
         );
-        let (room, by) = (RoomId([1; 16]), Some(user.clone()));
-        let request = ImportRequest::Room { room, by, op: ImportOp::Add(Vec::new()) };
-        check(&request, &format!("81a13293c410{}a36a756e81a13290", "01".repeat(16)));
         check(&ImportAnswer::People(vec![user.clone()]), "81a13191a36a756e");
         check(&ImportAnswer::NamesTaken(vec![user]), "81a13591a36a756e");
         check(&ImportAnswer::Done(3), "81a13203");
-        check(&ImportAnswer::RoomGone, "a133");
+
         check(&ImportAnswer::Refused("x".into()), "81a134a178");
     }
 
@@ -350,8 +341,6 @@ mod tests {
         check(&ImportRequest::Log { room, after: 3 }, &format!("81a13492c410{id}03"));
         check(&ImportRequest::Members { room, after: None }, &format!("81a13592c410{id}c0"));
         check(&ImportRequest::BroughtIn { room, after: None }, &format!("81a13792c410{id}c0"));
-        let leave = ImportRequest::Leave { room, user: user.clone(), successor: None };
-        check(&leave, &format!("81a13693c410{id}a36a756ec0"));
         let none = AccountForecast::None { same_name: None, free: Vec::new() };
         let forecasts =
             vec![AccountForecast::Has(user.clone()), AccountForecast::Deleted(user.clone()), none];
@@ -385,13 +374,6 @@ mod tests {
         check(
             &ImportRequest::WriteFile(room, file, 2, Bytes::from_static(b"x")),
             &format!("81a2313194{id}{id}02c40178"),
-        );
-        let (text, stands_in, reactions) = (String::new(), StandsIn::Thread, Vec::new());
-        let message =
-            ImportedMessage { user, cid, at_ms: 7, text, root: None, stands_in, reactions, is_pinned: false };
-        check(
-            &ImportRequest::SendFile(room, file, message),
-            &format!("81a2313293{id}{id}96a36a756ea16307a0c0a132"),
         );
         check(&ImportAnswer::Known(vec![true]), "81a13991c3");
         check(&ImportAnswer::File(file), &format!("81a23130{id}"));

@@ -27,7 +27,7 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
         EventBody::Message { cid, text, extra } => {
             message_event((cid.as_written(), text, extra), event, mine)
         }
-        EventBody::Tombstone { cid, thread, by, deleted_ms } => {
+        EventBody::Tombstone { cid, thread, by, deleted_ms, imported_id: _ } => {
             deleted_event((cid.as_written(), thread), (by, deleted_ms), overlay)
         }
         EventBody::Edited { target, cid, now } => edit_event(target, cid.as_ref().map(Cid::as_written), now),

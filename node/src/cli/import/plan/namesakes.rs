@@ -10,9 +10,9 @@ use madang_service::service::import::{AddressMatch, ExportedAddress, PEOPLE_AT_O
 
 use super::{ImportPlan, RoomFate, RoomPlan};
 use crate::cli::import::args::{ImportChoices, TakenNamesChoice};
-use crate::cli::import::patience::patiently;
 use crate::cli::import::people::{AccountSource, PlannedPerson};
 use crate::cli::operator::stopped;
+use crate::cli::patience::patiently;
 use crate::import::{ChatExport, PersonKind, some_of};
 
 /// What keeps an export apart from earlier ones.

@@ -8,9 +8,9 @@ use madang_service::service::import::client;
 
 use super::{ANEW, ImportPlan, RoomFate, RoomPlan, RoomPlanner};
 use crate::cli::import::args::ImportChoices;
-use crate::cli::import::patience::patiently;
 use crate::cli::import::people::{AccountSource, request};
 use crate::cli::import::present::PresentRoom;
+use crate::cli::patience::patiently;
 use crate::import::{ExportedRoom, MemberList, PersonKind, some_of};
 use crate::plural::counted;
 
@@ -113,7 +113,7 @@ impl RoomPlanner<'_> {
         remarks
             .drop_details(&format!("older pins, since a room has at most {PINS_MAX}"), planned.surplus_pins);
         remarks.drop_details("pins of messages that were imported earlier", all.saturating_sub(new + here));
-        let gives_roles = planned.is_opened_now() && planned.surveyed.room.keyed.is_none();
+        let gives_roles = planned.is_opened_now();
         let room = &mut planned.surveyed.room;
         let admins = BTreeSet::from_iter(std::mem::take(&mut room.admins));
         let admins =

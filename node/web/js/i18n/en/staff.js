@@ -54,6 +54,8 @@ export default {
   'audit.readmitted': '{by} let the user of the deleted account {user} come back',
   'audit.reset_link_made': '{by} made a password reset link for {user}',
   'audit.subject_given': '{by} linked {user} to a single sign-on login',
+  'audit.exported': '{by} exported data with madang export',
+  'audit.exported_with_hashes': '{by} exported data with madang export, including password hashes',
   'audit.subject_removed': '{by} removed the single sign-on login of {user}',
   'audit.community_set': '{by} set “{name}” to “{value}”',
   'audit.community_cleared': '{by} cleared “{name}”',

@@ -54,6 +54,8 @@ export default {
   'audit.readmitted': '{by}님이 삭제된 {user} 계정 사용자의 재가입을 허용',
   'audit.reset_link_made': '{by}님이 {user}님의 비밀번호 재설정 링크를 만듦',
   'audit.subject_given': '{by}님이 {user} 계정에 외부 로그인을 연결',
+  'audit.exported': '{by}님이 madang export로 데이터를 내보냄',
+  'audit.exported_with_hashes': '{by}님이 madang export로 비밀번호 해시를 포함한 데이터를 내보냄',
   'audit.subject_removed': '{by}님이 {user} 계정의 외부 로그인 연결을 해제',
   'audit.community_set': '{by}님이 “{name}” 설정을 바꿈: {value}',
   'audit.community_cleared': '{by}님이 “{name}” 설정을 지움',

@@ -97,6 +97,8 @@ function communityText({ field, value }, { by }) {
   const name = knownText(`configured.${field}`, field);
   if (field === 'subject_given') return t('audit.subject_given', { by, user: handleOf(value) });
   if (field === 'subject_removed') return t('audit.subject_removed', { by, user: handleOf(value) });
+  if (field === 'exported') return t('audit.exported', { by });
+  if (field === 'exported_with_hashes') return t('audit.exported_with_hashes', { by });
   if (field === 'team_logo' && value !== '') return t('audit.logo_set', { by });
   if (value === '') return t('audit.community_cleared', { by, name });
   const isText = ['team_name', 'push_contact'].includes(field);

@@ -1,4 +1,4 @@
-//! An import waits for a busy cluster. It has one request under way at a time, so its order holds.
+//! An import or an export waits for a busy cluster.
 
 use std::time::Duration;
 

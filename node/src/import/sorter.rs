@@ -7,8 +7,6 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read, Write};
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
 
-use crate::import::ImportError;
-
 pub(super) struct LineSorter {
     file: File,
     runs: Vec<Range<u64>>,
@@ -33,10 +31,10 @@ impl LineSorter {
     }
 
     /// Hands all lines out, in order.
-    pub(super) fn for_each(
-        mut self,
-        mut each: impl FnMut(&str) -> Result<(), ImportError>,
-    ) -> Result<(), ImportError> {
+    pub(super) fn for_each<E: From<io::Error>>(
+        &mut self,
+        mut each: impl FnMut(&str) -> Result<(), E>,
+    ) -> Result<(), E> {
         self.write_run()?;
         let mut runs: Vec<_> =
             self.runs.iter().map(|run| read_range(&self.file, run.clone()).lines()).collect();
@@ -63,7 +61,8 @@ impl LineSorter {
     }
 }
 
-pub(super) fn read_range(file: &File, range: Range<u64>) -> impl BufRead {
+/// Reads a part of a file, whatever others read of it meanwhile.
+pub fn read_range(file: &File, range: Range<u64>) -> impl BufRead {
     BufReader::with_capacity(4_096, FileRangeReader(file, range))
 }
 

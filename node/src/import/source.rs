@@ -1,4 +1,4 @@
-//! The files of a bulk export. An attachment is read only from the export's ZIP file or folder. A file of lines that is
+//! The files of a bulk export, which is JSON Lines: Mattermost's, or madang's own. An attachment is read only from the export's ZIP file or folder. A file of lines that is
 //! named by itself may lie anywhere, so only the folder `data` beside it belongs to it.
 
 use std::collections::HashMap;
@@ -16,7 +16,7 @@ use crate::import::memory::{check_memory, memory_max, memory_of};
 use crate::import::names::one_line;
 use crate::import::slack::SlackExport;
 
-pub(in crate::import) struct BulkSource {
+pub(super) struct BulkSource {
     files: ExportFiles,
     /// Which of them has the lines.
     number: usize,
@@ -43,7 +43,7 @@ pub(super) struct BulkLines<'a> {
 
 impl BulkSource {
     /// None if this is no bulk export. The files of a folder are in the order of their names, the shorter first.
-    pub(in crate::import) fn find(path: &Path, bytes_max: u64) -> Result<Vec<Self>, ImportError> {
+    pub(super) fn find(path: &Path, bytes_max: u64) -> Result<Vec<Self>, ImportError> {
         if path.is_dir() {
             // The attachments are not listed: there may be millions, each in a folder of its own.
             let within = |name: String| {
@@ -85,7 +85,7 @@ impl BulkSource {
         Ok(Self { files, number: 0, attachments: AttachmentPlace::Folder(folder, within), bytes_max })
     }
 
-    pub(in crate::import) fn in_zip(files: ExportFiles, bytes_max: u64) -> Result<Option<Self>, ImportError> {
+    pub(super) fn in_zip(files: ExportFiles, bytes_max: u64) -> Result<Option<Self>, ImportError> {
         let number = match *files_of_lines(files.names()) {
             [] => return Ok(None),
             [number] => number,
@@ -96,6 +96,11 @@ impl BulkSource {
         let paths = others.filter_map(|(other, name)| Some((name.strip_prefix(folder)?.to_owned(), other)));
         let attachments = AttachmentPlace::Packed(paths.collect());
         Ok(Some(Self { files, number, attachments, bytes_max }))
+    }
+
+    /// The file of the lines, as messages call it.
+    pub(super) fn name(&self) -> String {
+        self.files.shown(self.number)
     }
 
     pub(super) fn lines(&mut self) -> Result<BulkLines<'_>, ImportError> {
@@ -112,7 +117,7 @@ impl BulkSource {
     }
 
     /// Mattermost's paths begin below `data`. Other programs write that folder too.
-    pub(in crate::import) fn attachment(&mut self, path: &str) -> io::Result<Box<dyn Read + '_>> {
+    pub(super) fn attachment(&mut self, path: &str) -> io::Result<Box<dyn Read + '_>> {
         let path = path.trim_start_matches("./");
         let mut paths = [format!("data/{}", path.trim_start_matches('/')), path.to_owned()].into_iter();
         match &self.attachments {
@@ -166,7 +171,7 @@ impl BulkLines<'_> {
         ImportError::BadLine { place: self.place(), why }
     }
 
-    fn place(&self) -> String {
+    pub(super) fn place(&self) -> String {
         format!("{}, line {}", self.file, self.number)
     }
 

@@ -10,7 +10,7 @@ use crate::cli::output::note;
 const SAID_EVERY: Duration = Duration::from_secs(10);
 
 /// The progress of one step of a command.
-pub(super) struct BackupProgress {
+pub(super) struct CommandProgress {
     what: &'static str,
     bar: Option<ProgressBar>,
     said: Instant,
@@ -18,10 +18,11 @@ pub(super) struct BackupProgress {
     total: u64,
 }
 
-impl BackupProgress {
-    /// Begins a step of `total` bytes, or of other things.
+impl CommandProgress {
+    /// Begins a step of `total` bytes, or of other things. 0: nobody knows how many.
     pub(super) fn begin(what: &'static str, total: u64) -> Self {
-        let style = ProgressStyle::with_template("{msg} {wide_bar} {percent}% {elapsed}");
+        let template = if total > 0 { "{msg} {wide_bar} {percent}% {elapsed}" } else { "{msg} {elapsed}" };
+        let style = ProgressStyle::with_template(template);
         let bar = stderr().is_terminal().then(|| {
             let bar = ProgressBar::new(total).with_message(what);
             match style {
@@ -34,20 +35,27 @@ impl BackupProgress {
 
     /// Says that `more` is done, and how much was written since the beginning.
     pub(super) fn add(&mut self, more: u64, written: u64) {
+        let what = self.what;
+        self.advance(more, || format!("{what}, {} written", HumanBytes(written)));
+    }
+
+    /// Says that `more` is done, in these words.
+    pub(super) fn advance(&mut self, more: u64, text: impl FnOnce() -> String) {
         self.done += more;
-        let text = || format!("{}, {} written", self.what, HumanBytes(written));
         if let Some(bar) = &self.bar {
             bar.set_message(text());
             bar.set_position(self.done);
         } else if self.said.elapsed() >= SAID_EVERY {
-            let percent = self.done.saturating_mul(100) / self.total.max(1);
-            note(&format!("{}: {percent}%\n", text()));
+            match self.done.saturating_mul(100).checked_div(self.total) {
+                Some(percent) => note(&format!("{}: {percent}%\n", text())),
+                None => note(&format!("{}\n", text())),
+            }
             self.said = Instant::now();
         }
     }
 }
 
-impl Drop for BackupProgress {
+impl Drop for CommandProgress {
     fn drop(&mut self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
