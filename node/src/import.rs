@@ -30,7 +30,7 @@ pub use export::{
 };
 pub use kakaotalk::EXPORTER_NAMES;
 pub use names::{identity_in, one_line, other_room_id, room_id_in};
-pub use own::{ClusterLimits, OwnFile, OwnSummary};
+pub use own::{ClusterLimits, OwnFile, OwnSummary, UNFINISHED_EXPORT};
 pub use remarks::{LeftOut, Remarks, UnreadFolder, some_of};
 pub use shifted::{TimedMessage, shifted_pairs};
 pub use sorter::read_range;

@@ -69,7 +69,7 @@ pub use crowd::CrowdOp;
 pub use file::FileOp;
 pub use import::{ImportOp, ImportedMessage};
 pub use import_item::{
-    ImportItem, MergeCounts, MergedMember, MergedMessage, MergedThread, MessageKey, ReadPoint, RoomFinish,
+    ImportItem, ImportKey, MergeCounts, MergedMember, MergedMessage, MergedThread, ReadPoint, RoomFinish,
     RoomStart,
 };
 pub use live::LiveOp;

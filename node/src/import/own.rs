@@ -13,7 +13,7 @@ use std::io::{self, Read};
 use std::path::PathBuf;
 
 use madang_model::id::{IdentityId, RoomId};
-use madang_protocol::transfer::{HeaderLine, SourceId, TransferLine, UserLine};
+use madang_protocol::transfer::{HeaderLine, RoomLine, SourceId, TransferLine, UserLine};
 
 use super::error::ImportError;
 use super::export::{ExportedFile, ExportedLogin, ExportedPerson, PersonKind};
@@ -23,11 +23,14 @@ use super::source::BulkSource;
 pub use consistency::{ClusterLimits, OwnSummary};
 
 const PROGRAM: &str = "madang";
+/// What the lines of `madang export` are called until they are complete.
+pub const UNFINISHED_EXPORT: &str = "madang.unfinished";
 /// Bytes of lines that are sorted in memory at once.
 const RUN_BYTES: usize = 4 << 20;
 /// The longest line. A message with the longest text and the most reactions is shorter.
 const LINE_BYTES_MAX: usize = 8 << 20;
-/// The place of the entries by which repeated ids of messages are found, after the lines of their room.
+/// The rank of the entries by which an id is found that two messages have. Without a room they are for the keys and the users
+/// of rooms.
 const RANK_OF_IDS: &str = "5";
 
 /// A file whose lines are each right.
@@ -44,7 +47,7 @@ pub struct OwnFile {
 /// One entry of the sorter.
 enum SortedEntry<'a> {
     Line(u64, TransferLine),
-    MessageId { room: &'a str, id: &'a str, number: u64, author_and_time: &'a str },
+    UniqueId { room: &'a str, id: &'a str, number: u64, meaning: &'a str },
 }
 
 impl OwnFile {
@@ -56,6 +59,10 @@ impl OwnFile {
         let mut sources = Vec::new();
         // A pipe can be read only once.
         for path in paths.iter().filter(|path| path.is_file() || path.is_dir()) {
+            if path.join(UNFINISHED_EXPORT).exists() {
+                let why = "the export is not finished; run its command again".to_owned();
+                return Err(ImportError::BadLine { place: path.display().to_string(), why });
+            }
             sources.extend(BulkSource::find(path, bytes_max)?);
         }
         let Some(mut source) = sources.drain(..sources.len().min(1)).next() else { return Ok(None) };
@@ -108,7 +115,7 @@ impl OwnFile {
     ) -> Result<(), E> {
         self.sorter.for_each(|entry| match SortedEntry::read(entry)? {
             SortedEntry::Line(_, line) => each(line),
-            SortedEntry::MessageId { .. } => Ok(()),
+            SortedEntry::UniqueId { .. } => Ok(()),
         })
     }
 
@@ -155,7 +162,7 @@ impl<'a> SortedEntry<'a> {
         let [room, rank, order, number, text] = *parts.as_slice() else { return Err(damaged()) };
         let number = number.parse().map_err(|_| damaged())?;
         if rank == RANK_OF_IDS {
-            return Ok(Self::MessageId { room, id: order, number, author_and_time: text });
+            return Ok(Self::UniqueId { room, id: order, number, meaning: text });
         }
         Ok(Self::Line(number, TransferLine::read(text).map_err(|_| damaged())?))
     }
@@ -178,7 +185,12 @@ fn add_sorted(
 ) -> io::Result<()> {
     let (room, rank, order) = match line {
         TransferLine::Madang(_) | TransferLine::User(_) | TransferLine::Block(_) => ("", 0, 0),
-        TransferLine::Room(room) => (room.id.0.as_str(), 1, 0),
+        TransferLine::Room(room) => {
+            if let Some(name) = name_here(room) {
+                sorter.add(format!("\t{RANK_OF_IDS}\t{name}\t{number:012}\t{}", room.id))?;
+            }
+            (room.id.0.as_str(), 1, 0)
+        }
         TransferLine::Member(member) => (member.room.0.as_str(), 2, 0),
         TransferLine::Ban(ban) => (ban.room.0.as_str(), 3, 0),
         TransferLine::Message(message) => {
@@ -193,6 +205,14 @@ fn add_sorted(
         }
     };
     sorter.add(format!("{room}\t{rank}\t{order:015}\t{number:012}\t{text}"))
+}
+
+/// What leads to a room here instead of its id.
+fn name_here(room: &RoomLine) -> Option<String> {
+    if let Some(key) = &room.key {
+        return Some(format!("the key {key}"));
+    }
+    Some(format!("the users {} and {}", room.users.iter().min()?, room.users.iter().max()?))
 }
 
 fn shown_name(user_name: &str) -> String {

@@ -160,7 +160,7 @@ fn long_history(folder: &Path) -> PathBuf {
     let mut lines = vec![json!({ "type": "madang", "version": 1, "source": "shop" })];
     lines.extend(["minji", "jun", "ara"].map(|id| json!({ "type": "user", "id": id })));
     for (room, user) in [("a", "minji"), ("b", "jun")] {
-        lines.push(json!({ "type": "room", "id": room, "title": room }));
+        lines.push(json!({ "type": "room", "id": room, "kind": "group", "title": room }));
         lines.push(json!({ "type": "member", "room": room, "user": user, "read_ms": 0 }));
         for id in 0..3_000_u64 {
             let at_ms = 1_700_000_000_000 + id * 1_000;
@@ -232,4 +232,40 @@ async fn an_export_goes_on_after_a_break_and_is_private_and_audited() {
             .then_some(())
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_file_finds_its_users_by_their_ids_and_brings_nothing_of_an_erased_one() {
+    let folder = TempDir::new().unwrap();
+    let (cluster, folder) = (cluster(1, folder.path()).await, folder.path());
+    let run = |users: [Value; 2], id: u64| {
+        let said = |user: u64| json!({ "type": "message", "room": "r", "id": id + user, "at_ms": 1_700_000_000_000 + id, "user": user, "text": "hi" });
+        let lines = [
+            json!({ "type": "madang", "version": 1, "source": "shop" }),
+            json!({ "type": "room", "id": "r", "kind": "group" }),
+            said(1),
+            said(2),
+        ];
+        let path = folder.join(format!("{id}.jsonl"));
+        fs::write(&path, lines.iter().chain(&users).map(|line| format!("{line}\n")).collect::<String>())
+            .unwrap();
+        import(&cluster, &path)
+    };
+    let whole = |id: u64, name: &str| json!({ "type": "user", "id": id, "subject": name, "user_name": name });
+    run([whole(1, "minji"), whole(2, "jun")], 10);
+    let made = cluster.node(0).ask(&["key", "create", "shop", "--scopes", "accounts"]).unwrap();
+    let key = made.split_whitespace().max_by_key(|word| word.len()).unwrap();
+    let server = Person { user: String::new(), token: key.to_owned() }.http(&cluster.urls()[0]);
+    let erase = json!({ "messages": true });
+    server
+        .request::<Value>(reqwest::Method::DELETE, "/v1/server/users/jun", &erase, None::<&Value>)
+        .await
+        .unwrap();
+
+    let report =
+        run([json!({ "type": "user", "id": 1 }), json!({ "type": "user", "id": 2, "deleted": true })], 20);
+    assert!(report.contains("1 new message,"), "{report}");
+    let lines = parsed(&export(&cluster, folder, "after", &[]));
+    assert_eq!(lines.iter().find(|line| line["id"] == "21").unwrap()["user"], "minji");
+    assert_eq!(lines.iter().filter(|line| line["type"] == "user").count(), 2);
 }

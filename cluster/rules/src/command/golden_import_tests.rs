@@ -87,13 +87,13 @@ fn the_items_of_a_merge_keep_their_bytes() {
         server: None,
     };
     run(ImportItem::Start(Box::new(start)), "81a13197a132c0a36a756ea174a005c0");
-    let message = MergedMessage::plain(MessageKey::Id("m".into()), jun.clone(), 7, "x".into());
+    let message = MergedMessage::plain(ImportKey::Id("m".into()), jun.clone(), 7, "x".into());
     run(
         ImportItem::Message(Box::new(message)),
         "81a132dc001181a131a16da36a756e07a178a131c0c09290a131c0c0c0c0c090c0c0c2",
     );
     let member = MergedMember::plain(jun.clone(), madang_model::row::Role::Owner);
-    run(ImportItem::Member(Box::new(member)), "81a1339ba36a756ea131c0a13300a0c092c0c0a1319090");
+    run(ImportItem::Member(Box::new(member)), "81a1339ca36a756ea131c0a13300a0c092c0c0a1319090c2");
     run(ImportItem::Departure(jun.clone()), "81a134a36a756e");
     run(ImportItem::Handover { from: jun.clone(), to: jun.clone() }, "81a13592a36a756ea36a756e");
     run(ImportItem::Ban(jun, None), "81a13692a36a756ec0");
@@ -112,7 +112,7 @@ fn the_items_of_a_merge_keep_their_bytes() {
         "81a331363192960002000000009103",
     );
     assert_eq!(
-        MessageKey::Id("abc".into()).cid().unwrap().as_str(),
+        ImportKey::Id("abc".into()).cid().unwrap().as_str(),
         "import-ba7816bf8f01cfea414140de5dae2223"
     );
 }

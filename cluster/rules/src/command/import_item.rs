@@ -37,7 +37,7 @@ pub enum ImportItem {
     /// Give the room its kind and its settings.
     #[serde(rename = "7")]
     Finish(Box<RoomFinish>),
-    /// Delete the room.
+    /// Delete the room. As the first item of a command it also takes the id of a room that does not exist.
     #[serde(rename = "8")]
     Delete,
 }
@@ -80,7 +80,7 @@ pub struct RoomFinish {
 
 /// Names a message of a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum MessageKey {
+pub enum ImportKey {
     /// The id that it had elsewhere.
     #[serde(rename = "1")]
     Id(String),
@@ -93,7 +93,7 @@ pub enum MessageKey {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MergedMessage {
     /// The same in every import.
-    pub key: MessageKey,
+    pub key: ImportKey,
     /// Its author, who need not be a member.
     pub user: UserId,
     /// When it was sent, milliseconds since the epoch.
@@ -111,9 +111,9 @@ pub struct MergedMessage {
     /// The product's data.
     pub custom: Option<CustomData>,
     /// What it answers.
-    pub reply: Option<MessageKey>,
+    pub reply: Option<ImportKey>,
     /// The root of its thread. If the room has no such message, it stands outside of threads.
-    pub thread: Option<MessageKey>,
+    pub thread: Option<ImportKey>,
     /// Who has written it and when, if it is forwarded.
     pub forward: Option<(UserId, u64)>,
     /// When it was edited last.
@@ -152,14 +152,16 @@ pub struct MergedMember {
     /// The markers of threads.
     pub threads: Vec<MergedThread>,
     /// The newest messages that mention the member, oldest first.
-    pub mentions: Vec<MessageKey>,
+    pub mentions: Vec<ImportKey>,
+    /// Whether it is only what a new room assumes, so that a finished room leaves it out.
+    pub is_assumed: bool,
 }
 
 /// The last message that somebody has read. If neither field leads to one, everything is read.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadPoint {
     /// The message.
-    pub message: Option<MessageKey>,
+    pub message: Option<ImportKey>,
     /// If the room has no such message: all that was sent up to this time is read.
     pub at_ms: Option<u64>,
 }
@@ -168,7 +170,7 @@ pub struct ReadPoint {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MergedThread {
     /// Its root.
-    pub root: MessageKey,
+    pub root: ImportKey,
     /// The last reply that is read.
     pub read: ReadPoint,
     /// Whether the member follows it.
@@ -211,7 +213,7 @@ impl ImportItem {
     }
 }
 
-impl MessageKey {
+impl ImportKey {
     /// The cid of the message. That of an id is a hash, so that it is none which the author's clients use.
     pub fn cid(&self) -> Option<Cid> {
         match self {
@@ -231,7 +233,7 @@ impl MessageKey {
 
 impl MergedMessage {
     /// A message with nothing but a text.
-    pub fn plain(key: MessageKey, user: UserId, at_ms: u64, text: String) -> Self {
+    pub fn plain(key: ImportKey, user: UserId, at_ms: u64, text: String) -> Self {
         Self {
             key,
             user,
@@ -269,6 +271,7 @@ impl MergedMember {
             reading: ReadPrivacy::Shown,
             threads: Vec::new(),
             mentions: Vec::new(),
+            is_assumed: false,
         }
     }
 }

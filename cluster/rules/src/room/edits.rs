@@ -316,7 +316,7 @@ pub(super) fn erase(
         cid: message.cid.clone(),
         thread: message.extra.thread.map(|thread| thread.root),
         by: context.user.clone(),
-        deleted_ms: scope.time(&context.room_row),
+        deleted_ms: if scope.is_backdated { scope.at_ms } else { scope.time(&context.room_row) },
         imported_id: message.extra.imported_id.clone(),
     };
     message.rewrite(scope, context.room, body.clone())?;

@@ -19,7 +19,7 @@ use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
 use records::ImportRecord;
 
-/// The seq in the record of a room that is not finished.
+/// The value of the record of a room that is not finished.
 const UNFINISHED: u64 = 0;
 
 /// One command under way. The user of `context` is whoever the present item is by.
@@ -50,6 +50,20 @@ pub(super) fn decide(
                 pair.extend(users.map(|user| MergedMember::plain(user.clone(), Role::Member)));
             }
         }
+    }
+    if items.first() == Some(&ImportItem::Delete) && !scope.rows.has(table::ROOM, room)? {
+        let (title, topic, creator) = (String::new(), String::new(), importer.clone());
+        let start = RoomStart {
+            kind: RoomKind::Group,
+            pair: None,
+            creator,
+            title,
+            topic,
+            created_ms: scope.at_ms,
+            server: None,
+        };
+        create(scope, room, &start)?;
+        counts.rooms = 1;
     }
     let mut context = MemberContext::load(scope, room, importer)?;
     context.not_secret()?;
@@ -107,11 +121,10 @@ fn create(scope: &mut CommandScope<'_, '_>, room: &RoomId, start: &RoomStart) ->
     let created_ms = start.created_ms.min(scope.at_ms);
     let mut room_row = RoomRow::new(kind, start.title.clone(), start.topic.clone(), created_ms);
     room_row.pair.clone_from(&start.pair);
-    match &start.pair {
-        Some((one, other)) if one == other => room_row.places_max = 1,
-        Some(_) => {}
-        None => ImportRecord::Room.save(scope, room, UNFINISHED)?,
+    if start.pair.as_ref().is_some_and(|(one, other)| one == other) {
+        room_row.places_max = 1;
     }
+    ImportRecord::Room.save(scope, room, UNFINISHED)?;
     if let Some(row) = &start.server {
         if row.is_ownerless {
             server::set_server_defaults(&mut room_row);
@@ -140,13 +153,15 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         match item {
             ImportItem::Start(_) => Ok(()),
             ImportItem::Message(message) => self.message(message),
+            ImportItem::Member(member) if member.is_assumed && !self.is_unfinished()? => Ok(()),
             ImportItem::Member(member) => self.member(member),
             ImportItem::Departure(user) => self.departure(user),
+            ImportItem::Finish(finish) if self.is_unfinished()? => self.finish(finish),
             _ if is_direct => Ok(()),
             ImportItem::Handover { from, to } => self.hand_over(from, to),
             ImportItem::Ban(user, Some(ban)) => self.ban(user, ban),
             ImportItem::Ban(user, None) => self.lift_ban(user),
-            ImportItem::Finish(finish) if self.is_unfinished()? => self.finish(finish),
+
             ImportItem::Finish(finish) if finish.is_update => self.update_room(finish),
             ImportItem::Finish(_) => Ok(()),
             ImportItem::Delete => Ok(archive::set_life(self.scope, &mut self.context, RoomLife::Deleted)?),
@@ -158,6 +173,11 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
     }
 
     fn finish(&mut self, finish: &RoomFinish) -> Result<(), CommandStop> {
+        ImportRecord::Room.note(self.scope, self.context.room, finish)?;
+        if self.context.room_row.kind == RoomKind::Direct {
+            return Ok(());
+        }
+
         self.set_custom(finish)?;
         let is_ownerless = server::row_of(self.scope, &self.context)?.is_ownerless;
         let row = &mut self.context.room_row;
@@ -180,10 +200,13 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         if row.life == RoomLife::Live {
             archive::add_to_directory(self.scope, &self.context);
         }
-        Ok(ImportRecord::Room.save(self.scope, self.context.room, self.context.room_row.last_seq)?)
+        Ok(())
     }
 
     fn update_room(&mut self, finish: &RoomFinish) -> Result<(), CommandStop> {
+        if !ImportRecord::Room.note(self.scope, self.context.room, finish)? {
+            return Ok(());
+        }
         let mut change = finish.change.clone();
         if !self.set_custom(finish)? {
             change.custom = None;

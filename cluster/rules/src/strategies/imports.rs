@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use super::commands::{cid, mentions, role, switch, text, user};
 use super::files::{details, file};
 use crate::command::{
-    ImportItem, ImportOp, ImportedMessage, MergedMember, MergedMessage, MergedThread, MessageKey, ReadPoint,
+    ImportItem, ImportKey, ImportOp, ImportedMessage, MergedMember, MergedMessage, MergedThread, ReadPoint,
     RoomFinish, RoomStart, StandsIn,
 };
 
@@ -31,8 +31,8 @@ fn message() -> impl Strategy<Value = ImportedMessage> {
     })
 }
 
-fn key() -> impl Strategy<Value = MessageKey> {
-    prop_oneof![4 => "[a-e]".prop_map(MessageKey::Id), 1 => (user(), cid()).prop_map(|(user, cid)| MessageKey::Sent(user, cid))]
+fn key() -> impl Strategy<Value = ImportKey> {
+    prop_oneof![4 => "[a-e]".prop_map(ImportKey::Id), 1 => (user(), cid()).prop_map(|(user, cid)| ImportKey::Sent(user, cid))]
 }
 
 fn merged_message() -> impl Strategy<Value = MergedMessage> {
@@ -40,8 +40,8 @@ fn merged_message() -> impl Strategy<Value = MergedMessage> {
     (key(), message(), named(), named(), mentions(), 0..8_u8).prop_map(
         |(key, said, thread, reply, mentions, dice)| {
             let user = match &key {
-                MessageKey::Sent(user, _) => user.clone(),
-                MessageKey::Id(_) => said.user,
+                ImportKey::Sent(user, _) => user.clone(),
+                ImportKey::Id(_) => said.user,
             };
             MergedMessage {
                 thread,

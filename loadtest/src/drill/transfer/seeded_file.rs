@@ -66,7 +66,9 @@ impl SeededFile {
         for room in 0..self.rooms() {
             let members = self.members(room);
             put(match self.kind {
-                SeededRooms::Groups => json!({"type": "room", "id": room, "title": format!("Group {room}")}),
+                SeededRooms::Groups => {
+                    json!({"type": "room", "id": room, "kind": "group", "title": format!("Group {room}")})
+                }
                 SeededRooms::Direct => {
                     json!({"type": "room", "id": room, "kind": "direct", "users": members})
                 }

@@ -62,7 +62,8 @@ object! {
     HeaderLine {
         /// The version of the format: 1.
         version: u32,
-        /// Your name for where the data comes from. The same ids in files of the same source are the same users and rooms.
+        /// Your name for where the data comes from. The same ids in files of the same source are the same users and rooms,
+        /// but a room with a `key` or with `users` is known by these.
         source: SourceId,
         ;
         /// Whether the messages of each room stand in their order. Otherwise they are sorted by `at_ms`.
@@ -91,7 +92,7 @@ object! {
         /// Data of your own.
         custom: Option<Custom>,
         /// What the user may do on a closed server.
-        may: Vec<Permission>,
+        may: Option<Vec<Permission>>,
         /// Whether others do not see what the user has read.
         hides_reading: bool,
         /// Whether only those who share a room find the user.
@@ -126,7 +127,7 @@ object! {
         /// What the other lines call the room.
         id: SourceId,
         ;
-        /// `group` if absent. It never changes.
+        /// Required, unless the room is deleted. It never changes.
         kind: Option<RoomKind>,
         /// The two users of a direct room, or the one user of a chat with oneself.
         users: Vec<SourceId>,
@@ -308,8 +309,8 @@ object! {
     /// A file, at exactly one of `path`, `url` and `media`. Of one at a `path`, the node finds type and sizes itself.
     Attachment {
         ;
-        /// `file` if absent.
-        kind: AttachmentKind,
+        /// If absent, a picture is an `image`, and all else a `file`.
+        kind: Option<AttachmentKind>,
         /// Where it is in the folder `data` beside this file.
         path: Option<String>,
         /// The http or https address at which it stays.
@@ -335,7 +336,7 @@ object! {
 }
 
 /// How a file is shown.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AttachmentKind {
     /// As a picture.
@@ -343,7 +344,6 @@ pub enum AttachmentKind {
     /// As a voice message.
     Voice,
     /// As a download.
-    #[default]
     File,
 }
 

@@ -32,7 +32,7 @@ const PASSWORD_HASH_BYTES_MAX: usize = 256;
 const PLAUSIBLE_MS: std::ops::Range<u64> = 100_000_000_000..100_000_000_000_000;
 
 /// The fields of an object as they are written, without those that are `null`.
-struct WrittenFields<'a>(Vec<(String, &'a RawValue)>);
+struct LineFields<'a>(Vec<(String, &'a RawValue)>);
 
 impl TransferLine {
     /// Reads a line.
@@ -40,7 +40,7 @@ impl TransferLine {
     /// # Errors
     /// What is wrong with it, for people.
     pub fn read(text: &str) -> Result<Self, String> {
-        let WrittenFields(mut fields) = serde_json::from_str(text).map_err(|error| not_an_object(&error))?;
+        let LineFields(mut fields) = serde_json::from_str(text).map_err(|error| not_an_object(&error))?;
         let position =
             fields.iter().position(|(name, _)| name == "type").ok_or("the field `type` is missing")?;
         let (_, kind) = fields.swap_remove(position);
@@ -173,6 +173,9 @@ impl RoomLine {
     }
 
     fn check(&self) -> Result<(), String> {
+        if self.kind.is_none() && !self.deleted {
+            return Err("missing field `kind`; the line of a room is whole in every file, with its `key` and its settings".to_owned());
+        }
         check_time("created_ms", self.created_ms)?;
         check_custom(self.custom.as_ref())?;
         if self.kind == Some(RoomKind::Direct) {
@@ -328,23 +331,26 @@ impl Attachment {
     fn content(&self) -> Content {
         let Self { kind, path, url, media, name, mime, bytes, width, height, duration_ms, waveform } =
             self.clone();
+        // The node makes a file of an upload that is no picture.
+        let may_be_picture = path.is_some() || mime.starts_with("image/");
         let file = path.map(|_| madang_model::id::FileId([0; 16]));
         let media = Media { file, url, media, name, mime, bytes, width, height, duration_ms, waveform };
         match kind {
-            AttachmentKind::Image => Content::Image(media),
-            AttachmentKind::Voice => Content::Voice(media),
-            AttachmentKind::File => Content::File(media),
+            Some(AttachmentKind::Image) => Content::Image(media),
+            Some(AttachmentKind::Voice) => Content::Voice(media),
+            None if may_be_picture => Content::Image(media),
+            Some(AttachmentKind::File) | None => Content::File(media),
         }
     }
 }
 
-impl<'de> Deserialize<'de> for WrittenFields<'de> {
+impl<'de> Deserialize<'de> for LineFields<'de> {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_map(WrittenFields(Vec::new()))
+        from.deserialize_map(LineFields(Vec::new()))
     }
 }
 
-impl<'de> Visitor<'de> for WrittenFields<'de> {
+impl<'de> Visitor<'de> for LineFields<'de> {
     type Value = Self;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -24,7 +24,7 @@ pub use accounts::GUEST_SUSPENSION;
 pub(super) use handler::ImportRequests;
 pub use present::first_words;
 pub use profiles::{DescribedAccount, ImportedBlock};
-pub use steps::{KeptUsers, ListPreferences, RoomList, RoomOutcome, RoomStep, StepBatch};
+pub use steps::{KeptList, KeptUsers, ListPreferences, RoomOutcome, RoomStep, StepBatch};
 pub use wire::{
     AccountForecast, AccountGrant, AddressMatch, ExportedAddress, ImportRequest, ImportedPerson,
     MESSAGES_AT_ONCE_MAX, PEOPLE_AT_ONCE_MAX, PresentHead, PresentLog, PresentMessage, TakenNames,

@@ -14,8 +14,10 @@ use madang_service::service::export::{ExportPage, ExportPosition, ExportScope};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use crate::import::UNFINISHED_EXPORT;
+
 const LINES: &str = "madang.jsonl";
-const UNFINISHED_LINES: &str = "madang.unfinished";
+
 const CHECKPOINT: &str = "madang.checkpoint";
 const NEXT_CHECKPOINT: &str = "madang.checkpoint.new";
 const FILES: &str = "data";
@@ -56,9 +58,14 @@ impl ExportFolder {
     /// Begins an export, or goes on with the one that the folder has.
     pub(super) fn open(path: &Path, scope: &ExportScope, source: String) -> anyhow::Result<Self> {
         ensure!(!path.join(LINES).exists(), "it has a finished export; name another folder");
-        fs::create_dir_all(path.join(FILES))?;
-        let lines = OpenOptions::new().create(true).append(true).open(path.join(UNFINISHED_LINES))?;
+        let is_foreign = !path.join(UNFINISHED_EXPORT).exists()
+            && fs::read_dir(path).is_ok_and(|mut all| all.next().is_some());
+        ensure!(!is_foreign, "it has other files; name a new or an empty folder");
+        fs::create_dir_all(path)?;
+
+        let lines = OpenOptions::new().create(true).append(true).open(path.join(UNFINISHED_EXPORT))?;
         lines.try_lock().map_err(|_| anyhow!("another export is writing into it"))?;
+        fs::create_dir_all(path.join(FILES))?;
         let state = match fs::read(path.join(CHECKPOINT)) {
             Ok(saved) => serde_json::from_slice(&saved)?,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
@@ -94,7 +101,7 @@ impl ExportFolder {
 
     pub(super) fn finish(mut self) -> anyhow::Result<ExportCheckpoint> {
         self.save()?;
-        fs::rename(self.path.join(UNFINISHED_LINES), self.path.join(LINES))?;
+        fs::rename(self.path.join(UNFINISHED_EXPORT), self.path.join(LINES))?;
         fs::remove_file(self.path.join(CHECKPOINT))?;
         File::open(&self.path)?.sync_all()?;
         Ok(self.state)
@@ -103,7 +110,7 @@ impl ExportFolder {
     /// The users whom the lines so far name or mention.
     pub(super) fn named_users(&self) -> anyhow::Result<HashSet<String>> {
         let mut users = HashSet::new();
-        for text in BufReader::new(File::open(self.path.join(UNFINISHED_LINES))?).lines() {
+        for text in BufReader::new(File::open(self.path.join(UNFINISHED_EXPORT))?).lines() {
             let line = TransferLine::read(&text?)
                 .map_err(|why| anyhow!("a line of the export cannot be read: {why}"))?;
             users.extend(line.users().into_iter().map(|user| user.0.clone()));

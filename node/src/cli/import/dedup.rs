@@ -6,7 +6,7 @@ use madang_cluster::Operator;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::AutomaticAuthor;
-use madang_rules::command::{MergedMessage, MessageKey};
+use madang_rules::command::{ImportKey, MergedMessage};
 use madang_service::service::import::{PresentMessage, client};
 
 use super::people::ImportedPeople;
@@ -124,7 +124,7 @@ impl MessageDedup {
         self.counts.messages += 1;
         self.counts.pins += u64::from(is_pinned);
         self.counts.reactions += reactions.len() as u64;
-        let thread = root.map(|(author, cid)| MessageKey::Sent(author, cid));
+        let thread = root.map(|(author, cid)| ImportKey::Sent(author, cid));
         let reply = if is_in_room { thread.clone() } else { None };
         let pin = is_pinned.then(|| (user.clone(), at_ms));
         sent.push(MergedMessage { thread, reply, reactions, pin, ..never_unread(user, cid, at_ms, text) });
@@ -151,6 +151,6 @@ impl MessageDedup {
 
 /// These exports do not say who has read what.
 fn never_unread(user: UserId, cid: Cid, at_ms: u64, text: String) -> MergedMessage {
-    let plain = MergedMessage::plain(MessageKey::Sent(user.clone(), cid), user, at_ms, text);
+    let plain = MergedMessage::plain(ImportKey::Sent(user.clone(), cid), user, at_ms, text);
     MergedMessage { automatic: Some(AutomaticAuthor::Import), ..plain }
 }

@@ -59,7 +59,8 @@ pub(super) async fn run(mut file: OwnFile, args: ImportArgs) -> anyhow::Result<C
 
     let node = destination.as_ref().map(|cluster| &cluster.node);
     let chosen = chosen_accounts(&file, &choices)?;
-    let mut people = ImportedPeople::forecast(node, file.people(), &chosen, choices.taken_names).await?;
+    let people = accounts::people_of(node, &file).await?;
+    let mut people = ImportedPeople::forecast(node, people, &chosen, choices.taken_names).await?;
     let question = people.question_of_taken_names(file.users.keys());
     if let Some(node) = node {
         patiently(async || client::carry_out(node, &ImportRequest::CheckBulk(summary.file_bytes)).await)
@@ -78,7 +79,7 @@ pub(super) async fn run(mut file: OwnFile, args: ImportArgs) -> anyhow::Result<C
     }
 
     people.create(node, &file.users.keys().collect::<BTreeSet<_>>()).await?;
-    let accounts = FileAccounts::of(&file, &people);
+    let accounts = FileAccounts::of(node, &file, &people).await?;
     let mut spooler = RoomSpooler::new(file.header.source.clone(), &accounts)?;
     file.for_each(|line| spooler.line(line))?;
     let (spool, blocks) = spooler.finish()?;

@@ -94,10 +94,7 @@ impl StepWriter<'_> {
             None => self.spool.item(ImportItem::Start(Box::new(self.start(plan)?)))?,
         }
         let new = self.messages(export, index, plan).await?;
-        if room.kind == RoomKind::Direct {
-            return Ok(new);
-        }
-        if changes.is_none() {
+        if changes.is_none() && room.kind != RoomKind::Direct {
             self.admit(room)?;
         }
         self.spool.item(ImportItem::Finish(Box::new(finish(room))))?;

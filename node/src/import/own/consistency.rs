@@ -57,12 +57,12 @@ struct RoomSoFar {
     pins: usize,
 }
 
-/// The last id of a message.
+/// The last id that must have only one meaning.
 #[derive(Default)]
 struct SeenId {
     room_and_id: (String, String),
     number: u64,
-    author_and_time: String,
+    meaning: String,
 }
 
 impl OwnFile {
@@ -79,11 +79,13 @@ impl OwnFile {
         let mut seen = SeenId::default();
         self.sorter.for_each(|entry| match SortedEntry::read(entry)? {
             SortedEntry::Line(number, line) => check.line(line).map_err(|why| bad(number, why)),
-            SortedEntry::MessageId { room, id, number, author_and_time } => {
-                let now = SeenId { room_and_id: (room.to_owned(), id.to_owned()), number, author_and_time: author_and_time.to_owned() };
-                if now.room_and_id == seen.room_and_id && now.author_and_time != seen.author_and_time {
-                    let why = format!("line {} has the id {id:?} too, for another author or time; an id is unique in its room", seen.number);
-                    return Err(bad(number, why));
+            SortedEntry::UniqueId { room, id, number, meaning } => {
+                let now = SeenId { room_and_id: (room.to_owned(), id.to_owned()), number, meaning: meaning.to_owned() };
+                if now.room_and_id == seen.room_and_id && now.meaning != seen.meaning {
+                    let why = match room {
+"" => format!("line {} has {id} too, and they lead to one room here; make one room of the two", seen.number),
+_ => format!("line {} has the id {id:?} too, for another author or time; an id is unique in its room", seen.number), };
+return Err(bad(number, why));
                 }
                 seen = now;
                 Ok(())
@@ -116,7 +118,9 @@ impl LineCheck<'_> {
 
     fn check_room(&self, room: &SourceId) -> Result<RoomKind, String> {
         if *room != self.room.line.id {
-            return Err(format!("no line describes the room {room}; each file needs the lines of its rooms"));
+            return Err(format!(
+                "no line describes the room {room}; each file needs the whole lines of its rooms"
+            ));
         }
         Ok(self.room.line.stored_kind())
     }

@@ -32,8 +32,8 @@ fn known() -> Vec<Value> {
     vec![
         json!({ "type": "user", "id": "a", "subject": "1" }),
         json!({ "type": "user", "id": "b" }),
-        json!({ "type": "room", "id": "r" }),
-        json!({ "type": "room", "id": "keyed", "key": "k" }),
+        json!({ "type": "room", "id": "r", "kind": "group" }),
+        json!({ "type": "room", "id": "keyed", "kind": "group", "key": "k" }),
         json!({ "type": "room", "id": "two", "kind": "direct", "users": ["a"] }),
         json!({ "type": "member", "room": "r", "user": "a", "role": "owner" }),
         said("r", 1, 0),
@@ -59,6 +59,7 @@ fn a_line_that_does_not_fit_the_others_is_named_with_its_cause() {
         (with(member("r"), "role", json!("owner")), r#"owner is "a" already"#),
         (with(member("keyed"), "role", json!("owner")), "has no owner"),
         (with(member("r"), "nickname", json!("n")), "only open rooms"),
+        (json!({ "type": "room", "id": "again", "kind": "direct", "users": ["a"] }), "line 6 has the users"),
         (member("two"), "not among the `users`"),
         (json!({ "type": "ban", "room": "r", "user": "a" }), "owner cannot be banned"),
         (json!({ "type": "user", "id": "c", "subject": 1 }), "line 2 has the same subject"),

@@ -340,8 +340,8 @@ pub enum Role {
 /// The record of something that an import has brought into a room. It outlives it, so that no import brings it back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportedRow {
-    /// The room's newest seq at that time: of a message, its own.
-    pub seq: u64,
+    /// Of a message its seq, and of all else a digest of what the import has said.
+    pub value: u64,
 }
 
 impl Row for ImportedRow {}

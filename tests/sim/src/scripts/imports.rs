@@ -3,7 +3,7 @@
 use madang_cluster::Operator;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, Role, RoomKind};
-use madang_rules::command::{ImportItem, MergedMember, MergedMessage, MessageKey, RoomStart};
+use madang_rules::command::{ImportItem, ImportKey, MergedMember, MergedMessage, RoomStart};
 use madang_service::service::import::{RoomOutcome, RoomStep, StepBatch, client};
 
 /// Makes a group of `user` with the message `old`.
@@ -32,7 +32,7 @@ pub(super) async fn add_old_message(node: &Operator, room: RoomId, user: &UserId
 }
 
 fn old_message(user: &UserId, at_ms: u64) -> ImportItem {
-    let key = MessageKey::Sent(user.clone(), Cid::parse("old").unwrap());
+    let key = ImportKey::Sent(user.clone(), Cid::parse("old").unwrap());
     let plain = MergedMessage::plain(key, user.clone(), at_ms, "old".to_owned());
     ImportItem::Message(Box::new(MergedMessage { automatic: Some(AutomaticAuthor::Import), ..plain }))
 }

@@ -21,6 +21,8 @@ pub(super) struct RandomUse {
     people: Vec<(Person, ClientConnection)>,
     rooms: Vec<UsedRoom>,
     sends: u64,
+    /// An open room that is deleted between two exports.
+    doomed: String,
 }
 
 struct UsedRoom {
@@ -38,7 +40,14 @@ impl RandomUse {
             let connection = person.connect(&url).await.unwrap();
             people.push((person, connection));
         }
-        let mut this = Self { dice: StdRng::seed_from_u64(seed), url, people, rooms: Vec::new(), sends: 0 };
+        let mut this = Self {
+            dice: StdRng::seed_from_u64(seed),
+            url,
+            people,
+            rooms: Vec::new(),
+            sends: 0,
+            doomed: String::new(),
+        };
         this.make_rooms().await;
         this.use_as_product(cluster).await;
         import_what_only_imports_make(cluster, folder);
@@ -77,6 +86,7 @@ impl RandomUse {
         for (who, with) in [(0, "jun"), (2, "bora"), (4, "haru"), (5, "minji")] {
             ids.push(self.create(who, json!({ "kind": "direct", "with": with })).await);
         }
+        self.doomed = self.create(0, json!({ "kind": "open", "title": "doomed" })).await;
         self.rooms = ids.into_iter().map(|id| UsedRoom { id, messages: Vec::new() }).collect();
     }
 
@@ -121,6 +131,7 @@ impl RandomUse {
         .await;
         self.must(0, "set_role", json!({ "room": other, "user": "ara", "role": "owner" })).await;
         self.must(0, "leave", json!({ "room": other })).await;
+        self.must(0, "delete_room", json!({ "room": self.doomed })).await;
         self.must(1, "set_profile", json!({ "display_name": "준" })).await;
     }
 

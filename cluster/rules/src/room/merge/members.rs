@@ -37,14 +37,16 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
             Some(row) if !is_new => row,
             invitation => self.enter(member, invitation)?,
         };
-        if !is_listed {
-            ImportRecord::Member(user).save(self.scope, room, self.context.room_row.last_seq)?;
-        }
+        let standing = (member.role, member.muted, &member.nickname);
+        let has_changed = ImportRecord::Member(user).note(self.scope, room, &standing)?;
         if row.state == MemberState::Invited || member.state == MemberState::Invited {
             return Ok(save_member(self.scope, room, user, &row)?);
         }
         self.move_markers(member, &mut row)?;
         save_member(self.scope, room, user, &row)?;
+        if !is_new && !has_changed {
+            return Ok(());
+        }
         unless_refused(nicknames::import(self.scope, &mut self.context, row, member.nickname.as_ref()))?;
         self.context.user = self.importer;
         if is_new { self.list_mentions(member) } else { self.update_standing(member) }
@@ -247,6 +249,9 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
     pub(super) fn ban(&mut self, user: &UserId, ban: &BanRow) -> Result<(), CommandStop> {
         let room = self.context.room;
         let is_imported = ImportRecord::Ban(user).load(self.scope, room)?.is_some();
+        if is_imported && !ImportRecord::Ban(user).note(self.scope, room, ban)? {
+            return Ok(());
+        }
         match ban_of(self.scope, room, user)? {
             Some(known) if known == *ban || (!is_imported && known.until.holds(self.context.now_ms)) => {
                 return Ok(());
@@ -262,7 +267,8 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
             }
         }
         self.scope.rows.save(table::BAN, (room, user), ban)?;
-        Ok(ImportRecord::Ban(user).save(self.scope, room, self.context.room_row.last_seq)?)
+        ImportRecord::Ban(user).note(self.scope, room, ban)?;
+        Ok(())
     }
 
     /// Removes a member, or ends the watch of somebody else. Returns false for the owner of others.

@@ -1,16 +1,17 @@
-//! The messages of an import. One that is deleted here stays deleted, and an edit here stays until a newer one comes.
+//! The messages of an import. One that is deleted here stays deleted, an edit here stays until a newer one comes, and
+//! pins and reactions that were made here are left alone.
 
 use std::collections::BTreeSet;
 
 use madang_model::id::{Cid, Emoji, UserId};
 use madang_model::row::{
     AutomaticAuthor, Content, EditDetails, EditMark, EditedTo, EventBody, Extra, Forward, Mentions, Pin,
-    SentRow, Switch, table,
+    ReactionRow, SentRow, Switch, table,
 };
 
 use super::records::ImportRecord;
 use super::{RoomMerge, unless_refused};
-use crate::command::{MergedMessage, MessageKey};
+use crate::command::{ImportKey, MergedMessage};
 use crate::command_scope::CommandStop;
 use crate::event::LogChange;
 use crate::room::edits::{self, AcceptedEdit, EDITS_MAX};
@@ -24,20 +25,20 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         self.context.user = &message.user;
         match (self.seq_of(&message.key)?, &message.key) {
             (None, _) => self.add(message),
-            (Some(seq), MessageKey::Id(_)) => self.update(seq, message),
-            (Some(_), MessageKey::Sent(..)) => Ok(()),
+            (Some(seq), ImportKey::Id(_)) => self.update(seq, message),
+            (Some(_), ImportKey::Sent(..)) => Ok(()),
         }
     }
 
     /// The seq of a message that the room has or had.
-    pub(super) fn seq_of(&self, key: &MessageKey) -> Result<Option<u64>, CommandStop> {
+    pub(super) fn seq_of(&self, key: &ImportKey) -> Result<Option<u64>, CommandStop> {
         let room = self.context.room;
         let Some(cid) = key.cid() else { return Ok(None) };
         match key {
-            MessageKey::Sent(user, _) => {
+            ImportKey::Sent(user, _) => {
                 Ok(self.scope.rows.load(table::SENT, (room, user, &cid))?.map(|sent| sent.seq))
             }
-            MessageKey::Id(id) => match ImportRecord::Message(&cid).load(self.scope, room)? {
+            ImportKey::Id(id) => match ImportRecord::Message(&cid).load(self.scope, room)? {
                 None => self.seq_of_own(id),
                 seq => Ok(seq),
             },
@@ -53,22 +54,24 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
             return Ok(None);
         };
         let is_own = event.body.is_message() && event.body.imported_id().is_none();
-        Ok((is_own && id == MessageKey::own_id(seq, event.at_ms)).then_some(seq))
+        Ok((is_own && id == ImportKey::own_id(seq, event.at_ms)).then_some(seq))
     }
 
     /// The seq of a message that another one names, unless retention has removed it.
-    fn referenced(&mut self, key: Option<&MessageKey>) -> Result<Option<u64>, CommandStop> {
+    fn referenced(&mut self, key: Option<&ImportKey>) -> Result<Option<u64>, CommandStop> {
         let Some(key) = key else { return Ok(None) };
         let seq = self.seq_of(key)?;
         self.counts.unknown_messages += u64::from(seq.is_none());
         Ok(seq.filter(|seq| *seq > self.context.room_row.retention.expired.through))
     }
 
-    fn add(&mut self, message: &MergedMessage) -> Result<(), CommandStop> {
+    fn add(&mut self, message: &'a MergedMessage) -> Result<(), CommandStop> {
         let room = self.context.room;
         let Some(cid) = message.key.cid() else { return Ok(()) };
-        if self.scope.rows.has(table::SENT, (room, &message.user, &cid))? {
-            return Ok(());
+        // A recovery rebuilds the record of the send, but not that of the import.
+        if let Some(sent) = self.scope.rows.load(table::SENT, (room, &message.user, &cid))? {
+            ImportRecord::Message(&cid).save(self.scope, room, sent.seq)?;
+            return self.update(sent.seq, message);
         }
         let seq = self.context.room_row.last_seq + 1;
         let at_ms = message.at_ms.min(self.scope.at_ms);
@@ -86,7 +89,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
             (room, &message.user, &cid),
             &SentRow { seq, at_ms, hash: None },
         )?;
-        if let MessageKey::Id(_) = message.key {
+        if let ImportKey::Id(_) = message.key {
             ImportRecord::Message(&cid).save(self.scope, room, seq)?;
         }
         if !message.is_deleted {
@@ -164,6 +167,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         if let Some((user, pinned_ms)) = &message.pin {
             pins::import(self.scope, room, Pin { seq, user: user.clone(), at_ms: *pinned_ms })?;
             pins::sort(self.scope, room)?;
+            ImportRecord::Pin(seq).save(self.scope, room, seq)?;
         }
         if message.edited_ms.is_some() || message.tally.is_some() {
             let mut overlay = message::annotations(self.scope, room, seq)?;
@@ -191,16 +195,25 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         if known.user != message.user {
             return Ok(());
         }
+        let at_ms = known.at_ms;
         self.update_words(*known, message)?;
         self.update_tally(seq, message)?;
         self.update_pin(seq, message)?;
-        self.update_reactions(seq, &message.reactions)
+        self.update_reactions(seq, at_ms, &message.reactions)
     }
 
     fn update_words(&mut self, known: LoggedMessage, message: &MergedMessage) -> Result<(), CommandStop> {
         let custom = message.custom.clone().or_else(|| known.extra.custom.clone());
-        let extra = Extra { mentions: message.mentions.clone(), custom, ..known.extra.clone() };
-        if known.text == message.text && known.extra == extra {
+        let mut extra = Extra { mentions: message.mentions.clone(), custom, ..known.extra.clone() };
+        let mut data = None;
+        if let (Content::Opaque { data: stored, .. }, Content::Opaque { data: new, .. }) =
+            (&mut extra.content, &message.content)
+        {
+            stored.clone_from(new);
+            data = Some(new.clone());
+        }
+        let lacks_text = message.text.is_empty() && !known.text.is_empty() && message.edited_ms.is_none();
+        if lacks_text || (known.text == message.text && known.extra == extra) {
             return Ok(());
         }
         let at_ms = message.edited_ms.unwrap_or(known.at_ms);
@@ -211,7 +224,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         let details = EditDetails { custom: extra.custom.clone(), ..EditDetails::default() };
         let asked = EditedTo {
             text: message.text.clone(),
-            data: None,
+            data,
             mentions: extra.mentions.clone(),
             live: None,
             details: details.if_any(),
@@ -242,22 +255,41 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
     }
 
     fn update_pin(&mut self, seq: u64, message: &'a MergedMessage) -> Result<(), CommandStop> {
-        let Some((user, at_ms)) = &message.pin else {
-            self.context.user = self.importer;
-            return pins::set(self.scope, &mut self.context, seq, Switch::Off, 0).map(drop);
-        };
-        self.context.user = user;
-        unless_refused(pins::set(self.scope, &mut self.context, seq, Switch::On, *at_ms))
+        let (room, record) = (self.context.room, ImportRecord::Pin(seq));
+        match (&message.pin, record.load(self.scope, room)?) {
+            (Some((user, at_ms)), None) => {
+                record.save(self.scope, room, seq)?;
+                self.context.user = user;
+                unless_refused(pins::set(self.scope, &mut self.context, seq, Switch::On, *at_ms))
+            }
+            (None, Some(_)) => {
+                record.remove(self.scope, room);
+                self.context.user = self.importer;
+                pins::set(self.scope, &mut self.context, seq, Switch::Off, 0).map(drop)
+            }
+            (Some(_), Some(_)) | (None, None) => Ok(()),
+        }
     }
 
-    /// The reactions of those who have reacted only here stay.
-    fn update_reactions(&mut self, seq: u64, wanted: &[(Emoji, UserId)]) -> Result<(), CommandStop> {
+    /// An imported reaction is known by its time, which is `at_ms`, that of its message.
+    fn update_reactions(
+        &mut self,
+        seq: u64,
+        at_ms: u64,
+        wanted: &[(Emoji, UserId)],
+    ) -> Result<(), CommandStop> {
         let room = self.context.room;
         let reactors = message::annotations(self.scope, room, seq)?.imported_reactors;
         let mut present = BTreeSet::new();
         for user in &reactors {
             let mine = self.scope.rows.load(table::MY_REACTIONS, (room, user, seq))?.unwrap_or_default();
-            present.extend(mine.emojis.into_iter().map(|emoji| (emoji, user.clone())));
+            for emoji in mine.emojis {
+                if self.scope.rows.load(table::REACTION, (room, seq, &emoji, user))?
+                    == Some(ReactionRow { at_ms })
+                {
+                    present.insert((emoji, user.clone()));
+                }
+            }
         }
         let kept: BTreeSet<(Emoji, UserId)> = wanted.iter().cloned().collect();
         if present == kept {
@@ -268,6 +300,9 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         }
         for (emoji, user) in wanted.iter().filter(|reaction| !present.contains(reaction)) {
             self.react(seq, emoji, user, Switch::On)?;
+            if self.scope.rows.has(table::REACTION, (room, seq, emoji, user))? {
+                self.scope.rows.save(table::REACTION, (room, seq, emoji, user), &ReactionRow { at_ms })?;
+            }
         }
         let users: BTreeSet<UserId> = kept.into_iter().map(|(_, user)| user).collect();
         let mut overlay = message::annotations(self.scope, room, seq)?;
@@ -287,8 +322,8 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
 
 fn extra_of(context: &MemberContext<'_>, seq: u64, message: &MergedMessage, content: Content) -> Extra {
     let imported_id = match &message.key {
-        MessageKey::Id(id) => Some(id.clone()),
-        MessageKey::Sent(..) => None,
+        ImportKey::Id(id) => Some(id.clone()),
+        ImportKey::Sent(..) => None,
     };
     // The original is not known here, so the message stands for it.
     let forward =

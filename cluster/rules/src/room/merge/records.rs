@@ -4,38 +4,60 @@
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{ImportedRow, table};
+use serde::Serialize;
+use sha2::{Digest, Sha256};
 
 use crate::command_scope::CommandScope;
+use crate::room::send::hash_of;
 
 /// What a record is about.
 #[derive(Clone, Copy)]
 pub(super) enum ImportRecord<'a> {
-    /// The room, unless it is a direct one.
     Room,
     /// A message with an id, by its cid.
     Message(&'a Cid),
     Member(&'a UserId),
     Ban(&'a UserId),
+    /// The pin of the message at this seq.
+    Pin(u64),
 }
 
 impl ImportRecord<'_> {
-    /// The seq in the record, if there is one.
+    /// The value of the record, if there is one.
     pub(super) fn load(
         self,
         scope: &CommandScope<'_, '_>,
         room: &RoomId,
     ) -> Result<Option<u64>, StorageError> {
         let row = scope.rows.load(table::IMPORTED, (room, self.name().as_str()))?;
-        Ok(row.map(|row| row.seq))
+        Ok(row.map(|row| row.value))
     }
 
     pub(super) fn save(
         self,
         scope: &mut CommandScope<'_, '_>,
         room: &RoomId,
-        seq: u64,
+        value: u64,
     ) -> Result<(), StorageError> {
-        scope.rows.save(table::IMPORTED, (room, self.name().as_str()), &ImportedRow { seq })
+        scope.rows.save(table::IMPORTED, (room, self.name().as_str()), &ImportedRow { value })
+    }
+
+    /// Remembers what the import says. Returns whether it has said something else before, or nothing: a line that has not
+    /// changed must not undo what people have changed here.
+    pub(super) fn note(
+        self,
+        scope: &mut CommandScope<'_, '_>,
+        room: &RoomId,
+        said: &impl Serialize,
+    ) -> Result<bool, StorageError> {
+        let bytes = rmp_serde::to_vec(said).unwrap_or_default();
+        // It is never 0.
+        let digest = hash_of(Sha256::new().chain_update(bytes)) | 1;
+        if self.load(scope, room)? == Some(digest) {
+            return Ok(false);
+        }
+        self.save(scope, room, digest)?;
+        Ok(true)
     }
 
     pub(super) fn remove(self, scope: &mut CommandScope<'_, '_>, room: &RoomId) {
@@ -49,6 +71,7 @@ impl ImportRecord<'_> {
             Self::Message(cid) => cid.to_string(),
             Self::Member(user) => format!("member-{user}"),
             Self::Ban(user) => format!("ban-{user}"),
+            Self::Pin(seq) => format!("pin-{seq}"),
         }
     }
 }

@@ -1,10 +1,12 @@
 //! Merges by script: what a first run brings, what a later one changes, and what it leaves alone.
 
 use madang_model::id::Emoji;
-use madang_model::row::{BanRow, EventBody, MemberRow, Role, RoomChange, RoomKind, RoomLife, Until, table};
+use madang_model::row::{
+    BanRow, Content, EventBody, MemberRow, Role, RoomChange, RoomKind, RoomLife, Switch, Until, table,
+};
 
 use crate::command::{
-    ImportItem, ImportOp, MergeCounts, MergedMember, MergedMessage, MessageKey, MessageOp, ModerationOp,
+    ImportItem, ImportKey, ImportOp, MergeCounts, MergedMember, MergedMessage, MessageOp, ModerationOp,
     ReadPoint, Refusal, Reply, RoomFinish, RoomOp, RoomStart, StampedBy,
 };
 use crate::room::test_room::{ROOM, TestRoom, send, user};
@@ -12,8 +14,8 @@ use crate::room::test_room::{ROOM, TestRoom, send, user};
 /// Long after everything that is imported.
 const NOW: u64 = 1_700_000_000_000;
 
-fn key(id: &str) -> MessageKey {
-    MessageKey::Id(id.to_owned())
+fn key(id: &str) -> ImportKey {
+    ImportKey::Id(id.to_owned())
 }
 
 fn said(who: &str, id: &str, at_ms: u64) -> MergedMessage {
@@ -146,6 +148,16 @@ fn what_people_have_done_here_stays() {
     let mut room = TestRoom::merged(first_run());
     room.ok("owner", RoomOp::Message(MessageOp::DeleteCounted { target: 2 }));
     room.ok("owner", RoomOp::Kick(user("ara")));
+    room.ok("owner", RoomOp::Message(MessageOp::Pin { target: 3, to: Switch::On }));
+    let reacted = MergedMessage {
+        reactions: vec![(Emoji::parse("x").unwrap(), user("jun"))],
+        ..said("owner", "c", 30)
+    };
+    room.merge(vec![message(reacted)]);
+    room.ok(
+        "jun",
+        RoomOp::Message(MessageOp::React { target: 4, emoji: Emoji::parse("y").unwrap(), to: Switch::On }),
+    );
     let ban = ModerationOp::Ban {
         target: user("spam"),
         until: Until::FOREVER,
@@ -162,6 +174,8 @@ fn what_people_have_done_here_stays() {
     ]);
     assert_eq!(room.merge(again).kept_out, 2);
     assert_eq!(room.text_at(2), None);
+    assert!(room.overlay(3).pinned_ms.is_some());
+    assert_eq!(Vec::from_iter(room.overlay(4).reactions.iter().map(|kind| kind.emoji.to_string())), ["y"]);
     assert_eq!(["ara", "spam", "guest"].map(|who| room.role(who)), [None, None, Some(Role::Member)]);
 }
 
@@ -203,7 +217,7 @@ fn an_old_id_is_no_cid_and_a_message_of_this_room_does_not_come_back_twice() {
     let mut room = TestRoom::merged(first_run());
     let Reply::Sent { seq, at_ms, .. } = room.ok("owner", send("a", "here")) else { panic!() };
     assert_eq!(seq, 5);
-    assert_eq!(room.merge(vec![message(said("owner", &MessageKey::own_id(seq, at_ms), at_ms))]).added, 0);
+    assert_eq!(room.merge(vec![message(said("owner", &ImportKey::own_id(seq, at_ms), at_ms))]).added, 0);
     assert_eq!(room.text_at(seq).as_deref(), Some("here"));
 }
 
@@ -218,4 +232,63 @@ fn a_mention_is_unread_for_a_member_who_comes_after_it() {
     room.merge(vec![ImportItem::Member(Box::new(jun))]);
     let row: MemberRow = room.load(table::MEMBER, (&ROOM, &user("haru"))).unwrap();
     assert_eq!(row.mentions, [4]);
+}
+
+#[test]
+fn a_deletion_needs_no_kind_and_takes_the_id_of_a_room_that_was_never_here() {
+    let mut open = TestRoom::merged(vec![start(RoomKind::Open), finish(RoomKind::Open)]);
+    assert_eq!(open.merge(vec![ImportItem::Delete]).rooms, 0);
+    for room in [open, TestRoom::merged(vec![ImportItem::Delete])] {
+        assert_eq!(room.room_row().life, RoomLife::Deleted);
+    }
+}
+
+#[test]
+fn a_direct_room_without_member_lines_is_read_only_by_its_first_import() {
+    let ImportItem::Start(group) = start(RoomKind::Direct) else { panic!() };
+    let start = ImportItem::Start(Box::new(RoomStart { pair: Some((user("jun"), user("owner"))), ..*group }));
+    let assumed = ImportItem::Member(Box::new(MergedMember {
+        is_assumed: true,
+        ..MergedMember::plain(user("jun"), Role::Member)
+    }));
+    let run = |id, at_ms| {
+        vec![start.clone(), message(said("owner", id, at_ms)), assumed.clone(), finish(RoomKind::Direct)]
+    };
+    let mut room = TestRoom::merged(run("a", 10));
+    assert_eq!(room.unread("jun"), 0);
+    room.merge(run("b", 20));
+    assert_eq!(room.unread("jun"), 1);
+}
+
+#[test]
+fn encrypted_data_is_edited_too() {
+    let opaque = |data: &str| MergedMessage {
+        content: Content::Opaque { scheme: "s".into(), data: data.into(), file: None },
+        ..said("owner", "a", 10)
+    };
+    let mut room = TestRoom::merged(vec![start(RoomKind::Group), message(opaque("AAAA"))]);
+    assert_eq!(room.merge(vec![message(opaque("BBBB"))]).edited, 1);
+    assert!(
+        matches!(room.entry(2).body, EventBody::Message { extra: Some(extra), .. } if extra.content == opaque("BBBB").content)
+    );
+}
+
+#[test]
+fn a_line_that_has_not_changed_undoes_no_moderation() {
+    let ban = BanRow { by: user("owner"), at_ms: 1, until: Until::FOREVER, reason: String::new() };
+    let lines = [first_run(), vec![ImportItem::Ban(user("spam"), Some(ban))]].concat();
+    let mut room = TestRoom::merged(lines.clone());
+    room.ok("owner", RoomOp::SetRole(user("jun"), Role::Member));
+    let mute = ModerationOp::Mute { target: user("ara"), until: Until::FOREVER, for_ms: None };
+    for op in [mute, ModerationOp::Unban(user("spam")), ModerationOp::Archive] {
+        room.ok("owner", RoomOp::Moderation(op));
+    }
+    let before = room.base.0.clone();
+    room.merge(lines);
+    let changed =
+        room.base.0.iter().filter(|(key, row)| key.0 != table::id::SHARD && before.get(*key) != Some(*row));
+    assert_eq!(changed.count(), 0);
+
+    room.merge(vec![member("jun", Role::Moderator, None, None)]);
+    assert_eq!(room.role("jun"), Some(Role::Moderator));
 }

@@ -12,11 +12,11 @@ use madang_protocol::transfer::{
     Attachment, AttachmentKind, ForwardedFrom, MessageLine, OpaqueData, PollWithResult, ReactionUsers,
     SourceId, TRANSFER_REACTIONS_MAX, TransferLine,
 };
-use madang_rules::command::MessageKey;
+use madang_rules::command::ImportKey;
 use madang_rules::event::RoomEvent;
 
 use super::rooms::ExportedRoomRows;
-use super::wire::RoomPart;
+use super::wire::ExportedPart;
 use super::{PageWriter, id_of, person};
 use crate::service::ServiceError;
 
@@ -34,7 +34,7 @@ struct MessageCounters {
 /// The id that a message has in every export.
 pub(super) fn message_id(event: &RoomEvent) -> SourceId {
     let imported = event.row.body.imported_id().map(str::to_owned);
-    SourceId(imported.unwrap_or_else(|| MessageKey::own_id(event.seq, event.row.at_ms)))
+    SourceId(imported.unwrap_or_else(|| ImportKey::own_id(event.seq, event.row.at_ms)))
 }
 
 impl ExportedRoomRows<'_> {
@@ -63,7 +63,7 @@ impl PageWriter<'_> {
         &mut self,
         room: &ExportedRoomRows<'_>,
         after: u64,
-    ) -> Result<RoomPart, ServiceError> {
+    ) -> Result<ExportedPart, ServiceError> {
         let after = after.max(room.head.retention.expired.through);
         let page =
             room.reader.events(&room.id, LogPage::After(after), EVENTS_AT_ONCE, EVENT_BYTES_AT_ONCE).await?;
@@ -81,12 +81,12 @@ impl PageWriter<'_> {
             }
             before = MessageCounters::of(&event.row);
             if self.is_full() {
-                return Ok(RoomPart::Messages { after: event.seq });
+                return Ok(ExportedPart::Messages { after: event.seq });
             }
         }
         match page.events.last() {
-            Some(last) if page.more => Ok(RoomPart::Messages { after: last.seq }),
-            _ => Ok(RoomPart::Members { after: None }),
+            Some(last) if page.more => Ok(ExportedPart::Messages { after: last.seq }),
+            _ => Ok(ExportedPart::Members { after: None }),
         }
     }
 
@@ -184,7 +184,7 @@ impl PageWriter<'_> {
     ) -> Result<Option<Attachment>, ServiceError> {
         let Media { place, name, mime, bytes, width, height, duration_ms, waveform } = media.clone();
         let mut attachment = Attachment {
-            kind,
+            kind: Some(kind),
             name,
             mime,
             bytes,

@@ -105,7 +105,9 @@ impl PageWriter<'_> {
 
     /// A subject of an issuer that the cluster no longer has could be somebody else's at the present one.
     fn add_identity(&self, line: &mut UserLine, link: AccountIdentityRow) {
-        line.may = Permission::ALL.into_iter().filter(|may| link.permits.contains(&may.stored())).collect();
+        let may: Vec<_> =
+            Permission::ALL.into_iter().filter(|may| link.permits.contains(&may.stored())).collect();
+        line.may = (link.subject.is_some() || !may.is_empty()).then_some(may);
         let Some(subject) = link.subject else { return };
         let options = &self.service.0.options;
         if link.identity == VouchedIdentity::id_of(&options.import_issuer, &subject) {

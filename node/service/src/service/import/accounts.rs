@@ -141,10 +141,7 @@ impl Service {
     }
 
     /// Gives those who have a subject the identity of their tokens.
-    pub(super) fn with_issuer(
-        &self,
-        mut people: Vec<ImportedPerson>,
-    ) -> Result<Vec<ImportedPerson>, ServiceError> {
+    fn with_issuer(&self, mut people: Vec<ImportedPerson>) -> Result<Vec<ImportedPerson>, ServiceError> {
         let issuer = self.0.options.import_issuer.clone();
         for person in &mut people {
             let Some(subject) = &person.subject else { continue };

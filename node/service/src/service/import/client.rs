@@ -140,6 +140,14 @@ pub async fn note_addresses(node: &Operator, people: Vec<ExportedAddress>) -> Re
     ask(node, &ImportRequest::NoteAddresses(people)).await.map(drop)
 }
 
+/// Those of these accounts that were deleted with all that they had written.
+pub async fn erased(node: &Operator, users: Vec<UserId>) -> Result<Vec<UserId>, ClusterError> {
+    match ask(node, &ImportRequest::Erased(users)).await? {
+        ImportAnswer::People(erased) => Ok(erased),
+        other => Err(odd(&other)),
+    }
+}
+
 /// How many pins a room has.
 pub async fn pins(node: &Operator, room: RoomId) -> Result<u64, ClusterError> {
     carry_out(node, &ImportRequest::Pins(room)).await

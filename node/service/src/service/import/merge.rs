@@ -6,12 +6,12 @@ use madang_model::id::{Cid, FileId, RoomId, UserId};
 use madang_model::row::{MemberState, Role, RoomLife};
 use madang_protocol::rows::switch;
 use madang_rules::command::{
-    AccountOp, ImportItem, ImportOp, MergeCounts, MergedMember, MergedMessage, MessageKey, NotificationOp,
-    Op, Refusal, Reply, RoomOp,
+    AccountOp, ImportItem, ImportKey, ImportOp, MergeCounts, MergedMember, MergedMessage, NotificationOp, Op,
+    Refusal, Reply, RoomOp,
 };
 
 use super::operator;
-use super::steps::{KeptUsers, ListPreferences, RoomList, RoomOutcome, RoomStep, StepBatch};
+use super::steps::{KeptList, KeptUsers, ListPreferences, RoomOutcome, RoomStep, StepBatch};
 use super::wire::ImportAnswer;
 use crate::service::command_line::refusal;
 use crate::service::crowds::nicknames;
@@ -118,7 +118,7 @@ impl BatchRun<'_> {
     /// A message that is never updated may be longer than a message may be here. Its first part has all but the text.
     fn push_in_parts(&mut self, message: &MergedMessage) -> Result<(), ServiceError> {
         let limit = self.service.text_bytes_max();
-        let MessageKey::Sent(user, cid) = &message.key else {
+        let ImportKey::Sent(user, cid) = &message.key else {
             return Err(ServiceError::TooLarge { what: "the text of a message", limit: limit as u64 });
         };
         for (number, text) in parts(&message.text, limit).enumerate() {
@@ -127,7 +127,7 @@ impl BatchRun<'_> {
                 let cid = Cid::parse(&format!("{cid}.{number}"))
                     .map_err(|error| ServiceError::BadRequest { what: error.to_string() })?;
                 let plain = MergedMessage::plain(
-                    MessageKey::Sent(user.clone(), cid),
+                    ImportKey::Sent(user.clone(), cid),
                     part.user,
                     part.at_ms,
                     part.text,
@@ -236,16 +236,16 @@ impl BatchRun<'_> {
         let reader = readers.of_room(&room).await?;
         loop {
             let mut page = match list {
-                RoomList::Members => keys(reader.members(&room, "", after.as_ref(), USERS_AT_ONCE).await?),
-                RoomList::Bans => keys(reader.bans(&room, after.as_ref(), USERS_AT_ONCE).await?),
+                KeptList::Members => keys(reader.members(&room, "", after.as_ref(), USERS_AT_ONCE).await?),
+                KeptList::Bans => keys(reader.bans(&room, after.as_ref(), USERS_AT_ONCE).await?),
             };
             page.retain(|user| through.as_ref().is_none_or(|through| user <= through));
             let Some(last) = page.last() else { return Ok(()) };
             after = Some(last.clone());
             page.retain(|user| users.binary_search(user).is_err());
             self.items.extend(page.into_iter().map(|user| match list {
-                RoomList::Members => ImportItem::Departure(user),
-                RoomList::Bans => ImportItem::Ban(user, None),
+                KeptList::Members => ImportItem::Departure(user),
+                KeptList::Bans => ImportItem::Ban(user, None),
             }));
             self.flush().await?;
         }

@@ -11,7 +11,7 @@ use super::accounts::{ACCOUNTS_AT_ONCE, derived};
 use super::operator;
 use super::wire::{AccountGrant, ImportAnswer, ImportedPerson};
 use crate::service::command_line::refusal;
-use crate::service::{Service, ServiceError, search_names};
+use crate::service::{Service, ServiceError, VouchedIdentity, search_names};
 
 /// An account as it is elsewhere. It is a part of `wire`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,8 +20,8 @@ pub struct DescribedAccount {
     pub person: ImportedPerson,
     pub display_name: Option<String>,
     pub custom: Option<CustomData>,
-    /// Sorted.
-    pub permits: Vec<UserPermit>,
+    /// Sorted. `None`: they stay as they are.
+    pub permits: Option<Vec<UserPermit>>,
     pub reading: ReadPrivacy,
     pub findable: Findable,
     pub mail: Option<String>,
@@ -69,10 +69,31 @@ impl Service {
         Ok(ImportAnswer::Refusals(refusals.into_iter().flatten().collect()))
     }
 
-    async fn describe_account(&self, mut details: DescribedAccount) -> Result<(), ServiceError> {
-        let Some(person) = self.with_issuer(vec![details.person.clone()])?.pop() else { return Ok(()) };
-        details.person = person;
-        let Some(user) = self.identity_name(&details.person.identity).await? else { return Ok(()) };
+    /// The account that an import has made for somebody, or that a subject leads to. From then on the id alone leads to it.
+    async fn described_user(&self, person: &ImportedPerson) -> Result<Option<UserId>, ServiceError> {
+        if let Some(user) = self.identity_name(&person.identity).await? {
+            return Ok(Some(user));
+        }
+        let Some(subject) = &person.subject else { return Ok(None) };
+        match self.identity_name(&VouchedIdentity::id_of(&self.0.options.import_issuer, subject)).await? {
+            Some(user) => self.assign(&person.identity, user).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    /// Those of these accounts that were deleted with all that they had written.
+    pub(super) async fn erased_among(&self, users: Vec<UserId>) -> Result<ImportAnswer, ServiceError> {
+        let (readers, mut erased) = (self.readers(), Vec::new());
+        for user in users {
+            if readers.of_user(&user).await?.is_erased(&user).await? {
+                erased.push(user);
+            }
+        }
+        Ok(ImportAnswer::People(erased))
+    }
+
+    async fn describe_account(&self, details: DescribedAccount) -> Result<(), ServiceError> {
+        let Some(user) = self.described_user(&details.person).await? else { return Ok(()) };
         let row = self.readers().of_user(&user).await?.user(&user).await?;
         let Some(row) = row.filter(|row| !row.is_deleted()) else { return Ok(()) };
         if details.is_deleted {
@@ -109,7 +130,8 @@ impl Service {
         }
         let link = self.readers().of_user(user).await?.account_identity(user).await?;
         let custom = details.custom.clone().filter(|custom| row.custom.as_ref() != Some(custom));
-        let permits = link.filter(|link| link.permits != details.permits).map(|_| details.permits.clone());
+        let permits =
+            details.permits.clone().filter(|permits| link.is_some_and(|link| link.permits != *permits));
         if custom.is_some() || permits.is_some() {
             self.change_profile(user, AccountOp::Server(ServerAccountOp::CompleteUser { custom, permits }))
                 .await?;
@@ -137,13 +159,24 @@ impl Service {
         if let Some(address) = details.mail {
             self.grant_to_account(user, AccountGrant::Mail(details.person.identity, address)).await?;
         }
-        if let Some(subject) = details.openid_subject {
-            let issuer = self.0.options.openid_issuer.clone();
+        let options = &self.0.options;
+        for (subject, issuer, setting) in [
+            (details.person.subject, &options.import_issuer, "jwt.issuer"),
+            (details.openid_subject, &options.openid_issuer, "openid.issuer"),
+        ] {
+            let Some(subject) = subject else { continue };
             if issuer.is_empty() {
-                let what = "it has an `openid_subject`: set `openid.issuer`, and import again".to_owned();
-                return Err(ServiceError::BadRequest { what });
+                return Err(ServiceError::BadRequest {
+                    what: format!("it has a subject: set `{setting}`, and import again"),
+                });
             }
-            self.grant_to_account(user, AccountGrant::Subject { issuer, subject, replaces: false }).await?;
+            if self.subject_of(user).await?.as_ref() != Some(&subject) {
+                self.grant_to_account(
+                    user,
+                    AccountGrant::Subject { issuer: issuer.clone(), subject, replaces: false },
+                )
+                .await?;
+            }
         }
         let Some(new_hash) = details.password_hash else { return Ok(()) };
         if row.password_hash != NO_PASSWORD || self.readers().logs_in_elsewhere(user, row).await? {

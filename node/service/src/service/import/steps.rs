@@ -42,7 +42,7 @@ pub enum RoomStep {
 /// All users who stay in a range of one of a room's lists.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeptUsers {
-    pub list: RoomList,
+    pub list: KeptList,
     /// The range begins after this user.
     pub after: Option<UserId>,
     /// It ends with this one; `None`: with the list.
@@ -53,7 +53,7 @@ pub struct KeptUsers {
 
 /// A list of users that a room has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RoomList {
+pub enum KeptList {
     #[serde(rename = "1")]
     Members,
     #[serde(rename = "2")]

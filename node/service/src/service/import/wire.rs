@@ -106,6 +106,9 @@ pub enum ImportRequest {
     /// How long the text of a message may be.
     #[serde(rename = "22")]
     TextBytesMax,
+    /// Which of these accounts were erased.
+    #[serde(rename = "23")]
+    Erased(Vec<UserId>),
 }
 
 /// The mail address of somebody in an export.

@@ -1,6 +1,6 @@
 //! The accounts of a file's users, and their blocks.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use madang_cluster::Operator;
 use madang_model::id::UserId;
@@ -8,7 +8,8 @@ use madang_model::row::{Findable, ReadPrivacy, Until};
 use madang_protocol::server::Permission;
 use madang_protocol::transfer::{SourceId, UserLine};
 use madang_service::service::import::{
-    DescribedAccount, ImportRequest, ImportedBlock, PEOPLE_AT_ONCE_MAX, client,
+    AccountForecast, DescribedAccount, ImportRequest, ImportedBlock, ImportedPerson, PEOPLE_AT_ONCE_MAX,
+    client,
 };
 
 use crate::cli::import::people::{AccountSource, ImportedPeople, PlannedPerson, request};
@@ -16,7 +17,7 @@ use crate::cli::import::spool::RecordFile;
 use crate::cli::operator::stopped;
 use crate::cli::patience::patiently;
 use crate::cli::progress::CommandProgress;
-use crate::import::OwnFile;
+use crate::import::{ExportedPerson, OwnFile};
 
 /// The account of each user, by its id in the file.
 pub(super) struct FileAccounts(HashMap<String, FileAccount>);
@@ -32,7 +33,16 @@ pub(super) struct FileAccount {
 }
 
 impl FileAccounts {
-    pub(super) fn of(file: &OwnFile, people: &ImportedPeople) -> Self {
+    pub(super) async fn of(node: &Operator, file: &OwnFile, people: &ImportedPeople) -> anyhow::Result<Self> {
+        let deleted = people.0.values().filter(|planned| planned.source == AccountSource::Deleted);
+        let deleted: Vec<UserId> = deleted.map(|planned| planned.account.clone()).collect();
+        let mut erased = HashSet::new();
+        for users in deleted.chunks(PEOPLE_AT_ONCE_MAX) {
+            erased.extend(
+                patiently(async || client::erased(node, users.to_vec()).await).await.map_err(stopped)?,
+            );
+        }
+
         let mut accounts = HashMap::new();
         for (id, planned) in &people.0 {
             let Some((_, line)) = file.users.get(id) else { continue };
@@ -42,11 +52,11 @@ impl FileAccounts {
                 display_name: planned.person.display_name.clone(),
                 reading: reading(line),
                 is_deleted: is_deleted_here || line.deleted,
-                is_forgotten: is_deleted_here && !line.deleted,
+                is_forgotten: (is_deleted_here && !line.deleted) || erased.contains(&planned.account),
             };
             accounts.insert(id.clone(), account);
         }
-        Self(accounts)
+        Ok(Self(accounts))
     }
 
     pub(super) fn get(&self, id: &SourceId) -> Option<&FileAccount> {
@@ -61,6 +71,27 @@ impl FileAccounts {
     pub(super) fn author(&self, id: &SourceId) -> Option<UserId> {
         self.get(id).filter(|account| !account.is_forgotten).map(|account| account.user.clone())
     }
+}
+
+/// The users of the file. One whose id has an account already keeps it, wherever the subject leads.
+pub(super) async fn people_of(
+    node: Option<&Operator>,
+    file: &OwnFile,
+) -> anyhow::Result<BTreeMap<String, ExportedPerson>> {
+    let mut people = file.people();
+    let Some(node) = node else { return Ok(people) };
+    let mut with_subjects: Vec<_> = people.values_mut().filter(|person| person.subject.is_some()).collect();
+    for page in with_subjects.chunks_mut(PEOPLE_AT_ONCE_MAX) {
+        let by_id: Vec<_> =
+            page.iter().map(|person| ImportedPerson { subject: None, ..request(person, None) }).collect();
+        let found = patiently(async || client::forecast(node, by_id.clone()).await).await?;
+        for (person, found) in page.iter_mut().zip(found) {
+            if let AccountForecast::Has(_) | AccountForecast::Deleted(_) = found {
+                person.subject = None;
+            }
+        }
+    }
+    Ok(people)
 }
 
 /// Brings the accounts up to date. Returns what the cluster has refused.
@@ -100,14 +131,15 @@ async fn ask(node: &Operator, request: ImportRequest) -> anyhow::Result<Vec<Stri
 
 fn details(line: &UserLine, planned: &PlannedPerson) -> DescribedAccount {
     DescribedAccount {
-        person: request(&planned.person, None),
+        person: ImportedPerson {
+            subject: line.subject.as_ref().map(|subject| subject.0.clone()),
+            ..request(&planned.person, None)
+        },
         display_name: line.stored_name(),
         custom: line.custom.clone().map(Into::into),
-        permits: Permission::ALL
-            .into_iter()
-            .filter(|may| line.may.contains(may))
-            .map(Permission::stored)
-            .collect(),
+        permits: line.may.as_ref().map(|given| {
+            Permission::ALL.into_iter().filter(|may| given.contains(may)).map(Permission::stored).collect()
+        }),
         reading: reading(line),
         findable: if line.hides_from_search { Findable::No } else { Findable::Yes },
         mail: line.mail.clone(),

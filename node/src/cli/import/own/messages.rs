@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use madang_model::id::{Emoji, LinkId, UserId};
 use madang_model::row::{AutomaticAuthor, Content, Everybody, Mentions};
 use madang_protocol::transfer::{MessageLine, SourceId};
-use madang_rules::command::{MergedMessage, MessageKey};
+use madang_rules::command::{ImportKey, MergedMessage};
 
 use super::accounts::FileAccounts;
 use crate::import::{ExportedFile, one_line};
 
-pub(super) fn key_of(id: &SourceId) -> MessageKey {
-    MessageKey::Id(id.0.clone())
+pub(super) fn key_of(id: &SourceId) -> ImportKey {
+    ImportKey::Id(id.0.clone())
 }
 
 /// `None`: its author is forgotten.

@@ -22,6 +22,8 @@ pub(super) struct OwnReport<'a> {
     file: &'a mut OwnFile,
     counts: MergeCounts,
     rooms_deleted_here: u64,
+    deletions_without_room: u64,
+    deleted_rooms: u64,
     refusals: Vec<String>,
     refused: usize,
 }
@@ -59,7 +61,15 @@ impl<'a> OwnReport<'a> {
     pub(super) fn new(file: &'a mut OwnFile, mut refusals: Vec<String>) -> Self {
         let refused = refusals.len();
         refusals.truncate(NAMED_MAX);
-        Self { file, counts: MergeCounts::default(), rooms_deleted_here: 0, refusals, refused }
+        Self {
+            file,
+            counts: MergeCounts::default(),
+            rooms_deleted_here: 0,
+            deletions_without_room: 0,
+            deleted_rooms: 0,
+            refusals,
+            refused,
+        }
     }
 
     pub(super) fn text(&self) -> String {
@@ -68,9 +78,14 @@ impl<'a> OwnReport<'a> {
             (counted(rooms, "new room", "new rooms"), counted(added, "new message", "new messages"));
         let mut text = format!("Imported: {rooms}, {added}, {edited} edited, {deleted} deleted.\n");
         for (count, what) in [
+            (self.deleted_rooms, "Rooms that are now deleted"),
             (unknown_messages, "Replies and read markers that name a message which their room does not have"),
             (kept_out, "Members who stay out, since they have left or were removed or banned"),
             (self.rooms_deleted_here, "Rooms that are left out, since they were deleted here"),
+            (
+                self.deletions_without_room,
+                "Deleted rooms that were not here (the line of a room with a `key` needs it)",
+            ),
             (self.refused as u64, "Refused"),
         ] {
             if count > 0 {
@@ -96,7 +111,9 @@ impl RoomSource for OwnReport<'_> {
 
     fn done(&mut self, room: &SpooledRoom, outcome: RoomOutcome) {
         match outcome {
-            RoomOutcome::Merged(_) | RoomOutcome::Gone if room.is_deleted => {}
+            RoomOutcome::Merged(counts) if room.is_deleted && counts.rooms == 0 => self.deleted_rooms += 1,
+            RoomOutcome::Merged(counts) if room.is_deleted => self.deletions_without_room += counts.rooms,
+            RoomOutcome::Gone if room.is_deleted => {}
             RoomOutcome::Merged(counts) => self.counts += counts,
             RoomOutcome::Gone => self.rooms_deleted_here += 1,
             RoomOutcome::Refused(why) => {

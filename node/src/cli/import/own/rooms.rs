@@ -17,11 +17,11 @@ use madang_protocol::transfer::{
     BanLine, BlockLine, MemberLine, MemberPresence, MessageLine, RoomLine, SourceId, TransferLine,
 };
 use madang_rules::command::{
-    ImportItem, MergedMember, MergedThread, MessageKey, ReadPoint, RoomFinish, RoomStart,
+    ImportItem, ImportKey, MergedMember, MergedThread, ReadPoint, RoomFinish, RoomStart,
 };
 use madang_rules::direct_room::direct_room;
 use madang_rules::room::{UNREAD_MENTIONS_MAX, keyed_room};
-use madang_service::service::import::{ImportedBlock, KeptUsers, ListPreferences, RoomList, RoomStep};
+use madang_service::service::import::{ImportedBlock, KeptList, KeptUsers, ListPreferences, RoomStep};
 
 use super::accounts::{FileAccounts, until};
 use super::messages::{self, key_of};
@@ -48,7 +48,7 @@ struct RoomLines {
     members: BTreeMap<UserId, MemberLine>,
     bans: BTreeMap<UserId, Option<BanRow>>,
     /// The newest messages that mention each member.
-    mentions: HashMap<UserId, VecDeque<MessageKey>>,
+    mentions: HashMap<UserId, VecDeque<ImportKey>>,
     is_started: bool,
 }
 
@@ -167,9 +167,6 @@ impl<'a> RoomSpooler<'a> {
             created_ms: line.created_ms.unwrap_or(first_ms),
             server: Some(server).filter(|server| *server != ServerRoomRow::default()),
         })))?;
-        if line.deleted {
-            return Ok(());
-        }
         if let Some((user, line)) = owner {
             self.spool.step(RoomStep::Owner(Box::new(self.merged_member(room, user, line))))?;
         }
@@ -186,13 +183,13 @@ impl<'a> RoomSpooler<'a> {
             self.spool.item(ImportItem::Ban(user.clone(), ban.clone()))?;
         }
         if room.line.complete && room.line.stored_kind() != RoomKind::Direct {
-            self.keep_only(RoomList::Members, staying.into_iter().map(|(user, _)| user.clone()).collect())?;
-            self.keep_only(RoomList::Bans, room.bans.keys().cloned().collect())?;
+            self.keep_only(KeptList::Members, staying.into_iter().map(|(user, _)| user.clone()).collect())?;
+            self.keep_only(KeptList::Bans, room.bans.keys().cloned().collect())?;
         }
         Ok(())
     }
 
-    fn keep_only(&mut self, list: RoomList, all: Vec<UserId>) -> io::Result<()> {
+    fn keep_only(&mut self, list: KeptList, all: Vec<UserId>) -> io::Result<()> {
         let (mut after, mut rest) = (None, all.as_slice());
         while let Some((users, behind)) = rest.split_at_checked(KEPT_AT_ONCE) {
             let through = users.last().cloned();
@@ -209,14 +206,12 @@ impl<'a> RoomSpooler<'a> {
 
     /// Writes what comes after the messages.
     fn end(&mut self, mut room: RoomLines) -> anyhow::Result<()> {
-        self.start(&mut room, u64::MAX)?;
-        let line = &room.line;
-        if line.deleted {
+        if room.line.deleted {
             self.spool.item(ImportItem::Delete)?;
         } else {
+            self.start(&mut room, u64::MAX)?;
             self.members(&room)?;
-        }
-        if !line.deleted && line.stored_kind() != RoomKind::Direct {
+            let line = &room.line;
             self.spool.item(ImportItem::Finish(Box::new(RoomFinish {
                 kind: line.stored_kind(),
                 life: if line.archived { RoomLife::Archived } else { RoomLife::Live },
@@ -226,6 +221,7 @@ impl<'a> RoomSpooler<'a> {
                 is_update: true,
             })))?;
         }
+        let line = &room.line;
         let spooled = SpooledRoom {
             id: self.id_of(line),
             name: line.id.to_string(),
@@ -244,9 +240,14 @@ impl<'a> RoomSpooler<'a> {
             self.spool.item(ImportItem::Member(Box::new(self.merged_member(room, user, line))))?;
             self.spool.step(RoomStep::Preferences(user.clone(), preferences(line)))?;
         }
-        for user in room.line.users.iter().filter_map(|id| self.accounts.user(id)) {
-            if !room.members.contains_key(&user) {
-                self.spool.item(ImportItem::Member(Box::new(MergedMember::plain(user, Role::Member))))?;
+        for account in room.line.users.iter().filter_map(|id| self.accounts.get(id)) {
+            if !room.members.contains_key(&account.user) {
+                let plain = MergedMember::plain(account.user.clone(), Role::Member);
+                self.spool.item(ImportItem::Member(Box::new(MergedMember {
+                    reading: account.reading,
+                    is_assumed: true,
+                    ..plain
+                })))?;
             }
         }
         Ok(())
