@@ -12,34 +12,34 @@ use madang_supervision::{TaskGuard, TaskSupervisor};
 use ractor::{Actor, ActorRef, SpawnErr};
 use tokio::task::JoinHandle;
 
-use crate::audience::Audiences;
-use crate::cluster_port::ClusterPort;
-use crate::connected_devices::Devices;
-use crate::counters::ActorCounters;
-use crate::crowd::{CrowdSum, Crowds};
-use crate::followed::Followed;
-use crate::frame_encoder::FrameEncoder;
-use crate::hot_rooms::{HotRoomBoard, HotRoomReporter};
-use crate::hub::Hubs;
-use crate::live_parts::LivePartRelay;
+use crate::feed::cache_validity::CacheValidity;
+use crate::feed::connected_devices::Devices;
+use crate::feed::dispatcher::EventDispatchers;
+use crate::feed::newest_events::TailBudget;
+use crate::feed::session_ends::SessionEnds;
 use crate::metrics::ActorMeter;
-use crate::newest_events::TailBudget;
-use crate::notice_relay::NoticeRelay;
-use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
-use crate::profile_changes::ProfileChanges;
-use crate::rooms::{RoomActors, RoomsForPeers};
-use crate::session_ends::SessionEnds;
-use crate::shedder;
+use crate::room::crowd::{CrowdSum, Crowds};
+use crate::room::handle::{RoomActors, RoomsForPeers};
+use crate::room::hot_rooms::{HotRoomBoard, HotRoomReporter};
+use crate::runtime::cluster_port::ClusterPort;
+use crate::runtime::counters::ActorCounters;
+use crate::runtime::options::{ActorOptions, OnOff};
+use crate::session::frame_encoder::FrameEncoder;
+use crate::session::hub::Hubs;
+use crate::session::shedder;
+use crate::session::views::RoomViewer;
+use crate::signals::live_parts::LivePartRelay;
+use crate::signals::notice_relay::NoticeRelay;
+use crate::signals::profile_changes::ProfileChanges;
+use crate::signals::typing::TypingRelay;
 use crate::supervisor::{Supervisor, SupervisorArguments, SupervisorMessage};
-use crate::typing::TypingRelay;
-use crate::views::RoomViewer;
 
 /// All actors of one node.
 ///
 /// ```text
-/// let audiences = Audiences::new(cluster.clone());
-/// let hubs = Hubs::new(hub_options, Some(Arc::new(audiences.clone())));
+/// let dispatchers = EventDispatchers::new(cluster.clone());
+/// let hubs = Hubs::new(hub_options, Some(Arc::new(dispatchers.clone())));
 /// let actors = Actors::start(ActorParts { … }, options).await?;
 /// ```
 pub struct Actors {
@@ -47,7 +47,7 @@ pub struct Actors {
     presence: PresenceHandle,
     devices: Devices,
     session_ends: Arc<SessionEnds>,
-    followed: Followed,
+    validity: CacheValidity,
     live_parts: LivePartRelay,
     crowds: Crowds,
     _crowd_reports: TaskGuard,
@@ -65,10 +65,10 @@ pub struct Actors {
 pub struct ActorParts {
     /// The cluster.
     pub cluster: Arc<dyn ClusterPort>,
-    /// The fan-out hubs. Their [`Interest`](crate::hub::Interest) must be the audiences below.
+    /// The fan-out hubs. Their [`Interest`](crate::session::hub::Interest) must be the dispatchers below.
     pub hubs: Hubs,
     /// Which hubs listen to which rooms.
-    pub audiences: Audiences,
+    pub dispatchers: EventDispatchers,
     /// Encodes frames for clients.
     pub encoder: Arc<dyn FrameEncoder>,
     /// Shows rooms to those who enter them.
@@ -95,19 +95,19 @@ impl Actors {
     }
 
     async fn begin(parts: ActorParts, options: ActorOptions) -> Result<Self, ActorsError> {
-        let ActorParts { cluster, hubs, audiences, encoder, viewer } = parts;
+        let ActorParts { cluster, hubs, dispatchers, encoder, viewer } = parts;
         let (options, supervisor) = (Arc::new(options), cluster.supervisor().clone());
         hubs.write_with(encoder.clone());
         hubs.supervise_by(supervisor.clone());
         let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
-        let presence = start_presence(&cluster, (&audiences, &hubs, &encoder), &connected_users, &options)?;
+        let presence = start_presence(&cluster, (&dispatchers, &hubs, &encoder), &connected_users, &options)?;
         let devices = Devices::new(cluster.clone(), connected_users.clone());
-        let (leases, followed) = (audiences.session_leases(), audiences.followed().clone());
+        let (leases, validity) = (dispatchers.session_leases(), dispatchers.cache_validity().clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, leases, &options);
-        let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
+        let typing = TypingRelay::new(cluster.clone(), dispatchers.clone(), hubs.clone(), encoder.clone());
         let live_parts =
-            LivePartRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
-        let profiles = ProfileChanges::start(&cluster, &audiences, &hubs, &encoder);
+            LivePartRelay::new(cluster.clone(), dispatchers.clone(), hubs.clone(), encoder.clone());
+        let profiles = ProfileChanges::start(&cluster, &dispatchers, &hubs, &encoder);
         let rooms = RoomActors::new(&cluster, &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let crowds = Crowds::new();
@@ -129,7 +129,7 @@ impl Actors {
         let arguments = SupervisorArguments {
             cluster,
             rooms: rooms.clone(),
-            audiences,
+            dispatchers,
             hubs,
             encoder,
             viewer,
@@ -149,7 +149,7 @@ impl Actors {
             presence,
             devices,
             session_ends,
-            followed,
+            validity,
             live_parts,
             crowds,
             _crowd_reports: crowd_reports,
@@ -189,8 +189,8 @@ impl Actors {
     }
 
     /// What a gateway's cache may rely on.
-    pub fn followed(&self) -> &Followed {
-        &self.followed
+    pub fn cache_validity(&self) -> &CacheValidity {
+        &self.validity
     }
 
     /// Brings the parts of live messages to listeners.
@@ -237,15 +237,15 @@ fn watch_root(supervisor: &TaskSupervisor, root: ActorRef<SupervisorMessage>) ->
 
 fn start_presence(
     cluster: &Arc<dyn ClusterPort>,
-    (audiences, hubs, encoder): (&Audiences, &Hubs, &Arc<dyn FrameEncoder>),
+    (dispatchers, hubs, encoder): (&EventDispatchers, &Hubs, &Arc<dyn FrameEncoder>),
     connected_users: &ConnectedUsers,
     options: &ActorOptions,
 ) -> io::Result<PresenceHandle> {
     if options.presence.switch == OnOff::Off {
         return Ok(PresenceHandle::off(connected_users.clone()));
     }
-    let audiences = audiences.clone();
-    let has_listeners = Arc::new(move |room: &RoomId| audiences.is_heard(room));
+    let dispatchers = dispatchers.clone();
+    let has_listeners = Arc::new(move |room: &RoomId| dispatchers.is_heard(room));
     let announcer = Announcer { has_listeners, hubs: hubs.clone(), encoder: encoder.clone() };
     PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)
 }

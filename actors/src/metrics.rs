@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use madang_supervision::TaskSupervisor;
 
-use crate::counters::ActorCounters;
-use crate::hot_rooms::{BoardSummary, HotRoomBoard};
-use crate::hub::Hubs;
-use crate::newest_events::TailBudget;
+use crate::feed::newest_events::TailBudget;
 use crate::presence::ConnectedUsers;
+use crate::room::hot_rooms::{BoardSummary, HotRoomBoard};
+use crate::runtime::counters::ActorCounters;
+use crate::session::hub::Hubs;
 
 /// A snapshot. Fields that say "now" are gauges; all others count since the node started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -35,7 +35,7 @@ pub struct ActorMetrics {
     pub users_online: usize,
     /// Bytes of frames on their way to sessions now, counted once for each hub.
     pub fan_out_bytes: usize,
-    /// How often a shard's feed skipped because an audience was too slow.
+    /// How often a shard's feed skipped because a dispatcher was too slow.
     pub feed_skips: u64,
     /// Pages of the log that were read to heal gaps in the events for sessions.
     pub heal_reads: u64,
@@ -68,7 +68,7 @@ impl ActorMeter {
             page_reads: read(&self.counters.page_reads),
             sessions: self.connected_users.connections(),
             users_online: self.connected_users.users(),
-            fan_out_bytes: self.hubs.all().iter().map(crate::hub::HubRef::backlog_bytes).sum(),
+            fan_out_bytes: self.hubs.all().iter().map(crate::session::hub::HubRef::backlog_bytes).sum(),
             feed_skips: read(&self.counters.feed_skips),
             heal_reads: read(&self.counters.heal_reads),
             restarts: self.supervisor.failures(),

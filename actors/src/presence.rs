@@ -5,7 +5,7 @@
 //! Nodes report their connected users to the homes, and the homes post on every node's *board* what others
 //! may see. Between two nodes this is one stream of bounded portions in each direction, for all shards
 //! (`node_exchange`). Reads are answered from the board. For pushes, the home looks up who sees a change, and sends
-//! it to their nodes (`announcer`). A gateway has no boards, and gets only these changes (`boardless`).
+//! it to their nodes (`announcer`). A gateway has no boards, and gets only these changes (`queues`).
 //!
 //! Nobody goes offline because a home moves. The boards keep what the old home posted until the new one is
 //! *settled*: every reachable node has reported, and the grace period has passed. The users of an unreachable
@@ -22,28 +22,28 @@
 //! With presence switched off, only `connected_users` exists: no thread, no task, no message.
 //!
 //! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
-//! (what a home knows), `machine` (the decisions for one user), `board` (what the homes post). Between nodes:
-//! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `boardless`. The
+//! (what a home knows), `machine` (the decisions for one user), `table` (what the homes post). Between nodes:
+//! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `queues`. The
 //! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcements`, `listeners`, `announcer`.
 
 pub(crate) mod handle_state;
-pub use crate::views::{Attention, Availability, VisiblePresence};
+pub use crate::session::views::{Attention, Availability, VisiblePresence};
 
 mod connected_users;
 pub(crate) use connected_users::ConnectedUsers;
 
-mod board;
 mod home;
 mod machine;
+mod table;
 
 mod observed;
 mod outgoing_updates;
 mod wire;
 
-mod boardless;
 mod homes;
 mod node_exchange;
 mod peer_requests;
+mod queues;
 mod shared_state;
 
 mod actor;
@@ -57,15 +57,15 @@ mod pending_notices;
 pub(crate) use announcer::Announcer;
 
 #[cfg(test)]
-mod board_tests;
-#[cfg(test)]
-mod boardless_tests;
-#[cfg(test)]
 mod home_tests;
 #[cfg(test)]
 mod machine_tests;
 #[cfg(test)]
+mod queues_tests;
+#[cfg(test)]
 mod split_tests;
+#[cfg(test)]
+mod table_tests;
 #[cfg(test)]
 mod tests;
 
@@ -77,9 +77,9 @@ use madang_cluster::ServiceId;
 use madang_model::id::{SessionId, ShardId, UserId};
 use parking_lot::Mutex;
 
-use crate::cluster_port::ClusterPort;
-use crate::options::{OnOff, PresenceOptions};
 use crate::presence::handle_state::PresenceShared;
+use crate::runtime::cluster_port::ClusterPort;
+use crate::runtime::options::{OnOff, PresenceOptions};
 use actor::start_registry;
 use connected_users::PresenceChanged;
 use listeners::ListenersForPeers;

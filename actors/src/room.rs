@@ -1,12 +1,24 @@
-//! The owner of one room: admits or refuses commands, caches the newest events, and sums up the crowd.
+//! A command's way down: from the [`handle`] of this node's rooms through the shard's `router` to the room's `actor`, which
+//! runs on the shard's leader and submits the command to raft.
 //!
-//! It holds soft state only. The replicated state machine decides on order, membership and permissions. A
-//! failed owner is started again, and only rate limits are lost with it.
+//! The room's actor admits or refuses commands ([`rate_limit`]), measures the room's `heat` ([`hot_rooms`]), caches the newest
+//! events, and sums up the [`crowd`]. It holds soft state only. The replicated state machine decides on order, membership and
+//! permissions. A failed actor is started again, and only rate limits are lost with it.
 //!
-//! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room),
-//! `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted and what is read),
-//! `large_sends`, `plain_words`, `display_names`, `actor`. The rate limits are those of
-//! [`crate::admission`], and the cache is [`crate::newest_events`].
+//! Reading order of the actor: `mailbox`, `typing_rate`, `heat_report` (the load of the room), `shared_reads` (older pages,
+//! each read once for all who wait for it), `machine` (what is admitted and what is read), `large_sends`, `plain_words`,
+//! `display_names`, `actor`.
+
+pub mod handle;
+
+mod commands_in_flight;
+
+pub(crate) mod router;
+
+pub mod crowd;
+mod heat;
+pub mod hot_rooms;
+pub mod rate_limit;
 
 mod mailbox;
 pub(crate) use mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
@@ -24,7 +36,9 @@ mod plain_words;
 mod display_names;
 
 mod actor;
-pub(crate) use actor::{Owner, OwnerArguments, ShardContext};
+pub(crate) use actor::{RoomActor, RoomActorArguments, ShardContext};
 
+#[cfg(test)]
+mod heat_tests;
 #[cfg(test)]
 mod machine_tests;

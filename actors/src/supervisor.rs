@@ -1,4 +1,4 @@
-//! The supervisor, the root of this node's actors: starts a router and an audience for each shard, and
+//! The supervisor, the root of this node's actors: starts a router and a dispatcher for each shard, and
 //! restarts them after a failure, with a delay that grows with each failure. What has no mailbox is a task of
 //! [`madang_supervision`], which counts the failures of both.
 

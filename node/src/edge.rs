@@ -70,4 +70,4 @@ mod session;
 mod unread_output;
 mod websocket_io;
 
-pub use madang_actors::outbound::{Close, Outbound, Pushed, frame};
+pub use madang_actors::session::outbound::{Close, Outbound, Pushed, frame};

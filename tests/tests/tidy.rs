@@ -56,12 +56,19 @@ const CLUSTER_MODULES: &str = "
     error jobs options replication reads peers clock router remote_reads leader_tasks backup integrity placement
     membership node_parts operators peer_requests start cluster lib";
 
-/// The same for the actors.
-const ACTOR_MODULES: &str = "
-    error options wire counters reply restartable_ref commands_in_flight cluster_port linked_tasks
-    feed_subscription notice_relay admission crowd heat shed hot_rooms views feed_position frame_encoder outbound
-    session_lease newest_events followed hub shedder presence connected_devices session_ends audience typing live_parts room
-    profile_changes shard_router rooms supervisor metrics actors lib";
+/// The same for the actors, and within their folders.
+const ACTOR_MODULES: [(&str, &str); 6] = [
+    ("", "runtime session presence feed signals room supervisor metrics actors lib"),
+    ("runtime/", "error options wire counters reply restartable_ref cluster_port linked_tasks"),
+    ("session/", "shed views feed_position frame_encoder outbound lease hub shedder"),
+    ("feed/", "subscription newest_events cache_validity connected_devices session_ends dispatcher"),
+    ("signals/", "notice_relay typing live_parts profile_changes"),
+    (
+        "room/",
+        "rate_limit crowd heat hot_rooms mailbox shared_reads heat_report typing_rate machine large_sends plain_words
+        display_names actor router commands_in_flight handle",
+    ),
+];
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "
@@ -120,13 +127,13 @@ const UNSUPERVISED: &[(&str, usize)] = &[
     ("node/service/src/notifications/notifier/actor.rs", 3),
     ("node/service/src/service/accounts/last_seen.rs", 1),
     ("node/service/src/service/gateway_cache.rs", 1),
-    ("actors/src/audience/actor.rs", 3),
+    ("actors/src/feed/dispatcher/actor.rs", 3),
     ("actors/src/presence/homes.rs", 1),
     ("actors/src/presence/shared_state.rs", 1),
     ("actors/src/room/actor.rs", 3),
     ("actors/src/room/display_names.rs", 1),
-    ("actors/src/rooms/crowd_reports.rs", 1),
-    ("actors/src/shard_router/actor.rs", 1),
+    ("actors/src/room/handle/crowd_reports.rs", 1),
+    ("actors/src/room/router/actor.rs", 1),
     ("cluster/link/src/accept.rs", 1),
     ("cluster/link/src/links.rs", 1),
     ("cluster/link/src/relay.rs", 1),
@@ -227,7 +234,9 @@ fn in_the_node_only_the_page_the_start_and_the_commands_name_http() {
 #[test]
 fn modules_use_only_those_below_them() {
     check_order("cluster/src/", CLUSTER_MODULES, &[]);
-    check_order("actors/src/", ACTOR_MODULES, &[]);
+    for (folder, order) in ACTOR_MODULES {
+        check_order(&format!("actors/src/{folder}"), order, &[]);
+    }
     check_order("node/service/src/", SERVICE_MODULES, &[]);
     check_order("node/src/", NODE_MODULES, &NODE_LOOPS);
 }
@@ -252,6 +261,8 @@ fn the_folders_of_notifications_use_only_those_after_them() {
 fn check_order(dir: &str, order: &str, loops: &[(&str, &str)]) {
     let mut broken = Vec::new();
     let height = |module: &str| order.split_whitespace().position(|known| known == module);
+    let folder = dir.split_once("src/").unwrap().1;
+    let prefix = format!("crate::{}", folder.replace('/', "::"));
     for (path, text) in files(dir, ".rs") {
         let module = path.trim_start_matches(dir).split(['/', '.']).next().unwrap();
         if is_test(&path) {
@@ -259,7 +270,7 @@ fn check_order(dir: &str, order: &str, loops: &[(&str, &str)]) {
         }
         for line in text.lines() {
             let code = line.split("//").next().unwrap_or_default();
-            for used in code.split("crate::").skip(1) {
+            for used in code.split(&prefix).skip(1) {
                 let used = used.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap();
                 if used != module && height(used) >= height(module) && !loops.contains(&(module, used)) {
                     broken.push(format!("{path} uses {used}, which stands above {module}"));

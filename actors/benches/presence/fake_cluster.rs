@@ -7,11 +7,11 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::cluster_port::{
+use madang_actors::runtime::cluster_port::{
     ClusterPort, EndedSessions, Observers, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog,
     TypingPermission,
 };
-use madang_actors::views::{RoomView, RoomViewer, Unreadable};
+use madang_actors::session::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
     ClusterError, CommandAnswer, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage,
     OnAnswer, PeerService, ServiceId,

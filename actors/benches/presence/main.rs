@@ -15,17 +15,17 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_actors::audience::Audiences;
-use madang_actors::cluster_port::ClusterPort;
-use madang_actors::feed_position::Positions;
-use madang_actors::hub::{HubOptions, Hubs};
-use madang_actors::live_parts::LivePart;
-use madang_actors::options::{ActorOptions, OnOff, PresenceOptions};
-use madang_actors::outbound::{Outbound, frame};
+use madang_actors::feed::dispatcher::EventDispatchers;
 use madang_actors::presence::{Availability, VisiblePresence};
-use madang_actors::shed::{ShedClass, ShedLevel};
-use madang_actors::typing::Typing;
-use madang_actors::views::{PageNotification, RoomView, WatchEnd};
+use madang_actors::runtime::cluster_port::ClusterPort;
+use madang_actors::runtime::options::{ActorOptions, OnOff, PresenceOptions};
+use madang_actors::session::feed_position::Positions;
+use madang_actors::session::hub::{HubOptions, Hubs};
+use madang_actors::session::outbound::{Outbound, frame};
+use madang_actors::session::shed::{ShedClass, ShedLevel};
+use madang_actors::session::views::{PageNotification, RoomView, WatchEnd};
+use madang_actors::signals::live_parts::LivePart;
+use madang_actors::signals::typing::Typing;
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
@@ -35,7 +35,7 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use fake_cluster::BenchCluster;
-use madang_actors::crowd::Signals;
+use madang_actors::session::views::Signals;
 
 const PEOPLE: usize = 10_000;
 const ROOMS_EACH: usize = 5;
@@ -200,13 +200,13 @@ fn rooms_of(number: usize) -> Vec<RoomId> {
 }
 
 async fn start(cluster: Arc<BenchCluster>, switch: OnOff, here: impl Iterator<Item = usize>) -> Node {
-    let audiences = Audiences::new(cluster.clone() as Arc<dyn ClusterPort>);
-    let hubs = Hubs::new(HubOptions::default(), Some(Arc::new(audiences.clone())));
+    let dispatchers = EventDispatchers::new(cluster.clone() as Arc<dyn ClusterPort>);
+    let hubs = Hubs::new(HubOptions::default(), Some(Arc::new(dispatchers.clone())));
     let presence = PresenceOptions { switch, grace_ms: GRACE_MS, ..PresenceOptions::default() };
     let parts = ActorParts {
         cluster: cluster.clone(),
         hubs: hubs.clone(),
-        audiences,
+        dispatchers,
         encoder: Arc::new(Lines),
         viewer: cluster.clone(),
     };

@@ -12,7 +12,7 @@ use madang_model::row::{PresenceRow, Visibility};
 use super::machine::{AbsenceKind, HomeView, PresenceEffect, PresenceMachine};
 use super::mailbox::{CheckPresence, CheckReason, Idle, ToEntry};
 use super::shared_state::PresenceCore;
-use crate::views::{Availability, VisiblePresence};
+use crate::session::views::{Availability, VisiblePresence};
 
 /// Starts an entry for each user who has a pending change and whose home is this node. An idle user needs no
 /// entry, because a new one continues from what was announced last. Only the registry sends messages to

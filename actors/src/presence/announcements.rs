@@ -10,7 +10,7 @@ use std::time::Duration;
 use madang_model::id::UserId;
 use tokio::time::Instant;
 
-use crate::views::VisiblePresence;
+use crate::session::views::VisiblePresence;
 
 /// For how long a change is repeated after a fault.
 const RECENT_FOR: Duration = Duration::from_secs(10);
@@ -119,8 +119,8 @@ impl Announcements {
 mod tests {
     use super::AnnouncedBy::{Board, Home};
     use super::*;
-    use crate::fake_cluster::user;
-    use crate::views::Availability::{self, Idle, Online};
+    use crate::session::views::Availability::{self, Idle, Online};
+    use crate::tests::fake_cluster::user;
 
     #[derive(Clone, Copy)]
     enum Step {

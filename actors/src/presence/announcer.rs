@@ -14,12 +14,12 @@ use madang_model::row::MemberState;
 use super::observed::{ChangeKind, ObservedChange};
 use super::shared_state::PresenceCore;
 use super::wire::{ListenerQuery, ListenerResponse};
-use crate::cluster_port::Observers;
-use crate::frame_encoder::FrameEncoder;
-use crate::hub::{Hubs, Notice, NoticeTopic};
-use crate::options::OnOff;
-use crate::shed::ShedClass;
-use crate::views::{Availability, VisiblePresence};
+use crate::runtime::cluster_port::Observers;
+use crate::runtime::options::OnOff;
+use crate::session::frame_encoder::FrameEncoder;
+use crate::session::hub::{Hubs, Notice, NoticeTopic};
+use crate::session::shed::ShedClass;
+use crate::session::views::{Availability, VisiblePresence};
 
 /// Users whose lists are read at the same time. Rows of replicas on this node are ready at once.
 const LOOKS_AT_ONCE: usize = 16;

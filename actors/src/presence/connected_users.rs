@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use madang_model::id::{SessionId, UserId};
 use parking_lot::Mutex;
 
-use crate::views::Attention;
+use crate::session::views::Attention;
 
 /// The number of parts, each with its own lock, so that threads rarely wait for each other.
 const PARTS: usize = 16;
@@ -237,7 +237,7 @@ impl UserSessions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fake_cluster::user;
+    use crate::tests::fake_cluster::user;
 
     const PHONE: SessionId = SessionId([1; 16]);
     const LAPTOP: SessionId = SessionId([2; 16]);

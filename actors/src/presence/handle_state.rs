@@ -12,7 +12,7 @@ use crate::presence::machine::{AbsenceKind, HomeView};
 use crate::presence::mailbox::{CheckPresence, CheckReason};
 use crate::presence::shared_state::PresenceCore;
 use crate::presence::thread::PresenceThread;
-use crate::views::VisiblePresence;
+use crate::session::views::VisiblePresence;
 
 pub(crate) struct PresenceShared {
     pub(crate) core: Arc<PresenceCore>,

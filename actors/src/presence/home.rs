@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use madang_model::id::UserId;
 
 use super::machine::HomeView;
-use crate::views::Attention;
+use crate::session::views::Attention;
 
 /// Who reports that a user is connected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

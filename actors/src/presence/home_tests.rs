@@ -5,8 +5,8 @@ use proptest::prelude::*;
 
 use super::home::{ConnectionReport, Lease, LeaseEnd, PresenceHome, SightingSource};
 use super::machine::HomeView;
-use crate::fake_cluster::user;
-use crate::views::Attention;
+use crate::session::views::Attention;
+use crate::tests::fake_cluster::user;
 
 const ACTIVE: Option<Attention> = Some(Attention::Active);
 const AWAY: Option<Attention> = Some(Attention::Away);

@@ -11,15 +11,15 @@ use madang_supervision::TaskGuard;
 use tokio::sync::watch;
 
 use super::announcements::AnnouncedBy;
-use super::board::{AcceptedHome, NotTheHome, PresenceBoard};
 use super::connected_users::PresenceChanged;
 use super::handle_state::PresenceShared;
 use super::home::{Lease, LeaseEnd, PresenceHome, SightingSource};
 use super::machine::AbsenceKind;
 use super::mailbox::CheckReason;
 use super::outgoing_updates::Topic;
+use super::table::{AcceptedHome, NotTheHome, PresenceTable};
 use super::wire::{PresenceUpdate, Refused};
-use crate::views::{Attention, VisiblePresence};
+use crate::session::views::{Attention, VisiblePresence};
 
 /// The delay before an extended lease is checked again.
 const LOOK_AGAIN: Duration = Duration::from_millis(200);
@@ -296,7 +296,7 @@ impl PresenceShared {
         &self,
         id: ShardId,
         announced_by: AnnouncedBy,
-        post: impl FnOnce(&mut PresenceBoard) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
+        post: impl FnOnce(&mut PresenceTable) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
     ) -> Vec<Refused> {
         let Some(shard) = self.core.shard(id) else { return vec![Refused::NotTheHome(id)] };
         let is_closed = shard.board.lock().is_closed();

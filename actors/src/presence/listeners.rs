@@ -15,7 +15,7 @@ use madang_model::row::Feature;
 
 use super::shared_state::PresenceCore;
 use super::wire::{ListenerQuery, ListenerResponse};
-use crate::wire;
+use crate::runtime::wire;
 
 /// Queries in one request.
 const QUERIES_MAX: usize = 10_000;

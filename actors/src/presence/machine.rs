@@ -1,6 +1,6 @@
 //! Decides one user's state from the connections to all nodes. A short absence is ignored. Pure.
 
-use crate::views::{Attention, Availability};
+use crate::session::views::{Attention, Availability};
 
 /// What the entry does next.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::machine::{AbsenceKind, HomeView, PresenceEffect, PresenceMachine};
-use crate::views::{Attention, Availability};
+use crate::session::views::{Attention, Availability};
 
 const ACTIVE: HomeView = HomeView::Here(Attention::Active);
 const AWAY: HomeView = HomeView::Here(Attention::Away);

@@ -16,8 +16,8 @@ use super::observed::ObservedChange;
 use super::outgoing_updates::{NextUpdate, OutgoingUpdates, PresenceChange, Topic, USERS_AT_ONCE};
 use super::shared_state::PresenceCore;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
-use crate::views::VisiblePresence;
-use crate::wire;
+use crate::runtime::wire;
+use crate::session::views::VisiblePresence;
 
 /// The delay after a node has refused an update or could not be reached.
 const RETRY: Duration = Duration::from_millis(200);

@@ -6,7 +6,7 @@ use madang_cluster::FeedTopic;
 use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 
-use crate::views::VisiblePresence;
+use crate::session::views::VisiblePresence;
 
 /// The weight of a change without its rooms and users, which weigh 1 each.
 const BASE_WEIGHT: usize = 10;
@@ -145,8 +145,8 @@ fn weight_of(changes: &[ObservedChange]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fake_cluster::user;
-    use crate::views::Availability::{self, Idle, Offline, Online};
+    use crate::session::views::Availability::{self, Idle, Offline, Online};
+    use crate::tests::fake_cluster::user;
 
     fn shown(state: Availability) -> VisiblePresence {
         VisiblePresence { state, ..VisiblePresence::default() }

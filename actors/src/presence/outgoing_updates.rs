@@ -8,7 +8,7 @@ use std::sync::Arc;
 use madang_model::id::{ShardId, UserId};
 
 use super::observed::{ObservedChange, ObservedQueue};
-use crate::views::VisiblePresence;
+use crate::session::views::VisiblePresence;
 
 /// Users in one message.
 pub(super) const USERS_AT_ONCE: usize = 1_000;
@@ -302,7 +302,7 @@ impl TopicState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fake_cluster::user;
+    use crate::tests::fake_cluster::user;
 
     const HERE: Topic = Topic::Connected(ShardId(1));
     const POSTED: Topic = Topic::Posted(ShardId(2));

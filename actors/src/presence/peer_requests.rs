@@ -11,7 +11,7 @@ use madang_model::id::UserId;
 use super::handle_state::PresenceShared;
 use super::shared_state::PresenceCore;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
-use crate::wire;
+use crate::runtime::wire;
 
 /// Handles messages of other nodes. The reference is weak, because the cluster holds this handler and
 /// presence holds the cluster.

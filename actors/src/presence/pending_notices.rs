@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::observed::ChangeKind;
-use crate::views::VisiblePresence;
+use crate::session::views::VisiblePresence;
 
 /// Pending notices about blocks at most.
 const BLOCKS_MAX: usize = 1_000;

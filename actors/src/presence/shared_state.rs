@@ -16,8 +16,6 @@ use madang_rules::slots::SlotMap;
 use parking_lot::{Mutex, RecursiveRwLock, RecursiveRwLockReadGuard};
 
 use super::announcements::{AnnouncedBy, Announcements};
-use super::board::{AcceptedHome, PresenceBoard};
-use super::boardless::BoardlessChanges;
 use super::connected_users::{ConnectedUsers, PresenceChanged};
 use super::home::{PresenceHome, SightingSource};
 use super::machine::HomeView;
@@ -25,9 +23,11 @@ use super::node_exchange::Exchange;
 use super::observed::ChangeKind;
 use super::outgoing_updates::Topic;
 use super::pending_notices::PendingNotices;
-use crate::cluster_port::ClusterPort;
-use crate::options::{OnOff, PresenceOptions};
-use crate::views::{Attention, Availability, VisiblePresence};
+use super::queues::PresenceQueues;
+use super::table::{AcceptedHome, PresenceTable};
+use crate::runtime::cluster_port::ClusterPort;
+use crate::runtime::options::{OnOff, PresenceOptions};
+use crate::session::views::{Attention, Availability, VisiblePresence};
 
 /// How often a reader checks whether a board is complete.
 const LOOK_AGAIN: Duration = Duration::from_millis(20);
@@ -44,7 +44,7 @@ pub(crate) struct PresenceCore {
     pub(super) exchange: Exchange,
     /// What the boards have for the listeners here.
     pub(super) pending_notices: PendingNotices,
-    pub(super) boardless: BoardlessChanges,
+    pub(super) boardless: PresenceQueues,
     /// Locked before the pending notices.
     pub(super) announcements: Mutex<Announcements>,
     /// The map by which users are in `shards`. It follows the cluster's.
@@ -59,7 +59,7 @@ pub(super) struct PresenceShard {
     /// The shard's home, if it is on this node.
     pub(super) home: Mutex<Option<PresenceHome>>,
     /// What the shard's homes have posted.
-    pub(super) board: Mutex<PresenceBoard>,
+    pub(super) board: Mutex<PresenceTable>,
 }
 
 impl PresenceCore {
@@ -80,7 +80,7 @@ impl PresenceCore {
             to_contacts: Mutex::new(options.to_contacts),
             exchange: Exchange::default(),
             pending_notices: PendingNotices::default(),
-            boardless: BoardlessChanges::default(),
+            boardless: PresenceQueues::default(),
             announcements: Mutex::default(),
             slots: RecursiveRwLock::new(slots),
             shards,

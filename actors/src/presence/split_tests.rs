@@ -12,10 +12,10 @@ use tokio::sync::watch::Sender;
 
 use super::tests::{Node, PHONE, ROOM, hand_over, hears, state, watch};
 use super::wire::{PresenceUpdate, Refused};
-use crate::cluster_port::{ClusterPort, PeerNodes};
-use crate::fake_cluster::{FakeCluster, LIMIT, user};
-use crate::test_node::{Listener, TestNode, options, run};
-use crate::views::{Attention, Availability, VisiblePresence};
+use crate::runtime::cluster_port::{ClusterPort, PeerNodes};
+use crate::session::views::{Attention, Availability, VisiblePresence};
+use crate::tests::fake_cluster::{FakeCluster, LIMIT, user};
+use crate::tests::test_node::{Listener, TestNode, options, run};
 
 const PARENT: ShardId = ShardId(0);
 const CHILD: ShardId = ShardId(1);

@@ -8,11 +8,11 @@ use madang_model::row::{Feature, MemberState, Status, Visibility};
 use madang_rules::command::{PresenceOp, StatusChange};
 use madang_test_support::wait_until;
 
-use crate::cluster_port::Observers;
-use crate::fake_cluster::{FakeCluster, LIMIT, user};
-use crate::options::{ActorOptions, OnOff, PresenceOptions};
-use crate::test_node::{Listener, TestNode, options, run};
-use crate::views::{Attention, Availability};
+use crate::runtime::cluster_port::Observers;
+use crate::runtime::options::{ActorOptions, OnOff, PresenceOptions};
+use crate::session::views::{Attention, Availability};
+use crate::tests::fake_cluster::{FakeCluster, LIMIT, user};
+use crate::tests::test_node::{Listener, TestNode, options, run};
 
 pub(super) const ROOM: RoomId = RoomId([1; 16]);
 pub(super) const PHONE: SessionId = SessionId([1; 16]);

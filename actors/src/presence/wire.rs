@@ -5,7 +5,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::observed::ObservedChange;
-use crate::views::{Attention, VisiblePresence};
+use crate::session::views::{Attention, VisiblePresence};
 
 /// From one node to another. A message is acknowledged before the next one is sent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,10 +114,10 @@ mod tests {
     use madang_model::row::Status;
 
     use super::*;
-    use crate::fake_cluster::user;
     use crate::presence::observed::ChangeKind;
-    use crate::views::Availability;
-    use crate::wire::{check, read};
+    use crate::runtime::wire::{check, read};
+    use crate::session::views::Availability;
+    use crate::tests::fake_cluster::user;
 
     #[test]
     fn news_between_nodes_never_change() {

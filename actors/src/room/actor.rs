@@ -18,25 +18,25 @@ use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
 use super::plain_words::PlainWordsCheck;
 use super::shared_reads::PageKey;
 use super::typing_rate::TypingReach;
-use crate::cluster_port::{ClusterPort, TypingPermission};
-use crate::counters::ActorCounters;
-use crate::crowd::{CrowdMachine, CrowdReport, CrowdSum, SUM_EVERY};
-use crate::error::ActorError;
-use crate::heat::RequestKind;
-use crate::hot_rooms::HotRoomBoard;
-use crate::newest_events::{PageRequest, TailBudget};
-use crate::notice_relay::NoticeRelay;
-use crate::options::ActorOptions;
-use crate::typing::TypingRelay;
+use crate::feed::newest_events::{PageRequest, TailBudget};
+use crate::room::crowd::{CrowdMachine, CrowdReport, CrowdSum, SUM_EVERY};
+use crate::room::heat::RequestKind;
+use crate::room::hot_rooms::HotRoomBoard;
+use crate::runtime::cluster_port::{ClusterPort, TypingPermission};
+use crate::runtime::counters::ActorCounters;
+use crate::runtime::error::ActorError;
+use crate::runtime::options::ActorOptions;
+use crate::signals::notice_relay::NoticeRelay;
+use crate::signals::typing::TypingRelay;
 
 /// Bytes in one load of the newest events at most.
 const LOAD_BYTES_MAX: usize = 1 << 20;
 
 /// The owner of one room. The shard's router starts and restarts it.
-pub(crate) struct Owner;
+pub(crate) struct RoomActor;
 
 /// What an owner starts with.
-pub(crate) struct OwnerArguments {
+pub(crate) struct RoomActorArguments {
     pub(crate) room: RoomId,
     /// What it shares with the shard's other rooms.
     pub(crate) around: Arc<ShardContext>,
@@ -61,7 +61,7 @@ pub(crate) struct ShardContext {
 }
 
 /// The state of a running owner.
-pub(crate) struct OwnerState {
+pub(crate) struct RoomActorState {
     room: RoomId,
     around: Arc<ShardContext>,
     machine: RoomMachine<PageReader>,
@@ -76,21 +76,21 @@ pub(crate) struct OwnerState {
     _active: Arc<()>,
 }
 
-impl Actor for Owner {
+impl Actor for RoomActor {
     type Msg = RoomMessage;
-    type State = OwnerState;
-    type Arguments = OwnerArguments;
+    type State = RoomActorState;
+    type Arguments = RoomActorArguments;
 
     async fn pre_start(
         &self,
         _: ActorRef<RoomMessage>,
-        arguments: OwnerArguments,
-    ) -> Result<OwnerState, ActorProcessingErr> {
-        let OwnerArguments { room, around } = arguments;
+        arguments: RoomActorArguments,
+    ) -> Result<RoomActorState, ActorProcessingErr> {
+        let RoomActorArguments { room, around } = arguments;
         let machine = RoomMachine::new(&around.options, around.budget.clone());
         let active = Arc::clone(&around.counters.rooms_active);
         let warmth = HeatReport::new(room, around.board.clone());
-        Ok(OwnerState {
+        Ok(RoomActorState {
             room,
             around,
             machine,
@@ -108,7 +108,7 @@ impl Actor for Owner {
         &self,
         myself: ActorRef<RoomMessage>,
         message: RoomMessage,
-        state: &mut OwnerState,
+        state: &mut RoomActorState,
     ) -> Result<(), ActorProcessingErr> {
         match message {
             RoomMessage::Submit(submit) => {
@@ -155,7 +155,7 @@ impl Actor for Owner {
     }
 }
 
-impl OwnerState {
+impl RoomActorState {
     fn count(&mut self, asked: Option<RequestKind>, myself: &ActorRef<RoomMessage>) {
         let now_ms = self.now_us() / 1_000;
         if let Some(asked) = asked {

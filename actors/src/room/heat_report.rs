@@ -6,8 +6,8 @@ use std::time::Duration;
 use madang_model::id::RoomId;
 use madang_rules::meta::HeatLimits;
 
-use crate::heat::{HeatMeter, RequestKind};
-use crate::hot_rooms::HotRoomBoard;
+use crate::room::heat::{HeatMeter, RequestKind};
+use crate::room::hot_rooms::HotRoomBoard;
 
 /// How often a warm room is reported.
 const LOOK_EVERY_MS: u64 = 1_000;

@@ -6,8 +6,8 @@ use std::sync::{Arc, Weak};
 use madang_rules::command::{Op, Outcome, RoomOp, SecretOp};
 use parking_lot::Mutex;
 
-use crate::error::ActorError;
-use crate::reply::ReplyTo;
+use crate::runtime::error::ActorError;
+use crate::runtime::reply::ReplyTo;
 
 /// A smaller command is not worth a copy.
 const LARGE_BYTES_MIN: usize = 4096;

@@ -10,11 +10,11 @@ use madang_rules::meta::JoinLimits;
 
 use super::shared_reads::{PageKey, ReadDone, ReadJoined, SharedPage, SharedReads};
 use super::typing_rate::TypingRate;
-use crate::admission::{Admission, Bucket, TooFast, UserRates};
-use crate::error::ActorError;
-use crate::heat::RequestKind;
-use crate::newest_events::{NewestEvents, PageRequest, TailBudget};
-use crate::options::{ActorOptions, SendRate};
+use crate::feed::newest_events::{NewestEvents, PageRequest, TailBudget};
+use crate::room::heat::RequestKind;
+use crate::room::rate_limit::{Admission, Bucket, TooFast, UserRates};
+use crate::runtime::error::ActorError;
+use crate::runtime::options::{ActorOptions, SendRate};
 
 /// How often one user may try to join. Further tries do not use up the rate that all users share.
 const OWN_TRIES: SendRate = SendRate { per_second: 1, burst: 10 };

@@ -9,10 +9,10 @@ use madang_rules::meta::JoinLimits;
 use proptest::prelude::*;
 
 use super::machine::{RoomEffect, RoomMachine};
-use crate::error::ActorError;
-use crate::fake_cluster::{event, page_of, send, user};
-use crate::newest_events::{NewestEvents, PageRequest, TailBudget};
-use crate::options::{ActorOptions, SendRate};
+use crate::feed::newest_events::{NewestEvents, PageRequest, TailBudget};
+use crate::runtime::error::ActorError;
+use crate::runtime::options::{ActorOptions, SendRate};
+use crate::tests::fake_cluster::{event, page_of, send, user};
 
 const ROOM: RoomId = RoomId([1; 16]);
 

@@ -9,11 +9,11 @@ use madang_rules::event::RoomEvent;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::shared_reads::{PageKey, SharedPage};
-use crate::cluster_port::ShardLog;
-use crate::crowd::CrowdReport;
-use crate::newest_events::PageRequest;
-use crate::reply::ReplyTo;
-use crate::typing::Typing;
+use crate::feed::newest_events::PageRequest;
+use crate::room::crowd::CrowdReport;
+use crate::runtime::cluster_port::ShardLog;
+use crate::runtime::reply::ReplyTo;
+use crate::signals::typing::Typing;
 
 /// A message to a room owner.
 pub(crate) enum RoomMessage {

@@ -6,7 +6,7 @@ use madang_model::id::{RoomId, UserId};
 use madang_rules::command::{MessageOp, Refusal, RoomOp};
 
 use super::ShardContext;
-use crate::cluster_port::RoomSecrecy;
+use crate::runtime::cluster_port::RoomSecrecy;
 
 /// A plain room never becomes secret, so its owner reads that only once.
 #[derive(Debug, Default)]

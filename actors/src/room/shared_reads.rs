@@ -9,7 +9,7 @@ use std::collections::HashMap;
 
 use madang_cluster::{EventPage, LogPage};
 
-use crate::newest_events::PageRequest;
+use crate::feed::newest_events::PageRequest;
 
 /// Pages of one room that are read for several readers at the same time.
 const FLIGHTS_MAX: usize = 64;

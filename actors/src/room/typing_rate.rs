@@ -2,9 +2,9 @@
 
 use madang_model::id::UserId;
 
-use crate::admission::{Bucket, TooFast, UserRates};
-use crate::error::ActorError;
-use crate::options::TypingOptions;
+use crate::room::rate_limit::{Bucket, TooFast, UserRates};
+use crate::runtime::error::ActorError;
+use crate::runtime::options::TypingOptions;
 
 /// Which listeners get a typing notice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,8 +44,8 @@ impl TypingRate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fake_cluster::user;
-    use crate::options::SendRate;
+    use crate::runtime::options::SendRate;
+    use crate::tests::fake_cluster::user;
 
     #[test]
     fn one_user_is_told_to_wait_and_a_room_of_many_is_told_less() {

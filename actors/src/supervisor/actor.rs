@@ -9,22 +9,22 @@ use madang_supervision::{RestartBackoff, TaskGuard};
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
 
 use super::mailbox::{Child, SupervisorMessage};
-use crate::audience::{Audience, AudienceArguments, AudienceParts, Audiences};
-use crate::cluster_port::ClusterPort;
-use crate::counters::ActorCounters;
-use crate::crowd::CrowdSum;
-use crate::frame_encoder::FrameEncoder;
-use crate::hot_rooms::HotRoomBoard;
-use crate::hub::Hubs;
-use crate::newest_events::TailBudget;
-use crate::notice_relay::NoticeRelay;
-use crate::options::ActorOptions;
+use crate::feed::dispatcher::{DispatcherArguments, DispatcherParts, EventDispatcher, EventDispatchers};
+use crate::feed::newest_events::TailBudget;
 use crate::presence::{ConnectedUsers, PresenceHandle};
 use crate::room::ShardContext;
-use crate::rooms::RoomActors;
-use crate::shard_router::ShardRouter;
-use crate::typing::TypingRelay;
-use crate::views::RoomViewer;
+use crate::room::crowd::CrowdSum;
+use crate::room::handle::RoomActors;
+use crate::room::hot_rooms::HotRoomBoard;
+use crate::room::router::ShardRouter;
+use crate::runtime::cluster_port::ClusterPort;
+use crate::runtime::counters::ActorCounters;
+use crate::runtime::options::ActorOptions;
+use crate::session::frame_encoder::FrameEncoder;
+use crate::session::hub::Hubs;
+use crate::session::views::RoomViewer;
+use crate::signals::notice_relay::NoticeRelay;
+use crate::signals::typing::TypingRelay;
 
 /// The root of a node's actors.
 pub(crate) struct Supervisor;
@@ -34,8 +34,8 @@ pub(crate) struct SupervisorArguments {
     pub(crate) cluster: Arc<dyn ClusterPort>,
     /// Has the addresses of the shards' routers.
     pub(crate) rooms: RoomActors,
-    /// Also has the addresses of the audience actors.
-    pub(crate) audiences: Audiences,
+    /// Also has the addresses of the dispatcher actors.
+    pub(crate) dispatchers: EventDispatchers,
     pub(crate) hubs: Hubs,
     pub(crate) encoder: Arc<dyn FrameEncoder>,
     pub(crate) viewer: Arc<dyn RoomViewer>,
@@ -77,7 +77,7 @@ impl Actor for Supervisor {
         let splits = parts.cluster.supervisor().start_vital("new shards", async move {
             while splits.changed().await.is_ok() && to.cast(SupervisorMessage::NewShards).is_ok() {}
         });
-        let slots = parts.audiences.slots();
+        let slots = parts.dispatchers.slots();
         let mut state = SupervisorState {
             parts,
             backoffs: HashMap::new(),
@@ -88,7 +88,7 @@ impl Actor for Supervisor {
         };
         for shard in slots.all() {
             state.start(Child::Shard(shard), &myself).await?;
-            state.start(Child::Audience(shard), &myself).await?;
+            state.start(Child::EventDispatcher(shard), &myself).await?;
         }
         Ok(state)
     }
@@ -102,10 +102,10 @@ impl Actor for Supervisor {
         match message {
             SupervisorMessage::Start(child) => state.start_or_retry(child, &myself).await,
             SupervisorMessage::NewShards => {
-                let slots = state.parts.audiences.slots();
+                let slots = state.parts.dispatchers.slots();
                 for shard in slots.all().skip(std::mem::replace(&mut state.shards, slots.shards()).into()) {
                     state.start_or_retry(Child::Shard(shard), &myself).await;
-                    state.start_or_retry(Child::Audience(shard), &myself).await;
+                    state.start_or_retry(Child::EventDispatcher(shard), &myself).await;
                 }
             }
         }
@@ -163,10 +163,12 @@ impl SupervisorState {
                 }
                 id
             }
-            Child::Audience(shard) => {
-                let Some(seats) = self.parts.audiences.of_shard(shard).cloned() else { return Ok(()) };
-                let arguments = self.audience(shard, seats.clone());
-                let (actor, _) = Audience::spawn_linked(None, Audience, arguments, myself.get_cell()).await?;
+            Child::EventDispatcher(shard) => {
+                let Some(seats) = self.parts.dispatchers.of_shard(shard).cloned() else { return Ok(()) };
+                let arguments = self.dispatcher(shard, seats.clone());
+                let (actor, _) =
+                    EventDispatcher::spawn_linked(None, EventDispatcher, arguments, myself.get_cell())
+                        .await?;
                 let id = actor.get_id();
                 seats.actor.open(actor);
                 id
@@ -187,8 +189,8 @@ impl SupervisorState {
     fn shut(&self, child: Child) {
         match child {
             Child::Shard(shard) => self.parts.rooms.close_lane(shard),
-            Child::Audience(shard) => {
-                if let Some(seats) = self.parts.audiences.of_shard(shard) {
+            Child::EventDispatcher(shard) => {
+                if let Some(seats) = self.parts.dispatchers.of_shard(shard) {
                     seats.actor.close();
                 }
             }
@@ -209,11 +211,15 @@ impl SupervisorState {
         })
     }
 
-    fn audience(&self, shard: ShardId, seats: Arc<crate::audience::ShardAudience>) -> AudienceArguments {
-        let parts = AudienceParts {
+    fn dispatcher(
+        &self,
+        shard: ShardId,
+        seats: Arc<crate::feed::dispatcher::ShardDispatcher>,
+    ) -> DispatcherArguments {
+        let parts = DispatcherParts {
             shard,
             cluster: self.parts.cluster.clone(),
-            audiences: self.parts.audiences.clone(),
+            dispatchers: self.parts.dispatchers.clone(),
             hubs: self.parts.hubs.clone(),
             encoder: self.parts.encoder.clone(),
             viewer: self.parts.viewer.clone(),
@@ -221,8 +227,8 @@ impl SupervisorState {
             presence: self.parts.presence.clone(),
             sessions_per_user_max: self.parts.options.sessions_per_user_max,
         };
-        AudienceArguments {
-            audience: seats,
+        DispatcherArguments {
+            dispatcher: seats,
             parts,
             counters: self.parts.counters.clone(),
             options: self.parts.options.clone(),

@@ -19,6 +19,6 @@ impl ractor::Message for SupervisorMessage {}
 pub(crate) enum Child {
     /// The router of a shard.
     Shard(ShardId),
-    /// The audience of a shard.
-    Audience(ShardId),
+    /// The dispatcher of a shard.
+    EventDispatcher(ShardId),
 }

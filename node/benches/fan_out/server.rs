@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use actix_web::App;
 use bytes::Bytes;
-use madang_actors::hub::{Deliver, DeliveryPace, HubOptions, Hubs, LocalHub, Receivers, SessionKey};
+use madang_actors::session::hub::{Deliver, DeliveryPace, HubOptions, Hubs, LocalHub, Receivers, SessionKey};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_node::edge::{
     Closed, EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, SessionHandler, SessionLink,

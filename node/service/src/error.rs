@@ -1,6 +1,6 @@
 //! The errors of operations, split by what the client can do.
 
-use madang_actors::error::ActorError;
+use madang_actors::runtime::error::ActorError;
 use madang_cluster::ClusterError;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};

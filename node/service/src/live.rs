@@ -20,9 +20,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use madang_actors::admission::{TooFast, UserRates};
-use madang_actors::live_parts::LivePartRelay;
-use madang_actors::options::SendRate;
+use madang_actors::room::rate_limit::{TooFast, UserRates};
+use madang_actors::runtime::options::SendRate;
+use madang_actors::signals::live_parts::LivePartRelay;
 use madang_cluster::{Cluster, Leader, ServiceId};
 use madang_model::id::{RoomId, UserId};
 use madang_supervision::TaskGuard;
@@ -184,8 +184,8 @@ impl LiveMessages {
             Leader::Here => self.0.answer(request).await,
             Leader::Unknown => Err(LiveFailure::no_leader()),
             Leader::Node(node) => {
-                let payload = madang_actors::wire::write(request)?;
-                madang_actors::wire::read(&cluster.request(node, ServiceId::LIVE, payload).await?)?
+                let payload = madang_actors::runtime::wire::write(request)?;
+                madang_actors::runtime::wire::read(&cluster.request(node, ServiceId::LIVE, payload).await?)?
             }
         }
     }

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use futures_util::stream::{self, BoxStream};
 use futures_util::{FutureExt, StreamExt, TryStreamExt};
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, Leader, PeerService, ServiceId};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::fault_switch::FaultSwitch;

@@ -44,14 +44,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use madang_actors::connected_devices::Devices;
-pub use madang_actors::followed::CommandGuard;
-use madang_actors::followed::Followed;
-use madang_actors::options::OnOff;
+use madang_actors::feed::cache_validity::CacheValidity;
+pub use madang_actors::feed::cache_validity::CommandGuard;
+use madang_actors::feed::connected_devices::Devices;
+use madang_actors::feed::session_ends::SessionEnds;
 use madang_actors::presence::PresenceHandle;
-use madang_actors::profile_changes::ProfileChanges;
-use madang_actors::rooms::RoomActors;
-use madang_actors::session_ends::SessionEnds;
+use madang_actors::room::handle::RoomActors;
+use madang_actors::runtime::options::OnOff;
+use madang_actors::signals::profile_changes::ProfileChanges;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::AccountChange;
@@ -87,7 +87,7 @@ use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
 use gateway_cache::GatewayCache;
 use kept_orders::KeptOrders;
-use madang_actors::crowd::Crowds;
+use madang_actors::room::crowd::Crowds;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
@@ -190,7 +190,7 @@ pub struct ServiceParts {
     /// Counts watchers and signals.
     pub crowds: Crowds,
     /// What a gateway's cache may rely on.
-    pub followed: Followed,
+    pub validity: CacheValidity,
     /// Hashes and checks passwords.
     pub passwords: Passwords,
     /// Uploaded files.
@@ -261,7 +261,7 @@ impl Service {
             session_ends,
             profile_changes,
             crowds,
-            followed,
+            validity,
             passwords,
             files,
             search,
@@ -276,7 +276,7 @@ impl Service {
         let _review = ReportedFileReview::start(cluster.clone(), options.reported_files);
         let kept_orders = KeptOrders::new(options.list_orders);
         let service = Self(Arc::new_cyclic(|shared| ServiceShared {
-            cache: GatewayCache::start(&cluster, followed, options.cache_bytes),
+            cache: GatewayCache::start(&cluster, validity, options.cache_bytes),
             _expiry: accounts::session_expiry::start(&cluster, shared.clone()),
             ending: EndingSessions::default(),
             notice_mailer: OnceLock::new(),

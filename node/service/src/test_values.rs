@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, EventRow};
 use madang_rules::event::RoomEvent;

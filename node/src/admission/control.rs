@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::options::OnOff;
+use madang_actors::runtime::options::OnOff;
 use madang_cluster::{Cluster, Leader};
 use madang_model::id::ShardId;
 use madang_protocol::operation::Priority;

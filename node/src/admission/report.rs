@@ -11,7 +11,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::wire::{self, WireError};
+use madang_actors::runtime::wire::{self, WireError};
 use madang_cluster::{Cluster, ClusterError, Operator, PeerService, ServiceId};
 use madang_model::Since;
 use madang_protocol::operation::Priority;

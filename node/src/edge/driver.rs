@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::Stream;
-use madang_actors::outbound::{Close, CoarseTime};
+use madang_actors::session::outbound::{Close, CoarseTime};
 use tokio::time::Sleep;
 
 use super::open_connections::Permit;

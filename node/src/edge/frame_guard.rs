@@ -4,7 +4,7 @@
 //! would make it buffer without limit. The guard also limits the length of a message over all its fragments. It
 //! stores no body bytes.
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 
 use super::handler::WebSocketProtocol;
 

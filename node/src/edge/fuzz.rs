@@ -1,6 +1,6 @@
 //! What `make fuzz` does with the headers of WebSocket frames.
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 
 use super::frame_guard::{EndedFrame, Guard};
 use super::handler::WebSocketProtocol;

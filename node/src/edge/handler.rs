@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use madang_actors::outbound::{Close, Outbound, Pushed, frame};
+use madang_actors::session::outbound::{Close, Outbound, Pushed, frame};
 use madang_model::id::UserId;
 use madang_service::shares::ShareHolder;
 

@@ -6,8 +6,8 @@
 
 use std::time::Duration;
 
-use madang_actors::admission::{Admission, AdmissionTurn};
-use madang_actors::options::SendRate;
+use madang_actors::room::rate_limit::{Admission, AdmissionTurn};
+use madang_actors::runtime::options::SendRate;
 
 /// The admission rate for connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use madang_actors::outbound::Outbound;
+use madang_actors::session::outbound::Outbound;
 
 use super::handler::SessionLink;
 use super::open_connections::{AdmissionRefusal, ConnectionKind, Permit, Worker};

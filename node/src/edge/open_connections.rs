@@ -10,8 +10,8 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_actors::admission::{Admission, AdmissionTurn};
-use madang_actors::outbound::Close;
+use madang_actors::room::rate_limit::{Admission, AdmissionTurn};
+use madang_actors::session::outbound::Close;
 use madang_service::shares::{HeldPlace, ShareHolder, ShareLedger};
 use madang_supervision::TaskSupervisor;
 use parking_lot::Mutex;

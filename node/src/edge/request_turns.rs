@@ -12,7 +12,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-use madang_actors::outbound::{CoarseTime, Outbound};
+use madang_actors::session::outbound::{CoarseTime, Outbound};
 use parking_lot::Mutex;
 
 use super::config::{EdgeConfig, TurnListener};

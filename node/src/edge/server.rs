@@ -19,7 +19,7 @@ use actix_service::{
 use actix_web::dev::AppConfig;
 use futures_util::FutureExt;
 use futures_util::future::{AbortHandle, Abortable};
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_system::Socket;
 use tokio::sync::Mutex;
 use tokio_util::sync::CancellationToken;

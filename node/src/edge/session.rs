@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use actix::{Actor, ActorContext, StreamHandler};
 use actix_http::ws::{Frame, Item, Message, ProtocolError};
 use actix_web_actors::ws::WebsocketContext;
-use madang_actors::outbound::{Close, frame};
+use madang_actors::session::outbound::{Close, frame};
 
 use super::handler::{Closed, SessionHandler, SessionLink, WebSocketProtocol};
 use super::objects::objects;

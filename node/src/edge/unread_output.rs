@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures_util::future::AbortHandle;
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use slab::Slab;
 use tokio::sync::Notify;
 
@@ -177,7 +177,7 @@ fn fitting(readers: &[WaitingReader], bytes_max: usize) -> (usize, usize) {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
-    use madang_actors::outbound::Outbound;
+    use madang_actors::session::outbound::Outbound;
 
     use super::*;
     use crate::client::{ClientAddress, RequestSource};

@@ -9,7 +9,7 @@ use actix_http::{Request, h1};
 use actix_web_actors::ws::WebsocketContext;
 use bytes::BytesMut;
 use futures_util::stream::empty;
-use madang_actors::outbound::Outbound;
+use madang_actors::session::outbound::Outbound;
 
 use super::config::EdgeConfig;
 use super::connection::Connection;

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
 
 use bytes::Bytes;
-use madang_actors::outbound::{Close, CoarseTime, Direct, Outbound};
+use madang_actors::session::outbound::{Close, CoarseTime, Direct, Outbound};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::connection::Connection;

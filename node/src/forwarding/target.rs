@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, Freshness, KnownShards, PeerService, ServiceId};
 use madang_model::id::ShardId;
 use madang_protocol::operation::WrittenRequest;

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use bytes::Bytes;
-use madang_actors::feed_position::Positions;
+use madang_actors::session::feed_position::Positions;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{ResponseSummary, WrittenRequest};
@@ -154,7 +154,7 @@ impl From<ForwardedError> for ApiError {
 mod tests {
     use std::sync::Arc;
 
-    use madang_actors::wire::{read, write};
+    use madang_actors::runtime::wire::{read, write};
     use madang_model::id::SessionId;
     use madang_service::service::caller::ActingKey;
     use serde::de::DeserializeOwned;

@@ -6,7 +6,7 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::hot_rooms::{HotRoomReporter, HotRooms};
+use madang_actors::room::hot_rooms::{HotRoomReporter, HotRooms};
 use madang_cluster::{Cluster, FormatView, Overview};
 use madang_link::LinkTrust;
 use madang_rules::meta::{TunableValues, Tunables};

@@ -3,8 +3,8 @@
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::hot_rooms::{HotRoom, HotRooms};
-use madang_actors::shed::ShedClass;
+use madang_actors::room::hot_rooms::{HotRoom, HotRooms};
+use madang_actors::session::shed::ShedClass;
 use madang_protocol::ApiError;
 use madang_protocol::rooms::role::RoomKind;
 use serde::Serialize;

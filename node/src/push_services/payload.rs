@@ -3,7 +3,7 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_model::row::{NotificationReason, PushLanguage};
 use madang_service::notifications::{PushMessage, PushText};
 use serde::Serialize;

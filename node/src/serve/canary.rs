@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_actors::session_lease::SessionLeases;
+use madang_actors::session::lease::SessionLeases;
 use madang_cluster::{Cluster, ClusterError, Freshness, Leader, PROBE_ROOM};
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::Effect;

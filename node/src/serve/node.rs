@@ -7,11 +7,11 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant, SystemTime};
 
 use madang_actors::actors::{ActorParts, Actors};
-use madang_actors::audience::Audiences;
-use madang_actors::feed_position::Cursors;
-use madang_actors::frame_encoder::FrameEncoder;
-use madang_actors::hub::Hubs;
-use madang_actors::options::OnOff;
+use madang_actors::feed::dispatcher::EventDispatchers;
+use madang_actors::runtime::options::OnOff;
+use madang_actors::session::feed_position::Cursors;
+use madang_actors::session::frame_encoder::FrameEncoder;
+use madang_actors::session::hub::Hubs;
 use madang_cluster::{Beginning, Cluster, ClusterError};
 use madang_link::LinkTrust;
 use madang_search::{IndexOptions, SearchIndex};
@@ -292,14 +292,14 @@ async fn start_actors(
     cluster: &Cluster,
     overrides: &dyn Overrides,
 ) -> Result<(Actors, Hubs, Arc<dyn FrameEncoder>), NodeError> {
-    let audiences = Audiences::new(Arc::new(cluster.clone()));
-    let hubs = Hubs::new(options::hubs(config), Some(Arc::new(audiences.clone())));
+    let dispatchers = EventDispatchers::new(Arc::new(cluster.clone()));
+    let hubs = Hubs::new(options::hubs(config), Some(Arc::new(dispatchers.clone())));
     let encoder: Arc<dyn FrameEncoder> =
         Arc::new(JsonFrames::new(Cursors::new(&cluster.cluster_id(), cluster.slots())));
     let parts = ActorParts {
         cluster: Arc::new(cluster.clone()),
         hubs: hubs.clone(),
-        audiences,
+        dispatchers,
         encoder: encoder.clone(),
         viewer: Arc::new(ClusterRoomViewer(cluster.clone())),
     };
@@ -389,7 +389,7 @@ async fn operations(
         profile_changes: actors.profile_changes().clone(),
         crowds: actors.crowds().clone(),
         session_ends: actors.session_ends().clone(),
-        followed: actors.followed().clone(),
+        validity: actors.cache_validity().clone(),
         passwords,
         files,
         search,

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::hub::HubOptions;
-use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
+use madang_actors::runtime::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
+use madang_actors::session::hub::HubOptions;
 use madang_cluster::{
     ClusterOptions, DiskCheckOptions, ENTRY_BYTES, GatewayOptions, PeerOptions, RaftOptions, SplitOptions,
 };

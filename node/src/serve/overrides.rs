@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::options::{ActorOptions, OnOff};
+use madang_actors::runtime::options::{ActorOptions, OnOff};
 use madang_cluster::ClusterOptions;
 use madang_service::notifications::PushGateway;
 use madang_storage::{LogOptions, StateOptions};

@@ -15,9 +15,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use madang_actors::hub::{Hubs, LocalHub, SessionKey};
-use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
+use madang_actors::session::hub::{Hubs, LocalHub, SessionKey};
+use madang_actors::session::outbound::{Close, CoarseTime, frame};
 use madang_model::id::RoomId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::fields::Secret;

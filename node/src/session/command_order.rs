@@ -22,7 +22,7 @@ struct RoomInFlight {
 }
 
 /// The position of one command.
-pub(super) struct CommandTurn {
+pub(super) struct OrderTicket {
     /// Whether no other is in flight.
     pub(super) is_alone: bool,
     /// Is closed once it may start; `None`: at once.
@@ -37,16 +37,16 @@ impl CommandOrder {
     }
 
     /// A command has arrived.
-    pub(super) fn enter(&mut self, room: Option<RoomId>) -> CommandTurn {
+    pub(super) fn enter(&mut self, room: Option<RoomId>) -> OrderTicket {
         let (release, last) = oneshot::channel();
         let Some(known) = self.0.iter_mut().find(|known| known.room == room) else {
             self.0.push(RoomInFlight { room, commands: 1, last });
-            return CommandTurn { is_alone: true, before: None, release };
+            return OrderTicket { is_alone: true, before: None, release };
         };
         known.commands += 1;
         let mut before = std::mem::replace(&mut known.last, last);
         let waits = matches!(before.try_recv(), Err(TryRecvError::Empty));
-        CommandTurn { is_alone: false, before: waits.then_some(before), release }
+        OrderTicket { is_alone: false, before: waits.then_some(before), release }
     }
 
     /// It has its response.
@@ -68,7 +68,7 @@ mod tests {
 
     const ROOM: Option<RoomId> = Some(RoomId([1; 16]));
 
-    fn waits(turn: &mut CommandTurn) -> bool {
+    fn waits(turn: &mut OrderTicket) -> bool {
         turn.before.as_mut().is_some_and(|before| matches!(before.try_recv(), Err(TryRecvError::Empty)))
     }
 

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use madang_actors::hub::Hubs;
+use madang_actors::session::hub::Hubs;
 use madang_model::id::RoomId;
 use madang_protocol::operation::AnswerSize;
 use madang_protocol::{ApiError, ClientCommand, IncomingObject, InvalidCommand, Request, Response};

@@ -1,15 +1,15 @@
 //! Encodes pushes as frames of `madang.v1+json`. Each is encoded once for all its receivers.
 
 use bytes::Bytes;
-use madang_actors::crowd::Signals;
-use madang_actors::feed_position::{Cursors, Positions};
-use madang_actors::frame_encoder::FrameEncoder;
-use madang_actors::live_parts::LivePart;
-use madang_actors::outbound::frame;
 use madang_actors::presence::VisiblePresence;
-use madang_actors::shed::{ShedClass, ShedLevel};
-use madang_actors::typing::Typing;
-use madang_actors::views::{PageNotification, RoomView, WatchEnd};
+use madang_actors::session::feed_position::{Cursors, Positions};
+use madang_actors::session::frame_encoder::FrameEncoder;
+use madang_actors::session::outbound::frame;
+use madang_actors::session::shed::{ShedClass, ShedLevel};
+use madang_actors::session::views::Signals;
+use madang_actors::session::views::{PageNotification, RoomView, WatchEnd};
+use madang_actors::signals::live_parts::LivePart;
+use madang_actors::signals::typing::Typing;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AccountNotifications, Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications,

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_actors::hub::Hubs;
-use madang_actors::outbound::Close;
+use madang_actors::session::hub::Hubs;
+use madang_actors::session::outbound::Close;
 use madang_model::id::{LinkId, RoomId, SessionId};
 use madang_service::service::Service;
 use madang_supervision::{TaskGuard, TaskSupervisor};

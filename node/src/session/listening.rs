@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use madang_actors::feed_position::ExactCursor;
+use madang_actors::session::feed_position::ExactCursor;
 use madang_service::service::caller::Caller;
 
 use super::actor::{OpeningWishes, SessionParts, SessionShared};

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{Access, WrittenRequest};
 use madang_protocol::{

@@ -1,6 +1,6 @@
 //! Tests of the session machine by scripts of inputs and effects.
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_model::id::{SessionId, UserId};
 use madang_protocol::{ApiError, ErrorKind, IncomingObject};
 use madang_service::service::caller::Caller;

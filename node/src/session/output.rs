@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::task::{Context, Poll};
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 
 use crate::edge::{SessionLink, frame};
 

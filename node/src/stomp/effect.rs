@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 
 /// The effects that the session's shell carries out.
 #[derive(Debug, Clone, PartialEq, Eq)]

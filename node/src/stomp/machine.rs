@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_protocol::{ApiError, ErrorKind};
 use serde::Serialize;
 use serde_json::json;

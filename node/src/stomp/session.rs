@@ -7,7 +7,7 @@ use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use madang_actors::outbound::{Close, frame};
+use madang_actors::session::outbound::{Close, frame};
 use tokio::time::sleep;
 
 use super::effect::{StompEffect, Wake};

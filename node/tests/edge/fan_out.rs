@@ -1,8 +1,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_actors::feed_position::FeedPos;
-use madang_actors::hub::{
+use madang_actors::session::feed_position::FeedPos;
+use madang_actors::session::hub::{
     Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, LocalHub, Logged, Receivers, SessionKey,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};

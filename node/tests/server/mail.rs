@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use madang_actors::options::OnOff;
+use madang_actors::runtime::options::OnOff;
 use madang_node::config::{Config, MailSecurity};
 use madang_node::mail::{MailSink, OutgoingMail};
 use madang_node::serve::Overrides;

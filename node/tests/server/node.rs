@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_actors::options::OnOff;
+use madang_actors::runtime::options::OnOff;
 use madang_cluster::Cluster;
 use madang_model::StorageError;
 use madang_node::config::{Config, LiveConfig, SignUpRule};

@@ -2,7 +2,7 @@
 
 use std::fmt::{Debug, Display};
 
-use madang_actors::feed_position::Cursors;
+use madang_actors::session::feed_position::Cursors;
 use madang_link::pem;
 use madang_loadtest::irc::ChannelLog;
 use madang_media::{MediaLimits, UploadedFile, file_name, prepare};

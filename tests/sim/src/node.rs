@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::options::{ActorOptions, OnOff};
+use madang_actors::runtime::options::{ActorOptions, OnOff};
 use madang_cluster::{Cluster, ClusterOptions, Leader};
 use madang_model::id::ShardId;
 use madang_model::row::PushAddress;

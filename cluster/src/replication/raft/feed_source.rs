@@ -43,7 +43,7 @@ impl FeedSource {
     }
 
     /// Takes the events of the entry `index`, which follow `earlier` others, and drops those that would only repeat a push. The
-    /// audience recognises a room's events by their seq, and the rest has other receivers too.
+    /// dispatcher recognises a room's events by their seq, and the rest has other receivers too.
     pub(super) fn drop_streamed(&self, index: u64, events: &mut Vec<ShardEvent>, earlier: usize) {
         use ShardEvent::{Marked, Read, Receipt, Sections};
         if self.streamed.lock().contains(&index) {

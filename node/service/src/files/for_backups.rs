@@ -5,7 +5,7 @@ use std::sync::Weak;
 use bytes::{Bytes, BytesMut};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::wire::{self, WireError};
+use madang_actors::runtime::wire::{self, WireError};
 use madang_cluster::{ClusterError, Operator, PeerService, ServiceId};
 use madang_model::id::ShardId;
 use madang_model::row::StoredFile;

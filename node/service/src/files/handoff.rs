@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{PeerService, ServiceId};
 use madang_rules::meta::NodeState;
 

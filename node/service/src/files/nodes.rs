@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{ClusterError, ServiceId};
 use madang_model::id::{RoomId, ShardId};
 

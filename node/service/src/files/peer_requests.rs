@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, OptionFuture};
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::PeerService;
 use madang_model::id::FileId;
 use tokio::sync::OwnedMutexGuard;

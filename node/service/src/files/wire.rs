@@ -152,7 +152,7 @@ impl FileReply {
 
 #[cfg(test)]
 mod tests {
-    use madang_actors::wire::read;
+    use madang_actors::runtime::wire::read;
     use madang_model::row::FileKind;
 
     use super::*;

@@ -5,7 +5,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{LiveOp, Op, RoomOp};

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Freshness, PeerService, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::live_parts::LivePart;
+use madang_actors::signals::live_parts::LivePart;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::LiveState;
 

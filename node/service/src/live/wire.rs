@@ -1,7 +1,7 @@
 //! What the leader of a room's shard is asked about a live message, and what it answers, as MessagePack. The number of a
 //! variant (its serde name) and the order of fields never change.
 
-use madang_actors::wire::WireError;
+use madang_actors::runtime::wire::WireError;
 use madang_cluster::ClusterError;
 use madang_model::id::{RoomId, UserId};
 use madang_rules::command::Refusal;
@@ -121,7 +121,7 @@ impl From<LiveFailure> for ServiceError {
 mod tests {
     use std::fmt::Debug;
 
-    use madang_actors::wire::{read, write};
+    use madang_actors::runtime::wire::{read, write};
     use serde::de::DeserializeOwned;
 
     use super::*;

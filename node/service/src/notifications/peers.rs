@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, ClusterError, Leader, ServiceId};
 use madang_model::id::ShardId;
 use tokio::time::timeout;

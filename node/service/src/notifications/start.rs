@@ -2,11 +2,11 @@
 
 use std::sync::{Arc, OnceLock};
 
-use madang_actors::connected_devices::Devices;
-use madang_actors::frame_encoder::FrameEncoder;
-use madang_actors::hot_rooms::HotRoomReporter;
-use madang_actors::hub::Hubs;
+use madang_actors::feed::connected_devices::Devices;
 use madang_actors::presence::PresenceHandle;
+use madang_actors::room::hot_rooms::HotRoomReporter;
+use madang_actors::session::frame_encoder::FrameEncoder;
+use madang_actors::session::hub::Hubs;
 use madang_cluster::{Cluster, ServiceId};
 use madang_supervision::TaskGuard;
 use tokio::sync::watch;

@@ -6,7 +6,7 @@ mod record;
 
 use std::time::Duration;
 
-use madang_actors::views::PageNotification;
+use madang_actors::session::views::PageNotification;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{NotificationReason, NotificationSubject, PushDevice, RoomClass};
 use madang_model::serialize_row;
@@ -200,8 +200,8 @@ mod tests {
 
     use madang_model::row::{InboxEntry, PushLanguage, ShownInNotification, Switch};
 
-    use madang_actors::views::{NotificationChange, NotificationTranslation};
-    use madang_actors::wire::read;
+    use madang_actors::runtime::wire::read;
+    use madang_actors::session::views::{NotificationChange, NotificationTranslation};
 
     use super::*;
     use crate::test_values::check;

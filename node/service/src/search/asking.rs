@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::ServiceId;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_search::MENTIONED_MAX;

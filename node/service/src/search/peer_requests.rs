@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all};
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, ClusterError, PeerService};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_search::{

@@ -114,7 +114,7 @@ pub(super) enum SearchReply {
 
 #[cfg(test)]
 mod tests {
-    use madang_actors::wire::read;
+    use madang_actors::runtime::wire::read;
 
     use super::*;
     use crate::test_values::check;

@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use madang_actors::wire::{WireError, read, write};
+use madang_actors::runtime::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, JobReports, Operator, PeerService, ServiceId};
 use madang_system::WorkClass;
 use serde::Serialize;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use madang_actors::wire::{read, write};
+use madang_actors::runtime::wire::{read, write};
 use madang_model::Since;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -27,7 +27,7 @@ use super::import::operator;
 use super::{Service, ServiceError, ServiceShared};
 use crate::readers::ShardReaders;
 use wire::{ExportAnswer, ExportQuestion};
-pub use wire::{ExportPage, ExportPosition, ExportScope, ExportedPart};
+pub use wire::{ExportPage, ExportPosition, ExportScope, RoomExportStage};
 
 /// A page ends once it has so many bytes, or has looked at so many rows.
 const PAGE_BYTES: usize = 512 * 1024;

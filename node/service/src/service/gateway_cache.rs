@@ -1,5 +1,5 @@
 //! What a gateway remembers, so that it answers without a round trip: the newest pages of rooms, the bytes of files, and the
-//! rows that say who may read them. [`madang_actors::followed`] says for how long a row may be used.
+//! rows that say who may read them. [`madang_actors::feed::cache_validity`] says for how long a row may be used.
 //!
 //! Only `history` with `cached`, and downloads, use it. Refusals are never cached.
 
@@ -7,7 +7,7 @@ use std::any::Any;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use madang_actors::followed::{CommandGuard, Followed, TopicStamp};
+use madang_actors::feed::cache_validity::{CacheValidity, CommandGuard, TopicStamp};
 use madang_cluster::Cluster;
 use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use madang_model::row::{FileRow, PictureRow, SessionRow};
@@ -33,7 +33,7 @@ const LOADS_AT_ONCE: usize = 64;
 
 /// The cache of one gateway.
 pub(super) struct GatewayCache {
-    pub(super) followed: Followed,
+    pub(super) validity: CacheValidity,
     pub(super) parts: PartCache,
     /// Under the user's stamp.
     pub(super) sessions: StampedRows<(UserId, SessionId), SessionRow>,
@@ -82,14 +82,14 @@ pub struct GatewayCacheMetrics {
 
 impl GatewayCache {
     /// `None`: this node is no gateway, or has no memory for a cache.
-    pub(super) fn start(cluster: &Cluster, followed: Followed, bytes_max: usize) -> Option<Self> {
+    pub(super) fn start(cluster: &Cluster, validity: CacheValidity, bytes_max: usize) -> Option<Self> {
         if !cluster.is_gateway() || bytes_max == 0 {
             return None;
         }
         let (share, counts) = (bytes_max / SHARES, Arc::new(HitCounts::default()));
-        followed.start(EVENT_SHARES * share, cluster.fault_switch());
+        validity.start(EVENT_SHARES * share, cluster.fault_switch());
         Some(Self {
-            followed,
+            validity,
             parts: PartCache::new(FILE_SHARES * share, Arc::clone(&counts)),
             sessions: StampedRows(BoundedRows::new(share, GatewayRowKey::Session, |_| 0)),
             members: StampedRows(BoundedRows::new(share, GatewayRowKey::Member, |_| 0)),
@@ -119,7 +119,7 @@ impl GatewayCache {
         GatewayCacheMetrics {
             hits: self.counts.hits.load(Ordering::Relaxed),
             misses: self.counts.misses.load(Ordering::Relaxed),
-            bytes: rows + self.parts.used_bytes() + self.followed.used_bytes() as u64,
+            bytes: rows + self.parts.used_bytes() + self.validity.used_bytes() as u64,
         }
     }
 }
@@ -144,7 +144,7 @@ impl Service {
     /// Notes a user's command to a room, so that no cached page lacks its result; `None`: it may be to any room. Drop the
     /// guard at the response.
     pub fn note_command(&self, user: &UserId, room: Option<RoomId>) -> CommandGuard {
-        self.0.cache.as_ref().map(|cache| cache.followed.note_command(user, room)).unwrap_or_default()
+        self.0.cache.as_ref().map(|cache| cache.validity.note_command(user, room)).unwrap_or_default()
     }
 
     /// The same for a connection that opens, since it is sent events from the rooms' logs. The hubs must know of the user.

@@ -1,7 +1,7 @@
 //! Estimates the size of items in a page's JSON. JSON writes one control character as six. If only the stored
 //! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
 
-use madang_actors::views::RoomView;
+use madang_actors::session::views::RoomView;
 use madang_model::row::{BotCommand, Button, EventBody, ReportQuote, ReportRow};
 use madang_rules::event::RoomEvent;
 

@@ -3,7 +3,7 @@
 //!
 //! They succeed only with current rows of all shards concerned. Otherwise the session's own node reads what it can.
 
-use madang_actors::feed_position::Positions;
+use madang_actors::session::feed_position::Positions;
 use madang_cluster::{ClusterError, Freshness, LogEnds};
 use madang_model::id::{RoomId, ShardId};
 use serde::{Deserialize, Serialize};

@@ -7,7 +7,9 @@ mod events;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use madang_actors::presence::{Availability, VisiblePresence};
-use madang_actors::views::{NotificationChange, OwnMembership, PageNotification, ProfileView, RoomView};
+use madang_actors::session::views::{
+    NotificationChange, OwnMembership, PageNotification, ProfileView, RoomView,
+};
 use madang_cluster::Freshness;
 use madang_model::id::UserId;
 use madang_model::row::{BotScope, ReceiverState, RoomLife, RoomNotifications, SigningSecret};

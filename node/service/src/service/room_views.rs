@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures_util::TryStreamExt;
-use madang_actors::views::{OwnMembership, RoomView};
+use madang_actors::session::views::{OwnMembership, RoomView};
 use madang_cluster::{Freshness, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, RoomRow, UserRoomRow, UserRow};

@@ -1,7 +1,7 @@
 //! What the service returns about users and rooms, built from rows.
 
 use futures_util::future::BoxFuture;
-use madang_actors::views::{ProfileView, RoomView, RoomViewer, Unreadable};
+use madang_actors::session::views::{ProfileView, RoomView, RoomViewer, Unreadable};
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberRow, RoomKind, RoomLife, RoomRow, UnreadCounts, UserRow};
@@ -56,7 +56,7 @@ lookup!(PROFILES(readers, (): (), user: UserId) -> Option<ProfileView> {
 /// What deleted users are called.
 const DELETED_NAME: &str = "Deleted user";
 
-/// Shows rooms to the audiences as the service's responses show them.
+/// Shows rooms to the dispatchers as the service's responses show them.
 pub struct ClusterRoomViewer(pub Cluster);
 
 impl RoomViewer for ClusterRoomViewer {

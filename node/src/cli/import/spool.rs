@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufWriter, Read, Write};
 use std::ops::Range;
 
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_model::id::RoomId;
 use madang_rules::command::{ImportItem, MergedMessage};
 use madang_service::service::import::RoomStep;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
-use madang_actors::hot_rooms;
-use madang_actors::hot_rooms::HotRooms;
+use madang_actors::room::hot_rooms;
+use madang_actors::room::hot_rooms::HotRooms;
 use madang_cluster::{
     ClusterError, FormatView, JobReports, NOT_A_MEMBER, NodeRelease, Operator, Overview, ShardUsage,
 };

@@ -1,6 +1,6 @@
 //! The format of server-sent events (HTML Standard, section 9.2).
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_protocol::watching::Watch;
 use serde::Deserialize;
 use serde_json::json;

@@ -5,7 +5,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use actix_web::HttpRequest;
-use madang_actors::outbound::CoarseTime;
+use madang_actors::session::outbound::CoarseTime;
 use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
 use tokio::time::Instant;

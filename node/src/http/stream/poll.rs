@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::feed_position::{Cursors, ExactCursor};
-use madang_actors::outbound::Close;
+use madang_actors::session::feed_position::{Cursors, ExactCursor};
+use madang_actors::session::outbound::Close;
 use madang_protocol::accounts::Resume;
 use madang_protocol::{ApiError, ErrorKind, Push};
 use serde::{Deserialize, Serialize};

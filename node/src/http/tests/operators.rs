@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_actors::hot_rooms::{HotRoom, HotRooms};
-use madang_actors::shed::ShedClass;
+use madang_actors::room::hot_rooms::{HotRoom, HotRooms};
+use madang_actors::session::shed::ShedClass;
 use madang_cluster::{FormatView, NodeView, Overview};
 use madang_model::id::RoomId;
 use madang_model::row;

@@ -5,7 +5,7 @@ use std::io::Write;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_model::row::PushAddress;
 use madang_test_support::push_service::{PushService, read_token};
 

@@ -105,7 +105,7 @@ fn a_long_text_fits_under_both_of_its_names() {
 
 #[test]
 fn only_what_is_shown_is_urgent_and_changes_have_a_channel_of_their_own() {
-    use madang_actors::views::NotificationChange::{Closed, Replaced};
+    use madang_actors::session::views::NotificationChange::{Closed, Replaced};
     let sent = |change| {
         let push = PushMessage { change, ..push_to(PushAddress::Page) };
         let sent: Value = serde_json::from_str(&message(&push, "phone")).unwrap();
@@ -124,7 +124,7 @@ fn only_what_is_shown_is_urgent_and_changes_have_a_channel_of_their_own() {
 
 #[test]
 fn only_a_repeat_that_rings_takes_the_place_of_the_one_that_google_keeps() {
-    use madang_actors::views::NotificationChange::Replaced;
+    use madang_actors::session::views::NotificationChange::Replaced;
     let key = |is_repeat, change| {
         let push = PushMessage { is_repeat, change, ..push_to(PushAddress::Page) };
         let mut sent: Value = serde_json::from_str(&message(&push, "phone")).unwrap();

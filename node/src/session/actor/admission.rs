@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::time::Duration;
 
-use madang_actors::outbound::CoarseTime;
+use madang_actors::session::outbound::CoarseTime;
 use madang_protocol::Operation;
 use madang_protocol::operation::{AnswerSize, Priority};
 use tokio::time::{Instant, sleep};

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture};
-use madang_actors::rooms::for_client;
-use madang_actors::session_lease::SESSION_LEASE;
+use madang_actors::room::handle::for_client;
+use madang_actors::session::lease::SESSION_LEASE;
 use madang_model::id::RoomId;
 use madang_protocol::operation::{OperationPlace, WrittenRequest};
 use madang_protocol::{ApiError, Request, Response};
@@ -19,7 +19,7 @@ use super::opening::{OpenedRooms, ROOM_LIST_READS_MAX, ROOMS_AT_ONCE};
 use crate::forwarding::ForwardingTarget;
 use crate::forwarding::wire::{ForwardedCaller, SecondOutcome};
 use crate::operations::Operations;
-use crate::session::command_order::CommandTurn;
+use crate::session::command_order::OrderTicket;
 
 type CommandFuture = LocalBoxFuture<'static, Result<Response, ApiError>>;
 
@@ -70,7 +70,7 @@ impl SessionShared {
         written: Option<WrittenRequest>,
     ) -> CommandFuture {
         let (live, room, operations) = (Rc::clone(self), request.room(), &self.parts.operations);
-        let CommandTurn { is_alone, before, release } = self.order.borrow_mut().enter(room);
+        let OrderTicket { is_alone, before, release } = self.order.borrow_mut().enter(room);
         // The order does not have those that began while this node still voted.
         let is_alone =
             is_alone && !room.is_some_and(|room| operations.service().has_command_in_flight(&caller, room));

@@ -1,4 +1,4 @@
-//! Runs the requests of an open connection, as far as this node's [lease](madang_actors::session_lease) for its session
+//! Runs the requests of an open connection, as far as this node's [lease](madang_actors::session::lease) for its session
 //! allows. A session that ends is closed before the lease is renewed, so what has waited for that is dropped.
 
 use std::convert::Infallible;
@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use futures_util::FutureExt;
 use futures_util::future::Either;
-use madang_actors::rooms::for_client;
+use madang_actors::room::handle::for_client;
 use madang_protocol::operation::WrittenRequest;
 use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;

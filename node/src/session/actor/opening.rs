@@ -5,9 +5,9 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use madang_actors::feed_position::{Positions, SessionStart};
-use madang_actors::hub::Begun;
-use madang_actors::outbound::Close;
+use madang_actors::session::feed_position::{Positions, SessionStart};
+use madang_actors::session::hub::Begun;
+use madang_actors::session::outbound::Close;
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
 use madang_protocol::accounts::{ClientLimits, Connected, Resume};

@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 use std::time::Duration;
 
-use madang_actors::outbound::Close;
+use madang_actors::session::outbound::Close;
 use madang_protocol::accounts::TokenRenewed;
 use madang_protocol::fields::Secret;
 use madang_protocol::{ApiError, ErrorKind, Response};

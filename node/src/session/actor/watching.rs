@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
-use madang_actors::hub::{Begun, WATCHES_MAX, WatchGrant};
-use madang_actors::outbound::Close;
+use madang_actors::session::hub::{Begun, WATCHES_MAX, WatchGrant};
+use madang_actors::session::outbound::Close;
 use madang_model::id::LinkId;
 use madang_protocol::accounts::Empty;
 use madang_protocol::rooms::MemberState;
@@ -127,7 +127,7 @@ impl SessionShared {
             through_seq: watching.page.through_seq.unwrap_or(0),
             is_member: room.my.as_ref().is_some_and(|my| my.state == MemberState::Joined),
             signals: watching.may_signal.then(|| room.signals.clone()),
-            counted: service.crowds().count_watcher(room.room),
+            counted: Box::new(service.crowds().count_watcher(room.room)),
         };
         if caller.is_guest()
             && let Some(place) = self.place.borrow_mut().as_mut()

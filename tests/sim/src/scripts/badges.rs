@@ -1,6 +1,6 @@
 //! Promise: the numbers that a phone shows fall when what they count is read or deleted, also across a restart.
 
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_service::notifications::PushMessage;
 use madang_tests::people::Person;
 use reqwest::Method;

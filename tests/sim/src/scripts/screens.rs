@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::notifications::PushMessage;
 use madang_tests::people::Person;

@@ -1,6 +1,6 @@
 //! What each device of a user gets for a notification that is due. Pure.
 
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSubject as Subject,

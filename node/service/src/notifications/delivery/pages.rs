@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_actors::connected_devices::Devices;
-use madang_actors::frame_encoder::FrameEncoder;
-use madang_actors::hub::Hubs;
-use madang_actors::views::{NotificationTranslation, PageNotification};
+use madang_actors::feed::connected_devices::Devices;
+use madang_actors::session::frame_encoder::FrameEncoder;
+use madang_actors::session::hub::Hubs;
+use madang_actors::session::views::{NotificationTranslation, PageNotification};
 use madang_cluster::Cluster;
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_model::id::UserId;
 use madang_model::row::{NotificationReason, PushAddress};
 

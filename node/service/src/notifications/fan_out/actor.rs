@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_cluster::ClusterError;
 use madang_model::id::{RoomId, ShardId};
 use madang_rules::command::Op;

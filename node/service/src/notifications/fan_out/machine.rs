@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, EventBody, MemberState, Relation};
 use madang_rules::command::MarkerMove;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::hot_rooms::HotRoomReporter;
+use madang_actors::room::hot_rooms::HotRoomReporter;
 use madang_cluster::Cluster;
 use tokio::sync::watch;
 

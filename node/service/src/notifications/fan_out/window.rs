@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 
 use crate::notifications::notifier::{SENT_WITHIN, Urgency};
 

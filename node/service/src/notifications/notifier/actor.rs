@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_cluster::Cluster;
 use madang_model::id::ShardId;
 use madang_system::WorkClass;

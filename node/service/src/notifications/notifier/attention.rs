@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_actors::connected_devices::Devices;
+use madang_actors::feed::connected_devices::Devices;
 use madang_actors::presence::PresenceHandle;
 use madang_cluster::Cluster;
 use madang_model::id::{RoomId, SessionId, UserId};

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use madang_actors::views::NotificationChange;
+use madang_actors::session::views::NotificationChange;
 use madang_cluster::{Cluster, ClusterError, RecipientSettings};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason, PushAddress, PushDevice, QueuedPushRow,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::{join, try_join_all};
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_cluster::{Cluster, ClusterError, RecipientSettings, ShardReader};
 use madang_model::id::ShardId;
 use madang_model::row::{

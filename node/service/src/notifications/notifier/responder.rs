@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, try_join_all};
-use madang_actors::wire;
+use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, ClusterError, PeerService};
 use madang_model::id::UserId;
 use tokio::sync::oneshot;

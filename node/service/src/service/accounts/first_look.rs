@@ -4,7 +4,7 @@
 //! server key, a login from elsewhere, or a setting that publishes the server. META records whether it lasts. A cluster that
 //! an earlier release has formed has none, since nobody knows who has logged in there.
 
-use madang_actors::options::OnOff;
+use madang_actors::runtime::options::OnOff;
 use madang_model::id::UserId;
 use madang_model::row::CommunityValues;
 use madang_rules::command::Refusal;

@@ -80,7 +80,7 @@ impl Service {
         let known = match cache {
             Some(cache) => {
                 let known = cache.pictures.get(&(owner.clone(), id));
-                known.filter(|(began, _)| cache.followed.is_recent(*began)).map(|(_, row)| row)
+                known.filter(|(began, _)| cache.validity.is_recent(*began)).map(|(_, row)| row)
             }
             None => owner.picture(&cluster.reader_now(shard)?, id).await?,
         };

@@ -1,11 +1,11 @@
 //! Whether a session has ended, on a node whose rows may be behind.
 //!
-//! Rows count while their shard has a [lease](madang_actors::session_lease), or after a read barrier. A node that has
+//! Rows count while their shard has a [lease](madang_actors::session::lease), or after a read barrier. A node that has
 //! neither takes no command. It still shows what it has, if none of that is newer than the lease.
 
 use std::time::{Duration, Instant};
 
-use madang_actors::session_lease::SessionLeases;
+use madang_actors::session::lease::SessionLeases;
 use madang_cluster::Freshness;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::SessionRow;
@@ -97,7 +97,7 @@ impl Service {
         user: &UserId,
         session: &SessionId,
     ) -> Result<Option<SessionRow>, ServiceError> {
-        let stamped = self.0.cache.as_ref().and_then(|cache| Some((cache, cache.followed.user_stamp(user)?)));
+        let stamped = self.0.cache.as_ref().and_then(|cache| Some((cache, cache.validity.user_stamp(user)?)));
         let Some((cache, stamp)) = stamped else { return self.session_row(user, session).await };
         let key = (user.clone(), *session);
         if let Some(row) = cache.sessions.get(&key, stamp) {
@@ -114,7 +114,7 @@ impl Service {
     /// it needs the usual checks.
     pub async fn connected_person(&self, token: &str) -> Option<Caller> {
         let (cache, token) = (self.0.cache.as_ref()?, SessionToken::parse(token).ok()?);
-        cache.followed.user_stamp(&token.user)?;
+        cache.validity.user_stamp(&token.user)?;
         let row = self.session_row_for_download(&token.user, &token.session).await.ok()??;
         if row.scopes.is_some() || !token.fits(&row.token_hash) {
             return None;

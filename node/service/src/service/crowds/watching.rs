@@ -1,6 +1,6 @@
 //! The reads with which a watch begins, and signals. The hub of the connection's thread pushes what follows.
 
-use madang_actors::crowd::Crowds;
+use madang_actors::room::crowd::Crowds;
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
 use madang_model::row::{RoomKind, RoomLife, RoomRow};

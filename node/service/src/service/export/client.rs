@@ -1,7 +1,7 @@
 //! Asks a node for the parts of an export. A refusal is [`ClusterError::Misfit`].
 
 use bytes::Bytes;
-use madang_actors::wire::{WireError, read, write};
+use madang_actors::runtime::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
 use madang_model::id::RoomId;
 use madang_model::row::StoredFile;

@@ -12,7 +12,7 @@ use madang_rules::event::RoomEvent;
 
 use super::messages::message_id;
 use super::rooms::ExportedRoomRows;
-use super::wire::ExportedPart;
+use super::wire::RoomExportStage;
 use super::{PageWriter, id_of, person};
 use crate::service::ServiceError;
 
@@ -25,7 +25,7 @@ impl PageWriter<'_> {
         &mut self,
         room: &ExportedRoomRows<'_>,
         after: Option<UserId>,
-    ) -> Result<ExportedPart, ServiceError> {
+    ) -> Result<RoomExportStage, ServiceError> {
         let members = room.reader.members(&room.id, "", after.as_ref(), MEMBERS_AT_ONCE).await?;
         if after.is_none()
             && let Some((one, other)) = &room.head.pair
@@ -57,14 +57,14 @@ impl PageWriter<'_> {
             self.write(&TransferLine::Member(Box::new(line)))?;
             self.rows_read += ROWS_OF_MARKER * (1 + row.markers.threads.len());
             if self.is_full() {
-                return Ok(ExportedPart::Members { after: Some(user.clone()) });
+                return Ok(RoomExportStage::Members { after: Some(user.clone()) });
             }
         }
         match members.last() {
             Some((user, _)) if members.len() == MEMBERS_AT_ONCE => {
-                Ok(ExportedPart::Members { after: Some(user.clone()) })
+                Ok(RoomExportStage::Members { after: Some(user.clone()) })
             }
-            _ => Ok(ExportedPart::Bans { after: None }),
+            _ => Ok(RoomExportStage::Bans { after: None }),
         }
     }
 }

@@ -16,7 +16,7 @@ use madang_rules::command::ImportKey;
 use madang_rules::event::RoomEvent;
 
 use super::rooms::ExportedRoomRows;
-use super::wire::ExportedPart;
+use super::wire::RoomExportStage;
 use super::{PageWriter, id_of, person};
 use crate::service::ServiceError;
 
@@ -63,7 +63,7 @@ impl PageWriter<'_> {
         &mut self,
         room: &ExportedRoomRows<'_>,
         after: u64,
-    ) -> Result<ExportedPart, ServiceError> {
+    ) -> Result<RoomExportStage, ServiceError> {
         let after = after.max(room.head.retention.expired.through);
         let page =
             room.reader.events(&room.id, LogPage::After(after), EVENTS_AT_ONCE, EVENT_BYTES_AT_ONCE).await?;
@@ -81,12 +81,12 @@ impl PageWriter<'_> {
             }
             before = MessageCounters::of(&event.row);
             if self.is_full() {
-                return Ok(ExportedPart::Messages { after: event.seq });
+                return Ok(RoomExportStage::Messages { after: event.seq });
             }
         }
         match page.events.last() {
-            Some(last) if page.more => Ok(ExportedPart::Messages { after: last.seq }),
-            _ => Ok(ExportedPart::Members { after: None }),
+            Some(last) if page.more => Ok(RoomExportStage::Messages { after: last.seq }),
+            _ => Ok(RoomExportStage::Members { after: None }),
         }
     }
 

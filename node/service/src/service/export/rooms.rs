@@ -8,7 +8,7 @@ use madang_protocol::rooms::settings::Changed;
 use madang_protocol::rows::switch;
 use madang_protocol::transfer::{BanLine, RoomLine, SourceId, TransferLine};
 
-use super::wire::{ExportPosition, ExportedPart};
+use super::wire::{ExportPosition, RoomExportStage};
 use super::{PageWriter, id_of, person};
 use crate::service::ServiceError;
 
@@ -73,14 +73,14 @@ impl PageWriter<'_> {
         let server = if head.has_server_row { reader.server_room(&id).await? } else { None };
         self.write(&TransferLine::Room(Box::new(room_line(id, &head, server.unwrap_or_default()))))?;
         self.page.rooms += 1;
-        self.parts(&ExportedRoomRows { reader, id, head }, ExportedPart::Messages { after: 0 }).await
+        self.parts(&ExportedRoomRows { reader, id, head }, RoomExportStage::Messages { after: 0 }).await
     }
 
     /// Goes on in a room that an earlier page has begun.
     pub(super) async fn room(
         &mut self,
         id: RoomId,
-        part: ExportedPart,
+        part: RoomExportStage,
     ) -> Result<ExportPosition, ServiceError> {
         let reader = self.readers.of_room(&id).await?;
         match reader.room(&id).await?.filter(|head| head.life != RoomLife::Deleted) {
@@ -92,15 +92,15 @@ impl PageWriter<'_> {
     async fn parts(
         &mut self,
         room: &ExportedRoomRows<'_>,
-        mut part: ExportedPart,
+        mut part: RoomExportStage,
     ) -> Result<ExportPosition, ServiceError> {
         while !self.is_full() {
             part = match part {
-                ExportedPart::Messages { after } => self.messages(room, after).await?,
-                ExportedPart::Members { after } => self.members(room, after).await?,
-                ExportedPart::Bans { after } => match self.bans(room, after).await? {
+                RoomExportStage::Messages { after } => self.messages(room, after).await?,
+                RoomExportStage::Members { after } => self.members(room, after).await?,
+                RoomExportStage::Bans { after } => match self.bans(room, after).await? {
                     None => return Ok(ExportPosition::Rooms { after: Some(room.id) }),
-                    after => ExportedPart::Bans { after },
+                    after => RoomExportStage::Bans { after },
                 },
             };
         }

@@ -47,7 +47,7 @@ pub enum ExportPosition {
     #[serde(rename = "1")]
     Rooms { after: Option<RoomId> },
     #[serde(rename = "2")]
-    InRoom(RoomId, ExportedPart),
+    InRoom(RoomId, RoomExportStage),
     #[serde(rename = "3")]
     Blocks { after: Option<UserId> },
     #[serde(rename = "4")]
@@ -56,7 +56,7 @@ pub enum ExportPosition {
 
 /// The parts of a room after its own line, in order. Members follow the messages that their markers name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ExportedPart {
+pub enum RoomExportStage {
     #[serde(rename = "1")]
     Messages { after: u64 },
     #[serde(rename = "2")]
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn what_exports_ask_and_hear_never_changes() {
-        let position = ExportPosition::InRoom(RoomId([1; 16]), ExportedPart::Messages { after: 7 });
+        let position = ExportPosition::InRoom(RoomId([1; 16]), RoomExportStage::Messages { after: 7 });
         let golden = format!("81a132929490c0c0c281a13292c410{}81a1319107", "01".repeat(16));
         check(&ExportQuestion::Page(ExportScope::default(), position), &golden);
         check(&ExportAnswer::Page(ExportPage::default()), "81a13296a090000000c0");

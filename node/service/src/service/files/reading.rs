@@ -30,7 +30,7 @@ impl Service {
         }
         // A key's standing in a room changes without an event.
         let cache = self.0.cache.as_ref().filter(|_| !caller.is_key());
-        let cache = cache.and_then(|cache| Some((cache, cache.followed.room_stamp(&room)?)));
+        let cache = cache.and_then(|cache| Some((cache, cache.validity.room_stamp(&room)?)));
         if let Some((cache, stamp)) = cache
             && cache.members.get(&(room, caller.user.clone()), stamp).is_some()
             && let Some(row) = cache.files.get(&(room, file), stamp)

@@ -1,6 +1,6 @@
 //! Asks a node to import something.
 
-use madang_actors::wire::{WireError, read, write};
+use madang_actors::runtime::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
 use madang_model::id::{Cid, FileId, IdentityId, RoomId, UserId};
 

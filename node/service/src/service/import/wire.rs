@@ -304,7 +304,7 @@ pub(super) enum ImportAnswer {
 
 #[cfg(test)]
 mod tests {
-    use madang_actors::wire::read;
+    use madang_actors::runtime::wire::read;
 
     use super::*;
     use crate::test_values::check;

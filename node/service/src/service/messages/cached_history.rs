@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use madang_actors::followed::{CACHED_EVENTS, EventsLoad, NewestPage, TopicStamp};
+use madang_actors::feed::cache_validity::{CACHED_EVENTS, EventsLoad, NewestPage, TopicStamp};
 use madang_cluster::{EventPage, Freshness, LogPage};
 use madang_model::id::{RoomId, UserId};
 use madang_protocol::messages::{History, Page};
@@ -34,7 +34,7 @@ impl Service {
         }
         let (user, room, limit) = (&caller.user, request.room, self.history_limit(request).ok()?);
         let (page, stamp) =
-            match cache.followed.newest_page(user, room, limit, self.0.options.history_bytes_max) {
+            match cache.validity.newest_page(user, room, limit, self.0.options.history_bytes_max) {
                 NewestPage::Cached(page, stamp) => (page, stamp),
                 NewestPage::ToLoad(load) => {
                     cache.fill(self.clone().load_events(user.clone(), room, load));

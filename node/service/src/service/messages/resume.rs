@@ -13,8 +13,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::TryStreamExt;
-use madang_actors::feed_position::{Cursors, Positions};
-use madang_actors::views::RoomView;
+use madang_actors::session::feed_position::{Cursors, Positions};
+use madang_actors::session::views::RoomView;
 use madang_cluster::{Freshness, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, MemberState, SectionsRow, UserRoomRow};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_actors::rooms::OrderedCommand;
+use madang_actors::room::handle::OrderedCommand;
 use madang_cluster::{EventPage, LogPage, ShardReader};
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};

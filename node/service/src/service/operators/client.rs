@@ -1,6 +1,6 @@
 //! Asks a node about accounts, as an operator.
 
-use madang_actors::wire::{WireError, read, write};
+use madang_actors::runtime::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
 use madang_model::id::{LinkId, SessionId, UserId};
 use madang_model::row::{BotScopes, RoomLink, StaffRole};

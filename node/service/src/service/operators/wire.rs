@@ -232,7 +232,7 @@ pub struct AccountDevice {
 
 #[cfg(test)]
 mod tests {
-    use madang_actors::wire::read;
+    use madang_actors::runtime::wire::read;
 
     use super::*;
     use crate::test_values::check;

@@ -2,7 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::views::ProfileView;
+use madang_actors::session::views::ProfileView;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::UserId;
 use madang_model::row::{

@@ -1,7 +1,7 @@
 //! Presence and typing notices: what others see of a user, and what a user sets.
 
 use madang_actors::presence::{Attention, VisiblePresence};
-use madang_actors::typing::Typing;
+use madang_actors::signals::typing::Typing;
 use madang_model::id::UserId;
 use madang_model::row::{Status, Visibility};
 use madang_protocol::fields::DurationMs;

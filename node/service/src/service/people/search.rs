@@ -2,7 +2,7 @@
 
 use futures_util::future::{try_join, try_join_all};
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_actors::views::ProfileView;
+use madang_actors::session::views::ProfileView;
 use madang_cluster::{Name, SiblingReaders};
 use madang_model::id::{ShardId, UserId};
 use madang_protocol::Operation;

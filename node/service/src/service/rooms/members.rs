@@ -11,7 +11,7 @@ use std::collections::HashMap;
 
 use futures_util::TryStreamExt;
 use madang_actors::presence::{Availability, VisiblePresence};
-use madang_actors::views::ProfileView;
+use madang_actors::session::views::ProfileView;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberRow, RoomKind};
 use madang_protocol::Operation;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures_util::StreamExt;
-use madang_actors::views::RoomView;
+use madang_actors::session::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, RoomLife, UserRoomRow};

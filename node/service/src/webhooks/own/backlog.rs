@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use madang_actors::options::shard_share;
+use madang_actors::runtime::options::shard_share;
 use madang_model::id::RoomId;
 use tokio::time::Instant;
 

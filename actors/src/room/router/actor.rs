@@ -1,0 +1,363 @@
+//! The router actor: starts owners, sends them their messages, and has them hibernate.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_cluster::{ClusterError, Leader, ServiceId};
+use madang_model::id::RoomId;
+use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_supervision::TaskGuard;
+use parking_lot::Mutex;
+use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
+use tokio::sync::broadcast::Receiver;
+use tokio::sync::broadcast::error::RecvError;
+
+use super::command_route::{CommandRoute, RouterStep, TurnedAway};
+use super::forwarded_commands::{ForwardedCommand, Forwarding};
+use super::mailbox::ShardMessage;
+use super::running_actors::{Routed, RunningActors};
+use super::wire::Response;
+use crate::room::router::wire;
+use crate::room::{RoomActor, RoomActorArguments, RoomMessage, ShardContext, Submit, TypingNote};
+use crate::runtime::error::ActorError;
+use crate::runtime::linked_tasks::LinkedTasks;
+use crate::runtime::options::shard_share;
+
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The owners that were asked for a page. Only these get events: the others would cache them for nobody.
+/// An owner loads what came before its first reader.
+type ReadRooms = Arc<Mutex<HashMap<RoomId, ActorRef<RoomMessage>>>>;
+
+/// The router of one shard. The node's supervisor starts and restarts it.
+pub(crate) struct ShardRouter;
+
+/// The state of a running router.
+pub(crate) struct ShardState {
+    around: Arc<ShardContext>,
+    commands: CommandRoute<Submit>,
+    forwarding: Forwarding,
+    machine: RunningActors<ActorRef<RoomMessage>, RoomMessage>,
+    /// When the timer for waiting commands fires, if it is set.
+    wakes_at_ms: Option<u64>,
+    rooms: HashMap<ActorId, RoomId>,
+    /// Whether the timer for idle owners is set. A shard without owners has none.
+    will_sweep: bool,
+    read: ReadRooms,
+    _feed: TaskGuard,
+    _leader: TaskGuard,
+}
+
+impl Actor for ShardRouter {
+    type Msg = ShardMessage;
+    type State = ShardState;
+    type Arguments = Arc<ShardContext>;
+
+    async fn pre_start(
+        &self,
+        myself: ActorRef<ShardMessage>,
+        around: Arc<ShardContext>,
+    ) -> Result<ShardState, ActorProcessingErr> {
+        let options = &around.options;
+        let machine = RunningActors::new(awake_max(&around), options.room_queue_max, options.room_idle_ms);
+        let read = ReadRooms::default();
+        let feed = feed_owners(around.cluster.feed(around.shard)?, Arc::clone(&read));
+        let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
+        let feed = tasks.start("router's feed", feed);
+        let mut leader = around.cluster.leader(around.shard)?;
+        let queue_max = shard_share(options.leader_queue_max, around.cluster.slots().shards());
+        let course = CommandRoute::new(*leader.borrow_and_update(), queue_max, options.leader_wait_ms);
+        let to = myself.clone();
+        let leader = tasks.start("router's leader", async move {
+            while leader.changed().await.is_ok() {
+                let leads = *leader.borrow_and_update();
+                if to.cast(ShardMessage::Leads(leads)).is_err() {
+                    return;
+                }
+            }
+        });
+        let forwarding = Forwarding::start(&tasks, myself, Arc::clone(&around));
+        Ok(ShardState {
+            around,
+            commands: course,
+            forwarding,
+            machine,
+            wakes_at_ms: None,
+            rooms: HashMap::new(),
+            will_sweep: false,
+            read,
+            _feed: feed,
+            _leader: leader,
+        })
+    }
+
+    async fn handle(
+        &self,
+        myself: ActorRef<ShardMessage>,
+        message: ShardMessage,
+        state: &mut ShardState,
+    ) -> Result<(), ActorProcessingErr> {
+        match message {
+            ShardMessage::Submit { room, submit, waited_ms } => {
+                let step = state.commands.submit(room, submit, state.now_ms().saturating_sub(waited_ms));
+                state.take(step, &myself).await;
+                state.wake_in_time(&myself);
+            }
+            ShardMessage::DecideForPeer { room, submit } => state.decide(room, submit, &myself).await,
+            ShardMessage::Typing { room, note } => state.typing(room, note, &myself).await,
+            ShardMessage::TypingForPeer { room, note } => state.typing_there(room, note, &myself).await,
+            ShardMessage::Refused { pass, node, submit } => {
+                let steps = state.commands.refused(pass, node, submit, state.now_ms());
+                state.take_all(steps, &myself).await;
+            }
+            ShardMessage::Leads(leader) => {
+                // The timer may be late, after a pause of the whole process.
+                let mut steps = state.commands.wake(state.now_ms());
+                steps.extend(state.commands.lead_changed(leader));
+                state.take_all(steps, &myself).await;
+            }
+            ShardMessage::Wake => {
+                state.wakes_at_ms = None;
+                let steps = state.commands.wake(state.now_ms());
+                state.take_all(steps, &myself).await;
+            }
+            ShardMessage::Route { room, message } => state.route(room, message, &myself).await,
+            ShardMessage::Sweep => {
+                put_to_sleep(state.machine.sweep(state.now_ms()));
+                state.will_sweep = false;
+                state.sweep_in_time(&myself);
+            }
+            #[cfg(test)]
+            ShardMessage::Fail => panic!("told to fail"),
+        }
+        Ok(())
+    }
+
+    async fn handle_supervisor_evt(
+        &self,
+        myself: ActorRef<ShardMessage>,
+        event: SupervisionEvent,
+        state: &mut ShardState,
+    ) -> Result<(), ActorProcessingErr> {
+        let who = match &event {
+            SupervisionEvent::ActorTerminated(who, ..) => who,
+            SupervisionEvent::ActorFailed(who, error) => {
+                tracing::error!(shard = %state.around.shard, %error, "a room's owner failed");
+                state.around.cluster.supervisor().count_failure();
+                who
+            }
+            _ => return Ok(()),
+        };
+        if let Some(room) = state.rooms.remove(&who.get_id()) {
+            state.read.lock().remove(&room);
+            for message in state.machine.ended(room) {
+                state.route(room, message, &myself).await;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl ShardState {
+    async fn take_all(&mut self, steps: Vec<RouterStep<Submit>>, myself: &ActorRef<ShardMessage>) {
+        for step in steps {
+            match step {
+                // These commands have waited. One whose caller has given up must not undo what came later.
+                RouterStep::Here(_, submit) if submit.answer.is_abandoned() => {}
+                RouterStep::There(_, pass, submit) if submit.answer.is_abandoned() => {
+                    self.commands.answered(pass);
+                }
+                // Later commands of a room that a split has taken went to the new shard's router.
+                RouterStep::Here(room, submit) if !self.has_room(&room) => {
+                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                }
+                RouterStep::There(_, pass, submit) if !self.has_room(&pass.room) => {
+                    self.commands.answered(pass);
+                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                }
+                step => self.take(step, myself).await,
+            }
+        }
+        self.wake_in_time(myself);
+    }
+
+    async fn take(&mut self, step: RouterStep<Submit>, myself: &ActorRef<ShardMessage>) {
+        match step {
+            RouterStep::Here(room, submit) => self.route(room, RoomMessage::Submit(submit), myself).await,
+            RouterStep::There(node, pass, submit) => match wire::decide(&pass.room, &submit.user, &submit.op)
+            {
+                Ok(payload) => {
+                    let answer = self.around.cluster.request(node, ServiceId::ROOMS, payload);
+                    self.forwarding.take_answered().for_each(|pass| self.commands.answered(pass));
+                    self.forwarding.carry(ForwardedCommand { node, answer, pass, submit });
+                }
+                Err(error) => {
+                    self.commands.answered(pass);
+                    submit.answer.send(Err(ClusterError::Misfit(error.to_string()).into()));
+                }
+            },
+            RouterStep::Waits => {}
+            RouterStep::TurnAway(submit, why) => submit.answer.send(Err(self.refusal(why))),
+        }
+    }
+
+    fn has_room(&self, room: &RoomId) -> bool {
+        let slots = self.around.cluster.slots();
+        !slots.has_grown() || slots.of_room(room) == self.around.shard
+    }
+
+    fn refusal(&self, why: TurnedAway) -> ActorError {
+        let leader = self.leader();
+        match why {
+            TurnedAway::Full(limit) => {
+                ActorError::Overloaded { what: "the commands that wait for the shard's leader", limit }
+            }
+            TurnedAway::Leaderless => {
+                ClusterError::Unavailable { why: "nobody leads the room's shard now".to_owned() }.into()
+            }
+            TurnedAway::Overtaken => ClusterError::NotLeader { leader }.into(),
+        }
+    }
+
+    /// Handles a command from another node.
+    async fn decide(&mut self, room: RoomId, submit: Submit, myself: &ActorRef<ShardMessage>) {
+        match self.commands.leads() {
+            Leader::Here => self.route(room, RoomMessage::Submit(submit), myself).await,
+            _ => submit.answer.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
+        }
+    }
+
+    async fn typing(&mut self, room: RoomId, note: TypingNote, myself: &ActorRef<ShardMessage>) {
+        let Leader::Node(node) = self.commands.leads() else {
+            return self.typing_there(room, note, myself).await;
+        };
+        let TypingNote { user, session, typing, answer, permit } = note;
+        let payload = match wire::typing(&room, &user, &session, typing) {
+            Ok(payload) => payload,
+            Err(error) => return answer.send(Err(ClusterError::Misfit(error.to_string()).into())),
+        };
+        let answered = self.around.cluster.request(node, ServiceId::ROOMS, payload);
+        tokio::spawn(async move {
+            let answered = match answered.await.map(|bytes| Response::read(&bytes)) {
+                Ok(Ok(response)) => response.into(),
+                Ok(Err(error)) => Err(ClusterError::Interrupted { why: error.to_string() }.into()),
+                Err(error) => Err(error.into()),
+            };
+            answer.send(answered);
+            drop(permit);
+        });
+    }
+
+    /// A typing notice does not wait for a leader: the client repeats it soon.
+    async fn typing_there(&mut self, room: RoomId, note: TypingNote, myself: &ActorRef<ShardMessage>) {
+        match self.commands.leads() {
+            Leader::Here => self.route(room, RoomMessage::Typing(note), myself).await,
+            _ => note.answer.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
+        }
+    }
+
+    fn leader(&self) -> Option<u64> {
+        match self.commands.leads() {
+            Leader::Node(node) => Some(node),
+            Leader::Here | Leader::Unknown => None,
+        }
+    }
+
+    /// Sets a timer for the time at which the first waiting command expires.
+    fn wake_in_time(&mut self, myself: &ActorRef<ShardMessage>) {
+        let Some(at_ms) = self.commands.wake_at_ms() else { return };
+        if self.wakes_at_ms.is_some_and(|wakes_at_ms| wakes_at_ms <= at_ms) {
+            return;
+        }
+        self.wakes_at_ms = Some(at_ms);
+        let wait = Duration::from_millis(at_ms.saturating_sub(self.now_ms()));
+        myself.send_after(wait, || ShardMessage::Wake);
+    }
+
+    fn sweep_in_time(&mut self, myself: &ActorRef<ShardMessage>) {
+        self.machine.limit_awake(awake_max(&self.around));
+        if !self.rooms.is_empty() && !std::mem::replace(&mut self.will_sweep, true) {
+            myself.send_after(SWEEP_INTERVAL, || ShardMessage::Sweep);
+        }
+    }
+
+    async fn route(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
+        match self.machine.route(room, message, self.now_ms()) {
+            Routed::To(owner, message) => self.send(room, &owner, message),
+            Routed::Start(message) => self.start(room, message, myself).await,
+            Routed::Waits => {}
+            Routed::Full(message) => self.turn_away(message),
+        }
+    }
+
+    fn send(&mut self, room: RoomId, owner: &ActorRef<RoomMessage>, message: RoomMessage) {
+        if matches!(message, RoomMessage::Read(_)) {
+            self.read.lock().insert(room, owner.clone());
+        }
+        // With any other error the message is dropped, and the reply in it reports that.
+        if let Err(MessagingErr::SendErr(message)) = owner.cast(message) {
+            self.machine.rejected(room, message);
+        }
+    }
+
+    async fn start(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
+        let arguments = RoomActorArguments { room, around: self.around.clone() };
+        match RoomActor::spawn_linked(None, RoomActor, arguments, myself.get_cell()).await {
+            Ok((owner, _)) => {
+                self.rooms.insert(owner.get_id(), room);
+                self.sweep_in_time(myself);
+                put_to_sleep(self.machine.started(room, owner.clone(), self.now_ms()));
+                self.send(room, &owner, message);
+            }
+            // The message is dropped, and the reply in it reports that.
+            Err(error) => tracing::error!(%error, "cannot start a room's owner"),
+        }
+    }
+
+    fn turn_away(&self, message: RoomMessage) {
+        let limit = self.around.options.room_queue_max;
+        let error = ActorError::Overloaded { what: "what waits for the room to wake up", limit };
+        match message {
+            RoomMessage::Submit(submit) => submit.answer.send(Err(error)),
+            RoomMessage::Typing(note) => note.answer.send(Err(error)),
+            RoomMessage::Read(read) => read.reader.answer.send(Err(error)),
+            _ => {}
+        }
+    }
+
+    fn now_ms(&self) -> u64 {
+        u64::try_from(self.around.epoch.elapsed().as_millis()).unwrap_or(u64::MAX)
+    }
+}
+
+/// Passes events on without waking the router. An owner notices skipped events by the gap in `seq`.
+async fn feed_owners(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
+    loop {
+        let batch = match feed.recv().await {
+            Ok(batch) => batch,
+            Err(RecvError::Lagged(_)) => continue,
+            Err(RecvError::Closed) => return,
+        };
+        for event in batch.events.iter() {
+            if let ShardEvent::Room(event) = event
+                && let Some(owner) = read.lock().get(&event.room)
+            {
+                // An owner that is stopping needs no events.
+                let _ = owner.cast(RoomMessage::Logged(event.clone()));
+            }
+        }
+    }
+}
+
+/// A shard's share of the rooms that may have an owner.
+fn awake_max(around: &ShardContext) -> usize {
+    around.options.rooms_active_max.div_ceil(around.cluster.slots().shards().into())
+}
+
+fn put_to_sleep(owners: Vec<ActorRef<RoomMessage>>) {
+    for owner in owners {
+        // An owner that has already stopped needs no request to.
+        let _ = owner.drain();
+    }
+}
