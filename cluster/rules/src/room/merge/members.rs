@@ -42,7 +42,13 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         if row.state == MemberState::Invited || member.state == MemberState::Invited {
             return Ok(save_member(self.scope, room, user, &row)?);
         }
-        self.move_markers(member, &mut row)?;
+        // What people have written here since the last import is not the other program's to mark as read.
+        let all_seq = if is_new {
+            self.context.room_row.last_seq
+        } else {
+            ImportRecord::NewestMessage.load(self.scope, room)?.unwrap_or(0)
+        };
+        self.move_markers(member, &mut row, all_seq)?;
         save_member(self.scope, room, user, &row)?;
         if !is_new && !has_changed {
             return Ok(());
@@ -128,7 +134,13 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         }
     }
 
-    fn move_markers(&mut self, member: &MergedMember, row: &mut MemberRow) -> Result<(), CommandStop> {
+    /// `all_seq` is where a marker stands if everything is read.
+    fn move_markers(
+        &mut self,
+        member: &MergedMember,
+        row: &mut MemberRow,
+        all_seq: u64,
+    ) -> Result<(), CommandStop> {
         let mut markers = Vec::new();
         for thread in &member.threads {
             let Some(root) = self.seq_of(&thread.root)? else {
@@ -139,11 +151,11 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
             if thread.follows == Switch::On {
                 unless_refused(found.add_follower(self.scope, &self.context))?;
             }
-            let read_seq = self.read_seq(&thread.read)?.max(root);
+            let read_seq = self.read_seq(&thread.read, all_seq)?.max(root);
             markers.push(ThreadMarker { root, read_seq, follows: thread.follows });
         }
-        let mut read_seq = self.read_seq(&member.read)?;
-        if read_seq >= self.context.room_row.last_message_seq {
+        let mut read_seq = self.read_seq(&member.read, all_seq)?;
+        if read_seq > row.read_seq && read_seq >= self.context.room_row.last_message_seq {
             read_seq = self.context.room_row.last_seq;
         }
         markers::import(self.scope, &self.context, row, read_seq, &markers)?;
@@ -154,7 +166,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         Ok(())
     }
 
-    fn read_seq(&mut self, point: &ReadPoint) -> Result<u64, CommandStop> {
+    fn read_seq(&mut self, point: &ReadPoint, all_seq: u64) -> Result<u64, CommandStop> {
         if let Some(key) = &point.message
             && let Some(seq) = self.seq_of(key)?
         {
@@ -163,7 +175,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         let head = &self.context.room_row;
         let Some(at_ms) = point.at_ms else {
             self.counts.unknown_messages += u64::from(point.message.is_some());
-            return Ok(head.last_seq);
+            return Ok(all_seq);
         };
         let mut low = head.retention.expired.through.max(1);
         let mut high = head.last_seq;

@@ -92,6 +92,7 @@ impl<'a> RoomMerge<'_, '_, '_, 'a> {
         if let ImportKey::Id(_) = message.key {
             ImportRecord::Message(&cid).save(self.scope, room, seq)?;
         }
+        ImportRecord::NewestMessage.save(self.scope, room, seq)?;
         if !message.is_deleted {
             self.annotate(seq, at_ms, message)?;
         }

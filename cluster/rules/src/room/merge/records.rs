@@ -20,6 +20,8 @@ pub(super) enum ImportRecord<'a> {
     Ban(&'a UserId),
     /// The pin of the message at this seq.
     Pin(u64),
+    /// The seq of the newest message that an import has brought.
+    NewestMessage,
 }
 
 impl ImportRecord<'_> {
@@ -72,6 +74,7 @@ impl ImportRecord<'_> {
             Self::Member(user) => format!("member-{user}"),
             Self::Ban(user) => format!("ban-{user}"),
             Self::Pin(seq) => format!("pin-{seq}"),
+            Self::NewestMessage => "newest".to_owned(),
         }
     }
 }

@@ -292,3 +292,14 @@ fn a_line_that_has_not_changed_undoes_no_moderation() {
     room.merge(vec![member("jun", Role::Moderator, None, None)]);
     assert_eq!(room.role("jun"), Some(Role::Moderator));
 }
+
+#[test]
+fn a_later_run_does_not_mark_as_read_what_was_written_here() {
+    let mut room = TestRoom::merged(first_run());
+    room.ok("jun", send("here", "hello"));
+    room.merge(first_run());
+    assert_eq!(room.unread("owner"), 1);
+
+    room.merge(vec![message(said("jun", "d", 40)), member("owner", Role::Owner, None, None)]);
+    assert_eq!(room.unread("owner"), 0);
+}
