@@ -3,6 +3,7 @@
 pub mod cluster_port;
 pub(crate) mod counters;
 pub mod error;
+pub mod leader_requests;
 pub(crate) mod linked_tasks;
 pub mod options;
 pub(crate) mod reply;

@@ -59,7 +59,7 @@ const CLUSTER_MODULES: &str = "
 /// The same for the actors, and within their folders.
 const ACTOR_MODULES: [(&str, &str); 6] = [
     ("", "runtime session presence feed signals room supervisor metrics actors lib"),
-    ("runtime/", "error options wire counters reply restartable_ref cluster_port linked_tasks"),
+    ("runtime/", "error options wire counters reply restartable_ref cluster_port linked_tasks leader_requests"),
     ("session/", "shed views feed_position frame_encoder outbound lease hub shedder"),
     ("feed/", "subscription newest_events cache_validity connected_devices session_ends dispatcher"),
     ("signals/", "notice_relay typing live_parts profile_changes"),

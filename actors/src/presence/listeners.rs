@@ -2,12 +2,15 @@
 //!
 //! A leader knows the topics of the nodes that pull its feed. The holders of a shard have all its events and name no topics, so
 //! each of them counts as listening.
+//!
+//! The queries have a service of their own, and their bytes never change. So they work between all releases.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
-use futures_util::future::{BoxFuture, join_all};
+use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, StreamExt, stream};
 use madang_cluster::{FeedTopic, Leader, PeerService, ServiceId};
 use madang_model::id::{RoomId, ShardId};
@@ -15,12 +18,8 @@ use madang_model::row::Feature;
 
 use super::shared_state::PresenceCore;
 use super::wire::{ListenerQuery, ListenerResponse};
+use crate::runtime::leader_requests::{KEYS_AT_ONCE, LeaderResponse, LeaderResults, ask_leaders};
 use crate::runtime::wire;
-
-/// Queries in one request.
-const QUERIES_MAX: usize = 10_000;
-/// Queries that run at the same time. Rows of replicas on this node are ready at once.
-const QUERIES_AT_ONCE: usize = 16;
 
 /// Responds to other nodes. The reference is weak, because the cluster holds this handler and presence holds the cluster.
 pub(super) struct ListenersForPeers(pub(super) Weak<PresenceCore>);
@@ -48,22 +47,19 @@ impl PresenceCore {
         &self,
         queries: BTreeSet<ListenerQuery>,
     ) -> BTreeMap<ListenerQuery, ListenerResponse> {
-        let (mut nodes, mut by_node) = (BTreeMap::new(), BTreeMap::<Option<u64>, Vec<ListenerQuery>>::new());
+        let mut nodes = BTreeMap::new();
+        let mut keys = Vec::with_capacity(queries.len());
         for query in queries {
             let shard = self.shard_of_query(&query);
-            by_node
-                .entry(*nodes.entry(shard).or_insert_with(|| self.node_to_ask(shard)))
-                .or_default()
-                .push(query);
+            let node = *nodes.entry(shard).or_insert_with(|| self.node_to_ask(shard));
+            keys.push((query, node));
         }
-        let mut requests = Vec::new();
-        for (node, queries) in &by_node {
-            for queries in queries.chunks(QUERIES_MAX) {
-                requests.push(self.ask_node(*node, queries));
-            }
-        }
-        let responses = join_all(requests).await;
-        by_node.into_values().flatten().zip(responses.into_iter().flatten()).collect()
+        // Other nodes are asked first, and the queries of one that fails wait for their reads together.
+        keys.sort_by_key(|(_, node)| Reverse(*node));
+        let responses =
+            ask_leaders(keys, |node, queries: &[&ListenerQuery]| self.request_listeners(node, queries));
+        let completed = responses.map(|(query, response)| self.complete_query(query, response));
+        completed.buffered(KEYS_AT_ONCE).collect().boxed().await
     }
 
     /// `None`: the queries run here. That needs no leader if all nodes hold the shard, since nobody pulls its feed then.
@@ -77,29 +73,44 @@ impl PresenceCore {
         self.cluster.votes(shard) && self.cluster.client_nodes().iter().all(|node| holders.contains(node))
     }
 
-    /// One response for each query. If the node does not respond, the rows are read from here, and any node may have listeners.
-    async fn ask_node(&self, node: Option<u64>, queries: &[ListenerQuery]) -> Vec<ListenerResponse> {
-        let Some(node) = node else { return self.respond_all(queries).await };
-        let request = async {
-            let response =
-                self.cluster.request(node, ServiceId::PRESENCE_LISTENERS, wire::write(queries).ok()?);
-            wire::read::<Vec<ListenerResponse>>(&response.await.ok()?).ok()
-        };
-        if let Some(responses) = request.await.filter(|responses| responses.len() == queries.len()) {
-            return responses;
-        }
-        let (mut responses, mut all) = (self.respond_all(queries).await, self.cluster.client_nodes());
-        all.push(self.cluster.node_id());
-        for response in &mut responses {
-            if let ListenerResponse::Nodes(nodes) = response {
-                nodes.clone_from(&all);
+    fn request_listeners(
+        &self,
+        node: u64,
+        queries: &[&ListenerQuery],
+    ) -> LeaderResults<'_, ListenerResponse> {
+        let payload = wire::write(queries);
+        Box::pin(async move {
+            let Ok(payload) = payload else { return Vec::new() };
+            let response = self.cluster.request(node, ServiceId::PRESENCE_LISTENERS, payload).await;
+            let Ok(response) = response else { return Vec::new() };
+            let responses: Vec<ListenerResponse> = wire::read(&response).unwrap_or_default();
+            responses.into_iter().map(Some).collect()
+        })
+    }
+
+    /// Runs a query here unless its leader has responded. If the leader has failed, any node may have listeners.
+    async fn complete_query(
+        &self,
+        query: ListenerQuery,
+        response: LeaderResponse<ListenerResponse>,
+    ) -> (ListenerQuery, ListenerResponse) {
+        let response = match response {
+            LeaderResponse::Received(response) => response,
+            LeaderResponse::NotAsked => self.respond(&query).await,
+            LeaderResponse::Failed => {
+                let mut response = self.respond(&query).await;
+                if let ListenerResponse::Nodes(nodes) = &mut response {
+                    *nodes = self.cluster.client_nodes();
+                    nodes.push(self.cluster.node_id());
+                }
+                response
             }
-        }
-        responses
+        };
+        (query, response)
     }
 
     fn respond_all<'a>(&'a self, queries: &'a [ListenerQuery]) -> BoxFuture<'a, Vec<ListenerResponse>> {
-        stream::iter(queries).map(|query| self.respond(query)).buffered(QUERIES_AT_ONCE).collect().boxed()
+        stream::iter(queries).map(|query| self.respond(query)).buffered(KEYS_AT_ONCE).collect().boxed()
     }
 
     async fn respond(&self, query: &ListenerQuery) -> ListenerResponse {

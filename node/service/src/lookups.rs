@@ -8,13 +8,14 @@
 //! Invariants: a node refuses the lookups of another release, so their types and meanings may change without a new format. The
 //! function of a lookup starts no other lookup.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use futures_util::future::{BoxFuture, join_all};
+use futures_util::future::BoxFuture;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{FutureExt, StreamExt, TryStreamExt};
+use madang_actors::runtime::leader_requests::{KEYS_AT_ONCE, LeaderResponse, ask_leaders};
 use madang_actors::runtime::wire;
 use madang_cluster::{Cluster, Leader, PeerService, ServiceId};
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -30,11 +31,6 @@ use crate::error::ServiceError;
 use crate::readers::ShardReaders;
 
 const RELEASE: &str = env!("CARGO_PKG_VERSION");
-/// Keys for which the function runs at the same time. Rows on this node are ready at once, so each first consumes task budget,
-/// and a long list does not block the thread.
-const KEYS_AT_ONCE: usize = 32;
-/// Keys in one request. The rest follows in the next.
-const KEYS_MAX: usize = 10_000;
 /// A response of this size takes no further result. The rest is requested if the operation gets that far.
 const RESPONSE_BYTES: usize = 1024 * 1024;
 
@@ -112,13 +108,6 @@ struct LookupRequest {
     is_background: bool,
 }
 
-/// Where the result for a key comes from.
-enum LookupSource<F> {
-    Here,
-    Node(u64),
-    Received(F),
-}
-
 impl ShardReaders {
     /// The results for these keys, in their order, as far as they are taken. Until the stream is dropped, use no reader that
     /// is not open yet: the stream may be opening it, and goes on only when it is polled.
@@ -129,27 +118,25 @@ impl ShardReaders {
         keys: impl IntoIterator<Item = K>,
     ) -> BoxStream<'a, Result<LookedUp<K, F>, ServiceError>> {
         let mut nodes = BTreeMap::new();
-        let with_source = |key: K| {
+        let with_node = |key: K| {
             let shard = key.shard(self.slots());
             let node = *nodes.entry(shard).or_insert_with(|| self.node_for(shard));
-            (key, node.map_or(LookupSource::Here, LookupSource::Node))
+            (key, node)
         };
-        let waiting: VecDeque<_> = keys.into_iter().map(with_source).collect();
-        let next = stream::unfold(waiting, move |mut waiting| async move {
-            if let (_, LookupSource::Node(_)) = waiting.front()? {
-                self.ask_nodes(lookup, args, &mut waiting).boxed().await;
-            }
-            Some((waiting.pop_front()?, waiting))
+        let keys: Vec<_> = keys.into_iter().map(with_node).collect();
+        let responses = ask_leaders(keys, move |node, keys: &[&K]| {
+            let input = wire::write(&(args, keys)).ok();
+            self.results_from::<F>(node, lookup.name, input).boxed()
         });
-        let result = move |(key, source): (K, LookupSource<F>)| async move {
+        let result = move |(key, response): (K, LeaderResponse<F>)| async move {
             coop::consume_budget().await;
-            let found = match source {
-                LookupSource::Received(found) => Some(found),
+            let found = match response {
+                LeaderResponse::Received(found) => Some(found),
                 _ => self.if_available(key.shard(self.slots()), (lookup.read)(self, args, &key)).await?,
             };
             Ok((key, found))
         };
-        next.map(result).buffered(KEYS_AT_ONCE).boxed()
+        responses.map(result).buffered(KEYS_AT_ONCE).boxed()
     }
 
     /// The same for all keys.
@@ -191,35 +178,15 @@ impl ShardReaders {
         remote_leader(self.cluster(), shard)
     }
 
-    /// Sends each node its next keys. Afterwards at least the first of them waits for no node.
-    async fn ask_nodes<A: Portable, K: LookupKey, F: Portable>(
-        &self,
-        lookup: &Lookup<A, K, F>,
-        args: &A,
-        waiting: &mut VecDeque<(K, LookupSource<F>)>,
-    ) {
-        let mut by_node = BTreeMap::<u64, (Vec<&K>, Vec<&mut LookupSource<F>>)>::new();
-        for (key, source) in waiting {
-            let LookupSource::Node(node) = *source else { continue };
-            let (keys, sources) = by_node.entry(node).or_default();
-            if keys.len() < KEYS_MAX {
-                keys.push(key);
-                sources.push(source);
-            }
+    /// The results of a node for the first keys of `input`. The list is empty if the node fails or refuses.
+    async fn results_from<F: Portable>(&self, node: u64, name: &str, input: Option<Bytes>) -> Vec<Option<F>> {
+        let encoded = self.request(node, name, input).await.unwrap_or_default();
+        let mut results = Vec::with_capacity(encoded.len());
+        for result in encoded {
+            results.push(result.and_then(|bytes| wire::read::<F>(&bytes).ok()));
+            coop::consume_budget().await;
         }
-        let mut requests = Vec::new();
-        for (node, (keys, sources)) in by_node {
-            requests.push(async move {
-                let response = self.request(node, lookup.name, wire::write(&(args, keys)).ok()).await;
-                let results = response.filter(|all| !all.is_empty()).unwrap_or(vec![None; sources.len()]);
-                for (result, source) in results.into_iter().zip(sources) {
-                    let found = result.and_then(|bytes| wire::read(&bytes).ok());
-                    *source = found.map_or(LookupSource::Here, LookupSource::Received);
-                    coop::consume_budget().await;
-                }
-            });
-        }
-        join_all(requests).await;
+        results
     }
 
     async fn request(&self, node: u64, name: &str, input: Option<Bytes>) -> Option<EncodedResults> {
