@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+#[path = "tidy/lookups.rs"]
+mod lookups;
+
 /// Crates from the bottom up: one may use only those before it.
 const CRATES: [&str; 20] = [
     "tests/support",

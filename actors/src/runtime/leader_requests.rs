@@ -63,7 +63,18 @@ struct LeaderRequests<'a, K, F> {
 }
 
 impl<'a, K: Send + Sync + 'static, F: Send + 'static> LeaderRequests<'a, K, F> {
-    fn next_response(&mut self) -> BoxFuture<'_, Option<(K, LeaderResponse<F>)>> {
+    async fn next_response(&mut self) -> Option<(K, LeaderResponse<F>)> {
+        if matches!(self.waiting.front(), Some((_, KeyProgress::WaitsFor(_)))) {
+            self.ask_nodes().await;
+        }
+        match self.waiting.pop_front()? {
+            (key, KeyProgress::Done(response)) => Some((key, response)),
+            (key, KeyProgress::WaitsFor(_)) => Some((key, LeaderResponse::Failed)),
+        }
+    }
+
+    /// Sends each node its next keys, and records the results.
+    fn ask_nodes(&mut self) -> BoxFuture<'_, ()> {
         let (indexes, requests) = self.next_requests();
         let waiting = &mut self.waiting;
         Box::pin(async move {
@@ -71,18 +82,11 @@ impl<'a, K: Send + Sync + 'static, F: Send + 'static> LeaderRequests<'a, K, F> {
             for (indexes, results) in indexes.into_iter().zip(responses) {
                 record(waiting, indexes, results);
             }
-            match waiting.pop_front()? {
-                (key, KeyProgress::Done(response)) => Some((key, response)),
-                (key, KeyProgress::WaitsFor(_)) => Some((key, LeaderResponse::Failed)),
-            }
         })
     }
 
-    /// If the first key waits, makes a request to each node for its next keys. Also returns the indexes of each request's keys.
+    /// The indexes of the next keys of each node, and the request for them.
     fn next_requests(&self) -> (Vec<Vec<usize>>, Vec<LeaderResults<'a, F>>) {
-        if !matches!(self.waiting.front(), Some((_, KeyProgress::WaitsFor(_)))) {
-            return (Vec::new(), Vec::new());
-        }
         let mut by_node = BTreeMap::<u64, (Vec<usize>, Vec<&K>)>::new();
         for (index, (key, progress)) in self.waiting.iter().enumerate() {
             let KeyProgress::WaitsFor(node) = progress else { continue };

@@ -5,8 +5,9 @@
 //! map of shards. What it leaves out runs here too, over remote reads. So a dead node, a shard without a majority and a split
 //! have the same result as for a single read.
 //!
-//! Invariants: a node refuses the lookups of another release, so their types and meanings may change without a new format. The
-//! function of a lookup starts no other lookup.
+//! Invariants: a node runs a lookup for another only if its name and its version are the same there, whatever their releases. So
+//! raise the version when the arguments, the key or the result change in type or in meaning. `tests/tests/tidy/lookups.rs`
+//! notices a change of type. The function of a lookup starts no other lookup.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,28 +31,34 @@ use tokio::task::coop;
 use crate::error::ServiceError;
 use crate::readers::ShardReaders;
 
-const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// A response of this size takes no further result. The rest is requested if the operation gets that far.
 const RESPONSE_BYTES: usize = 1024 * 1024;
 
 /// Declares a [`Lookup`], which this node then also runs for others. Its function gets the arguments and the key by reference.
 macro_rules! lookup {
-    ($(#[$doc:meta])* $name:ident($readers:ident, $args:tt: $Args:ty, $key:tt: $Key:ty) -> $Found:ty $read:block) => {
+    ($(#[$doc:meta])* $name:ident version $version:literal ($readers:ident, $args:tt: $Args:ty, $key:tt: $Key:ty) -> $Found:ty $read:block) => {
         $(#[$doc])*
         pub(crate) const $name: crate::lookups::Lookup<$Args, $Key, $Found> = crate::lookups::Lookup {
-            name: concat!(module_path!(), "::", stringify!($name)),
+            id: crate::lookups::LookupId { name: stringify!($name), version: $version },
             read: |$readers, $args, $key| Box::pin(async move $read),
         };
-        inventory::submit!(crate::lookups::ServedLookup($name.name, |readers, input| $name.serve(readers, input)));
+        inventory::submit!(crate::lookups::ServedLookup($name.id, |readers, input| $name.serve(readers, input)));
     };
 }
 pub(crate) use lookup;
 
 type ReadOne<A, K, F> = for<'a> fn(&'a ShardReaders, &'a A, &'a K) -> BoxFuture<'a, Result<F, ServiceError>>;
 
+/// What two nodes must agree on. No two lookups have the same name.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LookupId {
+    pub(crate) name: &'static str,
+    pub(crate) version: u32,
+}
+
 /// A function of arguments `A`, which all keys share, and of one key `K`. It should read only the rows of the key's shard.
 pub(crate) struct Lookup<A, K, F> {
-    pub(crate) name: &'static str,
+    pub(crate) id: LookupId,
     pub(crate) read: ReadOne<A, K, F>,
 }
 
@@ -94,7 +101,8 @@ impl<K: LookupKey, T: Portable> LookupKey for (K, T) {
 /// The request to another node. Its response is [`EncodedResults`].
 #[derive(Serialize, Deserialize)]
 struct LookupRequest {
-    release: String,
+    /// Nodes of 0.6.0 have the text of their release here, so neither side can read the requests of the other.
+    version: u32,
     name: String,
     shards: u16,
     /// See [`ShardReaders::blocked`].
@@ -126,7 +134,7 @@ impl ShardReaders {
         let keys: Vec<_> = keys.into_iter().map(with_node).collect();
         let responses = ask_leaders(keys, move |node, keys: &[&K]| {
             let input = wire::write(&(args, keys)).ok();
-            self.results_from::<F>(node, lookup.name, input).boxed()
+            self.results_from::<F>(node, lookup.id, input).boxed()
         });
         let result = move |(key, response): (K, LeaderResponse<F>)| async move {
             coop::consume_budget().await;
@@ -179,8 +187,13 @@ impl ShardReaders {
     }
 
     /// The results of a node for the first keys of `input`. The list is empty if the node fails or refuses.
-    async fn results_from<F: Portable>(&self, node: u64, name: &str, input: Option<Bytes>) -> Vec<Option<F>> {
-        let encoded = self.request(node, name, input).await.unwrap_or_default();
+    async fn results_from<F: Portable>(
+        &self,
+        node: u64,
+        id: LookupId,
+        input: Option<Bytes>,
+    ) -> Vec<Option<F>> {
+        let encoded = self.request(node, id, input).await.unwrap_or_default();
         let mut results = Vec::with_capacity(encoded.len());
         for result in encoded {
             results.push(result.and_then(|bytes| wire::read::<F>(&bytes).ok()));
@@ -189,9 +202,10 @@ impl ShardReaders {
         results
     }
 
-    async fn request(&self, node: u64, name: &str, input: Option<Bytes>) -> Option<EncodedResults> {
+    async fn request(&self, node: u64, id: LookupId, input: Option<Bytes>) -> Option<EncodedResults> {
+        let LookupId { name, version } = id;
         let request = LookupRequest {
-            release: RELEASE.to_owned(),
+            version,
             name: name.to_owned(),
             shards: self.slots().shards(),
             blocked: self.blocked.get().cloned(),
@@ -222,9 +236,9 @@ pub(crate) fn remote_leader(cluster: &Cluster, shard: ShardId) -> Option<u64> {
 /// The encoded results for the first keys of a request; `None`: the function has failed for that key.
 type EncodedResults = Vec<Option<Bytes>>;
 
-/// The name of a [`Lookup`], and its [`serve`](Lookup::serve).
+/// The id of a [`Lookup`], and its [`serve`](Lookup::serve).
 pub(crate) struct ServedLookup(
-    pub(crate) &'static str,
+    pub(crate) LookupId,
     pub(crate) for<'a> fn(&'a ShardReaders, Bytes) -> BoxFuture<'a, Option<EncodedResults>>,
 );
 inventory::collect!(ServedLookup);
@@ -267,11 +281,8 @@ impl<R: Fn() -> Option<ShardReaders> + Send + Sync + 'static> PeerService for Lo
 }
 
 async fn respond(mut readers: ShardReaders, request: LookupRequest) -> Result<Bytes, String> {
-    if request.release != RELEASE {
-        return Err("this node runs another release".to_owned());
-    }
-    let lookup = inventory::iter::<ServedLookup>().find(|lookup| lookup.0 == request.name);
-    let lookup = lookup.ok_or("this node has no such lookup")?;
+    let lookup =
+        served(&request.name, request.version).ok_or("this node has no such version of the lookup")?;
     readers.blocked = OnceCell::new_with(request.blocked);
     readers.closed_with_admins = request.closed_with_admins;
     let results = lookup.1(&readers, request.input).await.ok_or("the lookup cannot be read")?;
@@ -280,4 +291,48 @@ async fn respond(mut readers: ShardReaders, request: LookupRequest) -> Result<By
         return Err("a shard has been split, or cannot be read as it is now".to_owned());
     }
     wire::write(&results).map_err(|error| error.to_string())
+}
+
+fn served(name: &str, version: u32) -> Option<&'static ServedLookup> {
+    inventory::iter::<ServedLookup>().find(|lookup| lookup.0.name == name && lookup.0.version == version)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The fields of a request of 0.6.0.
+    type RequestWithRelease = (String, String, u16, Option<()>, Option<()>, Bytes);
+
+    #[test]
+    fn a_lookup_is_served_only_in_its_own_version() {
+        let ids = Vec::from_iter(inventory::iter::<ServedLookup>().map(|lookup| lookup.0));
+        assert!(!ids.is_empty());
+        for LookupId { name, version } in ids {
+            assert!(served(name, version).is_some(), "{name}");
+            assert!(served(name, version - 1).is_none(), "{name}");
+            assert!(served(name, version + 1).is_none(), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_request_with_a_release_and_one_with_a_version_are_never_taken_for_each_other() {
+        let name = "PROFILES".to_owned();
+        let old: RequestWithRelease = ("0.6.0".to_owned(), name.clone(), 1, None, None, Bytes::new());
+        let old = wire::write(&old).unwrap();
+        let new = LookupRequest {
+            version: 1,
+            name,
+            shards: 1,
+            blocked: None,
+            closed_with_admins: None,
+            input: Bytes::new(),
+            is_background: false,
+        };
+        let new = wire::write(&new).unwrap();
+        assert!(wire::read::<RequestWithRelease>(&old).is_ok());
+        assert!(wire::read::<LookupRequest>(&old).is_err());
+        assert!(wire::read::<LookupRequest>(&new).is_ok());
+        assert!(wire::read::<RequestWithRelease>(&new).is_err());
+    }
 }

@@ -104,7 +104,7 @@ impl Service {
     }
 }
 
-lookup!(LOG_ENDS(readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> LogEnds {
+lookup!(LOG_ENDS version 1 (readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> LogEnds {
     let reader = readers.of(*shard).await?;
     match reader.freshness() {
         Freshness::Current => Ok(reader.log_ends(rooms.clone()).await?),

@@ -32,18 +32,18 @@ pub(crate) enum NamedAs {
     InTitle,
 }
 
-lookup!(ROOM_PARTS(readers, user: UserId, room: RoomId) -> Option<RoomPart> {
+lookup!(ROOM_PARTS version 1 (readers, user: UserId, room: RoomId) -> Option<RoomPart> {
     match readers.room_part(user, room).await {
         Err(ServiceError::NoRoom(_)) => Ok(None),
         part => part.map(Some),
     }
 });
 
-lookup!(LIST_ENTRIES(readers, (): (), (user, room): (UserId, RoomId)) -> Option<UserRoomRow> {
+lookup!(LIST_ENTRIES version 1 (readers, (): (), (user, room): (UserId, RoomId)) -> Option<UserRoomRow> {
     Ok(readers.of_user(user).await?.user_room(user, room).await?)
 });
 
-lookup!(NAMED_ACCOUNTS(readers, (): (), (user, named): (UserId, NamedAs)) -> (Option<UserRow>, Completeness) {
+lookup!(NAMED_ACCOUNTS version 1 (readers, (): (), (user, named): (UserId, NamedAs)) -> (Option<UserRow>, Completeness) {
     Ok(match named {
         NamedAs::Peer => (readers.of_user(user).await?.user(user).await?, Completeness::Current),
         NamedAs::InTitle => {

@@ -49,7 +49,7 @@ pub(super) fn profile_from(user: &UserId, row: Option<UserRow>) -> Result<Profil
     Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner, custom })
 }
 
-lookup!(PROFILES(readers, (): (), user: UserId) -> Option<ProfileView> {
+lookup!(PROFILES version 1 (readers, (): (), user: UserId) -> Option<ProfileView> {
     Ok(profile_from(user, readers.of_user(user).await?.user(user).await?).ok())
 });
 

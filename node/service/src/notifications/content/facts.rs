@@ -33,13 +33,13 @@ type FoundFacts = Option<Option<InboxCause>>;
 /// [`FoundFacts`] between nodes. MessagePack has one value for `None` and `Some(None)`.
 type SentFacts = Result<Option<InboxCause>, ()>;
 
-lookup!(FACTS(readers, (): (), (_, queries): (ShardId, Vec<FactsQuery>)) -> Vec<SentFacts> {
+lookup!(FACTS version 1 (readers, (): (), (_, queries): (ShardId, Vec<FactsQuery>)) -> Vec<SentFacts> {
     let source = FactsSource::new(readers.cluster().clone());
     let reader = FactsReader::new(&source);
     Ok(join_all(queries.iter().map(async |query| reader.facts(query).await.map_err(drop))).await)
 });
 
-lookup!(AUTHORS(readers, (): (), user: UserId) -> SharedAccount {
+lookup!(AUTHORS version 1 (readers, (): (), user: UserId) -> SharedAccount {
     Ok(readers.of_user(user).await?.user(user).await?.map(Arc::new))
 });
 

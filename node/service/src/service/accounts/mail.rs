@@ -18,7 +18,7 @@ const CONFIRMATION_MS: u64 = 24 * 3_600_000;
 /// If more accounts have one address, only the first by name get a reset link.
 const ACCOUNTS_MAX: usize = 5;
 
-lookup!(USERS_WITH_MAIL(readers, address: String, shard: ShardId) -> Vec<UserId> {
+lookup!(USERS_WITH_MAIL version 1 (readers, address: String, shard: ShardId) -> Vec<UserId> {
     Ok(readers.of(*shard).await?.users_with_mail(address, ACCOUNTS_MAX).await?)
 });
 

@@ -126,7 +126,7 @@ fn mentions_everybody(event: &RoomEvent, user: &UserId) -> bool {
     *everybody == Everybody::Yes && event.row.user != *user && !users.contains(user)
 }
 
-lookup!(MENTIONS_BY_NAME(
+lookup!(MENTIONS_BY_NAME version 1 (
     readers, user: UserId, (_, (_, row)): (RoomId, (u64, MentionRow))
 ) -> Option<Arc<RoomEvent>> {
     readers.mentioned(user, row).await
@@ -134,7 +134,7 @@ lookup!(MENTIONS_BY_NAME(
 
 lookup! {
     /// If a room has mentions of everybody since the user has entered it: the time of its last event, and their seqs, newest first.
-    EVERYBODY_SEQS(readers, (): (), (room, entered_seq): (RoomId, u64)) -> Option<(u64, Vec<u64>)> {
+    EVERYBODY_SEQS version 1 (readers, (): (), (room, entered_seq): (RoomId, u64)) -> Option<(u64, Vec<u64>)> {
         let row = readers.of_room(room).await?.room(room).await?;
         let Some(row) = row.filter(|row| row.life != RoomLife::Deleted) else { return Ok(None) };
         let seqs: Vec<u64> = row.calls.into_iter().rev().filter(|seq| seq > entered_seq).collect();
@@ -142,7 +142,7 @@ lookup! {
     }
 }
 
-lookup!(EVERYBODY_MENTIONS(
+lookup!(EVERYBODY_MENTIONS version 1 (
     readers, after: Option<EverybodyMentionKey>, (room, (_, seqs)): (RoomId, (u64, Vec<u64>))
 ) -> EverybodyMentions {
     readers.calls_of_room(*room, seqs.clone(), *after).await

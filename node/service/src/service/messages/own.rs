@@ -40,7 +40,7 @@ pub struct OwnReactions {
     pub emojis: Vec<Emoji>,
 }
 
-lookup!(ROOMS_OF_AUTHOR(readers, (user, after): (UserId, Option<RoomId>), shard: ShardId) -> (Vec<RoomId>, Option<RoomId>) {
+lookup!(ROOMS_OF_AUTHOR version 1 (readers, (user, after): (UserId, Option<RoomId>), shard: ShardId) -> (Vec<RoomId>, Option<RoomId>) {
     let limit = SCANNED_ROOMS_MIN.max(SCANNED_ROOMS / usize::from(readers.slots().shards()));
     Ok(readers.of(*shard).await?.rooms_of_author(user, *after, limit).await?)
 });

@@ -327,7 +327,7 @@ impl Search<'_> {
     }
 }
 
-lookup!(MISSED_EVENTS(
+lookup!(MISSED_EVENTS version 1 (
     readers, (user, limits): (UserId, ResumeLimits), (_, range): (RoomId, MissedRange)
 ) -> MissedInRoom {
     events_of(readers, user, *limits, *range).await

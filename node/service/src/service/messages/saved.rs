@@ -100,7 +100,7 @@ impl Service {
     }
 }
 
-lookup!(SAVED_MESSAGES(readers, user: UserId, (room, entry): (RoomId, SavedEntry)) -> Option<Arc<RoomEvent>> {
+lookup!(SAVED_MESSAGES version 1 (readers, user: UserId, (room, entry): (RoomId, SavedEntry)) -> Option<Arc<RoomEvent>> {
     match readers.living_message(user, room, entry.seq).await {
         Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => Ok(None),
         found => found.map(Some),

@@ -234,7 +234,7 @@ impl Service {
     }
 }
 
-lookup!(FOUND_EVENTS(readers, user: UserId, (room, seqs): (RoomId, Vec<u64>)) -> Vec<Arc<RoomEvent>> {
+lookup!(FOUND_EVENTS version 1 (readers, user: UserId, (room, seqs): (RoomId, Vec<u64>)) -> Vec<Arc<RoomEvent>> {
     match readers.joined(user, room).await {
         Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => return Ok(Vec::new()),
         joined => joined?,

@@ -148,7 +148,7 @@ impl ListOrder for ThreadOrder {
     }
 }
 
-lookup!(FOLLOWED_THREADS(readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<ListedThread> {
+lookup!(FOLLOWED_THREADS version 1 (readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<ListedThread> {
     let rooms = readers.of(*shard).await?.rooms_with_threads(user, rooms.clone()).await?;
     let mut listed = Vec::new();
     for room in readers.counted_rooms(user, (*shard, &rooms), |row| !row.markers.threads.is_empty()).await? {
@@ -157,7 +157,7 @@ lookup!(FOLLOWED_THREADS(readers, user: UserId, (shard, rooms): (ShardId, Vec<Ro
     Ok(listed)
 });
 
-lookup!(THREAD_ENDS(readers, (): (), (room, seqs): (RoomId, [u64; 2])) -> Vec<Arc<RoomEvent>> {
+lookup!(THREAD_ENDS version 1 (readers, (): (), (room, seqs): (RoomId, [u64; 2])) -> Vec<Arc<RoomEvent>> {
     Ok(readers.of_room(room).await?.events_at(room, seqs.to_vec(), usize::MAX).await?)
 });
 

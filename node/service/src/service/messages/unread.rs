@@ -41,7 +41,7 @@ impl Service {
     }
 }
 
-lookup!(UNREAD_SUMS(readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> [u64; 5] {
+lookup!(UNREAD_SUMS version 1 (readers, user: UserId, (shard, rooms): (ShardId, Vec<RoomId>)) -> [u64; 5] {
     let rooms = readers.counted_rooms(user, (*shard, rooms), |_| true).await?;
     let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
     Ok([

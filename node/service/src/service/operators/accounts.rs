@@ -28,7 +28,7 @@ const PAGE_MAX: usize = 200;
 /// An account, and whether its user logs in elsewhere.
 type ListedAccount = (UserId, UserRow, bool);
 
-lookup!(LISTED_ACCOUNTS(readers, (): (), user: UserId) -> Option<ListedAccount> {
+lookup!(LISTED_ACCOUNTS version 1 (readers, (): (), user: UserId) -> Option<ListedAccount> {
     let Some(row) = readers.of_user(user).await?.user(user).await? else { return Ok(None) };
     readers.listed_account(user, row).await.map(Some)
 });

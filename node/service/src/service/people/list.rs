@@ -54,7 +54,7 @@ impl Service {
 
 lookup! {
     /// The display name and the picture of the person who stands in the list at this entry of the index: each at the whole name.
-    LISTED_PEOPLE(readers, viewer: UserId, (user, name): (UserId, String)) -> Option<(String, Option<String>)> {
+    LISTED_PEOPLE version 1 (readers, viewer: UserId, (user, name): (UserId, String)) -> Option<(String, Option<String>)> {
         let reader = readers.of_user(user).await?;
         let names = reader.people(user).await?.unwrap_or_default().names;
         if names.iter().max_by_key(|name| name.len()).map_or(user.as_str(), String::as_str) != name {

@@ -128,7 +128,7 @@ impl Service {
 lookup! {
     /// What is left of a user's entry on the board for a caller whom a block of any of `asking` concerns. A caller who is
     /// confined sees no strangers.
-    VISIBLE_PRESENCE(
+    VISIBLE_PRESENCE version 1 (
         readers, (asking, confined): (Vec<UserId>, Option<UserId>), (user, there): (UserId, Option<VisiblePresence>)
     ) -> VisiblePresence {
         let (reader, now_ms) = (readers.of_user(user).await?, readers.now_ms());

@@ -31,7 +31,7 @@ pub(crate) enum NameIndex {
     Ids,
 }
 
-lookup!(FIRST_NAMES(
+lookup!(FIRST_NAMES version 1 (
     readers, (index, prefix): (NameIndex, String), (shard, (after, count)): (ShardId, (Option<Name>, usize))
 ) -> Vec<Name> {
     let reader = readers.of(*shard).await?;

@@ -65,7 +65,7 @@ impl Service {
     }
 }
 
-lookup!(ROOMS_WITH_TERM(
+lookup!(ROOMS_WITH_TERM version 1 (
     readers, (term, after, limit): (u64, Option<RoomId>, usize), shard: ShardId
 ) -> Vec<RoomId> {
     Ok(readers.of(*shard).await?.rooms_with_term(*term, *after, *limit).await?)

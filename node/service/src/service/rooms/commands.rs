@@ -65,11 +65,11 @@ impl Service {
     }
 }
 
-lookup!(BOT_COMMANDS(readers, (): (), (shard, users): (ShardId, Vec<UserId>)) -> Vec<(UserId, Vec<BotCommand>)> {
+lookup!(BOT_COMMANDS version 1 (readers, (): (), (shard, users): (ShardId, Vec<UserId>)) -> Vec<(UserId, Vec<BotCommand>)> {
     Ok(readers.of(*shard).await?.commands_among(users.clone()).await?)
 });
 
-lookup!(BOTS_WITH_COMMANDS(readers, limit: usize, shard: ShardId) -> Vec<UserId> {
+lookup!(BOTS_WITH_COMMANDS version 1 (readers, limit: usize, shard: ShardId) -> Vec<UserId> {
     Ok(readers.of(*shard).await?.bots_with_commands(*limit).await?)
 });
 

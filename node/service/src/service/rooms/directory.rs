@@ -59,7 +59,7 @@ impl Service {
     }
 }
 
-lookup!(DIRECTORY(readers, query: DirectoryQuery, shard: ShardId) -> (Vec<DirectoryEntry>, Completeness) {
+lookup!(DIRECTORY version 1 (readers, query: DirectoryQuery, shard: ShardId) -> (Vec<DirectoryEntry>, Completeness) {
     first_entries(readers.of(*shard).await?, query, readers.now_ms()).await
 });
 

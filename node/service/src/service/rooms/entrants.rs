@@ -52,7 +52,7 @@ struct NeededPlace {
     full_list: Option<(usize, EntrantRooms)>,
 }
 
-lookup!(ENTRANTS(readers, query: EntryQuery, (user, kind): (UserId, EntranceKind)) -> Option<Entrant> {
+lookup!(ENTRANTS version 1 (readers, query: EntryQuery, (user, kind): (UserId, EntranceKind)) -> Option<Entrant> {
     readers.entrant(query, user, *kind).await
 });
 

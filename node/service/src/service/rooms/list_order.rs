@@ -187,11 +187,11 @@ impl RoomOrders {
     }
 }
 
-lookup!(ACTIVITY(readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<(RoomId, u64)> {
+lookup!(ACTIVITY version 1 (readers, (): (), (shard, rooms): (ShardId, Vec<RoomId>)) -> Vec<(RoomId, u64)> {
     Ok(readers.of(*shard).await?.activity(rooms.clone()).await?)
 });
 
-lookup!(LAST_MESSAGES(readers, as_of_ms: u64, room: RoomId) -> (u64, usize) {
+lookup!(LAST_MESSAGES version 1 (readers, as_of_ms: u64, room: RoomId) -> (u64, usize) {
     let mut search = LogBisection { reader: readers.of_room(room).await?, room, rows_read: 0 };
     Ok((search.last_message_until(*as_of_ms).await?, search.rows_read))
 });

@@ -134,7 +134,7 @@ impl Service {
 
 lookup! {
     /// The normalized texts under which a search finds a user.
-    SEARCH_NAMES(readers, (): (), user: UserId) -> Vec<String> {
+    SEARCH_NAMES version 1 (readers, (): (), user: UserId) -> Vec<String> {
         Ok(readers.of_user(user).await?.people(user).await?.map(|row| row.names).unwrap_or_default())
     }
 }

@@ -108,7 +108,7 @@ impl Service {
     }
 }
 
-lookup!(LEFT_ROOMS(readers, user: UserId, (shard, joined): (ShardId, Vec<(RoomId, u64)>)) -> Vec<RoomId> {
+lookup!(LEFT_ROOMS version 1 (readers, user: UserId, (shard, joined): (ShardId, Vec<(RoomId, u64)>)) -> Vec<RoomId> {
     Ok(readers.cluster().reader_now(*shard)?.rooms_left(user, joined.clone()).await?)
 });
 

@@ -46,7 +46,7 @@ const PUT_OUT: &str = "whoever made it was put out of the room, or left it while
 /// Rooms that are read at the same time.
 const ROOMS_AT_ONCE: usize = 32;
 
-lookup!(HAS_WEBHOOKS(readers, maker: UserId, room: RoomId) -> bool {
+lookup!(HAS_WEBHOOKS version 1 (readers, maker: UserId, room: RoomId) -> bool {
     Ok(readers.of_room(room).await?.webhooks(room).await?.webhooks.iter().any(|webhook| webhook.by == *maker))
 });
 

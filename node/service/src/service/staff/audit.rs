@@ -82,7 +82,7 @@ pub(super) async fn titles(
         .collect())
 }
 
-lookup!(ROOM_TITLES(readers, (): (), room: RoomId) -> Option<String> {
+lookup!(ROOM_TITLES version 1 (readers, (): (), room: RoomId) -> Option<String> {
     let row = readers.of_room(room).await?.room(room).await?;
     Ok(row.filter(|row| row.kind != RoomKind::Direct && row.life != RoomLife::Deleted).map(|row| row.title))
 });
@@ -98,7 +98,7 @@ pub(crate) struct AuditQuery {
     read_max: usize,
 }
 
-lookup!(AUDIT_LISTS(
+lookup!(AUDIT_LISTS version 1 (
     readers, query: AuditQuery, (shard, (at_ms, number)): (ShardId, AuditPosition)
 ) -> Vec<AuditList<AuditRow>> {
     let (reader, mut lists) = (readers.of(*shard).await?, Vec::new());

@@ -116,15 +116,15 @@ impl Service {
     }
 }
 
-lookup!(SHARED_ROOMS(readers, (before, limit): (RoomId, usize), shard: ShardId) -> SharedRooms {
+lookup!(SHARED_ROOMS version 1 (readers, (before, limit): (RoomId, usize), shard: ShardId) -> SharedRooms {
     Ok(readers.of(*shard).await?.shared_rooms(*before, *limit).await?)
 });
 
-lookup!(ROOM_OWNERS(readers, (): (), (room, row): (RoomId, RoomRow)) -> Option<UserId> {
+lookup!(ROOM_OWNERS version 1 (readers, (): (), (room, row): (RoomId, RoomRow)) -> Option<UserId> {
     readers.owner_of(room, row).await
 });
 
-lookup!(GOVERNED_BY_KEYS(readers, (): (), (room, row): (RoomId, RoomRow)) -> bool {
+lookup!(GOVERNED_BY_KEYS version 1 (readers, (): (), (room, row): (RoomId, RoomRow)) -> bool {
     Ok(readers.standing_of_keys(room, row).await?.is_some())
 });
 
