@@ -22,7 +22,7 @@
 //! With presence switched off, only `connected_users` exists: no thread, no task, no message.
 //!
 //! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
-//! (what a home knows), `machine` (the decisions for one user), `table` (what the homes post). Between nodes:
+//! (what a home knows), `machine` (the decisions for one user), `last_active`, `table` (what the homes post). Between nodes:
 //! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `queues`. The
 //! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcements`, `listeners`, `announcer`.
 
@@ -33,6 +33,7 @@ mod connected_users;
 pub(crate) use connected_users::ConnectedUsers;
 
 mod home;
+mod last_active;
 mod machine;
 mod table;
 
@@ -91,6 +92,8 @@ use wire::PresenceUpdate;
 
 /// How often devices are checked for inactivity.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
+/// How long after `idle_after_ms` a report of activity is kept: by then every other device has been noticed as idle or lost.
+const REPORT_MARGIN_MS: u64 = 120_000;
 /// How often a data node with `only_watched` compares its boards with its votes.
 const REVIEW_EVERY: Duration = Duration::from_millis(250);
 
@@ -126,6 +129,7 @@ impl PresenceHandle {
         cluster.serve(ServiceId::PRESENCE_LISTENERS, Arc::new(ListenersForPeers(Arc::downgrade(&core))));
         let supervisor = cluster.supervisor();
         let mut tasks = vec![
+            supervisor.start_on("last activity", &inner.core, last_active::store_activity),
             homes::follow_links(&inner),
             homes::follow_shards(&inner),
             supervisor.start("presence notices", move || announcer.clone().run(core.clone())),
@@ -145,6 +149,15 @@ impl PresenceHandle {
         }
     }
 
+    /// Stores when the users of this node were last active, because it stops. What is not done within `limit` is lost.
+    pub async fn store_last_active(&self, limit: Duration) {
+        if let Some(inner) = &self.inner
+            && tokio::time::timeout(limit, inner.core.store_all_activity()).await.is_err()
+        {
+            tracing::debug!("the last activity of some users is not stored: the node is stopping");
+        }
+    }
+
     /// Stops the exchange with other nodes.
     pub(crate) fn stop(&self) {
         if let Some(inner) = &self.inner {
@@ -159,12 +172,25 @@ impl PresenceHandle {
         self.report_if(self.connected_users.enter(user, session, self.now_ms()), user);
     }
 
-    /// A connection of a user's session was closed: exactly one call for each [`opened`](Self::opened).
+    /// Like [`opened`](Self::opened), for a long poll that continues an earlier one: the session keeps its state.
+    pub fn resumed(&self, user: &UserId, session: SessionId) {
+        self.report_if(self.connected_users.resume(user, session, self.now_ms()), user);
+    }
+
+    /// A connection of a user's session was closed. Each connection ends with one call of this or of [`lost`](Self::lost).
     pub fn closed(&self, user: &UserId, session: SessionId) {
+        self.lost(user, session, 0);
+    }
+
+    /// A connection of a user's session was given up, after its client had been silent for `silent_ms`.
+    pub fn lost(&self, user: &UserId, session: SessionId, silent_ms: u64) {
+        if self.inner.is_some() {
+            self.connected_users.depart(user, session, silent_ms, self.now_ms());
+        }
         self.report_if(self.connected_users.leave(user, session, self.now_ms()), user);
     }
 
-    /// A connected session was active. This takes a lock: call it now and then, not for each command.
+    /// A session was active. This takes a short lock, and sends nothing unless the user was idle.
     pub fn active(&self, user: &UserId, session: SessionId) {
         if self.inner.is_some() {
             self.report_if(self.connected_users.active(user, session, self.now_ms()), user);
@@ -269,6 +295,8 @@ async fn sweep(inner: std::sync::Weak<PresenceShared>) {
         let Some(inner) = inner.upgrade() else { return };
         let now_ms = inner.core.now_ms();
         inner.core.connected_users.sweep(now_ms).iter().for_each(|user| inner.report(user));
+        let kept_ms = inner.core.options.idle_after_ms.saturating_add(REPORT_MARGIN_MS);
+        inner.core.activity_reports.lock().prune(now_ms.saturating_sub(kept_ms));
     }
 }
 

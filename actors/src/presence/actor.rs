@@ -122,9 +122,13 @@ impl PresenceEntry {
             return;
         };
         let effect = match why {
-            CheckReason::Connections(absence) => self.machine.look(seen, absence, self.core.cluster.now_ms()),
+            CheckReason::Connections(absence) => {
+                self.machine.look(seen, absence, self.active_until_ms(absence))
+            }
             // The last announcement may have hidden that the user is online.
-            CheckReason::Row => self.machine.look(seen, AbsenceKind::Fresh, self.core.cluster.now_ms()),
+            CheckReason::Row => {
+                self.machine.look(seen, AbsenceKind::Fresh, self.active_until_ms(AbsenceKind::Fresh))
+            }
             CheckReason::Home => None,
         };
         if why != CheckReason::Row {
@@ -134,6 +138,16 @@ impl PresenceEntry {
             self.carry_out(effect, ctx);
         }
         self.carry_out(Some(PresenceEffect::Announce), ctx);
+    }
+
+    /// The user's last sign of life. A node that has died or has an older release does not report it.
+    fn active_until_ms(&self, absence: AbsenceKind) -> u64 {
+        let reported = self.core.activity_reports.lock().fresh(&self.user, self.core.now_ms());
+        let now_ms = self.core.cluster.now_ms();
+        reported.unwrap_or(match absence {
+            AbsenceKind::Fresh => now_ms,
+            AbsenceKind::Over => now_ms.saturating_sub(self.core.options.grace_ms),
+        })
     }
 
     fn carry_out(&mut self, effect: Option<PresenceEffect>, ctx: &mut Context<Self>) {
@@ -156,9 +170,21 @@ impl PresenceEntry {
     }
 
     fn announce(&mut self, row: &PresenceRow) {
-        let (state, since) = (self.machine.state(), self.machine.last_active_ms());
+        let mut state = self.machine.state();
+        let mut since = self.machine.last_active_ms();
+        let mut row = row.clone();
         let now_ms = self.core.cluster.now_ms();
-        self.core.announce(&self.user, VisiblePresence::of(state, since, row, now_ms));
+        let was_shown = self.core.announced(&self.user).state != Availability::Offline;
+        if was_shown && row.visibility == Visibility::Invisible {
+            // A user who hides is announced and stored like one who left a grace period ago.
+            if state == Availability::Online {
+                let left_ms = now_ms.saturating_sub(self.core.options.grace_ms);
+                since = Some(left_ms.max(row.last_active_ms));
+            }
+            state = Availability::Offline;
+            row.visibility = Visibility::Visible;
+        }
+        self.core.announce(&self.user, VisiblePresence::of(state, since, &row, now_ms));
         if let (Availability::Offline, Some(last_active_ms), Visibility::Visible) = (state, since, row.visibility)
             // The stored time may lie in the future if a clock was wrong.
             && (last_active_ms > row.last_active_ms || row.last_active_ms > now_ms)

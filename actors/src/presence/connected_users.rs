@@ -12,6 +12,8 @@ use crate::session::views::Attention;
 
 /// The number of parts, each with its own lock, so that threads rarely wait for each other.
 const PARTS: usize = 16;
+/// How long a session is remembered after a connection of it has closed.
+const DEPARTED_FOR_MS: u64 = 30_000;
 
 /// The connected users. Bounded by the number of connections. Clones share it.
 #[derive(Debug, Clone)]
@@ -22,6 +24,8 @@ struct ConnectedTables {
     hasher: RandomState,
     /// Trees, because the hash maps of all parts would grow at nearly the same number of users.
     parts: [Mutex<BTreeMap<UserId, UserSessions>>; PARTS],
+    /// Bounded by the connections that close within [`DEPARTED_FOR_MS`].
+    departed: [Mutex<BTreeMap<UserId, Vec<DepartedSession>>>; PARTS],
     connections: AtomicUsize,
     idle_after_ms: u64,
 }
@@ -33,7 +37,7 @@ struct UserSessions {
     attention: Attention,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone, Copy)]
 struct ConnectedSession {
     session: SessionId,
     connections: usize,
@@ -41,6 +45,15 @@ struct ConnectedSession {
     says: Attention,
     /// When it was last active.
     active_ms: u64,
+}
+
+/// A session whose connection has just closed. Its next long poll continues from this state.
+#[derive(Debug)]
+struct DepartedSession {
+    state: ConnectedSession,
+    /// Its last sign of life while it was in use.
+    alive_ms: u64,
+    closed_ms: u64,
 }
 
 /// Whether a user's state has changed.
@@ -58,6 +71,7 @@ impl ConnectedUsers {
         Self(Arc::new(ConnectedTables {
             hasher: RandomState::new(),
             parts: std::array::from_fn(|_| Mutex::default()),
+            departed: std::array::from_fn(|_| Mutex::default()),
             connections: AtomicUsize::new(0),
             idle_after_ms,
         }))
@@ -65,19 +79,36 @@ impl ConnectedUsers {
 
     /// Adds a connection of a session.
     pub(crate) fn enter(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
+        let new = ConnectedSession { session, connections: 1, says: Attention::Active, active_ms: now_ms };
+        self.add_connection(user, new, now_ms)
+    }
+
+    /// Adds a connection that continues the session's last one, and so is no activity.
+    pub(crate) fn resume(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
+        let mut earlier = self.connected(user, session);
+        if earlier.is_none() {
+            self.with_departed(user, session, |state| earlier = Some(*state));
+        }
+        match earlier {
+            Some(earlier) => {
+                self.add_connection(user, ConnectedSession { connections: 1, ..earlier }, now_ms)
+            }
+            None => self.enter(user, session, now_ms),
+        }
+    }
+
+    fn add_connection(&self, user: &UserId, new: ConnectedSession, now_ms: u64) -> PresenceChanged {
         self.0.connections.fetch_add(1, Ordering::Relaxed);
         let mut part = self.part(user).lock();
         let first = !part.contains_key(user);
         let seat = part.entry(user.clone()).or_insert_with(UserSessions::empty);
-        match seat.sessions.iter_mut().find(|sitting| sitting.session == session) {
+        match seat.sessions.iter_mut().find(|sitting| sitting.session == new.session) {
             Some(sitting) => {
                 sitting.connections += 1;
-                (sitting.says, sitting.active_ms) = (Attention::Active, now_ms);
+                sitting.says = new.says;
+                sitting.active_ms = new.active_ms;
             }
-            None => {
-                let says = Attention::Active;
-                seat.sessions.push(ConnectedSession { session, connections: 1, says, active_ms: now_ms });
-            }
+            None => seat.sessions.push(new),
         }
         let changed = seat.settle(now_ms, self.0.idle_after_ms);
         if first { PresenceChanged::Yes } else { changed }
@@ -91,6 +122,61 @@ impl ConnectedUsers {
         }
         names.sort();
         names
+    }
+
+    /// Remembers a session whose connection is about to [leave](Self::leave), after it was silent for `silent_ms`.
+    pub(crate) fn depart(&self, user: &UserId, session: SessionId, silent_ms: u64, now_ms: u64) {
+        let Some(state) = self.connected(user, session) else { return };
+        let mut alive_ms = state.active_ms;
+        if state.attention(now_ms, self.0.idle_after_ms) == Attention::Active {
+            alive_ms = alive_ms.max(now_ms.saturating_sub(silent_ms));
+        }
+        let mut part = self.departed_part(user).lock();
+        let sessions = part.entry(user.clone()).or_insert_with(|| Vec::with_capacity(1));
+        sessions.retain(|departed| departed.state.session != session);
+        sessions.push(DepartedSession { state, alive_ms, closed_ms: now_ms });
+    }
+
+    /// When the user was last active on this node. `None`: the user is active now, or is not known.
+    pub(crate) fn inactive_since(&self, user: &UserId) -> Option<u64> {
+        let connected_ms = match self.part(user).lock().get(user) {
+            Some(seat) if seat.attention == Attention::Active => return None,
+            Some(seat) => seat.active_ms(),
+            None => None,
+        };
+        let part = self.departed_part(user).lock();
+        let departed_ms = part.get(user).into_iter().flatten().map(|departed| departed.alive_ms).max();
+        connected_ms.max(departed_ms)
+    }
+
+    /// The connected users who were active at or after this time, each with the latest time.
+    pub(crate) fn active_since(&self, since_ms: u64) -> Vec<(UserId, u64)> {
+        let mut users = Vec::new();
+        for part in &self.0.parts {
+            for (user, seat) in part.lock().iter() {
+                if let Some(active_ms) = seat.active_ms()
+                    && active_ms >= since_ms
+                {
+                    users.push((user.clone(), active_ms));
+                }
+            }
+        }
+        users.sort_unstable();
+        users
+    }
+
+    /// The users of whom a connection has just closed, each with the last sign of life.
+    pub(crate) fn recently_departed(&self) -> Vec<(UserId, u64)> {
+        let mut users = Vec::new();
+        for part in &self.0.departed {
+            for (user, sessions) in part.lock().iter() {
+                if let Some(alive_ms) = sessions.iter().map(|departed| departed.alive_ms).max() {
+                    users.push((user.clone(), alive_ms));
+                }
+            }
+        }
+        users.sort_unstable();
+        users
     }
 
     /// Removes a connection of a session.
@@ -118,18 +204,32 @@ impl ConnectedUsers {
         now_ms: u64,
     ) -> PresenceChanged {
         self.with_sitting(user, session, now_ms, |sitting| {
-            (sitting.says, sitting.active_ms) = (says, now_ms);
+            // To repeat that nobody is looking is no activity.
+            if says == Attention::Active || sitting.says == Attention::Active {
+                sitting.active_ms = now_ms;
+            }
+            sitting.says = says;
         })
     }
 
-    /// A session was active.
+    /// A session has sent a request. That is no activity while its client says that nobody is looking.
     pub(crate) fn active(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
-        self.with_sitting(user, session, now_ms, |sitting| sitting.active_ms = now_ms)
+        self.with_sitting(user, session, now_ms, |sitting| {
+            if sitting.says == Attention::Active {
+                sitting.active_ms = now_ms;
+            }
+        })
     }
 
     /// Marks sessions as away that have been inactive for too long. Returns the users whose state has
     /// changed.
     pub(crate) fn sweep(&self, now_ms: u64) -> Vec<UserId> {
+        for part in &self.0.departed {
+            part.lock().retain(|_, sessions| {
+                sessions.retain(|departed| now_ms.saturating_sub(departed.closed_ms) < DEPARTED_FOR_MS);
+                !sessions.is_empty()
+            });
+        }
         let mut changed = Vec::new();
         for part in &self.0.parts {
             for (user, seat) in part.lock().iter_mut() {
@@ -196,22 +296,58 @@ impl ConnectedUsers {
         act: impl FnOnce(&mut ConnectedSession),
     ) -> PresenceChanged {
         let mut part = self.part(user).lock();
-        let Some(seat) = part.get_mut(user) else { return PresenceChanged::Unknown };
-        let Some(sitting) = seat.sessions.iter_mut().find(|sitting| sitting.session == session) else {
-            return PresenceChanged::Unknown;
-        };
-        act(sitting);
-        seat.settle(now_ms, self.0.idle_after_ms)
+        if let Some(seat) = part.get_mut(user)
+            && let Some(sitting) = seat.sessions.iter_mut().find(|sitting| sitting.session == session)
+        {
+            act(sitting);
+            return seat.settle(now_ms, self.0.idle_after_ms);
+        }
+        drop(part);
+        // The session may be between two long polls, or connected to another node by now.
+        self.with_departed(user, session, act);
+        PresenceChanged::Unknown
+    }
+
+    fn with_departed(&self, user: &UserId, session: SessionId, act: impl FnOnce(&mut ConnectedSession)) {
+        let mut part = self.departed_part(user).lock();
+        let Some(sessions) = part.get_mut(user) else { return };
+        if let Some(departed) = sessions.iter_mut().find(|departed| departed.state.session == session) {
+            act(&mut departed.state);
+        }
+    }
+
+    fn connected(&self, user: &UserId, session: SessionId) -> Option<ConnectedSession> {
+        let part = self.part(user).lock();
+        part.get(user)?.sessions.iter().find(|sitting| sitting.session == session).copied()
     }
 
     fn part(&self, user: &UserId) -> &Mutex<BTreeMap<UserId, UserSessions>> {
-        let [first, ..] = &self.0.parts;
+        self.part_of(&self.0.parts, user)
+    }
+
+    fn departed_part(&self, user: &UserId) -> &Mutex<BTreeMap<UserId, Vec<DepartedSession>>> {
+        self.part_of(&self.0.departed, user)
+    }
+
+    fn part_of<'a, T>(&self, parts: &'a [T; PARTS], user: &UserId) -> &'a T {
+        let [first, ..] = parts;
         let hash = usize::try_from(self.0.hasher.hash_one(user) % PARTS as u64).unwrap_or_default();
-        self.0.parts.get(hash).unwrap_or(first)
+        parts.get(hash).unwrap_or(first)
+    }
+}
+
+impl ConnectedSession {
+    fn attention(&self, now_ms: u64, idle_after_ms: u64) -> Attention {
+        if now_ms.saturating_sub(self.active_ms) < idle_after_ms { self.says } else { Attention::Away }
     }
 }
 
 impl UserSessions {
+    /// When any of the sessions was last active.
+    fn active_ms(&self) -> Option<u64> {
+        self.sessions.iter().map(|sitting| sitting.active_ms).max()
+    }
+
     fn empty() -> Self {
         // Most users have one session, but a vector that grows by itself starts with four.
         Self { sessions: Vec::with_capacity(1), attention: Attention::Away }
@@ -219,12 +355,7 @@ impl UserSessions {
 
     /// Updates the combined state of all sessions.
     fn settle(&mut self, now_ms: u64, idle_after_ms: u64) -> PresenceChanged {
-        let attention = |sitting: &ConnectedSession| match sitting.says {
-            Attention::Active if now_ms.saturating_sub(sitting.active_ms) < idle_after_ms => {
-                Attention::Active
-            }
-            _ => Attention::Away,
-        };
+        let attention = |sitting: &ConnectedSession| sitting.attention(now_ms, idle_after_ms);
         let now = self.sessions.iter().map(attention).max().unwrap_or(Attention::Away);
         if std::mem::replace(&mut self.attention, now) == now {
             PresenceChanged::No
@@ -268,6 +399,37 @@ mod tests {
         assert_eq!(connected_users.sweep(300), []);
         assert_eq!(connected_users.active(&jun, PHONE, 300), PresenceChanged::Yes);
         assert_eq!(connected_users.attention(&jun), Some(Attention::Active));
+    }
+
+    #[test]
+    fn the_last_activity_is_the_last_sign_of_life_and_not_when_its_end_is_noticed() {
+        let (connected_users, jun) = (ConnectedUsers::new(100), user("jun"));
+        connected_users.enter(&jun, PHONE, 0);
+        connected_users.active(&jun, PHONE, 10);
+        assert_eq!(connected_users.inactive_since(&jun), None);
+        connected_users.sweep(110);
+        assert_eq!(connected_users.inactive_since(&jun), Some(10));
+        connected_users.attend(&jun, PHONE, Attention::Active, 200);
+        connected_users.depart(&jun, PHONE, 62, 290);
+        connected_users.leave(&jun, PHONE, 290);
+        assert_eq!(connected_users.inactive_since(&jun), Some(228));
+        connected_users.sweep(290 + DEPARTED_FOR_MS);
+        assert_eq!(connected_users.recently_departed(), []);
+    }
+
+    #[test]
+    fn a_long_poll_continues_with_what_was_said_since_the_last_one() {
+        let (connected_users, jun) = (ConnectedUsers::new(100), user("jun"));
+        connected_users.resume(&jun, PHONE, 0);
+        assert_eq!(connected_users.attention(&jun), Some(Attention::Active));
+        connected_users.depart(&jun, PHONE, 0, 1);
+        connected_users.leave(&jun, PHONE, 1);
+        connected_users.attend(&jun, PHONE, Attention::Away, 2);
+        connected_users.resume(&jun, PHONE, 3);
+        assert_eq!(connected_users.attention(&jun), Some(Attention::Away));
+        connected_users.attend(&jun, PHONE, Attention::Away, 4);
+        connected_users.active(&jun, PHONE, 5);
+        assert_eq!(connected_users.inactive_since(&jun), Some(2));
     }
 
     #[test]

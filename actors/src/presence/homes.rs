@@ -242,6 +242,12 @@ impl PresenceShared {
                 self.core.hear_observed(change);
                 Vec::new()
             }
+            PresenceUpdate::LastActive(users) => {
+                for (user, last_active_ms) in users {
+                    self.core.receive_last_active(user, last_active_ms);
+                }
+                Vec::new()
+            }
             // It changes nothing.
             PresenceUpdate::Shown(_) => Vec::new(),
         }

@@ -56,12 +56,13 @@ impl PresenceMachine {
         Self { place, absences: 0, last_active_ms }
     }
 
-    /// Compares the user's connections with the current state. Repeats do nothing.
+    /// Compares the user's connections with the current state. Repeats do nothing. `active_until_ms` is the user's last
+    /// sign of life, and counts only if an active period ends.
     pub(super) fn look(
         &mut self,
         seen: HomeView,
         absence: AbsenceKind,
-        now_ms: u64,
+        active_until_ms: u64,
     ) -> Option<PresenceEffect> {
         match (self.place, seen) {
             (UserPlace::Here(was) | UserPlace::Absent(was, _), HomeView::Here(is)) if was == is => {
@@ -69,19 +70,19 @@ impl PresenceMachine {
                 None
             }
             (_, HomeView::Here(is)) => {
-                self.leave_off(now_ms);
+                self.leave_off(active_until_ms);
                 self.place = UserPlace::Here(is);
                 Some(PresenceEffect::Announce)
             }
             (UserPlace::Here(_) | UserPlace::Absent(..), HomeView::Nowhere)
                 if absence == AbsenceKind::Over =>
             {
-                self.leave_off(now_ms);
+                self.leave_off(active_until_ms);
                 self.place = UserPlace::Gone;
                 Some(PresenceEffect::Announce)
             }
             (UserPlace::Here(was), HomeView::Nowhere) => {
-                self.leave_off(now_ms);
+                self.leave_off(active_until_ms);
                 self.absences += 1;
                 self.place = UserPlace::Absent(was, self.absences);
                 Some(PresenceEffect::Wait(self.absences))
@@ -117,9 +118,9 @@ impl PresenceMachine {
     }
 
     /// Records the end of an active period.
-    fn leave_off(&mut self, now_ms: u64) {
+    fn leave_off(&mut self, active_until_ms: u64) {
         if self.place == UserPlace::Here(Attention::Active) {
-            self.last_active_ms = Some(now_ms);
+            self.last_active_ms = Some(active_until_ms);
         }
     }
 }

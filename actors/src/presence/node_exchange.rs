@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, ServiceId, is_gateway};
+use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
@@ -277,7 +278,26 @@ fn changed(core: &PresenceCore, changes: Vec<(Topic, u64, Vec<PresenceChange>)>)
         PresenceUpdate::Posted(shard, epoch, posts) => PresenceUpdate::Announced(shard, epoch, posts),
         other => other,
     };
-    changes.into_iter().map(update).collect()
+    let mut updates: Vec<PresenceUpdate> = changes.into_iter().map(update).collect();
+    let times = last_active_times(core, &updates);
+    if !times.is_empty() && core.cluster.supports(Since::ReportedActivity) {
+        updates.insert(0, PresenceUpdate::LastActive(times));
+    }
+    updates
+}
+
+/// When the users who turn idle or leave by these updates were last active.
+fn last_active_times(core: &PresenceCore, updates: &[PresenceUpdate]) -> Vec<(UserId, u64)> {
+    let mut times = Vec::new();
+    for update in updates {
+        let PresenceUpdate::Connected(_, _, reports) = update else { continue };
+        for (user, _) in reports {
+            if let Some(last_active_ms) = core.last_active_here(user) {
+                times.push((user.clone(), last_active_ms));
+            }
+        }
+    }
+    times
 }
 
 /// The message with the current state of these users.

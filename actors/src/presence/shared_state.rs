@@ -18,6 +18,7 @@ use parking_lot::{Mutex, RecursiveRwLock, RecursiveRwLockReadGuard};
 use super::announcements::{AnnouncedBy, Announcements};
 use super::connected_users::{ConnectedUsers, PresenceChanged};
 use super::home::{PresenceHome, SightingSource};
+use super::last_active::ActivityReports;
 use super::machine::HomeView;
 use super::node_exchange::Exchange;
 use super::observed::ChangeKind;
@@ -47,6 +48,8 @@ pub(crate) struct PresenceCore {
     pub(super) boardless: PresenceQueues,
     /// Locked before the pending notices.
     pub(super) announcements: Mutex<Announcements>,
+    /// No lock is taken while this one is held.
+    pub(super) activity_reports: Mutex<ActivityReports>,
     /// The map by which users are in `shards`. It follows the cluster's.
     slots: RecursiveRwLock<SlotMap>,
     shards: GrowingTable<PresenceShard>,
@@ -82,6 +85,7 @@ impl PresenceCore {
             pending_notices: PendingNotices::default(),
             boardless: PresenceQueues::default(),
             announcements: Mutex::default(),
+            activity_reports: Mutex::default(),
             slots: RecursiveRwLock::new(slots),
             shards,
             began: Instant::now(),
@@ -146,6 +150,9 @@ impl PresenceCore {
         match home {
             AcceptedHome::Here(_) => shard.home.lock().as_mut().is_some_and(|home| {
                 let word = (user.clone(), self.connected_users.attention(user));
+                if let Some(last_active_ms) = self.last_active_here(user) {
+                    self.receive_last_active(user.clone(), last_active_ms);
+                }
                 !home.told(SightingSource::Here, vec![word]).is_empty()
             }),
             AcceptedHome::There(node, _) => {

@@ -137,6 +137,68 @@ fn a_status_is_told_and_who_is_invisible_is_offline_to_others_and_not_to_their_o
     });
 }
 
+fn stored_ms(cluster: &FakeCluster, user: &UserId) -> u64 {
+    cluster.shows.lock().get(user).map_or(0, |row| row.last_active_ms)
+}
+
+#[test]
+fn activity_is_stored_while_a_user_is_connected_unless_the_user_hides() {
+    run(async {
+        let mut options = options();
+        options.presence.idle_after_ms = 2_000;
+        let (yard, cluster) = TestNode::fake(options).await;
+        let (hidden, minji) = (user("haneul"), user("minji"));
+        let visibility = Some(Visibility::Invisible);
+        cluster.show(hidden.clone(), PresenceOp::Show { visibility, status: None, status_for_ms: None });
+        yard.actors.presence().opened(&hidden, LAPTOP);
+        yard.actors.presence().opened(&minji, PHONE);
+        wait_until("the activity is stored", LIMIT, || stored_ms(&cluster, &minji) > 0).await;
+        yard.actors.presence().store_last_active(LIMIT).await;
+        assert_eq!(stored_ms(&cluster, &hidden), 0);
+        yard.actors.stop().await;
+    });
+}
+
+#[test]
+fn a_node_that_stops_stores_the_activity_of_its_users() {
+    run(async {
+        let (yard, cluster) = TestNode::fake(options()).await;
+        let minji = user("minji");
+        yard.actors.presence().opened(&minji, PHONE);
+        yard.actors.presence().closed(&minji, PHONE);
+        yard.actors.presence().store_last_active(LIMIT).await;
+        assert!(stored_ms(&cluster, &minji) > 0);
+        yard.actors.stop().await;
+    });
+}
+
+#[test]
+fn a_user_who_turns_idle_on_another_node_was_last_active_with_the_last_request() {
+    run(async {
+        let mut options = options();
+        options.presence.idle_after_ms = 500;
+        let (one, two) = (FakeCluster::new(1), FakeCluster::of_node(2, 1));
+        two.leader.send_replace(Leader::Node(1));
+        one.link(&two);
+        let first = TestNode::start(one.clone(), options.clone()).await;
+        let second = TestNode::start(two.clone(), options).await;
+        let minji = user("minji");
+        let presence = second.actors.presence();
+        presence.opened(&minji, PHONE);
+        let is_online_after_a_request = || {
+            presence.active(&minji, PHONE);
+            is_online(&first, &minji)
+        };
+        wait_until("minji is online", LIMIT, is_online_after_a_request).await;
+        wait_until("minji is idle", LIMIT, || state(&first, &minji) == Availability::Idle).await;
+        let core = &first.actors.presence().inner.as_ref().unwrap().core;
+        // The clock of the fake cluster stands still.
+        assert!(core.announced(&minji).last_active_ms.unwrap() <= core.cluster.now_ms() - 500);
+        first.actors.stop().await;
+        second.actors.stop().await;
+    });
+}
+
 #[test]
 fn large_rooms_are_not_told() {
     run(async {

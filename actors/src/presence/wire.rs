@@ -56,6 +56,10 @@ pub(super) enum PresenceUpdate {
     /// Like `Posted`, for changes that the home announces itself.
     #[serde(rename = "243")]
     Announced(ShardId, u64, Vec<(UserId, VisiblePresence)>),
+    /// To the home, before the `Connected` by which these users turn idle or leave: when they were last active on the
+    /// sender, in the cluster's time. Only with `Since::ReportedActivity`.
+    #[serde(rename = "12")]
+    LastActive(Vec<(UserId, u64)>),
 }
 
 /// To the leader of a shard, in a list: what the announcement of a change needs from there.
@@ -147,6 +151,7 @@ mod tests {
             &format!("81a13793a36a756ec410{id}a131"),
         );
         check(&PresenceUpdate::Still(vec![(shard, 7)]), "81a13891920307");
+        check(&PresenceUpdate::LastActive(vec![(user("jun"), 8)]), "81a231329192a36a756e08");
         check(&PresenceUpdate::Shards(6), "81a2313106");
         let refused = vec![Refused::NotTheHome(shard), Refused::NoHomeHere(shard, 7)];
         check(&PresenceReply { refused, shown: Vec::new() }, "919281a1310381a132920307");

@@ -333,7 +333,8 @@ impl Service {
         self.0.notifications.stop().await;
         self.0.webhooks.stop();
         self.0.live.stop();
-        self.0.seen.write_all(limit).await;
+        futures_util::future::join(self.0.seen.write_all(limit), self.0.presence.store_last_active(limit))
+            .await;
         self.0.search.stop().await;
     }
 

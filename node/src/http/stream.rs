@@ -77,7 +77,7 @@ impl StreamQuery {
         check_followed("follow", follow.as_deref()).map_err(ApiError::bad_request)?;
         let room = self.watch.or(self.code.map(|code| code.room));
         let watch = room.map(|room| Watch { room, after: last_seq.or(self.after), limit: None });
-        Ok(OpeningWishes { follow, watch })
+        Ok(OpeningWishes { follow, watch, continues_poll: false })
     }
 }
 

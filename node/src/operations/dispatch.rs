@@ -171,6 +171,10 @@ impl Operations {
         if !operation.works_without_factor() {
             self.check_demand(&caller).await?;
         }
+        // `set_presence` says itself whether the device is in use.
+        if operation != Operation::SetPresence {
+            self.service.device_used(&caller);
+        }
         let mut acting = self.acting((&caller, client), operation.bots(), operation.key_rule()).await?;
         if acting.is_server()
             && !operation.only_reads()

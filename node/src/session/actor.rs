@@ -130,8 +130,10 @@ impl SessionHandler for WebSocketSession {
             if let Ok(IncomingObject::Command(ClientCommand { request: Request::Connect(connect), .. })) =
                 &object
             {
-                live.wishes
-                    .set(Some(Box::new(OpeningWishes { follow: connect.follow.clone(), watch: None })));
+                live.wishes.set(Some(Box::new(OpeningWishes {
+                    follow: connect.follow.clone(),
+                    ..OpeningWishes::default()
+                })));
             }
             let effect = live.machine.borrow_mut().on_object(object, live.room());
             live.update_expected_bytes();
@@ -186,6 +188,8 @@ pub(crate) struct OpeningWishes {
     pub(crate) follow: Option<Vec<RoomId>>,
     /// The watch of an event stream.
     pub(crate) watch: Option<Watch>,
+    /// Whether it is a long poll that continues an earlier one.
+    pub(crate) continues_poll: bool,
 }
 
 /// The session's registration in the hub of this thread. It is undone exactly once.
@@ -411,7 +415,13 @@ impl SessionShared {
             if caller.is_guest() {
                 return;
             }
-            self.parts.presence.closed(&caller.user, caller.session);
+            let outbound = self.link.outbound();
+            if outbound.closing() == Some(Close::IDLE) {
+                let silent_ms = outbound.last_alive().age_ms(CoarseTime::now());
+                self.parts.presence.lost(&caller.user, caller.session, u64::from(silent_ms));
+            } else {
+                self.parts.presence.closed(&caller.user, caller.session);
+            }
             self.parts.hubs.user_left(&caller.user);
             self.parts.operations.service().device_disconnected(&caller);
         }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::checked_http::Http;
 use crate::client::Client;
-use crate::node::{LIMIT, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// A node with grace and notice times short enough for a test.
 async fn quick_node() -> TestNode {
@@ -88,11 +88,13 @@ async fn a_status_is_kept_and_the_invisible_look_offline_to_all_but_themselves()
     while hears_of(&mut minji, "jun", "online").await["status"] != status {}
     let mine = jun.ask("set_presence", json!({ "state": "invisible" })).await;
     assert_eq!(mine["invisible"], true);
-    hears_of(&mut minji, "jun", "offline").await;
-    assert_eq!(
-        state_of(&mut minji, "jun").await,
-        json!({ "user": "jun", "state": "offline", "status": status })
-    );
+    let left_ms = hears_of(&mut minji, "jun", "offline").await["last_active_ms"].take();
+    assert!(left_ms.is_u64(), "like a user who has left");
+    let gone = json!({ "user": "jun", "state": "offline", "status": status, "last_active_ms": left_ms });
+    ask_until("the time that was pushed is stored", LIMIT, async || {
+        state_of(&mut minji, "jun").await == gone
+    })
+    .await;
     // A device that wakes up reports that it is in use, without knowing what the user has chosen meanwhile.
     let mut laptop = node.again("jun").await;
     for state in ["idle", "online"] {
@@ -223,4 +225,17 @@ async fn an_end_in_seconds_is_refused_a_passed_one_is_over_and_a_length_needs_no
     let over =
         minji.ask("set_presence", json!({ "status": { "text": "회의", "expires_ms": passed_ms } })).await;
     assert!(over["status"].is_null(), "{over}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_user_who_deletes_the_account_while_online_goes_offline() {
+    // The grace period is far longer than the deletion takes.
+    let node = TestNode::start_with(|config| config.presence.notice_after_ms = 10).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    yard(&mut minji, &mut jun).await;
+    jun.ask("set_presence", json!({ "status": { "text": "here" } })).await;
+    while hears_of(&mut minji, "jun", "online").await["status"].is_null() {}
+    jun.ask("delete_account", json!({ "password": PASSWORD })).await;
+    let gone = hears_of(&mut minji, "jun", "offline").await;
+    assert!(gone["status"].is_null(), "{gone}");
 }

@@ -406,3 +406,40 @@ async fn an_idempotency_key_names_a_send() {
     assert_eq!(body(first).await["seq"], body(again).await["seq"]);
     assert_eq!(send("k2").await.unwrap().status(), StatusCode::CREATED);
 }
+
+async fn is_shown_as(reader: &mut client::Client, user: &str, state: &str) -> bool {
+    reader.ask("presence", json!({ "users": [user] })).await["users"][0]["state"] == state
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_over_http_is_activity_of_the_device_with_the_event_stream() {
+    let node = TestNode::start_with(|config| config.presence.idle_after_ms = 1_000).await;
+    let mut minji = node.newcomer("minji").await;
+    let token = node.newcomer("jun").await.token.clone();
+    let http = Http::new();
+    let mut stream = EventStream::open(http.get(node.url("/v1/stream")).bearer_auth(&token)).await;
+    stream.push("connect").await;
+    ask_until("jun is idle", LIMIT, async || is_shown_as(&mut minji, "jun", "idle").await).await;
+    ask_until("jun is online again", LIMIT, async || {
+        http.get(node.url("/v1/me")).bearer_auth(&token).send().await.unwrap();
+        is_shown_as(&mut minji, "jun", "online").await
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_device_that_says_idle_between_two_polls_is_idle() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let token = node.newcomer("jun").await.token.clone();
+    let mut poller = Poller::new(&node, &token).await;
+    poller.settle(&node).await;
+    let request = poller.http.request(reqwest::Method::PATCH, node.url("/v1/me/presence"));
+    let response = request.bearer_auth(&token).json(&json!({ "state": "idle" })).send().await.unwrap();
+    assert_eq!(response.status(), StatusCode::OK);
+    ask_until("jun is idle", LIMIT, async || {
+        poller.poll(&node, 50).await;
+        is_shown_as(&mut minji, "jun", "idle").await
+    })
+    .await;
+}

@@ -69,6 +69,8 @@ features! {
         Crowds,
         /// An import merges whole rooms with their read markers, and a cluster is exported.
         Transfers,
+        /// A node reports to the home of presence when a user was last active.
+        ReportedActivity,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

@@ -8,7 +8,7 @@ use madang_cluster::{
 };
 use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
-use madang_model::row::{PresenceRow, UserRoomRow};
+use madang_model::row::{PresenceRow, UserRoomRow, Visibility};
 use madang_rules::command::Op;
 use madang_rules::event::FeedBatch;
 use madang_rules::fault_switch::FaultSwitch;
@@ -155,7 +155,16 @@ impl ShardLog for ShardReader {
     }
 
     fn presence<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, PresenceRow> {
-        Box::pin(async move { Ok(Self::presence(self, user).await?.unwrap_or_default()) })
+        Box::pin(async move {
+            let mut row = PresenceRow::default();
+            if let Some(stored) = Self::presence(self, user).await? {
+                row = stored;
+            } else if self.user(user).await?.is_some_and(|account| account.is_deleted()) {
+                // The user is announced as offline at once: after the grace period no rooms and contacts are left.
+                row.visibility = Visibility::Invisible;
+            }
+            Ok(row)
+        })
     }
 
     fn circle<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Observers> {

@@ -98,10 +98,10 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
     let caller = caller(request, state, &parts).await?;
     let end = Instant::now() + Duration::from_millis(wait_ms);
     let cursor = asked.cursor.filter(|cursor| !cursor.is_empty());
+    let continues_poll = cursor.is_some();
     let open = async |cursor| {
-        let listener =
-            Listener::open(request, state, &parts, caller.clone(), (cursor, OpeningWishes::default()))
-                .await?;
+        let wishes = OpeningWishes { continues_poll, ..OpeningWishes::default() };
+        let listener = Listener::open(request, state, &parts, caller.clone(), (cursor, wishes)).await?;
         Ok::<_, ApiError>(Conversation { listener, heard: VecDeque::new() })
     };
     let Some(cursor) = cursor else { return open(None).await?.opened().await };

@@ -61,7 +61,8 @@ impl SessionShared {
         cursor: Option<String>,
         permit: RequestPermit,
     ) {
-        let OpeningWishes { follow, watch } = self.wishes.take().map(|wishes| *wishes).unwrap_or_default();
+        let OpeningWishes { follow, watch, continues_poll } =
+            self.wishes.take().map(|wishes| *wishes).unwrap_or_default();
         if caller.is_guest() {
             if self.welcome_guest(id, &caller)
                 && let Some(watch) = watch
@@ -80,7 +81,11 @@ impl SessionShared {
         };
         hub.hold(key);
         hub.follow(key, follow.clone());
-        self.parts.presence.opened(&caller.user, caller.session);
+        if continues_poll {
+            self.parts.presence.resumed(&caller.user, caller.session);
+        } else {
+            self.parts.presence.opened(&caller.user, caller.session);
+        }
         self.parts.hubs.user_came(&caller.user);
         self.parts.operations.service().device_connected(&caller);
         self.link.label(drain_notice::label(self.parts.operations.directory().home_shard(&caller.user)));

@@ -11,7 +11,7 @@ pub struct PresenceRow {
     pub visibility: Visibility,
     /// The user's status.
     pub status: Option<Status>,
-    /// When the user was last active, as of the latest disconnect, milliseconds since the epoch; 0: never.
+    /// When the user was last active, as far as it is stored, milliseconds since the epoch; 0: never.
     pub last_active_ms: u64,
     /// When a status with an end was set, milliseconds since the epoch; 0: the status has no end, or the time
     /// is unknown.

@@ -84,6 +84,11 @@ impl Service {
         Ok(MyPresence { invisible: visibility_now == Visibility::Invisible, status })
     }
 
+    /// The caller has sent a request over HTTP, which keeps its event stream or long poll on this node in use.
+    pub fn device_used(&self, caller: &Caller) {
+        self.0.presence.active(&caller.user, caller.session);
+    }
+
     /// The change of the status with its end time, and the duration if the state machine must compute the end time.
     fn status_change(&self, status: StatusAsked) -> Result<(StatusChange, Option<u64>), ServiceError> {
         let text = status.text.map_or_else(String::new, |text| text.into_string());
