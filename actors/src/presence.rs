@@ -2,27 +2,27 @@
 //! small actor for each user with a pending change combines all devices on all nodes into online, idle or
 //! offline, and ignores short absences. All these actors run on one thread of their own.
 //!
-//! Nodes report their connected users to the homes, and the homes post on every node's *board* what others
+//! Nodes report their connected users to the homes, and the homes publish in every node's *table* what others
 //! may see. Between two nodes this is one stream of bounded portions in each direction, for all shards
-//! (`node_exchange`). Reads are answered from the board. For pushes, the home looks up who sees a change, and sends
-//! it to their nodes (`announcer`). A gateway has no boards, and gets only these changes (`queues`).
+//! (`node_exchange`). Reads are served from the table. For pushes, the home looks up who sees a change, and sends
+//! it to their nodes (`announcer`). A gateway has no tables, and gets only these changes (`queues`).
 //!
-//! Nobody goes offline because a home moves. The boards keep what the old home posted until the new one is
+//! Nobody goes offline because a home moves. The tables keep what the old home published until the new one is
 //! *settled*: every reachable node has reported, and the grace period has passed. The users of an unreachable
 //! node keep their state for the grace period, which is the node's lease.
 //!
-//! To the users of a shard that is split off, the split is such a move: every node gives their posts to a board
+//! To the users of a shard that is split off, the split is such a move: every node gives their updates to a table
 //! of its own, the old home forgets them, and the first leader of the new shard starts their next home. A message
 //! says how many shards its sender knows, so no receiver takes a list of half a shard for the whole.
 //!
 //! Connections are recorded at once in `connected_users`, and reports of other nodes in the home. The actors
-//! only get a message to look there. So a lost or repeated message is harmless, and a failed registry is
-//! replaced by one that looks at every user.
+//! only get a message to check them. So a lost or repeated message is harmless, and a failed registry is
+//! replaced by one that checks every user.
 //!
 //! With presence switched off, only `connected_users` exists: no thread, no task, no message.
 //!
 //! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
-//! (what a home knows), `machine` (the decisions for one user), `last_active`, `table` (what the homes post). Between nodes:
+//! (what a home knows), `machine` (the decisions for one user), `last_active`, `table` (what the homes publish). Between nodes:
 //! `observed`, `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`, `queues`. The
 //! actors: `mailbox`, `actor`. For the listeners: `pending_notices`, `announcements`, `listeners`, `announcer`.
 
@@ -94,7 +94,7 @@ use wire::PresenceUpdate;
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
 /// How long after `idle_after_ms` a report of activity is kept: by then every other device has been noticed as idle or lost.
 const REPORT_MARGIN_MS: u64 = 120_000;
-/// How often a data node with `only_watched` compares its boards with its votes.
+/// How often a data node with `only_watched` compares its tables with its votes.
 const REVIEW_EVERY: Duration = Duration::from_millis(250);
 
 /// The handle of presence. Clones share it.
@@ -120,7 +120,7 @@ impl PresenceHandle {
         options: PresenceOptions,
     ) -> io::Result<Self> {
         let core = Arc::new(PresenceCore::new(cluster.clone(), connected_users.clone(), options));
-        core.review_boards();
+        core.review_tables();
         let thread = PresenceThread::start()?;
         let registry = Mutex::new(start_registry(&thread, &core));
         let inner =
@@ -136,7 +136,7 @@ impl PresenceHandle {
             supervisor.start_on("idle devices", &inner, sweep),
         ];
         if inner.core.options.only_watched == OnOff::On && !cluster.is_gateway() {
-            tasks.push(supervisor.start_on("presence boards", &inner, follow_votes));
+            tasks.push(supervisor.start_on("presence tables", &inner, follow_votes));
         }
         *inner.tasks.lock() = tasks;
         Ok(Self { connected_users, inner: Some(inner) })
@@ -243,7 +243,7 @@ impl PresenceHandle {
         if let Some(inner) = &self.inner
             && inner.core.seen(user).is_some()
         {
-            inner.look(user.clone(), CheckReason::Row);
+            inner.check(user.clone(), CheckReason::Row);
         }
     }
 
@@ -257,8 +257,8 @@ impl PresenceHandle {
     /// A feed was interrupted, so the changes that its source passes on may have been missed.
     pub(crate) fn feed_continued(&self) {
         if let Some(inner) = &self.inner {
-            inner.core.tell_boards();
-            inner.core.boardless.repeat_here_soon();
+            inner.core.send_missing_tables();
+            inner.core.queues.repeat_here_soon();
         }
     }
 
@@ -266,14 +266,14 @@ impl PresenceHandle {
     /// the feed's source passes on.
     pub(crate) fn rows_may_have_changed(&self, shard: ShardId) {
         let Some(inner) = &self.inner else { return };
-        inner.core.tell_boards();
-        inner.core.boardless.repeat_here_soon();
+        inner.core.send_missing_tables();
+        inner.core.queues.repeat_here_soon();
         let Some(shard) = inner.core.shard(shard) else { return };
         let users: Vec<UserId> = match &*shard.home.lock() {
             Some(home) => home.users().cloned().collect(),
             None => Vec::new(),
         };
-        users.into_iter().for_each(|user| inner.look(user, CheckReason::Row));
+        users.into_iter().for_each(|user| inner.check(user, CheckReason::Row));
     }
 
     fn report_if(&self, changed: PresenceChanged, user: &UserId) {
@@ -300,11 +300,11 @@ async fn sweep(inner: std::sync::Weak<PresenceShared>) {
     }
 }
 
-/// Keeps the boards of the shards in which this node votes, as long as presence exists.
+/// Keeps the tables of the shards in which this node votes, as long as presence exists.
 async fn follow_votes(inner: std::sync::Weak<PresenceShared>) {
     loop {
         tokio::time::sleep(REVIEW_EVERY).await;
         let Some(inner) = inner.upgrade() else { return };
-        inner.core.review_boards();
+        inner.core.review_tables();
     }
 }

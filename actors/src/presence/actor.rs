@@ -20,37 +20,37 @@ use crate::session::views::{Availability, VisiblePresence};
 pub(crate) struct Registry {
     core: Arc<PresenceCore>,
     entries: HashMap<UserId, KnownEntry>,
-    looks: u64,
+    checks: u64,
 }
 
 /// A running entry.
 struct KnownEntry {
     entry: Addr<PresenceEntry>,
-    /// The number of the last look that it was asked for.
-    look: u64,
+    /// The number of the last check that it was asked for.
+    check: u64,
 }
 
 impl Registry {
     pub(super) fn new(core: Arc<PresenceCore>) -> Self {
-        Self { core, entries: HashMap::new(), looks: 0 }
+        Self { core, entries: HashMap::new(), checks: 0 }
     }
 
-    fn look(&mut self, user: UserId, why: CheckReason, registry: Addr<Self>) {
-        self.looks += 1;
-        let number = self.looks;
-        let message = ToEntry::Look { why, number };
+    fn check(&mut self, user: UserId, why: CheckReason, registry: Addr<Self>) {
+        self.checks += 1;
+        let number = self.checks;
+        let message = ToEntry::Check { why, number };
         match self.entries.get_mut(&user) {
             Some(known) if known.entry.connected() => {
-                known.look = number;
+                known.check = number;
                 known.entry.do_send(message);
             }
             _ => {
                 let announced = self.core.announced(&user);
                 let machine = PresenceMachine::new(announced.state, announced.last_active_ms);
                 let core = self.core.clone();
-                let entry = PresenceEntry { user: user.clone(), core, registry, machine, look: 0 }.start();
+                let entry = PresenceEntry { user: user.clone(), core, registry, machine, check: 0 }.start();
                 entry.do_send(message);
-                self.entries.insert(user, KnownEntry { entry, look: number });
+                self.entries.insert(user, KnownEntry { entry, check: number });
             }
         }
     }
@@ -59,17 +59,17 @@ impl Registry {
 impl Actor for Registry {
     type Context = Context<Self>;
 
-    /// Has every known user looked at, in place of an earlier registry that failed.
+    /// Has every known user checked, in place of an earlier registry that failed.
     fn started(&mut self, ctx: &mut Context<Self>) {
         let mut users = Vec::new();
         for (_, shard) in self.core.shards() {
             let home = shard.home.lock();
             users.extend(home.iter().flat_map(|home| home.users().cloned()));
             drop(home);
-            users.extend(shard.board.lock().online_users().map(|(user, _)| user.clone()));
+            users.extend(shard.table.lock().online_users().map(|(user, _)| user.clone()));
         }
         for user in users {
-            self.look(user, CheckReason::Connections(AbsenceKind::Fresh), ctx.address());
+            self.check(user, CheckReason::Connections(AbsenceKind::Fresh), ctx.address());
         }
     }
 }
@@ -86,7 +86,7 @@ impl Handler<CheckPresence> for Registry {
             CheckReason::Home => self.entries.contains_key(&user),
         };
         if concerned {
-            self.look(user, why, ctx.address());
+            self.check(user, why, ctx.address());
         }
     }
 }
@@ -94,10 +94,10 @@ impl Handler<CheckPresence> for Registry {
 impl Handler<Idle> for Registry {
     type Result = ();
 
-    fn handle(&mut self, Idle { user, look }: Idle, _: &mut Context<Self>) {
-        // An entry that was asked to look again meanwhile reports idle again afterwards.
+    fn handle(&mut self, Idle { user, check }: Idle, _: &mut Context<Self>) {
+        // An entry that was asked to check again meanwhile reports idle again afterwards.
         if let hash_map::Entry::Occupied(known) = self.entries.entry(user)
-            && known.get().look == look
+            && known.get().check == check
         {
             known.remove().entry.do_send(ToEntry::Stop);
         }
@@ -110,24 +110,24 @@ pub(super) struct PresenceEntry {
     core: Arc<PresenceCore>,
     registry: Addr<Registry>,
     machine: PresenceMachine,
-    /// The number of the last look.
-    look: u64,
+    /// The number of the last check.
+    check: u64,
 }
 
 impl PresenceEntry {
-    fn look(&mut self, why: CheckReason, ctx: &mut Context<Self>) {
+    fn check(&mut self, why: CheckReason, ctx: &mut Context<Self>) {
         let Some(seen) = self.core.seen(&self.user) else {
             // The user has another home now. A new entry there continues from what was announced.
-            self.registry.do_send(Idle { user: self.user.clone(), look: self.look });
+            self.registry.do_send(Idle { user: self.user.clone(), check: self.check });
             return;
         };
         let effect = match why {
             CheckReason::Connections(absence) => {
-                self.machine.look(seen, absence, self.active_until_ms(absence))
+                self.machine.check(seen, absence, self.active_until_ms(absence))
             }
             // The last announcement may have hidden that the user is online.
             CheckReason::Row => {
-                self.machine.look(seen, AbsenceKind::Fresh, self.active_until_ms(AbsenceKind::Fresh))
+                self.machine.check(seen, AbsenceKind::Fresh, self.active_until_ms(AbsenceKind::Fresh))
             }
             CheckReason::Home => None,
         };
@@ -196,7 +196,7 @@ impl PresenceEntry {
 
     fn rest(&self) {
         if self.machine.is_at_rest() {
-            self.registry.do_send(Idle { user: self.user.clone(), look: self.look });
+            self.registry.do_send(Idle { user: self.user.clone(), check: self.check });
         }
     }
 }
@@ -210,9 +210,9 @@ impl Handler<ToEntry> for PresenceEntry {
 
     fn handle(&mut self, message: ToEntry, ctx: &mut Context<Self>) {
         match message {
-            ToEntry::Look { why, number } => {
-                self.look = number;
-                self.look(why, ctx);
+            ToEntry::Check { why, number } => {
+                self.check = number;
+                self.check(why, ctx);
             }
             ToEntry::Stop => ctx.stop(),
         }

@@ -1,7 +1,7 @@
-//! Which recent changes on this node's boards its listeners have been told of. Pure.
+//! Which recent changes in this node's tables its listeners have been notified of. Pure.
 //!
-//! A home posts each change to every board, and announces it only to the nodes with listeners. So a post without an announcement
-//! is usual. But after a fault the announcement may be lost, and the node then announces such posts itself. It always does that
+//! A home publishes each change to every table, and announces it only to the nodes with listeners. So an update without an announcement
+//! is usual. But after a fault the announcement may be lost, and the node then announces such updates itself. It always does that
 //! for what it learns from a whole list. Whichever of the two comes second is dropped.
 
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ pub(super) enum AnnouncedBy {
     /// The user's home, for all nodes.
     Home,
     /// This node, for itself.
-    Board,
+    Table,
 }
 
 /// The newest change of each user. Bounded by the changes of twice [`RECENT_FOR`].
@@ -34,14 +34,14 @@ pub(super) struct Announcements {
 #[derive(Debug)]
 struct RecentChange {
     shown: VisiblePresence,
-    /// `None`: it is only posted.
+    /// `None`: it is only published.
     announced: Option<AnnouncedBy>,
     at: Instant,
 }
 
 impl Announcements {
-    /// The board has changed, and `by` is to announce that. Returns whether this node has to.
-    pub(super) fn on_post(
+    /// The table has changed, and `by` is to announce that. Returns whether this node has to.
+    pub(super) fn on_published(
         &mut self,
         user: &UserId,
         shown: &VisiblePresence,
@@ -55,15 +55,15 @@ impl Announcements {
         {
             return false;
         }
-        let announced = Some(by).filter(|by| *by == AnnouncedBy::Board);
+        let announced = Some(by).filter(|by| *by == AnnouncedBy::Table);
         self.record(user, RecentChange { shown: shown.clone(), announced, at: now });
         announced.is_some()
     }
 
-    /// A home has posted what the board had already, as one does that began without a board. Its announcement is no news.
-    pub(super) fn on_same_post(&mut self, user: &UserId, shown: &VisiblePresence, now: Instant) {
+    /// A home has published what the table had already, as one does that began without a table. Its announcement is no news.
+    pub(super) fn on_same_published(&mut self, user: &UserId, shown: &VisiblePresence, now: Instant) {
         if self.by_user.get(user).is_none_or(|known| known.shown == *shown && known.announced.is_some()) {
-            let announced = Some(AnnouncedBy::Board);
+            let announced = Some(AnnouncedBy::Table);
             self.record(user, RecentChange { shown: shown.clone(), announced, at: now });
         }
     }
@@ -71,8 +71,8 @@ impl Announcements {
     /// The home's announcement has arrived. Returns whether the listeners get it.
     pub(super) fn on_announcement(&mut self, user: &UserId, shown: &VisiblePresence, now: Instant) -> bool {
         match self.by_user.get(user).map(|known| (known.shown == *shown, known.announced)) {
-            Some((true, Some(AnnouncedBy::Board))) => return false,
-            // The announcement of a newer post is still to come.
+            Some((true, Some(AnnouncedBy::Table))) => return false,
+            // The announcement of a newer update is still to come.
             Some((false, None)) => {}
             _ => self.record(
                 user,
@@ -82,14 +82,14 @@ impl Announcements {
         true
     }
 
-    /// There was a fault. Returns the posts without an announcement, which this node now announces.
+    /// There was a fault. Returns the updates without an announcement, which this node now announces.
     pub(super) fn on_fault(&mut self, now: Instant) -> Vec<(UserId, VisiblePresence)> {
         let open = self
             .by_user
             .iter_mut()
             .filter(|(_, known)| known.announced.is_none() && now - known.at < RECENT_FOR);
         let announce = |(user, known): (&UserId, &mut RecentChange)| {
-            known.announced = Some(AnnouncedBy::Board);
+            known.announced = Some(AnnouncedBy::Table);
             (user.clone(), known.shown.clone())
         };
         open.map(announce).collect()
@@ -117,20 +117,20 @@ impl Announcements {
 
 #[cfg(test)]
 mod tests {
-    use super::AnnouncedBy::{Board, Home};
+    use super::AnnouncedBy::{Home, Table};
     use super::*;
     use crate::session::views::Availability::{self, Idle, Online};
     use crate::tests::fake_cluster::user;
 
     #[derive(Clone, Copy)]
     enum Step {
-        Post(Availability, AnnouncedBy),
-        SamePost(Availability),
+        Publish(Availability, AnnouncedBy),
+        PublishSame(Availability),
         Announcement(Availability),
         Fault,
         LongPause,
     }
-    use Step::{Announcement, Fault, LongPause, Post, SamePost};
+    use Step::{Announcement, Fault, LongPause, Publish, PublishSame};
 
     #[track_caller]
     fn check(steps: &[Step], pushed: &[Availability]) {
@@ -139,11 +139,13 @@ mod tests {
         let shown = |state| VisiblePresence { state, ..VisiblePresence::default() };
         for step in steps {
             match *step {
-                Post(state, by) => got.extend(known.on_post(&jun, &shown(state), by, now).then_some(state)),
+                Publish(state, by) => {
+                    got.extend(known.on_published(&jun, &shown(state), by, now).then_some(state))
+                }
                 Announcement(state) => {
                     got.extend(known.on_announcement(&jun, &shown(state), now).then_some(state))
                 }
-                SamePost(state) => known.on_same_post(&jun, &shown(state), now),
+                PublishSame(state) => known.on_same_published(&jun, &shown(state), now),
                 Fault => got.extend(known.on_fault(now).into_iter().map(|(_, shown)| shown.state)),
                 LongPause => now += RECENT_FOR,
             }
@@ -153,42 +155,45 @@ mod tests {
 
     #[test]
     fn a_change_is_pushed_once_in_whichever_order_it_arrives() {
-        check(&[Post(Online, Home), Announcement(Online), Fault], &[Online]);
-        check(&[Announcement(Online), Post(Online, Home), Fault], &[Online]);
-        check(&[Post(Online, Board), Announcement(Online), Fault], &[Online]);
-        check(&[Announcement(Online), Post(Online, Board), Fault], &[Online]);
-        check(&[Post(Online, Home), Fault, Announcement(Online), Fault], &[Online]);
+        check(&[Publish(Online, Home), Announcement(Online), Fault], &[Online]);
+        check(&[Announcement(Online), Publish(Online, Home), Fault], &[Online]);
+        check(&[Publish(Online, Table), Announcement(Online), Fault], &[Online]);
+        check(&[Announcement(Online), Publish(Online, Table), Fault], &[Online]);
+        check(&[Publish(Online, Home), Fault, Announcement(Online), Fault], &[Online]);
         check(
-            &[Post(Online, Board), Post(Idle, Home), Post(Online, Home), Announcement(Online)],
+            &[Publish(Online, Table), Publish(Idle, Home), Publish(Online, Home), Announcement(Online)],
             &[Online, Online],
         );
     }
 
     #[test]
-    fn what_a_new_home_posts_again_is_pushed_only_if_the_listeners_lack_it() {
-        check(&[SamePost(Online), Announcement(Online), Fault], &[]);
-        check(&[Post(Online, Home), Announcement(Online), SamePost(Online), Announcement(Online)], &[Online]);
-        check(&[Post(Online, Home), SamePost(Online), Announcement(Online)], &[Online]);
-        check(&[Announcement(Idle), SamePost(Online), Announcement(Online)], &[Idle, Online]);
+    fn what_a_new_home_publishes_again_is_pushed_only_if_the_listeners_lack_it() {
+        check(&[PublishSame(Online), Announcement(Online), Fault], &[]);
+        check(
+            &[Publish(Online, Home), Announcement(Online), PublishSame(Online), Announcement(Online)],
+            &[Online],
+        );
+        check(&[Publish(Online, Home), PublishSame(Online), Announcement(Online)], &[Online]);
+        check(&[Announcement(Idle), PublishSame(Online), Announcement(Online)], &[Idle, Online]);
     }
 
     #[test]
     fn only_the_newest_change_of_a_user_is_repeated_and_only_for_a_while() {
         let (mut known, began) = (Announcements::default(), Instant::now());
         let shown = |state| VisiblePresence { state, ..VisiblePresence::default() };
-        known.on_post(&user("ara"), &shown(Online), Home, began);
+        known.on_published(&user("ara"), &shown(Online), Home, began);
         for state in [Online, Idle] {
-            known.on_post(&user("jun"), &shown(state), Home, began + RECENT_FOR / 2);
+            known.on_published(&user("jun"), &shown(state), Home, began + RECENT_FOR / 2);
         }
         assert_eq!(known.recent(began + RECENT_FOR), [(user("jun"), shown(Idle))]);
-        known.on_post(&user("bora"), &shown(Online), Board, began + 2 * RECENT_FOR);
+        known.on_published(&user("bora"), &shown(Online), Table, began + 2 * RECENT_FOR);
         assert_eq!(known.by_user.len(), 1);
     }
 
     #[test]
-    fn a_recent_post_without_an_announcement_is_pushed_only_after_a_fault() {
-        check(&[Post(Online, Home)], &[]);
-        check(&[Post(Online, Home), Post(Idle, Home), Announcement(Online), Fault], &[Online, Idle]);
-        check(&[Post(Online, Home), LongPause, Fault], &[]);
+    fn a_recent_update_without_an_announcement_is_pushed_only_after_a_fault() {
+        check(&[Publish(Online, Home)], &[]);
+        check(&[Publish(Online, Home), Publish(Idle, Home), Announcement(Online), Fault], &[Online, Idle]);
+        check(&[Publish(Online, Home), LongPause, Fault], &[]);
     }
 }

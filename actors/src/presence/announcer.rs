@@ -22,12 +22,12 @@ use crate::session::shed::ShedClass;
 use crate::session::views::{Availability, VisiblePresence};
 
 /// Users whose lists are read at the same time. Rows of replicas on this node are ready at once.
-const LOOKS_AT_ONCE: usize = 16;
+const READS_AT_ONCE: usize = 16;
 /// Users whose rooms share the requests to other nodes.
 const USERS_AT_ONCE: usize = 128;
 
 /// The delay after a failed look-up, for example while a shard has no leader. The announcer must try again
-/// itself, because nobody posts an unchanged state again.
+/// itself, because nobody publishes an unchanged state again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(200);
 
 type ListenerResponses = BTreeMap<ListenerQuery, ListenerResponse>;
@@ -66,7 +66,7 @@ impl Announcer {
     async fn announce(&self, core: &PresenceCore, scope: NoticeScope) {
         let pending = match scope {
             NoticeScope::Here => &core.pending_notices,
-            NoticeScope::Anywhere => &core.boardless.pending,
+            NoticeScope::Anywhere => &core.queues.pending,
         };
         loop {
             let change = |(user, (shown, kind))| ObservedChange { kind, ..ObservedChange::new(user, shown) };
@@ -77,11 +77,11 @@ impl Announcer {
                 continue;
             }
             if scope == NoticeScope::Anywhere {
-                let is_needed = core.exchange.has_boardless();
-                news.retain(|it| (is_needed || !it.kind.is_for_boardless()) && core.seen(&it.user).is_some());
+                let is_needed = core.exchange.has_tableless_peer();
+                news.retain(|it| (is_needed || !it.kind.is_for_tableless()) && core.seen(&it.user).is_some());
                 partings.retain(|(user, _)| core.seen(user).is_some());
             } else if core.connected_users.connections() == 0 {
-                // A node without clients need not read everybody's rooms. Who connects later reads the board.
+                // A node without clients need not read everybody's rooms. Who connects later reads the table.
                 news.clear();
             }
             let mut failed = false;
@@ -123,15 +123,15 @@ impl Announcer {
     /// Pushes the changes that homes have sent, without end.
     async fn push_arrived(&self, core: &PresenceCore) {
         loop {
-            for mut change in core.boardless.next_arrived().await {
-                change.rooms.retain(|room| self.is_told_here(room));
+            for mut change in core.queues.next_arrived().await {
+                change.rooms.retain(|room| self.is_pushed_here(room));
                 self.push(core, change);
                 tokio::task::coop::consume_budget().await;
             }
         }
     }
 
-    /// Adds to each change who is told of it. `None`: that cannot be found out now.
+    /// Adds to each change who is notified of it. `None`: that cannot be found out now.
     async fn observe(
         &self,
         core: &PresenceCore,
@@ -139,11 +139,11 @@ impl Announcer {
         changes: Vec<ObservedChange>,
     ) -> (Vec<Option<ObservedChange>>, ListenerResponses) {
         let listed = stream::iter(changes).map(|change| self.with_candidates(core, scope, change));
-        let listed: Vec<_> = listed.buffered(LOOKS_AT_ONCE).collect().boxed().await;
+        let listed: Vec<_> = listed.buffered(READS_AT_ONCE).collect().boxed().await;
         let mut queries = BTreeSet::new();
         for change in listed.iter().flatten() {
             queries.extend(change.rooms.iter().map(|room| core.query_of(room)));
-            let users = change.users.iter().filter(|_| !change.kind.is_for_boardless());
+            let users = change.users.iter().filter(|_| !change.kind.is_for_tableless());
             queries.extend(users.cloned().map(ListenerQuery::Contact));
             queries.extend(change.except.iter().cloned().map(ListenerQuery::Bots));
         }
@@ -185,7 +185,7 @@ impl Announcer {
         let mut rooms = of_user.rooms_of(&change.user).await?;
         let is_only_here = scope == NoticeScope::Here || core.cluster.linked().borrow().is_empty();
         rooms.retain(|(room, row)| {
-            row.state == Some(MemberState::Joined) && (!is_only_here || self.is_told_here(room))
+            row.state == Some(MemberState::Joined) && (!is_only_here || self.is_pushed_here(room))
         });
         let rooms = rooms.into_iter().rev().map(|(room, _)| room).collect();
         Ok(ObservedChange { rooms, users: contacts, except: blocked, ..change })
@@ -208,11 +208,11 @@ impl Announcer {
     }
 
     /// Whether a room has listeners on this node that get presence now.
-    fn is_told_here(&self, room: &RoomId) -> bool {
+    fn is_pushed_here(&self, room: &RoomId) -> bool {
         (self.has_listeners)(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
     }
 
-    /// After a block, tells `other` one last time about `user`: offline. After an unblock, sends the current
+    /// After a block, notifies `other` one last time about `user`: offline. After an unblock, sends the current
     /// state. Only if `other` otherwise gets the user's presence, or the notice would reveal the block.
     /// `None`: that cannot be found out now.
     async fn part(&self, core: &PresenceCore, user: &UserId, other: &UserId) -> Option<()> {
@@ -220,14 +220,14 @@ impl Announcer {
         let mut change =
             ObservedChange { users: vec![other.clone()], kind: ChangeKind::AfterBlock, ..unseen };
         let (mut changes, found) = self.observe(core, NoticeScope::Anywhere, vec![change.clone()]).await;
-        let told = changes.pop()??;
+        let observed = changes.pop()??;
         let theirs = core.cluster.reader_now(core.shard_of(other)).ok()?.rooms_of(other).await.ok()?;
         let joined = theirs.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
         let joined: HashSet<RoomId> = joined.map(|(room, _)| room).collect();
-        if !told.except.contains(other) {
+        if !observed.except.contains(other) {
             change.shown = core.announced(user);
         }
-        if told.rooms.iter().any(|room| joined.contains(room)) {
+        if observed.rooms.iter().any(|room| joined.contains(room)) {
             send(core, &change, &found);
         }
         Some(())
@@ -244,7 +244,7 @@ fn send(core: &PresenceCore, change: &ObservedChange, found: &ListenerResponses)
         };
         let mut nodes = holders.entry(shard).or_insert_with(|| core.cluster.holders(shard)).clone();
         if let Some(ListenerResponse::Nodes(named)) =
-            found.get(&query).filter(|_| !change.kind.is_for_boardless())
+            found.get(&query).filter(|_| !change.kind.is_for_tableless())
         {
             nodes.retain(|node| !named.contains(node));
             nodes.extend(named);

@@ -101,16 +101,16 @@ impl ConnectedUsers {
         self.0.connections.fetch_add(1, Ordering::Relaxed);
         let mut part = self.part(user).lock();
         let first = !part.contains_key(user);
-        let seat = part.entry(user.clone()).or_insert_with(UserSessions::empty);
-        match seat.sessions.iter_mut().find(|sitting| sitting.session == new.session) {
-            Some(sitting) => {
-                sitting.connections += 1;
-                sitting.says = new.says;
-                sitting.active_ms = new.active_ms;
+        let devices = part.entry(user.clone()).or_insert_with(UserSessions::empty);
+        match devices.sessions.iter_mut().find(|device| device.session == new.session) {
+            Some(device) => {
+                device.connections += 1;
+                device.says = new.says;
+                device.active_ms = new.active_ms;
             }
-            None => seat.sessions.push(new),
+            None => devices.sessions.push(new),
         }
-        let changed = seat.settle(now_ms, self.0.idle_after_ms);
+        let changed = devices.settle(now_ms, self.0.idle_after_ms);
         if first { PresenceChanged::Yes } else { changed }
     }
 
@@ -140,8 +140,8 @@ impl ConnectedUsers {
     /// When the user was last active on this node. `None`: the user is active now, or is not known.
     pub(crate) fn inactive_since(&self, user: &UserId) -> Option<u64> {
         let connected_ms = match self.part(user).lock().get(user) {
-            Some(seat) if seat.attention == Attention::Active => return None,
-            Some(seat) => seat.active_ms(),
+            Some(devices) if devices.attention == Attention::Active => return None,
+            Some(devices) => devices.active_ms(),
             None => None,
         };
         let part = self.departed_part(user).lock();
@@ -153,8 +153,8 @@ impl ConnectedUsers {
     pub(crate) fn active_since(&self, since_ms: u64) -> Vec<(UserId, u64)> {
         let mut users = Vec::new();
         for part in &self.0.parts {
-            for (user, seat) in part.lock().iter() {
-                if let Some(active_ms) = seat.active_ms()
+            for (user, devices) in part.lock().iter() {
+                if let Some(active_ms) = devices.active_ms()
                     && active_ms >= since_ms
                 {
                     users.push((user.clone(), active_ms));
@@ -182,17 +182,17 @@ impl ConnectedUsers {
     /// Removes a connection of a session.
     pub(crate) fn leave(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
         let mut part = self.part(user).lock();
-        let Some(seat) = part.get_mut(user) else { return PresenceChanged::Unknown };
-        if let Some(sitting) = seat.sessions.iter_mut().find(|sitting| sitting.session == session) {
-            sitting.connections -= 1;
+        let Some(devices) = part.get_mut(user) else { return PresenceChanged::Unknown };
+        if let Some(device) = devices.sessions.iter_mut().find(|device| device.session == session) {
+            device.connections -= 1;
             self.0.connections.fetch_sub(1, Ordering::Relaxed);
         }
-        seat.sessions.retain(|sitting| sitting.connections > 0);
-        if seat.sessions.is_empty() {
+        devices.sessions.retain(|device| device.connections > 0);
+        if devices.sessions.is_empty() {
             part.remove(user);
             return PresenceChanged::Yes;
         }
-        seat.settle(now_ms, self.0.idle_after_ms)
+        devices.settle(now_ms, self.0.idle_after_ms)
     }
 
     /// A session reports whether its user is active.
@@ -203,20 +203,20 @@ impl ConnectedUsers {
         says: Attention,
         now_ms: u64,
     ) -> PresenceChanged {
-        self.with_sitting(user, session, now_ms, |sitting| {
+        self.with_session(user, session, now_ms, |device| {
             // To repeat that nobody is looking is no activity.
-            if says == Attention::Active || sitting.says == Attention::Active {
-                sitting.active_ms = now_ms;
+            if says == Attention::Active || device.says == Attention::Active {
+                device.active_ms = now_ms;
             }
-            sitting.says = says;
+            device.says = says;
         })
     }
 
     /// A session has sent a request. That is no activity while its client says that nobody is looking.
     pub(crate) fn active(&self, user: &UserId, session: SessionId, now_ms: u64) -> PresenceChanged {
-        self.with_sitting(user, session, now_ms, |sitting| {
-            if sitting.says == Attention::Active {
-                sitting.active_ms = now_ms;
+        self.with_session(user, session, now_ms, |device| {
+            if device.says == Attention::Active {
+                device.active_ms = now_ms;
             }
         })
     }
@@ -232,8 +232,8 @@ impl ConnectedUsers {
         }
         let mut changed = Vec::new();
         for part in &self.0.parts {
-            for (user, seat) in part.lock().iter_mut() {
-                if seat.settle(now_ms, self.0.idle_after_ms) == PresenceChanged::Yes {
+            for (user, devices) in part.lock().iter_mut() {
+                if devices.settle(now_ms, self.0.idle_after_ms) == PresenceChanged::Yes {
                     changed.push(user.clone());
                 }
             }
@@ -243,7 +243,7 @@ impl ConnectedUsers {
 
     /// Whether the user is active on any session here; `None`: there is no session.
     pub(crate) fn attention(&self, user: &UserId) -> Option<Attention> {
-        self.part(user).lock().get(user).map(|seat| seat.attention)
+        self.part(user).lock().get(user).map(|devices| devices.attention)
     }
 
     /// Whether the user has a connection to this node.
@@ -255,7 +255,7 @@ impl ConnectedUsers {
     pub(crate) fn sessions_of(&self, user: &UserId) -> Vec<SessionId> {
         let part = self.part(user).lock();
         part.get(user)
-            .map_or_else(Vec::new, |seat| seat.sessions.iter().map(|sitting| sitting.session).collect())
+            .map_or_else(Vec::new, |devices| devices.sessions.iter().map(|device| device.session).collect())
     }
 
     /// How many connections this node has.
@@ -271,7 +271,7 @@ impl ConnectedUsers {
     /// Whether `which` accepts any connected user.
     pub(crate) fn any_user(&self, which: impl Fn(&UserId) -> bool) -> bool {
         let picks = |part: &Mutex<BTreeMap<UserId, UserSessions>>| {
-            part.lock().iter().any(|(user, seat)| !seat.sessions.is_empty() && which(user))
+            part.lock().iter().any(|(user, devices)| !devices.sessions.is_empty() && which(user))
         };
         self.0.parts.iter().any(picks)
     }
@@ -281,14 +281,14 @@ impl ConnectedUsers {
         let mut people = Vec::new();
         for part in &self.0.parts {
             let part = part.lock();
-            for (user, seat) in part.iter().filter(|(user, _)| which(user)) {
-                people.push((user.clone(), seat.sessions.iter().map(|sitting| sitting.session).collect()));
+            for (user, devices) in part.iter().filter(|(user, _)| which(user)) {
+                people.push((user.clone(), devices.sessions.iter().map(|device| device.session).collect()));
             }
         }
         people
     }
 
-    fn with_sitting(
+    fn with_session(
         &self,
         user: &UserId,
         session: SessionId,
@@ -296,11 +296,11 @@ impl ConnectedUsers {
         act: impl FnOnce(&mut ConnectedSession),
     ) -> PresenceChanged {
         let mut part = self.part(user).lock();
-        if let Some(seat) = part.get_mut(user)
-            && let Some(sitting) = seat.sessions.iter_mut().find(|sitting| sitting.session == session)
+        if let Some(devices) = part.get_mut(user)
+            && let Some(device) = devices.sessions.iter_mut().find(|device| device.session == session)
         {
-            act(sitting);
-            return seat.settle(now_ms, self.0.idle_after_ms);
+            act(device);
+            return devices.settle(now_ms, self.0.idle_after_ms);
         }
         drop(part);
         // The session may be between two long polls, or connected to another node by now.
@@ -318,7 +318,7 @@ impl ConnectedUsers {
 
     fn connected(&self, user: &UserId, session: SessionId) -> Option<ConnectedSession> {
         let part = self.part(user).lock();
-        part.get(user)?.sessions.iter().find(|sitting| sitting.session == session).copied()
+        part.get(user)?.sessions.iter().find(|device| device.session == session).copied()
     }
 
     fn part(&self, user: &UserId) -> &Mutex<BTreeMap<UserId, UserSessions>> {
@@ -345,7 +345,7 @@ impl ConnectedSession {
 impl UserSessions {
     /// When any of the sessions was last active.
     fn active_ms(&self) -> Option<u64> {
-        self.sessions.iter().map(|sitting| sitting.active_ms).max()
+        self.sessions.iter().map(|device| device.active_ms).max()
     }
 
     fn empty() -> Self {
@@ -355,7 +355,7 @@ impl UserSessions {
 
     /// Updates the combined state of all sessions.
     fn settle(&mut self, now_ms: u64, idle_after_ms: u64) -> PresenceChanged {
-        let attention = |sitting: &ConnectedSession| sitting.attention(now_ms, idle_after_ms);
+        let attention = |device: &ConnectedSession| device.attention(now_ms, idle_after_ms);
         let now = self.sessions.iter().map(attention).max().unwrap_or(Attention::Away);
         if std::mem::replace(&mut self.attention, now) == now {
             PresenceChanged::No

@@ -25,16 +25,16 @@ impl PresenceShared {
     /// The connections of a user to this node have changed.
     pub(crate) fn report(&self, user: &UserId) {
         if self.core.report(user) {
-            self.look(user.clone(), CheckReason::Connections(AbsenceKind::Fresh));
+            self.check(user.clone(), CheckReason::Connections(AbsenceKind::Fresh));
         }
     }
 
-    pub(crate) fn look_at(&self, users: Vec<UserId>, absence: AbsenceKind) {
-        users.into_iter().for_each(|user| self.look(user, CheckReason::Connections(absence)));
+    pub(crate) fn check_all(&self, users: Vec<UserId>, absence: AbsenceKind) {
+        users.into_iter().for_each(|user| self.check(user, CheckReason::Connections(absence)));
     }
 
     /// The settings of any of these users may have changed. Few have, so only those get an actor.
-    pub(crate) fn look_at_rows(self: &Arc<Self>, users: Vec<UserId>) {
+    pub(crate) fn check_settings(self: &Arc<Self>, users: Vec<UserId>) {
         if users.is_empty() {
             return;
         }
@@ -51,13 +51,13 @@ impl PresenceShared {
             let by_row =
                 VisiblePresence::of(shown.state, shown.last_active_ms, &row, inner.core.cluster.now_ms());
             if shown.state.attention().map(HomeView::Here) != Some(seen) || by_row != shown {
-                inner.look(user, CheckReason::Row);
+                inner.check(user, CheckReason::Row);
             }
             tokio::task::coop::consume_budget().await;
         }
     }
 
-    pub(crate) fn look(&self, user: UserId, why: CheckReason) {
+    pub(crate) fn check(&self, user: UserId, why: CheckReason) {
         let mut registry = self.registry.lock();
         if !registry.connected() {
             tracing::error!("presence failed and is started again");

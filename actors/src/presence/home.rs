@@ -5,9 +5,9 @@
 //! after that, so that users who move from a killed node to another one stay online. Then all of them are
 //! void.
 //!
-//! A new home starts from what the previous one had posted on this node's board, as if that were the reports
+//! A new home starts from what the previous one had published in this node's table, as if that were the reports
 //! of one more node that cannot be reached: nobody goes offline because a home moves. Other nodes send what
-//! their boards have, because this node may have just started. That lease lasts for the grace period, and
+//! their tables have, because this node may have just started. That lease lasts for the grace period, and
 //! until every reachable node has sent a full list.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +58,7 @@ pub(super) enum LeaseEnd {
 pub(super) struct PresenceHome {
     epoch: u64,
     nodes: BTreeMap<SightingSource, HomeNode>,
-    seats: BTreeMap<UserId, Vec<UserSighting>>,
+    sightings: BTreeMap<UserId, Vec<UserSighting>>,
     leases: u64,
 }
 
@@ -87,9 +87,9 @@ struct UserSighting {
 }
 
 impl PresenceHome {
-    /// Starts a home with the state that the previous one had posted, and the lease of that state.
+    /// Starts a home with the state that the previous one had published, and the lease of that state.
     pub(super) fn begin(epoch: u64, before: Vec<(UserId, Attention)>) -> (Self, Lease) {
-        let mut home = Self { epoch, nodes: BTreeMap::new(), seats: BTreeMap::new(), leases: 0 };
+        let mut home = Self { epoch, nodes: BTreeMap::new(), sightings: BTreeMap::new(), leases: 0 };
         home.nodes.insert(SightingSource::Here, HomeNode::default());
         let lease = home.begin_lease(SightingSource::Before);
         for (user, attention) in before {
@@ -98,16 +98,16 @@ impl PresenceHome {
         (home, lease)
     }
 
-    /// Another node sends what the previous home had posted there, because this node may have started too
+    /// Another node sends what the previous home had published there, because this node may have started too
     /// late to have it. Returns the users whose state has changed.
     pub(super) fn remembers(&mut self, users: Vec<(UserId, Attention)>) -> Vec<UserId> {
         if self.is_settled() {
             return Vec::new();
         }
-        let unseen = |(user, _): &(UserId, Attention)| !self.seats.contains_key(user);
+        let unseen = |(user, _): &(UserId, Attention)| !self.sightings.contains_key(user);
         let unseen: Vec<ConnectionReport> =
             users.into_iter().filter(unseen).map(|(user, attention)| (user, Some(attention))).collect();
-        self.told(SightingSource::Before, unseen)
+        self.apply_reports(SightingSource::Before, unseen)
     }
 
     /// Identifies this home among all homes of the shard.
@@ -129,8 +129,11 @@ impl PresenceHome {
     }
 
     /// A node reports something. A node that is not linked any more, or not yet, gets a lease.
-    pub(super) fn hears(&mut self, source: SightingSource) -> Option<Lease> {
-        (!self.nodes.contains_key(&source)).then(|| self.begin_lease(source))
+    pub(super) fn receive_from(&mut self, source: SightingSource) -> Option<Lease> {
+        if self.nodes.contains_key(&source) {
+            return None;
+        }
+        Some(self.begin_lease(source))
     }
 
     /// A full list of the node's users begins.
@@ -140,9 +143,13 @@ impl PresenceHome {
     }
 
     /// Takes a part of a full list, or later changes. Returns the users whose state has changed.
-    pub(super) fn told(&mut self, source: SightingSource, words: Vec<ConnectionReport>) -> Vec<UserId> {
+    pub(super) fn apply_reports(
+        &mut self,
+        source: SightingSource,
+        reports: Vec<ConnectionReport>,
+    ) -> Vec<UserId> {
         let mut changed = Vec::new();
-        for (user, attention) in words {
+        for (user, attention) in reports {
             let before = self.seen(&user);
             self.see(source, &user, attention);
             if self.seen(&user) != before {
@@ -178,23 +185,25 @@ impl PresenceHome {
     pub(super) fn split_off(&mut self, moves: impl Fn(&UserId) -> bool) -> Vec<UserId> {
         let moved: Vec<UserId> = self.users().filter(|user| moves(user)).cloned().collect();
         for user in &moved {
-            self.seats.remove(user);
+            self.sightings.remove(user);
         }
         moved
     }
 
     /// The combined state of a user's connections.
     pub(super) fn seen(&self, user: &UserId) -> HomeView {
-        let attention = self.seats.get(user).into_iter().flatten().map(|sighting| sighting.attention).max();
+        let attention =
+            self.sightings.get(user).into_iter().flatten().map(|sighting| sighting.attention).max();
         attention.map_or(HomeView::Nowhere, HomeView::Here)
     }
 
     /// The other nodes that report a connection of a user. `None`: some node has not sent its list yet.
     pub(super) fn other_nodes_of(&self, user: &UserId) -> Option<Vec<u64>> {
-        let nodes = self.seats.get(user).into_iter().flatten().filter_map(|sighting| match sighting.source {
-            SightingSource::Node(node) => Some(node),
-            SightingSource::Before | SightingSource::Here => None,
-        });
+        let nodes =
+            self.sightings.get(user).into_iter().flatten().filter_map(|sighting| match sighting.source {
+                SightingSource::Node(node) => Some(node),
+                SightingSource::Before | SightingSource::Here => None,
+            });
         self.has_all_lists().then(|| nodes.collect())
     }
 
@@ -210,38 +219,41 @@ impl PresenceHome {
 
     /// All users with a report.
     pub(super) fn users(&self) -> impl Iterator<Item = &UserId> {
-        self.seats.keys()
+        self.sightings.keys()
     }
 
     fn see(&mut self, source: SightingSource, user: &UserId, attention: Option<Attention>) {
         let mark = self.nodes.get(&source).map_or(0, |node| node.mark);
         let Some(attention) = attention else {
-            if let Some(seat) = self.seats.get_mut(user) {
-                seat.retain(|sighting| sighting.source != source);
-                if seat.is_empty() {
-                    self.seats.remove(user);
+            if let Some(sightings) = self.sightings.get_mut(user) {
+                sightings.retain(|sighting| sighting.source != source);
+                if sightings.is_empty() {
+                    self.sightings.remove(user);
                 }
             }
             return;
         };
         // Most users are connected to one node, but a vector that grows by itself starts with four.
-        let seat = self.seats.entry(user.clone()).or_insert_with(|| Vec::with_capacity(1));
-        match seat.iter_mut().find(|sighting| sighting.source == source) {
-            Some(sighting) => (sighting.attention, sighting.mark) = (attention, mark),
-            None => seat.push(UserSighting { source, attention, mark }),
+        let sightings = self.sightings.entry(user.clone()).or_insert_with(|| Vec::with_capacity(1));
+        match sightings.iter_mut().find(|sighting| sighting.source == source) {
+            Some(sighting) => {
+                sighting.attention = attention;
+                sighting.mark = mark;
+            }
+            None => sightings.push(UserSighting { source, attention, mark }),
         }
     }
 
     /// Removes reports. Returns the users whose state may have changed.
     fn forget(&mut self, which: impl Fn(&UserSighting) -> bool) -> Vec<UserId> {
         let mut changed = Vec::new();
-        self.seats.retain(|user, seat| {
-            let before = seat.len();
-            seat.retain(|sighting| !which(sighting));
-            if seat.len() != before {
+        self.sightings.retain(|user, sightings| {
+            let before = sightings.len();
+            sightings.retain(|sighting| !which(sighting));
+            if sightings.len() != before {
                 changed.push(user.clone());
             }
-            !seat.is_empty()
+            !sightings.is_empty()
         });
         changed
     }

@@ -27,28 +27,38 @@ fn home(nodes: &[u64]) -> PresenceHome {
     home
 }
 
-fn list(home: &mut PresenceHome, source: SightingSource, words: &[(&str, Option<Attention>)]) -> Vec<UserId> {
+fn list(
+    home: &mut PresenceHome,
+    source: SightingSource,
+    reports: &[(&str, Option<Attention>)],
+) -> Vec<UserId> {
     home.list_begins(source);
-    let mut changed = home.told(source, words.iter().map(|(name, word)| (user(name), *word)).collect());
+    let mut changed =
+        home.apply_reports(source, reports.iter().map(|(name, report)| (user(name), *report)).collect());
     changed.extend(home.list_ends(source));
     changed
 }
 
-fn tell(home: &mut PresenceHome, source: SightingSource, name: &str, word: Option<Attention>) -> Vec<UserId> {
-    home.told(source, vec![(user(name), word)])
+fn send_report(
+    home: &mut PresenceHome,
+    source: SightingSource,
+    name: &str,
+    report: Option<Attention>,
+) -> Vec<UserId> {
+    home.apply_reports(source, vec![(user(name), report)])
 }
 
 #[test]
 fn the_most_attentive_of_all_nodes_counts_and_repeats_change_nothing() {
     let mut home = home(&[1, 2]);
     let jun = user("jun");
-    assert_eq!(tell(&mut home, ONE, "jun", AWAY), std::slice::from_ref(&jun));
-    assert_eq!(tell(&mut home, ONE, "jun", AWAY), []);
-    assert_eq!(tell(&mut home, TWO, "jun", ACTIVE), std::slice::from_ref(&jun));
+    assert_eq!(send_report(&mut home, ONE, "jun", AWAY), std::slice::from_ref(&jun));
+    assert_eq!(send_report(&mut home, ONE, "jun", AWAY), []);
+    assert_eq!(send_report(&mut home, TWO, "jun", ACTIVE), std::slice::from_ref(&jun));
     assert_eq!(home.seen(&jun), HomeView::Here(Attention::Active));
-    assert_eq!(tell(&mut home, ONE, "jun", None), []);
-    assert_eq!(tell(&mut home, TWO, "jun", AWAY), std::slice::from_ref(&jun));
-    assert_eq!(tell(&mut home, TWO, "jun", None), std::slice::from_ref(&jun));
+    assert_eq!(send_report(&mut home, ONE, "jun", None), []);
+    assert_eq!(send_report(&mut home, TWO, "jun", AWAY), std::slice::from_ref(&jun));
+    assert_eq!(send_report(&mut home, TWO, "jun", None), std::slice::from_ref(&jun));
     assert_eq!(home.seen(&jun), HomeView::Nowhere);
     assert_eq!(home.users().count(), 0);
 }
@@ -81,7 +91,7 @@ fn a_list_takes_back_what_it_does_not_name() {
 #[test]
 fn the_word_of_a_node_holds_for_its_lease_and_a_link_in_time_renews_it() {
     let mut home = home(&[1]);
-    tell(&mut home, ONE, "jun", ACTIVE);
+    send_report(&mut home, ONE, "jun", ACTIVE);
     let lease = home.linked(&linked(&[])).remove(0);
     assert_eq!(home.linked(&linked(&[])), [], "it runs already");
     assert_eq!(home.linked(&linked(&[1])), []);
@@ -90,8 +100,8 @@ fn the_word_of_a_node_holds_for_its_lease_and_a_link_in_time_renews_it() {
     assert_eq!(home.seen(&user("jun")), HomeView::Here(Attention::Active));
     assert_eq!(home.lease_over(lease), LeaseEnd::Void(vec![user("jun")]));
     assert_eq!(home.seen(&user("jun")), HomeView::Nowhere);
-    let again = home.hears(ONE).expect("a node that is not linked is heard on a lease");
-    tell(&mut home, ONE, "jun", ACTIVE);
+    let again = home.receive_from(ONE).expect("a node that is not linked is heard on a lease");
+    send_report(&mut home, ONE, "jun", ACTIVE);
     assert_eq!(home.lease_over(again), LeaseEnd::Void(vec![user("jun")]));
 }
 
@@ -149,9 +159,9 @@ enum Step {
 }
 
 fn step() -> impl Strategy<Value = Step> {
-    let word = prop_oneof![Just(None), Just(ACTIVE), Just(AWAY)];
+    let report = prop_oneof![Just(None), Just(ACTIVE), Just(AWAY)];
     prop_oneof![
-        6 => (1..4_u64, 0..4_usize, word).prop_map(|(node, user, word)| Step::Turns(node, user, word)),
+        6 => (1..4_u64, 0..4_usize, report).prop_map(|(node, user, report)| Step::Turns(node, user, report)),
         1 => (1..4_u64, any::<bool>()).prop_map(|(node, dies)| Step::Breaks(node, dies)),
         2 => (1..4_u64).prop_map(Step::Links),
         1 => Just(Step::TimePasses),
@@ -165,30 +175,30 @@ struct World {
     reported: BTreeMap<u64, HashMap<UserId, Attention>>,
     linked: BTreeSet<u64>,
     leases: Vec<Lease>,
-    told: Vec<(SightingSource, ConnectionReport)>,
+    sent: Vec<(SightingSource, ConnectionReport)>,
 }
 
 impl World {
     fn new(before: Vec<(UserId, Attention)>) -> Self {
         let (home, lease) = PresenceHome::begin(7, before);
-        let (reported, told) = (BTreeMap::new(), Vec::new());
-        let mut world = Self { home, reported, linked: BTreeSet::new(), leases: vec![lease], told };
+        let (reported, sent) = (BTreeMap::new(), Vec::new());
+        let mut world = Self { home, reported, linked: BTreeSet::new(), leases: vec![lease], sent };
         list(&mut world.home, SightingSource::Here, &[]);
         world
     }
 
     fn step(&mut self, step: Step) {
         match step {
-            Step::Turns(node, number, word) => {
+            Step::Turns(node, number, report) => {
                 let user = user(&format!("user{number}"));
                 let of_node = self.reported.entry(node).or_default();
-                match word {
+                match report {
                     Some(attention) => drop(of_node.insert(user.clone(), attention)),
                     None => drop(of_node.remove(&user)),
                 }
                 if self.linked.contains(&node) {
-                    self.told.push((SightingSource::Node(node), (user.clone(), word)));
-                    self.home.told(SightingSource::Node(node), vec![(user, word)]);
+                    self.sent.push((SightingSource::Node(node), (user.clone(), report)));
+                    self.home.apply_reports(SightingSource::Node(node), vec![(user, report)]);
                 }
             }
             Step::Breaks(node, dies) => {
@@ -212,11 +222,11 @@ impl World {
             }
             Step::Again(back) => {
                 // A repeat is followed by a full list with the newest state.
-                let repeated = self.told.iter().rev().nth(back).cloned();
-                if let Some((SightingSource::Node(node), word)) = repeated.filter(
+                let repeated = self.sent.iter().rev().nth(back).cloned();
+                if let Some((SightingSource::Node(node), report)) = repeated.filter(
                     |(source, _)| matches!(source, SightingSource::Node(node) if self.linked.contains(node)),
                 ) {
-                    self.home.told(SightingSource::Node(node), vec![word]);
+                    self.home.apply_reports(SightingSource::Node(node), vec![report]);
                     self.list(node);
                 }
             }
@@ -226,14 +236,17 @@ impl World {
     fn list(&mut self, node: u64) {
         let source = SightingSource::Node(node);
         self.home.list_begins(source);
-        let words = self.reported.get(&node).into_iter().flatten();
-        self.home.told(source, words.map(|(user, attention)| (user.clone(), Some(*attention))).collect());
+        let reports = self.reported.get(&node).into_iter().flatten();
+        self.home.apply_reports(
+            source,
+            reports.map(|(user, attention)| (user.clone(), Some(*attention))).collect(),
+        );
         self.home.list_ends(source);
     }
 
     fn true_of(&self, user: &UserId) -> HomeView {
-        let words = self.reported.values().filter_map(|of_node| of_node.get(user).copied());
-        words.max().map_or(HomeView::Nowhere, HomeView::Here)
+        let reports = self.reported.values().filter_map(|of_node| of_node.get(user).copied());
+        reports.max().map_or(HomeView::Nowhere, HomeView::Here)
     }
 }
 

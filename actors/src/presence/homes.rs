@@ -22,7 +22,7 @@ use super::wire::{PresenceUpdate, Refused};
 use crate::session::views::{Attention, VisiblePresence};
 
 /// The delay before an extended lease is checked again.
-const LOOK_AGAIN: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Follows the splits, and the leadership of each shard, as long as presence exists.
 pub(super) fn follow_shards(inner: &Arc<PresenceShared>) -> TaskGuard {
@@ -73,10 +73,10 @@ fn follow<T: Clone + Send + Sync + 'static>(
 impl PresenceShared {
     /// Makes the splits that the cluster knows of. The users of a new shard have no home until it has a leader.
     fn split_shards(&self) {
-        self.core.split_shards().into_iter().for_each(|user| self.look(user, CheckReason::Home));
+        self.core.split_shards().into_iter().for_each(|user| self.check(user, CheckReason::Home));
     }
 
-    /// Starts the shard's home on this node, from what the previous home had posted here.
+    /// Starts the shard's home on this node, from what the previous home had published here.
     fn take_over(self: &Arc<Self>, id: ShardId) {
         let core = &self.core;
         let Some(shard) = core.shard(id) else { return };
@@ -86,23 +86,23 @@ impl PresenceShared {
         let slots = core.slots();
         let epoch: u64 = rand::random();
         let (was_closed, before): (bool, Vec<(UserId, Attention)>) = {
-            let mut board = shard.board.lock();
-            let was_closed = board.open();
-            board.lead(epoch);
-            let word =
+            let mut table = shard.table.lock();
+            let was_closed = table.open();
+            table.lead(epoch);
+            let report =
                 |(user, shown): (&UserId, &VisiblePresence)| Some((user.clone(), shown.state.attention()?));
-            (was_closed, board.online_users().filter_map(word).collect())
+            (was_closed, table.online_users().filter_map(report).collect())
         };
         if was_closed {
-            core.tell_boards();
+            core.send_missing_tables();
         }
-        core.boardless.repeat_soon();
+        core.queues.repeat_soon();
         let (mut home, lease) = PresenceHome::begin(epoch, before);
         let leases = home.linked(&core.cluster.linked().borrow());
         *shard.home.lock() = Some(home);
         // Only now: later connections are reported to the home on this node, and earlier ones are in this
         // list.
-        let looks = {
+        let changed = {
             let mut home = shard.home.lock();
             let users: Vec<UserId> = core
                 .connected_users
@@ -110,25 +110,25 @@ impl PresenceShared {
                 .into_iter()
                 .map(|(user, _)| user)
                 .collect();
-            let words = users.into_iter().map(|user| {
+            let reports = users.into_iter().map(|user| {
                 let attention = core.connected_users.attention(&user);
                 (user, attention)
             });
-            let words = words.collect();
+            let reports = reports.collect();
             home.as_mut().map_or_else(Vec::new, |home| {
                 home.list_begins(SightingSource::Here);
-                home.told(SightingSource::Here, words);
+                home.apply_reports(SightingSource::Here, reports);
                 home.list_ends(SightingSource::Here);
                 home.users().cloned().collect()
             })
         };
-        core.exchange.for_all(|telling| {
-            telling.end_for_home(id);
-            telling.begin(Topic::Posted(id), epoch);
+        core.exchange.for_all(|outgoing| {
+            outgoing.end_for_home(id);
+            outgoing.begin(Topic::Published(id), epoch);
         });
         // Nobody has announced the settings that changed while there was no home.
-        self.look_at_rows(looks);
-        self.look_whether_whole(id);
+        self.check_settings(changed);
+        self.check_complete(id);
         leases.into_iter().chain([lease]).for_each(|lease| self.wait(id, lease, self.core.options.grace_ms));
     }
 
@@ -136,20 +136,20 @@ impl PresenceShared {
     fn give_up(&self, id: ShardId) {
         let Some(shard) = self.core.shard(id) else { return };
         let Some(home) = shard.home.lock().take() else { return };
-        shard.board.lock().give_up();
-        self.core.exchange.for_all(|telling| telling.end(Topic::Posted(id)));
-        home.users().for_each(|user| self.look(user.clone(), CheckReason::Home));
+        shard.table.lock().give_up();
+        self.core.exchange.for_all(|outgoing| outgoing.end(Topic::Published(id)));
+        home.users().for_each(|user| self.check(user.clone(), CheckReason::Home));
     }
 
     /// Sets which other nodes can be reached now.
     fn linked(self: &Arc<Self>, nodes: &BTreeSet<u64>) {
-        self.core.tell_these(nodes);
-        self.core.boardless.repeat_soon();
+        self.core.set_peers(nodes);
+        self.core.queues.repeat_soon();
         for (id, shard) in self.core.shards() {
-            shard.board.lock().linked(nodes);
+            shard.table.lock().linked(nodes);
             let leases = shard.home.lock().as_mut().map_or_else(Vec::new, |home| home.linked(nodes));
             leases.into_iter().for_each(|lease| self.wait(id, lease, self.core.options.grace_ms));
-            self.look_whether_whole(id);
+            self.check_complete(id);
         }
     }
 
@@ -166,14 +166,14 @@ impl PresenceShared {
                     .and_then(|shard| shard.home.lock().as_mut().map(|home| home.lease_over(lease)));
                 match ended {
                     Some(LeaseEnd::Void(users)) => {
-                        inner.look_at(users, AbsenceKind::Over);
+                        inner.check_all(users, AbsenceKind::Over);
                         return inner.settle(id);
                     }
                     Some(LeaseEnd::NotYet) => {}
                     Some(LeaseEnd::Not) | None => return,
                 }
                 drop(inner);
-                tokio::time::sleep(LOOK_AGAIN).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
         });
     }
@@ -181,25 +181,25 @@ impl PresenceShared {
 
 impl PresenceShared {
     /// Handles a message of another node. Returns what is refused.
-    pub(super) fn hear(self: &Arc<Self>, from: u64, news: PresenceUpdate) -> Vec<Refused> {
+    pub(super) fn receive(self: &Arc<Self>, from: u64, news: PresenceUpdate) -> Vec<Refused> {
         match news {
-            PresenceUpdate::Home(id, epoch) => self.hear_of_home(from, id, epoch).into_iter().collect(),
-            PresenceUpdate::Posted(id, epoch, posts) => {
-                self.hear_posts(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Board), posts)
+            PresenceUpdate::Home(id, epoch) => self.receive_claim(from, id, epoch).into_iter().collect(),
+            PresenceUpdate::Published(id, epoch, states) => {
+                self.receive_published(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Table), states)
             }
-            PresenceUpdate::Announced(id, epoch, posts) => {
-                self.hear_posts(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Home), posts)
+            PresenceUpdate::Announced(id, epoch, states) => {
+                self.receive_published(id, (AcceptedHome::There(from, epoch), AnnouncedBy::Home), states)
             }
             PresenceUpdate::Known(id, epoch) => {
-                self.post(id, AnnouncedBy::Board, |board| board.known(AcceptedHome::There(from, epoch)))
+                self.publish(id, AnnouncedBy::Table, |table| table.known(AcceptedHome::There(from, epoch)))
             }
             PresenceUpdate::Settled(id, epoch) => {
-                self.post(id, AnnouncedBy::Board, |board| board.settled(AcceptedHome::There(from, epoch)))
+                self.publish(id, AnnouncedBy::Table, |table| table.settled(AcceptedHome::There(from, epoch)))
             }
             PresenceUpdate::Still(homes) => {
                 let believed = |(id, epoch): &(ShardId, u64)| {
                     let home = AcceptedHome::There(from, *epoch);
-                    self.core.shard(*id).is_some_and(|shard| shard.board.lock().accepts(home))
+                    self.core.shard(*id).is_some_and(|shard| shard.table.lock().accepts(home))
                 };
                 homes.iter().filter(|home| !believed(home)).map(|(id, _)| Refused::NotTheHome(*id)).collect()
             }
@@ -212,15 +212,15 @@ impl PresenceShared {
                 home.list_begins(source);
                 Vec::new()
             }),
-            PresenceUpdate::Connected(id, epoch, mut words) => {
+            PresenceUpdate::Connected(id, epoch, mut reports) => {
                 // The home of a new shard gets a full list of its users.
                 let slots = self.core.slots();
-                words.retain(|(user, _)| slots.of_user(user) == id);
-                self.at_home(from, id, epoch, |home, source| home.told(source, words))
+                reports.retain(|(user, _)| slots.of_user(user) == id);
+                self.at_home(from, id, epoch, |home, source| home.apply_reports(source, reports))
             }
             PresenceUpdate::End(id, epoch) => {
                 let refused = self.at_home(from, id, epoch, PresenceHome::list_ends);
-                self.look_whether_whole(id);
+                self.check_complete(id);
                 refused
             }
             PresenceUpdate::Attend(user, session, attention) => {
@@ -234,12 +234,12 @@ impl PresenceShared {
                 self.split_shards();
                 Vec::new()
             }
-            PresenceUpdate::NoPosts(shards) => {
-                self.core.hear_no_posts(from, shards);
+            PresenceUpdate::MissingTables(shards) => {
+                self.core.receive_missing_tables(from, shards);
                 Vec::new()
             }
             PresenceUpdate::Observed(change) => {
-                self.core.hear_observed(change);
+                self.core.receive_observed(change);
                 Vec::new()
             }
             PresenceUpdate::LastActive(users) => {
@@ -253,65 +253,65 @@ impl PresenceShared {
         }
     }
 
-    fn hear_of_home(&self, from: u64, id: ShardId, epoch: u64) -> Option<Refused> {
+    fn receive_claim(&self, from: u64, id: ShardId, epoch: u64) -> Option<Refused> {
         let leader = self.core.leader_of(id);
-        let claimed = self.core.shard(id)?.board.lock().claim(from, epoch, leader);
+        let claimed = self.core.shard(id)?.table.lock().claim(from, epoch, leader);
         match claimed {
             Ok(()) => {
-                self.core.tell_home(from, id, epoch);
-                self.core.boardless.repeat_soon();
+                self.core.set_home(from, id, epoch);
+                self.core.queues.repeat_soon();
                 None
             }
             Err(NotTheHome) => Some(Refused::NotTheHome(id)),
         }
     }
 
-    /// Handles posts that a home may have made before a split. Those about users of a new shard hold until that has
+    /// Handles updates that a home may have made before a split. Those about users of a new shard hold until that has
     /// a home.
-    fn hear_posts(
+    fn receive_published(
         &self,
         id: ShardId,
         (by, announced_by): (AcceptedHome, AnnouncedBy),
-        posts: Vec<(UserId, VisiblePresence)>,
+        states: Vec<(UserId, VisiblePresence)>,
     ) -> Vec<Refused> {
         let slots = self.core.slots();
         let (own, moved): (Vec<_>, Vec<_>) =
-            posts.into_iter().partition(|(user, _)| slots.of_user(user) == id);
+            states.into_iter().partition(|(user, _)| slots.of_user(user) == id);
         let mut same = Vec::new();
-        let refused = self.post(id, announced_by, |board| {
-            if announced_by == AnnouncedBy::Home && board.accepts(by) {
-                same.extend(own.iter().filter(|(user, shown)| board.shown(user) == Some(shown)).cloned());
+        let refused = self.publish(id, announced_by, |table| {
+            if announced_by == AnnouncedBy::Home && table.accepts(by) {
+                same.extend(own.iter().filter(|(user, shown)| table.shown(user) == Some(shown)).cloned());
             }
-            board.post(by, own)
+            table.publish(by, own)
         });
         for (user, shown) in same {
-            self.core.announcements.lock().on_same_post(&user, &shown, tokio::time::Instant::now());
+            self.core.announcements.lock().on_same_published(&user, &shown, tokio::time::Instant::now());
         }
         if refused.is_empty() {
             for (user, shown) in moved {
-                self.post(slots.of_user(&user), AnnouncedBy::Board, |board| {
-                    board.post(AcceptedHome::Nowhere, vec![(user, shown)])
+                self.publish(slots.of_user(&user), AnnouncedBy::Table, |table| {
+                    table.publish(AcceptedHome::Nowhere, vec![(user, shown)])
                 });
             }
         }
         refused
     }
 
-    /// Handles a post of a home on another node.
-    fn post(
+    /// Handles an update of a home on another node.
+    fn publish(
         &self,
         id: ShardId,
         announced_by: AnnouncedBy,
-        post: impl FnOnce(&mut PresenceTable) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
+        publish: impl FnOnce(&mut PresenceTable) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome>,
     ) -> Vec<Refused> {
         let Some(shard) = self.core.shard(id) else { return vec![Refused::NotTheHome(id)] };
-        let is_closed = shard.board.lock().is_closed();
+        let is_closed = shard.table.lock().is_closed();
         if is_closed {
             // The home may not know it, for example because the shard is new.
-            self.core.tell_boards();
+            self.core.send_missing_tables();
         }
-        let posted = post(&mut shard.board.lock());
-        match posted {
+        let published = publish(&mut shard.table.lock());
+        match published {
             Ok(news) => {
                 self.core.queue_notices(news, announced_by);
                 Vec::new()
@@ -326,26 +326,26 @@ impl PresenceShared {
         from: u64,
         id: ShardId,
         epoch: u64,
-        hear: impl FnOnce(&mut PresenceHome, SightingSource) -> Vec<UserId>,
+        receive: impl FnOnce(&mut PresenceHome, SightingSource) -> Vec<UserId>,
     ) -> Vec<Refused> {
         let source = SightingSource::Node(from);
         let refused = || vec![Refused::NoHomeHere(id, epoch)];
         let Some(shard) = self.core.shard(id) else { return refused() };
-        let (lease, looks) = match &mut *shard.home.lock() {
-            Some(home) if home.epoch() == epoch => (home.hears(source), hear(home, source)),
+        let (lease, changed) = match &mut *shard.home.lock() {
+            Some(home) if home.epoch() == epoch => (home.receive_from(source), receive(home, source)),
             _ => return refused(),
         };
         lease.into_iter().for_each(|lease| self.wait(id, lease, self.core.options.grace_ms));
-        self.look_at(looks, AbsenceKind::Fresh);
+        self.check_all(changed, AbsenceKind::Fresh);
         Vec::new()
     }
 
-    /// Marks the board as complete if every reachable node has sent a full list.
-    fn look_whether_whole(&self, id: ShardId) {
+    /// Marks the table as complete if every reachable node has sent a full list.
+    fn check_complete(&self, id: ShardId) {
         let Some(shard) = self.core.shard(id) else { return };
         let whole = shard.home.lock().as_ref().is_some_and(PresenceHome::has_all_lists);
         if whole {
-            shard.board.lock().mark_complete();
+            shard.table.lock().mark_complete();
         }
     }
 
@@ -354,9 +354,9 @@ impl PresenceShared {
         let Some(shard) = self.core.shard(id) else { return };
         let settled = shard.home.lock().as_ref().filter(|home| home.is_settled()).map(PresenceHome::epoch);
         if let Some(epoch) = settled {
-            // Removes nobody: a home on this node keeps all that the board has.
-            let _ = shard.board.lock().settled(AcceptedHome::Here(epoch));
-            self.core.exchange.for_all(|telling| telling.settle(Topic::Posted(id)));
+            // Removes nobody: a home on this node keeps all that the table has.
+            let _ = shard.table.lock().settled(AcceptedHome::Here(epoch));
+            self.core.exchange.for_all(|outgoing| outgoing.settle(Topic::Published(id)));
         }
     }
 }

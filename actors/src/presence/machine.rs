@@ -58,7 +58,7 @@ impl PresenceMachine {
 
     /// Compares the user's connections with the current state. Repeats do nothing. `active_until_ms` is the user's last
     /// sign of life, and counts only if an active period ends.
-    pub(super) fn look(
+    pub(super) fn check(
         &mut self,
         seen: HomeView,
         absence: AbsenceKind,
@@ -93,10 +93,11 @@ impl PresenceMachine {
 
     /// The grace period of an absence is over.
     pub(super) fn grace_over(&mut self, absence: u64) -> Option<PresenceEffect> {
-        matches!(self.place, UserPlace::Absent(_, number) if number == absence).then(|| {
-            self.place = UserPlace::Gone;
-            PresenceEffect::Announce
-        })
+        if !matches!(self.place, UserPlace::Absent(_, number) if number == absence) {
+            return None;
+        }
+        self.place = UserPlace::Gone;
+        Some(PresenceEffect::Announce)
     }
 
     /// The state that others may see.

@@ -1,11 +1,11 @@
-//! The messages of the registry and the entries. None of them is answered.
+//! The messages of the registry and the entries. None of them has a response.
 
 use actix::Message;
 use madang_model::id::UserId;
 
 use super::machine::AbsenceKind;
 
-/// Why a user is looked at.
+/// Why a user is checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CheckReason {
     /// The user's connections may have changed.
@@ -25,23 +25,23 @@ pub(super) struct CheckPresence {
 }
 
 /// To the registry, from an entry: nothing is pending any more, or the user has another home. The registry
-/// stops the entry unless it has asked for another look meanwhile.
+/// stops the entry unless it has asked for another check meanwhile.
 #[derive(Debug, Message)]
 #[rtype(result = "()")]
 pub(super) struct Idle {
     pub(super) user: UserId,
-    /// The number of the last look that the entry was asked for.
-    pub(super) look: u64,
+    /// The number of the last check that the entry was asked for.
+    pub(super) check: u64,
 }
 
 /// To an entry, from the registry.
 #[derive(Debug, Message)]
 #[rtype(result = "()")]
 pub(super) enum ToEntry {
-    /// Look at the user's state.
-    Look {
+    /// Check the user's state.
+    Check {
         why: CheckReason,
-        /// Increases with each look.
+        /// Increases with each check.
         number: u64,
     },
     /// Stop. The registry sends nothing after this.

@@ -23,7 +23,7 @@ use crate::session::views::VisiblePresence;
 /// The delay after a node has refused an update or could not be reached.
 const RETRY: Duration = Duration::from_millis(200);
 /// How often a node that is up to date gets the list of homes on this node again. A node that was restarted
-/// between two checks of the links has lost its boards.
+/// between two checks of the links has lost its tables.
 const REMIND: Duration = Duration::from_secs(2);
 
 /// The other nodes that get updates.
@@ -32,19 +32,19 @@ pub(super) struct Exchange(Mutex<HashMap<u64, PeerUpdates>>);
 
 /// The updates for one node. The sending task ends when this is dropped.
 struct PeerUpdates {
-    side: Arc<PendingUpdates>,
+    pending: Arc<PendingUpdates>,
     _task: TaskGuard,
 }
 
 /// The pending updates for one node.
 struct PendingUpdates {
-    telling: Mutex<OutgoingUpdates>,
+    outgoing: Mutex<OutgoingUpdates>,
     wake: Notify,
 }
 
 impl PendingUpdates {
     fn change(&self, change: impl FnOnce(&mut OutgoingUpdates)) {
-        change(&mut self.telling.lock());
+        change(&mut self.outgoing.lock());
         self.wake.notify_one();
     }
 }
@@ -58,36 +58,36 @@ impl Exchange {
         user: &UserId,
         shown: Option<Arc<VisiblePresence>>,
     ) {
-        if let Some(told) = self.0.lock().get(&node) {
-            told.side.change(|telling| telling.changed(topic, user, shown));
+        if let Some(peer) = self.0.lock().get(&node) {
+            peer.pending.change(|outgoing| outgoing.changed(topic, user, shown));
         }
     }
 
     /// Queues a user's change for all nodes.
     pub(super) fn changed_for_all(&self, topic: Topic, user: &UserId, shown: &Arc<VisiblePresence>) {
-        for told in self.0.lock().values() {
-            if told.side.telling.lock().takes_users(topic) {
-                told.side.change(|telling| telling.changed(topic, user, Some(shown.clone())));
+        for peer in self.0.lock().values() {
+            if peer.pending.outgoing.lock().takes_users(topic) {
+                peer.pending.change(|outgoing| outgoing.changed(topic, user, Some(shown.clone())));
             }
         }
     }
 
     /// Queues a change with its observers for one node.
     pub(super) fn observed(&self, node: u64, change: ObservedChange) {
-        if let Some(told) = self.0.lock().get(&node) {
-            told.side.change(|telling| telling.observed(change));
+        if let Some(peer) = self.0.lock().get(&node) {
+            peer.pending.change(|outgoing| outgoing.observed(change));
         }
     }
 
-    /// Whether any node lacks a board.
-    pub(super) fn has_boardless(&self) -> bool {
-        self.0.lock().values().any(|told| told.side.telling.lock().lacks_boards())
+    /// Whether any node lacks a table.
+    pub(super) fn has_tableless_peer(&self) -> bool {
+        self.0.lock().values().any(|peer| peer.pending.outgoing.lock().lacks_tables())
     }
 
     /// Changes the pending updates of all nodes.
     pub(super) fn for_all(&self, change: impl Fn(&mut OutgoingUpdates)) {
-        for told in self.0.lock().values() {
-            told.side.change(&change);
+        for peer in self.0.lock().values() {
+            peer.pending.change(&change);
         }
     }
 
@@ -99,117 +99,121 @@ impl Exchange {
 
 impl PresenceCore {
     /// Sets which other nodes can be reached now.
-    pub(super) fn tell_these(self: &Arc<Self>, nodes: &BTreeSet<u64>) {
+    pub(super) fn set_peers(self: &Arc<Self>, nodes: &BTreeSet<u64>) {
         self.exchange.0.lock().retain(|node, _| nodes.contains(node));
-        nodes.iter().for_each(|node| self.tell_too(*node, |_| {}));
+        nodes.iter().for_each(|node| self.update_peer(*node, |_| {}));
     }
 
     /// A node announces that it is a shard's home: from now on it gets the connections of the shard's users
     /// to this node, and no other node does.
-    pub(super) fn tell_home(self: &Arc<Self>, node: u64, shard: ShardId, epoch: u64) {
-        self.tell_too(node, |_| {});
-        for (other, told) in self.exchange.0.lock().iter() {
-            told.side.change(|telling| match *other == node {
-                true => telling.begin_for_home(shard, epoch),
-                false => telling.end_for_home(shard),
+    pub(super) fn set_home(self: &Arc<Self>, node: u64, shard: ShardId, epoch: u64) {
+        self.update_peer(node, |_| {});
+        for (other, peer) in self.exchange.0.lock().iter() {
+            peer.pending.change(|outgoing| match *other == node {
+                true => outgoing.begin_for_home(shard, epoch),
+                false => outgoing.end_for_home(shard),
             });
         }
     }
 
-    /// A node says of which shards it has no board.
-    pub(super) fn hear_no_posts(self: &Arc<Self>, node: u64, shards: Vec<ShardId>) {
-        self.tell_too(node, |telling| telling.set_no_posts(shards.into_iter().collect()));
-        self.boardless.repeat_soon();
+    /// A node says of which shards it has no table.
+    pub(super) fn receive_missing_tables(self: &Arc<Self>, node: u64, shards: Vec<ShardId>) {
+        self.update_peer(node, |outgoing| outgoing.set_missing_tables(shards.into_iter().collect()));
+        self.queues.repeat_soon();
     }
 
     /// Applies a change to a node's pending updates. A node that is new first gets everything that the homes
-    /// on this node have posted.
-    fn tell_too(self: &Arc<Self>, node: u64, change: impl FnOnce(&mut OutgoingUpdates)) {
+    /// on this node have published.
+    fn update_peer(self: &Arc<Self>, node: u64, change: impl FnOnce(&mut OutgoingUpdates)) {
         let mut all = self.exchange.0.lock();
-        let told = all.entry(node).or_insert_with(|| {
-            let mut telling = OutgoingUpdates::default();
+        let peer = all.entry(node).or_insert_with(|| {
+            let mut outgoing = OutgoingUpdates::default();
             if is_gateway(node) {
-                telling = OutgoingUpdates::for_gateway();
+                outgoing = OutgoingUpdates::for_gateway();
             }
-            if self.may_lack_boards() {
-                telling.tell_boards();
+            if self.may_lack_tables() {
+                outgoing.send_missing_tables();
             }
             for (id, shard) in self.shards() {
                 if let Some(home) = &*shard.home.lock() {
-                    telling.begin(Topic::Posted(id), home.epoch());
+                    outgoing.begin(Topic::Published(id), home.epoch());
                     if home.is_settled() {
-                        telling.settle(Topic::Posted(id));
+                        outgoing.settle(Topic::Published(id));
                     }
                 }
             }
-            let side = Arc::new(PendingUpdates { telling: Mutex::new(telling), wake: Notify::new() });
-            let told = side.clone();
-            let task = move |core| tell(told.clone(), node, core);
-            PeerUpdates { side, _task: self.cluster.supervisor().start_on("presence updates", self, task) }
+            let pending = Arc::new(PendingUpdates { outgoing: Mutex::new(outgoing), wake: Notify::new() });
+            let of_task = pending.clone();
+            let task = move |core| send_to_peer(of_task.clone(), node, core);
+            PeerUpdates { pending, _task: self.cluster.supervisor().start_on("presence updates", self, task) }
         });
-        told.side.change(change);
+        peer.pending.change(change);
     }
 }
 
 /// Sends one node its updates, one message after the other.
-async fn tell(side: Arc<PendingUpdates>, node: u64, core: Weak<PresenceCore>) {
+async fn send_to_peer(pending: Arc<PendingUpdates>, node: u64, core: Weak<PresenceCore>) {
     // An earlier task may have taken updates that it never sent.
-    side.telling.lock().failed();
+    pending.outgoing.lock().failed();
     let mut again_at: Option<Instant> = None;
     loop {
         if again_at.is_some_and(|again_at| again_at <= Instant::now()) {
             again_at = None;
-            side.telling.lock().try_again();
+            pending.outgoing.lock().try_again();
         }
-        let Some(next) = side.telling.lock().next() else {
+        let Some(next) = pending.outgoing.lock().next() else {
             let remind_at = Instant::now() + REMIND;
-            let wake = timeout_at(again_at.unwrap_or(remind_at), side.wake.notified()).await;
+            let wake = timeout_at(again_at.unwrap_or(remind_at), pending.wake.notified()).await;
             if wake.is_err() && again_at.is_none() {
                 let Some(core) = core.upgrade() else { return };
-                again_at = take(&side, node, remind(&core, &side, node).await).await;
+                again_at = take(&pending, node, remind(&core, &pending, node).await).await;
             }
             continue;
         };
         let Some(core) = core.upgrade() else { return };
-        let told = match next {
-            NextUpdate::List(topic, epoch) => tell_all(&core, &side, node, topic, epoch).await,
-            NextUpdate::Settled(Topic::Posted(shard), epoch) => {
+        let result = match next {
+            NextUpdate::List(topic, epoch) => send_topic(&core, &pending, node, topic, epoch).await,
+            NextUpdate::Settled(Topic::Published(shard), epoch) => {
                 send_updates(&core, node, vec![PresenceUpdate::Settled(shard, epoch)]).await
             }
             NextUpdate::Settled(Topic::Remembered(_) | Topic::Connected(_), _) => continue,
             NextUpdate::Changed(changes) => send_updates(&core, node, changed(&core, changes)).await,
-            NextUpdate::NoPosts => {
-                let news = vec![PresenceUpdate::NoPosts(core.shards_without_board())];
+            NextUpdate::MissingTables => {
+                let news = vec![PresenceUpdate::MissingTables(core.shards_without_table())];
                 send_updates(&core, node, news).await
             }
             NextUpdate::Observed(changes) => {
-                // Posts come first, so that a listener who reads the board after a push finds the change there.
-                let posts = side.telling.lock().take_changed();
-                let mut news = changed(&core, posts);
+                // Updates come first, so that a listener who reads the table after a push finds the change there.
+                let states = pending.outgoing.lock().take_changed();
+                let mut news = changed(&core, states);
                 news.extend(changes.into_iter().map(PresenceUpdate::Observed));
                 send_updates(&core, node, news).await
             }
         };
-        again_at = take(&side, node, told).await.or(again_at);
+        again_at = take(&pending, node, result).await.or(again_at);
     }
 }
 
-/// Handles the answer to a message. Returns when to send again what the node refused.
-async fn take(side: &PendingUpdates, node: u64, told: Result<Vec<Refused>, ClusterError>) -> Option<Instant> {
-    match told {
+/// Handles the response to a message. Returns when to send again what the node refused.
+async fn take(
+    pending: &PendingUpdates,
+    node: u64,
+    result: Result<Vec<Refused>, ClusterError>,
+) -> Option<Instant> {
+    match result {
         Ok(refused) => {
-            let mut telling = side.telling.lock();
+            let mut outgoing = pending.outgoing.lock();
             for refused in &refused {
                 match *refused {
-                    Refused::NotTheHome(shard) => telling.not_the_home(shard),
-                    Refused::NoHomeHere(shard, epoch) => telling.no_home_there(shard, epoch),
+                    Refused::NotTheHome(shard) => outgoing.not_the_home(shard),
+                    Refused::NoHomeHere(shard, epoch) => outgoing.no_home_there(shard, epoch),
                 }
             }
             (!refused.is_empty()).then(|| Instant::now() + RETRY)
         }
         Err(error) => {
             tracing::debug!(node, %error, "a node was not told who is here");
-            side.telling.lock().failed();
+            pending.outgoing.lock().failed();
             tokio::time::sleep(RETRY).await;
             None
         }
@@ -217,8 +221,12 @@ async fn take(side: &PendingUpdates, node: u64, told: Result<Vec<Refused>, Clust
 }
 
 /// Sends the list of homes on this node, in case the node was restarted.
-async fn remind(core: &PresenceCore, side: &PendingUpdates, node: u64) -> Result<Vec<Refused>, ClusterError> {
-    let homes = side.telling.lock().homes();
+async fn remind(
+    core: &PresenceCore,
+    pending: &PendingUpdates,
+    node: u64,
+) -> Result<Vec<Refused>, ClusterError> {
+    let homes = pending.outgoing.lock().homes();
     if homes.is_empty() {
         Ok(Vec::new())
     } else {
@@ -226,20 +234,20 @@ async fn remind(core: &PresenceCore, side: &PendingUpdates, node: u64) -> Result
     }
 }
 
-/// Sends a whole topic; to a node without its board, only the beginning and the end. Stops if the node refuses a part.
-async fn tell_all(
+/// Sends a whole topic; to a node without its table, only the beginning and the end. Stops if the node refuses a part.
+async fn send_topic(
     core: &PresenceCore,
-    side: &PendingUpdates,
+    pending: &PendingUpdates,
     node: u64,
     topic: Topic,
     epoch: u64,
 ) -> Result<Vec<Refused>, ClusterError> {
-    let takes_users = || side.telling.lock().takes_users(topic);
+    let takes_users = || pending.outgoing.lock().takes_users(topic);
     let (begin, changes, end) = match topic {
-        Topic::Remembered(shard) => (None, on_board(core, shard), None),
-        Topic::Posted(shard) => (
+        Topic::Remembered(shard) => (None, in_table(core, shard), None),
+        Topic::Published(shard) => (
             Some(PresenceUpdate::Home(shard, epoch)),
-            if takes_users() { on_board(core, shard) } else { Vec::new() },
+            if takes_users() { in_table(core, shard) } else { Vec::new() },
             Some(PresenceUpdate::Known(shard, epoch)),
         ),
         Topic::Connected(shard) => {
@@ -264,18 +272,18 @@ async fn tell_all(
     if portion.is_empty() { Ok(Vec::new()) } else { send_updates(core, node, portion).await }
 }
 
-/// What the homes have posted to this node.
-fn on_board(core: &PresenceCore, shard: ShardId) -> Vec<PresenceChange> {
+/// What the homes have published to this node.
+fn in_table(core: &PresenceCore, shard: ShardId) -> Vec<PresenceChange> {
     let Some(shard) = core.shard(shard) else { return Vec::new() };
-    let board = shard.board.lock();
+    let table = shard.table.lock();
     let change = |(user, shown): (&UserId, &VisiblePresence)| (user.clone(), Some(Arc::new(shown.clone())));
-    board.online_users().map(change).collect()
+    table.online_users().map(change).collect()
 }
 
 /// The messages with single changes, as opposed to whole lists.
 fn changed(core: &PresenceCore, changes: Vec<(Topic, u64, Vec<PresenceChange>)>) -> Vec<PresenceUpdate> {
     let update = |(topic, epoch, changes)| match part(core, topic, epoch, changes) {
-        PresenceUpdate::Posted(shard, epoch, posts) => PresenceUpdate::Announced(shard, epoch, posts),
+        PresenceUpdate::Published(shard, epoch, states) => PresenceUpdate::Announced(shard, epoch, states),
         other => other,
     };
     let mut updates: Vec<PresenceUpdate> = changes.into_iter().map(update).collect();
@@ -307,19 +315,19 @@ fn part(core: &PresenceCore, topic: Topic, epoch: u64, changes: Vec<PresenceChan
             let remembered = |(user, shown): PresenceChange| Some((user, shown?.state.attention()?));
             PresenceUpdate::Remembered(shard, epoch, changes.into_iter().filter_map(remembered).collect())
         }
-        Topic::Posted(shard) => {
-            let posted = |(user, shown): PresenceChange| {
+        Topic::Published(shard) => {
+            let published = |(user, shown): PresenceChange| {
                 let shown = shown.map(Arc::unwrap_or_clone).unwrap_or_default();
                 (user, shown)
             };
-            PresenceUpdate::Posted(shard, epoch, changes.into_iter().map(posted).collect())
+            PresenceUpdate::Published(shard, epoch, changes.into_iter().map(published).collect())
         }
         Topic::Connected(shard) => {
-            let word = |(user, _): PresenceChange| {
+            let report = |(user, _): PresenceChange| {
                 let attention = core.connected_users.attention(&user);
                 (user, attention)
             };
-            PresenceUpdate::Connected(shard, epoch, changes.into_iter().map(word).collect())
+            PresenceUpdate::Connected(shard, epoch, changes.into_iter().map(report).collect())
         }
     }
 }
@@ -346,6 +354,6 @@ pub(super) async fn request(
     }
     let odd = |error: wire::WireError| ClusterError::Misfit(error.to_string());
     let payload = wire::write(&news).map_err(odd)?;
-    let answer = core.cluster.request(node, ServiceId::PRESENCE, payload).await?;
-    wire::read::<PresenceReply>(&answer).map_err(odd)
+    let response = core.cluster.request(node, ServiceId::PRESENCE, payload).await?;
+    wire::read::<PresenceReply>(&response).map_err(odd)
 }

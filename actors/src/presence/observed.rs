@@ -1,4 +1,4 @@
-//! Changes of presence together with who is told of them, as they travel to the nodes of their listeners. Pure.
+//! Changes of presence together with who is notified of them, as they travel to the nodes of their listeners. Pure.
 
 use std::collections::BTreeMap;
 
@@ -15,52 +15,52 @@ const MESSAGE_WEIGHT: usize = 10_000;
 /// A queue of this weight, about 20 MB, drops new changes. Listeners see them with their next read.
 const QUEUE_WEIGHT_MAX: usize = 1_000_000;
 
-/// A user's new state, and who is told.
+/// A user's new state, and who is notified.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ObservedChange {
     pub(super) user: UserId,
     pub(super) shown: VisiblePresence,
-    /// The rooms whose listeners are told.
+    /// The rooms whose listeners are notified.
     pub(super) rooms: Vec<RoomId>,
-    /// Users who are told in any case.
+    /// Users who are notified in any case.
     pub(super) users: Vec<UserId>,
-    /// Listeners of the rooms who are not told.
+    /// Listeners of the rooms who are not notified.
     pub(super) except: Vec<UserId>,
     /// Whether a holder has passed it on, so that it goes no further.
     pub(super) passed_on: bool,
-    #[serde(default, skip_serializing_if = "ChangeKind::is_for_boardless")]
+    #[serde(default, skip_serializing_if = "ChangeKind::is_for_tableless")]
     pub(super) kind: ChangeKind,
 }
 
 /// Which nodes need a change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum ChangeKind {
-    /// Only those without the user's board.
+    /// Only those without the user's table.
     #[default]
     #[serde(rename = "1")]
-    ForBoardless,
+    ForTableless,
     /// All with listeners: it is the home's announcement.
     #[serde(rename = "2")]
     Announced,
-    /// The same for what one user sees after a block, or after its end.
+    /// All with listeners: it is what one user sees after a block, or after its end.
     #[serde(rename = "3")]
     AfterBlock,
 }
 
 impl ChangeKind {
-    pub(super) fn is_for_boardless(&self) -> bool {
-        *self == Self::ForBoardless
+    pub(super) fn is_for_tableless(&self) -> bool {
+        *self == Self::ForTableless
     }
 }
 
 impl ObservedChange {
-    /// A change of which nobody is told yet.
+    /// A change of which nobody is notified yet.
     pub(super) fn new(user: UserId, shown: VisiblePresence) -> Self {
         let (rooms, users, except, kind) = Default::default();
         Self { user, shown, rooms, users, except, passed_on: false, kind }
     }
 
-    /// Whether it names anybody to tell.
+    /// Whether it names anybody to notify.
     pub(super) fn has_observers(&self) -> bool {
         !self.rooms.is_empty() || !self.users.is_empty()
     }
@@ -109,7 +109,7 @@ impl ObservedQueue {
         change.users.sort_unstable();
         let waiting = self.by_user.entry(change.user.clone()).or_default();
         self.weight -= weight_of(waiting);
-        let kind = |change: &ObservedChange| (change.passed_on, change.kind.is_for_boardless());
+        let kind = |change: &ObservedChange| (change.passed_on, change.kind.is_for_tableless());
         for older in waiting.iter_mut().filter(|older| kind(older) == kind(&change)) {
             older.rooms.retain(|room| change.rooms.binary_search(room).is_err());
             older.users.retain(|user| change.users.binary_search(user).is_err());

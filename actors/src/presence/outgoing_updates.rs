@@ -1,5 +1,5 @@
 //! The presence updates that one other node has yet to get: connections to this node, for the homes over
-//! there, and posts of the homes on this node, for its boards. Also the changes that its listeners
+//! there, and updates of the homes on this node, for its tables. Also the changes that its listeners
 //! observe. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,13 +18,13 @@ const CHANGES_MAX: usize = 16 * USERS_AT_ONCE;
 /// A kind of update for one shard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Topic {
-    /// To a new home: the users whom earlier homes had posted as online to this node. Sent before
+    /// To a new home: the users whom earlier homes had published as online to this node. Sent before
     /// `Connected`, so that a home that has all lists has this too.
     Remembered(ShardId),
     /// To the shard's home: the users who are connected to this node.
     Connected(ShardId),
     /// From the shard's home: which users are online, idle or offline.
-    Posted(ShardId),
+    Published(ShardId),
 }
 
 /// The next message for the node.
@@ -36,8 +36,8 @@ pub(super) enum NextUpdate {
     Settled(Topic, u64),
     /// Send these users' changes.
     Changed(Vec<(Topic, u64, Vec<PresenceChange>)>),
-    /// Send which boards this node lacks.
-    NoPosts,
+    /// Send which tables this node lacks.
+    MissingTables,
     /// Send these changes, for the node's listeners.
     Observed(Vec<ObservedChange>),
 }
@@ -49,9 +49,9 @@ pub(super) type PresenceChange = (UserId, Option<Arc<VisiblePresence>>);
 #[derive(Debug, Default)]
 pub(super) struct OutgoingUpdates {
     topics: BTreeMap<Topic, TopicState>,
-    boards: PeerBoards,
-    /// Whether the node has been told which boards this one lacks; `None`: it need not be.
-    knows_own_boards: Option<bool>,
+    tables: PeerTables,
+    /// Whether the node knows which tables this one lacks; `None`: it need not know.
+    knows_own_tables: Option<bool>,
     observed: ObservedQueue,
     /// The observed changes of the last message, which may not have arrived.
     observed_sent: Vec<ObservedChange>,
@@ -59,9 +59,9 @@ pub(super) struct OutgoingUpdates {
     is_observed_first: bool,
 }
 
-/// The boards of the other node.
+/// The tables of the other node.
 #[derive(Debug, Default)]
-enum PeerBoards {
+enum PeerTables {
     #[default]
     All,
     AllBut(BTreeSet<ShardId>),
@@ -90,53 +90,53 @@ enum ListState {
 enum SettleState {
     NotYet,
     Yes,
-    AndTold,
+    AndSent,
 }
 
 impl OutgoingUpdates {
-    /// The updates for a gateway, which gets no posts.
+    /// The updates for a gateway, which gets no updates.
     pub(super) fn for_gateway() -> Self {
-        Self { boards: PeerBoards::Nothing, ..Self::default() }
+        Self { tables: PeerTables::Nothing, ..Self::default() }
     }
 
-    /// The node has no boards of these shards. It gets the full list of those that it has opened.
-    pub(super) fn set_no_posts(&mut self, shards: BTreeSet<ShardId>) {
-        match &self.boards {
-            PeerBoards::All => {}
-            PeerBoards::AllBut(before) => {
+    /// The node has no tables of these shards. It gets the full list of those that it has opened.
+    pub(super) fn set_missing_tables(&mut self, shards: BTreeSet<ShardId>) {
+        match &self.tables {
+            PeerTables::All => {}
+            PeerTables::AllBut(before) => {
                 for shard in before.difference(&shards) {
-                    if let Some(state) = self.topics.get_mut(&Topic::Posted(*shard)) {
+                    if let Some(state) = self.topics.get_mut(&Topic::Published(*shard)) {
                         state.again();
                     }
                 }
             }
-            PeerBoards::Nothing => return,
+            PeerTables::Nothing => return,
         }
-        self.boards = if shards.is_empty() { PeerBoards::All } else { PeerBoards::AllBut(shards) };
+        self.tables = if shards.is_empty() { PeerTables::All } else { PeerTables::AllBut(shards) };
     }
 
-    /// Whether the node lacks any board.
-    pub(super) fn lacks_boards(&self) -> bool {
-        !matches!(self.boards, PeerBoards::All)
+    /// Whether the node lacks any table.
+    pub(super) fn lacks_tables(&self) -> bool {
+        !matches!(self.tables, PeerTables::All)
     }
 
     /// Whether the node takes the users of a topic.
     pub(super) fn takes_users(&self, topic: Topic) -> bool {
-        match (topic, &self.boards) {
-            (Topic::Posted(shard), PeerBoards::AllBut(shards)) => !shards.contains(&shard),
-            (Topic::Posted(_), PeerBoards::Nothing) => false,
+        match (topic, &self.tables) {
+            (Topic::Published(shard), PeerTables::AllBut(shards)) => !shards.contains(&shard),
+            (Topic::Published(_), PeerTables::Nothing) => false,
             _ => true,
         }
     }
 
-    /// Has the node told which boards this one lacks.
-    pub(super) fn tell_boards(&mut self) {
-        self.knows_own_boards = Some(false);
+    /// Queues a message that says which tables this one lacks.
+    pub(super) fn send_missing_tables(&mut self) {
+        self.knows_own_tables = Some(false);
     }
 
-    /// Queues a change. One that is passed on is only for a node that lacks boards, unless it is the home's announcement.
+    /// Queues a change. One that is passed on is only for a node that lacks tables, unless it is the home's announcement.
     pub(super) fn observed(&mut self, change: ObservedChange) {
-        if !change.passed_on || !change.kind.is_for_boardless() || self.lacks_boards() {
+        if !change.passed_on || !change.kind.is_for_tableless() || self.lacks_tables() {
             self.observed.push(change);
         }
     }
@@ -197,9 +197,9 @@ impl OutgoingUpdates {
     /// Takes the next message; `None`: the node is up to date. The last one has arrived, unless it [failed](Self::failed).
     pub(super) fn next(&mut self) -> Option<NextUpdate> {
         self.observed_sent = Vec::new();
-        if self.knows_own_boards == Some(false) {
-            self.knows_own_boards = Some(true);
-            return Some(NextUpdate::NoPosts);
+        if self.knows_own_tables == Some(false) {
+            self.knows_own_tables = Some(true);
+            return Some(NextUpdate::MissingTables);
         }
         self.is_observed_first = !self.is_observed_first;
         if self.is_observed_first {
@@ -241,7 +241,7 @@ impl OutgoingUpdates {
         let is_due = |state: &TopicState| state.settled == SettleState::Yes && state.listed == ListState::Yes;
         let settled = self.topics.iter_mut().find(|(_, state)| is_due(state));
         settled.map(|(topic, state)| {
-            state.settled = SettleState::AndTold;
+            state.settled = SettleState::AndSent;
             NextUpdate::Settled(*topic, state.epoch)
         })
     }
@@ -249,7 +249,7 @@ impl OutgoingUpdates {
     /// The homes on this node that the node should have accepted by now.
     pub(super) fn homes(&self) -> Vec<(ShardId, u64)> {
         let home = |(topic, state): (&Topic, &TopicState)| match topic {
-            Topic::Posted(shard) if state.listed == ListState::Yes => Some((*shard, state.epoch)),
+            Topic::Published(shard) if state.listed == ListState::Yes => Some((*shard, state.epoch)),
             _ => None,
         };
         self.topics.iter().filter_map(home).collect()
@@ -258,17 +258,17 @@ impl OutgoingUpdates {
     /// The last message may be lost: sends everything again.
     pub(super) fn failed(&mut self) {
         self.topics.values_mut().for_each(TopicState::again);
-        self.knows_own_boards = self.knows_own_boards.and(Some(false));
+        self.knows_own_tables = self.knows_own_tables.and(Some(false));
         self.observed.put_back(std::mem::take(&mut self.observed_sent));
     }
 
     /// The node does not accept this node as the shard's home; it may do so in a moment.
     pub(super) fn not_the_home(&mut self, shard: ShardId) {
-        // It may have been restarted with other settings. If it still has no board, the posts make it say so.
-        if let PeerBoards::AllBut(shards) = &mut self.boards {
+        // It may have been restarted with other settings. If it still has no table, the updates make it say so.
+        if let PeerTables::AllBut(shards) = &mut self.tables {
             shards.remove(&shard);
         }
-        if let Some(state) = self.topics.get_mut(&Topic::Posted(shard)) {
+        if let Some(state) = self.topics.get_mut(&Topic::Published(shard)) {
             state.again();
             state.listed = ListState::Later;
         }
@@ -293,7 +293,7 @@ impl TopicState {
     fn again(&mut self) {
         self.listed = ListState::No;
         self.changed = BTreeMap::new();
-        if self.settled == SettleState::AndTold {
+        if self.settled == SettleState::AndSent {
             self.settled = SettleState::Yes;
         }
     }
@@ -305,120 +305,120 @@ mod tests {
     use crate::tests::fake_cluster::user;
 
     const HERE: Topic = Topic::Connected(ShardId(1));
-    const POSTED: Topic = Topic::Posted(ShardId(2));
+    const PUBLISHED: Topic = Topic::Published(ShardId(2));
 
     #[test]
     fn first_comes_the_list_then_what_changed_since_and_once_that_it_is_whole() {
-        let (jun, mut telling) = (user("jun"), OutgoingUpdates::default());
-        telling.changed(HERE, &jun, None);
-        assert_eq!(telling.next(), None, "nobody wants to hear it yet");
-        telling.begin(POSTED, 7);
-        telling.changed(POSTED, &jun, None);
-        assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
-        assert_eq!(telling.next(), None);
-        telling.changed(POSTED, &jun, None);
-        telling.changed(POSTED, &jun, None);
-        telling.settle(POSTED);
-        assert_eq!(telling.next(), Some(NextUpdate::Changed(vec![(POSTED, 7, vec![(jun, None)])])));
-        assert_eq!(telling.next(), Some(NextUpdate::Settled(POSTED, 7)));
-        telling.settle(POSTED);
-        assert_eq!(telling.next(), None);
+        let (jun, mut outgoing) = (user("jun"), OutgoingUpdates::default());
+        outgoing.changed(HERE, &jun, None);
+        assert_eq!(outgoing.next(), None, "nobody wants to hear it yet");
+        outgoing.begin(PUBLISHED, 7);
+        outgoing.changed(PUBLISHED, &jun, None);
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(PUBLISHED, 7)));
+        assert_eq!(outgoing.next(), None);
+        outgoing.changed(PUBLISHED, &jun, None);
+        outgoing.changed(PUBLISHED, &jun, None);
+        outgoing.settle(PUBLISHED);
+        assert_eq!(outgoing.next(), Some(NextUpdate::Changed(vec![(PUBLISHED, 7, vec![(jun, None)])])));
+        assert_eq!(outgoing.next(), Some(NextUpdate::Settled(PUBLISHED, 7)));
+        outgoing.settle(PUBLISHED);
+        assert_eq!(outgoing.next(), None);
     }
 
     #[test]
     fn what_may_not_have_arrived_is_told_anew() {
-        let mut telling = OutgoingUpdates::default();
-        telling.begin(POSTED, 7);
-        telling.settle(POSTED);
-        telling.next();
-        telling.next();
-        telling.changed(POSTED, &user("jun"), None);
-        telling.next();
-        telling.failed();
-        assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
-        assert_eq!(telling.next(), Some(NextUpdate::Settled(POSTED, 7)));
+        let mut outgoing = OutgoingUpdates::default();
+        outgoing.begin(PUBLISHED, 7);
+        outgoing.settle(PUBLISHED);
+        outgoing.next();
+        outgoing.next();
+        outgoing.changed(PUBLISHED, &user("jun"), None);
+        outgoing.next();
+        outgoing.failed();
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(PUBLISHED, 7)));
+        assert_eq!(outgoing.next(), Some(NextUpdate::Settled(PUBLISHED, 7)));
     }
 
     #[test]
     fn changes_of_all_topics_go_together_in_bounded_portions_and_too_many_become_a_list() {
-        let mut telling = OutgoingUpdates::default();
-        telling.begin(HERE, 1);
-        telling.begin(POSTED, 2);
-        telling.next();
-        telling.next();
+        let mut outgoing = OutgoingUpdates::default();
+        outgoing.begin(HERE, 1);
+        outgoing.begin(PUBLISHED, 2);
+        outgoing.next();
+        outgoing.next();
         (0..USERS_AT_ONCE - 1)
-            .for_each(|number| telling.changed(HERE, &user(&format!("user{number}")), None));
-        (0..3).for_each(|number| telling.changed(POSTED, &user(&format!("user{number}")), None));
-        let Some(NextUpdate::Changed(first)) = telling.next() else { panic!() };
+            .for_each(|number| outgoing.changed(HERE, &user(&format!("user{number}")), None));
+        (0..3).for_each(|number| outgoing.changed(PUBLISHED, &user(&format!("user{number}")), None));
+        let Some(NextUpdate::Changed(first)) = outgoing.next() else { panic!() };
         assert_eq!(first.iter().map(|(_, _, users)| users.len()).collect::<Vec<_>>(), [USERS_AT_ONCE - 1, 1]);
-        let Some(NextUpdate::Changed(second)) = telling.next() else { panic!() };
+        let Some(NextUpdate::Changed(second)) = outgoing.next() else { panic!() };
         assert_eq!(second.iter().map(|(_, _, users)| users.len()).collect::<Vec<_>>(), [2]);
-        (0..=CHANGES_MAX).for_each(|number| telling.changed(HERE, &user(&format!("user{number}")), None));
-        assert_eq!(telling.next(), Some(NextUpdate::List(HERE, 1)));
-        telling.end(HERE);
-        telling.changed(HERE, &user("jun"), None);
-        assert_eq!(telling.next(), None);
+        (0..=CHANGES_MAX).for_each(|number| outgoing.changed(HERE, &user(&format!("user{number}")), None));
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(HERE, 1)));
+        outgoing.end(HERE);
+        outgoing.changed(HERE, &user("jun"), None);
+        assert_eq!(outgoing.next(), None);
     }
 
     #[test]
     fn what_the_node_does_not_want_to_hear_waits_and_keeps_nothing_else_waiting() {
-        let mut telling = OutgoingUpdates::default();
-        telling.begin(POSTED, 7);
-        telling.next();
-        telling.not_the_home(ShardId(2));
-        telling.settle(POSTED);
-        assert_eq!(telling.next(), None);
-        telling.begin(Topic::Posted(ShardId(3)), 8);
-        assert_eq!(telling.next(), Some(NextUpdate::List(Topic::Posted(ShardId(3)), 8)));
-        telling.try_again();
-        assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
-        assert_eq!(telling.next(), Some(NextUpdate::Settled(POSTED, 7)));
+        let mut outgoing = OutgoingUpdates::default();
+        outgoing.begin(PUBLISHED, 7);
+        outgoing.next();
+        outgoing.not_the_home(ShardId(2));
+        outgoing.settle(PUBLISHED);
+        assert_eq!(outgoing.next(), None);
+        outgoing.begin(Topic::Published(ShardId(3)), 8);
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(Topic::Published(ShardId(3)), 8)));
+        outgoing.try_again();
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(PUBLISHED, 7)));
+        assert_eq!(outgoing.next(), Some(NextUpdate::Settled(PUBLISHED, 7)));
     }
 
     #[test]
-    fn a_node_gets_no_posts_without_a_board_and_the_list_when_it_has_one_again() {
-        let mut telling = OutgoingUpdates::default();
-        telling.begin(POSTED, 7);
-        telling.next();
-        telling.set_no_posts([ShardId(2)].into());
-        telling.changed(POSTED, &user("jun"), None);
-        assert_eq!(telling.next(), None);
-        telling.set_no_posts([ShardId(3)].into());
-        assert_eq!(telling.next(), Some(NextUpdate::List(POSTED, 7)));
+    fn a_node_gets_no_updates_without_a_table_and_the_list_when_it_has_one_again() {
+        let mut outgoing = OutgoingUpdates::default();
+        outgoing.begin(PUBLISHED, 7);
+        outgoing.next();
+        outgoing.set_missing_tables([ShardId(2)].into());
+        outgoing.changed(PUBLISHED, &user("jun"), None);
+        assert_eq!(outgoing.next(), None);
+        outgoing.set_missing_tables([ShardId(3)].into());
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(PUBLISHED, 7)));
     }
 
     #[test]
-    fn observed_changes_and_missing_boards_are_sent_until_they_arrive() {
+    fn observed_changes_and_missing_tables_are_sent_until_they_arrive() {
         let change = ObservedChange {
             users: vec![user("minji")],
             passed_on: true,
             ..ObservedChange::new(user("jun"), VisiblePresence::default())
         };
-        let (mut with_boards, mut telling) = (OutgoingUpdates::default(), OutgoingUpdates::for_gateway());
-        with_boards.observed(change.clone());
-        with_boards.failed();
-        assert_eq!(with_boards.next(), None);
-        telling.observed(change.clone());
-        telling.tell_boards();
+        let (mut with_tables, mut outgoing) = (OutgoingUpdates::default(), OutgoingUpdates::for_gateway());
+        with_tables.observed(change.clone());
+        with_tables.failed();
+        assert_eq!(with_tables.next(), None);
+        outgoing.observed(change.clone());
+        outgoing.send_missing_tables();
         for _ in 0..2 {
-            telling.failed();
-            assert_eq!(telling.next(), Some(NextUpdate::NoPosts));
-            assert_eq!(telling.next(), Some(NextUpdate::Observed(vec![change.clone()])));
+            outgoing.failed();
+            assert_eq!(outgoing.next(), Some(NextUpdate::MissingTables));
+            assert_eq!(outgoing.next(), Some(NextUpdate::Observed(vec![change.clone()])));
         }
-        assert_eq!(telling.next(), None);
-        telling.failed();
-        assert_eq!((telling.next(), telling.next()), (Some(NextUpdate::NoPosts), None));
+        assert_eq!(outgoing.next(), None);
+        outgoing.failed();
+        assert_eq!((outgoing.next(), outgoing.next()), (Some(NextUpdate::MissingTables), None));
     }
 
     #[test]
     fn a_home_that_is_no_more_is_told_nothing_more_but_its_successor_is() {
-        let mut telling = OutgoingUpdates::default();
-        telling.begin(HERE, 7);
-        telling.begin(HERE, 8);
-        telling.no_home_there(ShardId(1), 7);
-        assert_eq!(telling.next(), Some(NextUpdate::List(HERE, 8)));
-        telling.no_home_there(ShardId(1), 8);
-        telling.changed(HERE, &user("jun"), None);
-        assert_eq!(telling.next(), None);
+        let mut outgoing = OutgoingUpdates::default();
+        outgoing.begin(HERE, 7);
+        outgoing.begin(HERE, 8);
+        outgoing.no_home_there(ShardId(1), 7);
+        assert_eq!(outgoing.next(), Some(NextUpdate::List(HERE, 8)));
+        outgoing.no_home_there(ShardId(1), 8);
+        outgoing.changed(HERE, &user("jun"), None);
+        assert_eq!(outgoing.next(), None);
     }
 }

@@ -19,11 +19,11 @@ pub(super) struct PresenceForPeers(pub(super) Weak<PresenceShared>);
 
 impl PeerService for PresenceForPeers {
     fn request(&self, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
-        let heard = match (wire::read::<Vec<PresenceUpdate>>(&payload), self.0.upgrade()) {
+        let reply = match (wire::read::<Vec<PresenceUpdate>>(&payload), self.0.upgrade()) {
             (Ok(mut news), Some(inner)) => {
                 let asked = news.pop_if(|last| matches!(last, PresenceUpdate::Shown(_)));
                 let mut refused: Vec<Refused> =
-                    news.into_iter().flat_map(|news| inner.hear(from, news)).collect();
+                    news.into_iter().flat_map(|news| inner.receive(from, news)).collect();
                 refused.dedup();
                 if let Some(PresenceUpdate::Shown(users)) = asked {
                     return show(inner.core.clone(), users, refused).boxed();
@@ -36,14 +36,14 @@ impl PeerService for PresenceForPeers {
             }
             (_, None) => Err("this node is stopping".to_owned()),
         };
-        ready(heard).boxed()
+        ready(reply).boxed()
     }
 }
 
-/// Responds with what the boards of this node have of these users, if it has all their boards.
+/// Responds with what the tables of this node have of these users, if it has all their tables.
 async fn show(core: Arc<PresenceCore>, users: Vec<UserId>, refused: Vec<Refused>) -> Result<Bytes, String> {
-    let mut shown = core.read_boards(&users).await;
-    if users.iter().any(|user| core.lacks_board(user)) {
+    let mut shown = core.read_tables(&users).await;
+    if users.iter().any(|user| core.lacks_table(user)) {
         shown.clear();
     }
     encode(&PresenceReply { refused, shown })

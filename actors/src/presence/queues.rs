@@ -1,4 +1,4 @@
-//! Presence for nodes without boards: gateways, and with `only_watched` a data node in the shards for which it has no voter.
+//! Presence for nodes without tables: gateways, and with `only_watched` a data node in the shards for which it has no voter.
 //!
 //! They get a home's announcements like any node with listeners. Reads ask the home, or another holder.
 //!
@@ -32,11 +32,11 @@ const REPEAT_AFTER: Duration = Duration::from_secs(3);
 /// The changes on their way from a home to the nodes of their listeners, this one included.
 #[derive(Default)]
 pub(super) struct PresenceQueues {
-    /// Those whose observers are still to be found, if their home is on this node.
+    /// The changes whose observers are still to be found, if their home is on this node.
     pub(super) pending: PendingNotices,
     repeat_wanted: Notify,
     own_repeat_wanted: Notify,
-    /// Those for the listeners on this node.
+    /// The changes for the listeners on this node.
     arrived: Mutex<ObservedQueue>,
     has_arrived: Notify,
 }
@@ -66,90 +66,90 @@ impl PresenceQueues {
 }
 
 impl PresenceCore {
-    /// Whether this node does without the boards of shards for which it has no voter.
-    pub(super) fn may_lack_boards(&self) -> bool {
+    /// Whether this node does without the tables of shards for which it has no voter.
+    pub(super) fn may_lack_tables(&self) -> bool {
         self.cluster.is_gateway() || self.options.only_watched == OnOff::On
     }
 
-    /// Follows this node's votes with its boards. A new voter needs its board soon: if the home dies while no other node
+    /// Follows this node's votes with its tables. A new voter needs its table soon: if the home dies while no other node
     /// has one, nobody knows whom to announce as offline.
-    pub(super) fn review_boards(&self) {
-        if !self.may_lack_boards() {
+    pub(super) fn review_tables(&self) {
+        if !self.may_lack_tables() {
             return;
         }
         let mut has_changed = false;
         for (id, shard) in self.shards() {
             let votes = self.cluster.votes(id);
-            let mut board = shard.board.lock();
-            has_changed |= if votes { board.open() } else { board.close() };
+            let mut table = shard.table.lock();
+            has_changed |= if votes { table.open() } else { table.close() };
         }
         if has_changed {
-            self.tell_boards();
+            self.send_missing_tables();
         }
     }
 
-    /// Tells all nodes which boards this one lacks. Their homes then repeat the recent changes.
-    pub(super) fn tell_boards(&self) {
-        if self.may_lack_boards() {
-            self.exchange.for_all(OutgoingUpdates::tell_boards);
+    /// Sends all nodes which tables this one lacks. Their homes then repeat the recent changes.
+    pub(super) fn send_missing_tables(&self) {
+        if self.may_lack_tables() {
+            self.exchange.for_all(OutgoingUpdates::send_missing_tables);
         }
     }
 
-    /// The shards of which this node has no board.
-    pub(super) fn shards_without_board(&self) -> Vec<ShardId> {
-        self.shards().filter(|(_, shard)| shard.board.lock().is_closed()).map(|(id, _)| id).collect()
+    /// The shards of which this node has no table.
+    pub(super) fn shards_without_table(&self) -> Vec<ShardId> {
+        self.shards().filter(|(_, shard)| shard.table.lock().is_closed()).map(|(id, _)| id).collect()
     }
 
-    /// Whether this node has no board of the user's shard.
-    pub(super) fn lacks_board(&self, user: &UserId) -> bool {
+    /// Whether this node has no table of the user's shard.
+    pub(super) fn lacks_table(&self, user: &UserId) -> bool {
         let slots = self.slots();
-        self.shard(slots.of_user(user)).is_some_and(|shard| shard.board.lock().is_closed())
+        self.shard(slots.of_user(user)).is_some_and(|shard| shard.table.lock().is_closed())
     }
 
-    /// Repeats the recent changes whenever that is wanted, without end: those of the homes here for nodes without boards, and
+    /// Repeats the recent changes whenever that is wanted, without end: those of the homes here for nodes without tables, and
     /// for the listeners here those that no home has announced.
     pub(super) async fn repeat(&self) {
         let after = async |wanted: &Notify| {
             wanted.notified().await;
             tokio::time::sleep(REPEAT_AFTER).await;
         };
-        let for_boardless = async {
+        let for_tableless = async {
             loop {
-                after(&self.boardless.repeat_wanted).await;
+                after(&self.queues.repeat_wanted).await;
                 let announcements = self.announcements.lock();
-                self.boardless.pending.add(announcements.recent(Instant::now()), ChangeKind::ForBoardless);
+                self.queues.pending.add(announcements.recent(Instant::now()), ChangeKind::ForTableless);
             }
         };
         let for_here = async {
             loop {
-                after(&self.boardless.own_repeat_wanted).await;
+                after(&self.queues.own_repeat_wanted).await;
                 let mut announcements = self.announcements.lock();
                 self.pending_notices.add(announcements.on_fault(Instant::now()), ChangeKind::default());
             }
         };
-        tokio::join!(for_boardless, for_here);
+        tokio::join!(for_tableless, for_here);
     }
 
     /// Sends a change of a home on this node to the nodes that `nodes_of` names for its rooms and users.
     pub(super) fn send_to(&self, change: &ObservedChange, nodes_of: impl FnMut(&FeedTopic) -> Vec<u64>) {
         let (mut parts, shard) = (change.by_node(nodes_of), self.shard_of(&change.user));
-        // In a small cluster each node also learns that nobody is to be told, and so repeats nothing after a fault.
+        // In a small cluster each node also learns that nobody is to be notified, and so repeats nothing after a fault.
         if parts.is_empty() && change.kind == ChangeKind::Announced && self.is_on_all_nodes(shard) {
             parts.extend(self.cluster.holders(shard).into_iter().map(|node| (node, change.clone())));
         }
         for (node, part) in parts {
             if node != self.cluster.node_id() {
                 self.exchange.observed(node, part);
-            } else if part.kind.is_for_boardless() {
+            } else if part.kind.is_for_tableless() {
                 self.pass_on(&part);
             } else {
-                self.hear_observed(part);
+                self.receive_observed(part);
             }
         }
     }
 
-    /// Handles a change from a home, or from a holder. A complete board needs only the home's announcement.
-    pub(super) fn hear_observed(&self, change: ObservedChange) {
+    /// Handles a change from a home, or from a holder. A complete table needs only the home's announcement.
+    pub(super) fn receive_observed(&self, change: ObservedChange) {
         if !change.passed_on {
             self.pass_on(&change);
         }
@@ -157,14 +157,14 @@ impl PresenceCore {
         let is_needed = match kind {
             ChangeKind::Announced => self.announcements.lock().on_announcement(user, shown, Instant::now()),
             ChangeKind::AfterBlock => true,
-            ChangeKind::ForBoardless => {
+            ChangeKind::ForTableless => {
                 let id = self.slots().of_user(user);
-                !self.shard(id).is_some_and(|shard| shard.board.lock().is_complete())
+                !self.shard(id).is_some_and(|shard| shard.table.lock().is_complete())
             }
         };
         if is_needed {
-            self.boardless.arrived.lock().push(change);
-            self.boardless.has_arrived.notify_one();
+            self.queues.arrived.lock().push(change);
+            self.queues.has_arrived.notify_one();
         }
     }
 
@@ -173,7 +173,7 @@ impl PresenceCore {
         let slots = self.cluster.slots();
         let watchers = |topic: &FeedTopic| {
             let (shard, mut nodes) = (topic.shard(slots), self.cluster.watchers_of(topic));
-            if !change.kind.is_for_boardless() && !nodes.is_empty() {
+            if !change.kind.is_for_tableless() && !nodes.is_empty() {
                 let (leads, holders) = (self.leader_of(shard) == Leader::Here, self.cluster.holders(shard));
                 nodes.retain(|node| !leads && !holders.contains(node));
             }
@@ -188,18 +188,18 @@ impl PresenceCore {
         self.cluster.leader(shard).map_or(Leader::Unknown, |leader| *leader.borrow())
     }
 
-    /// Asks other nodes for those of these users whose board this node lacks. Returns the ones who are online or idle. A
+    /// Asks other nodes for those of these users whose table this node lacks. Returns the ones who are online or idle. A
     /// user for whom no node responds counts as offline.
     pub(super) async fn read_elsewhere(&self, users: &[UserId]) -> BTreeMap<UserId, VisiblePresence> {
         let slots = *self.slots();
-        let mut open: Vec<UserId> = users.iter().filter(|user| self.lacks_board(user)).cloned().collect();
-        let (mut found, mut with_board) = (BTreeMap::new(), BTreeMap::<ShardId, Vec<u64>>::new());
+        let mut open: Vec<UserId> = users.iter().filter(|user| self.lacks_table(user)).cloned().collect();
+        let (mut found, mut with_table) = (BTreeMap::new(), BTreeMap::<ShardId, Vec<u64>>::new());
         let mut attempt = 0;
         while !open.is_empty() {
             let mut by_node = BTreeMap::<u64, Vec<UserId>>::new();
             for user in std::mem::take(&mut open) {
                 let id = slots.of_user(&user);
-                let nodes = with_board.entry(id).or_insert_with(|| self.nodes_with_board(id));
+                let nodes = with_table.entry(id).or_insert_with(|| self.nodes_with_table(id));
                 if let Some(node) = nodes.get(attempt) {
                     by_node.entry(*node).or_default().push(user);
                 }
@@ -220,8 +220,8 @@ impl PresenceCore {
     }
 
     /// The shard's home, then its other holders.
-    fn nodes_with_board(&self, id: ShardId) -> Vec<u64> {
-        let home = match self.shard(id).map(|shard| shard.board.lock().home()) {
+    fn nodes_with_table(&self, id: ShardId) -> Vec<u64> {
+        let home = match self.shard(id).map(|shard| shard.table.lock().home()) {
             Some(AcceptedHome::There(node, _)) => Some(node),
             _ => None,
         };
@@ -230,7 +230,7 @@ impl PresenceCore {
         home.into_iter().chain(others).collect()
     }
 
-    /// The users again, and what a node has of them; nothing if it lacks a board or does not respond.
+    /// The users again, and what a node has of them; nothing if it lacks a table or does not respond.
     async fn ask(&self, node: u64, users: Vec<UserId>) -> (Vec<UserId>, Vec<Option<VisiblePresence>>) {
         let reply = request(self, node, vec![PresenceUpdate::Shown(users.clone())]).await;
         (users, reply.map(|reply| reply.shown).unwrap_or_default())

@@ -38,7 +38,7 @@ async fn start(cluster: Arc<FakeCluster>, only_watched: OnOff, others: &[&Node])
     options.presence.only_watched = only_watched;
     let node = (TestNode::start(cluster.clone(), options).await, cluster);
     others.iter().for_each(|other| node.1.link(&other.1));
-    let has_home = || core(&node).shard(ShardId(0)).unwrap().board.lock().home() != AcceptedHome::Nowhere;
+    let has_home = || core(&node).shard(ShardId(0)).unwrap().table.lock().home() != AcceptedHome::Nowhere;
     wait_until("the home is known", LIMIT, has_home).await;
     node
 }
@@ -92,9 +92,9 @@ fn a_gateway_gets_only_what_its_listeners_see_and_reads_from_the_home() {
         assert_eq!(state(&watching.0, &minji), Availability::Offline, "it stores nobody");
         other.0.actors.presence().closed(&minji, PHONE);
         hears(&mut jun, &["minji online", "minji offline"]).await;
-        assert!(!sent(&home, &watching).iter().any(|it| matches!(it, PresenceUpdate::Posted(..))));
+        assert!(!sent(&home, &watching).iter().any(|it| matches!(it, PresenceUpdate::Published(..))));
         let names_users =
-            |it: &PresenceUpdate| matches!(it, PresenceUpdate::Posted(..) | PresenceUpdate::Observed(_));
+            |it: &PresenceUpdate| matches!(it, PresenceUpdate::Published(..) | PresenceUpdate::Observed(_));
         assert!(!sent(&home, &other).iter().any(names_users));
         stop([home, watching, other]).await;
     });
@@ -141,7 +141,8 @@ fn a_node_behind_gateways_looks_for_listeners_only_while_it_has_connections() {
         let (home, minji) = (node(1, &[]).await, user("minji"));
         let holder = node(2, &[&home]).await;
         let gateway = node(GATEWAY, &[&home, &holder]).await;
-        wait_until("the holder knows the gateway", LIMIT, || core(&holder).exchange.has_boardless()).await;
+        wait_until("the holder knows the gateway", LIMIT, || core(&holder).exchange.has_tableless_peer())
+            .await;
         gateway.0.actors.presence().opened(&minji, PHONE);
         wait_until("it is posted", LIMIT, || state(&holder.0, &minji) == Availability::Online).await;
         wait_until("it is taken", LIMIT, || core(&holder).pending_notices.changes.lock().is_empty()).await;
@@ -162,7 +163,7 @@ fn a_change_during_a_short_cut_is_repeated() {
         let gateway = node(GATEWAY, &[&home]).await;
         let mut jun = watch(&gateway.0, &gateway.1, &minji);
         home.1.unlink(&gateway.1);
-        wait_until("the home knows of the cut", LIMIT, || !core(&home).exchange.has_boardless()).await;
+        wait_until("the home knows of the cut", LIMIT, || !core(&home).exchange.has_tableless_peer()).await;
         let mut at_home = watch(&home.0, &home.1, &minji);
         home.0.actors.presence().opened(&minji, PHONE);
         hears(&mut at_home, &["minji online"]).await;
@@ -178,7 +179,8 @@ fn a_holder_passes_changes_on_and_serves_reads_while_the_home_is_out_of_reach() 
         let (home, minji) = (node(1, &[]).await, user("minji"));
         let holder = node(2, &[&home]).await;
         let (gateway, other) = (node(GATEWAY, &[&home, &holder]).await, node(GATEWAY + 1, &[&home]).await);
-        wait_until("the holder knows the gateway", LIMIT, || core(&holder).exchange.has_boardless()).await;
+        wait_until("the holder knows the gateway", LIMIT, || core(&holder).exchange.has_tableless_peer())
+            .await;
         let mut jun = watch(&gateway.0, &gateway.1, &minji);
         home.1.unlink(&gateway.1);
         other.0.actors.presence().opened(&minji, PHONE);
@@ -190,26 +192,26 @@ fn a_holder_passes_changes_on_and_serves_reads_while_the_home_is_out_of_reach() 
 }
 
 #[test]
-fn with_only_watched_a_board_comes_and_goes_with_the_vote() {
+fn with_only_watched_a_table_comes_and_goes_with_the_vote() {
     run(async {
         let (home, minji) = (node(1, &[]).await, user("minji"));
         let without_vote = cluster(2);
         without_vote.is_voter.store(false, Ordering::Relaxed);
         let second = start(without_vote, OnOff::On, &[&home]).await;
-        wait_until("the home knows it", LIMIT, || core(&home).exchange.has_boardless()).await;
+        wait_until("the home knows it", LIMIT, || core(&home).exchange.has_tableless_peer()).await;
         let mut jun = watch(&second.0, &second.1, &minji);
         home.0.actors.presence().opened(&minji, PHONE);
         hears(&mut jun, &["minji online"]).await;
-        assert!(!sent(&home, &second).iter().any(|it| matches!(it, PresenceUpdate::Posted(..))));
+        assert!(!sent(&home, &second).iter().any(|it| matches!(it, PresenceUpdate::Published(..))));
         assert_eq!(read(&second, &minji).await, Some(Availability::Online));
 
         second.1.is_voter.store(true, Ordering::Relaxed);
-        wait_until("it has the board", LIMIT, || state(&second.0, &minji) == Availability::Online).await;
+        wait_until("it has the table", LIMIT, || state(&second.0, &minji) == Availability::Online).await;
         home.0.actors.presence().attend(&minji, PHONE, Attention::Away);
         hears(&mut jun, &["minji online", "minji idle"]).await;
 
         second.1.is_voter.store(false, Ordering::Relaxed);
-        core(&second).review_boards();
+        core(&second).review_tables();
         assert_eq!(state(&second.0, &minji), Availability::Offline, "it stores nobody");
         home.0.actors.presence().closed(&minji, PHONE);
         hears(&mut jun, &["minji online", "minji idle", "minji offline"]).await;
@@ -218,7 +220,7 @@ fn with_only_watched_a_board_comes_and_goes_with_the_vote() {
 }
 
 #[test]
-fn without_gateways_and_by_default_nothing_is_sent_for_nodes_without_boards() {
+fn without_gateways_and_by_default_nothing_is_sent_for_nodes_without_tables() {
     run(async {
         let (home, minji) = (node(1, &[]).await, user("minji"));
         let without_vote = cluster(2);
@@ -235,11 +237,11 @@ fn without_gateways_and_by_default_nothing_is_sent_for_nodes_without_boards() {
         hears(&mut jun, &["minji online", "minji offline"]).await;
         let nodes = [home, second, third];
         for update in nodes.iter().flat_map(|from| nodes.iter().flat_map(move |to| sent(from, to))) {
-            let is_for_boardless = match &update {
-                PresenceUpdate::Observed(change) => change.kind.is_for_boardless(),
-                other => matches!(other, PresenceUpdate::NoPosts(_) | PresenceUpdate::Shown(_)),
+            let is_for_tableless = match &update {
+                PresenceUpdate::Observed(change) => change.kind.is_for_tableless(),
+                other => matches!(other, PresenceUpdate::MissingTables(_) | PresenceUpdate::Shown(_)),
             };
-            assert!(!is_for_boardless, "{update:?}");
+            assert!(!is_for_tableless, "{update:?}");
         }
         stop(nodes).await;
     });

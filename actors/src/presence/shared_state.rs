@@ -1,8 +1,8 @@
 //! The state that the parts of presence share on one node: connected users, the homes on this node, the
-//! boards of all shards, and the pending updates for other nodes and for listeners here.
+//! tables of all shards, and the pending updates for other nodes and for listeners here.
 //!
-//! Lock order: the map of shards before a home or a board, and a home before the connected users. No lock is taken
-//! while a board's is held.
+//! Lock order: the map of shards before a home or a table, and a home before the connected users. No lock is taken
+//! while a table's is held.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -30,8 +30,8 @@ use crate::runtime::cluster_port::ClusterPort;
 use crate::runtime::options::{OnOff, PresenceOptions};
 use crate::session::views::{Attention, Availability, VisiblePresence};
 
-/// How often a reader checks whether a board is complete.
-const LOOK_AGAIN: Duration = Duration::from_millis(20);
+/// How often a reader checks whether a table is complete.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a reader waits for that.
 const WHOLE_WITHIN: Duration = Duration::from_secs(2);
 
@@ -43,9 +43,9 @@ pub(crate) struct PresenceCore {
     /// [`PresenceOptions::to_contacts`] as it is now.
     pub(super) to_contacts: Mutex<OnOff>,
     pub(super) exchange: Exchange,
-    /// What the boards have for the listeners here.
+    /// What the tables have for the listeners here.
     pub(super) pending_notices: PendingNotices,
-    pub(super) boardless: PresenceQueues,
+    pub(super) queues: PresenceQueues,
     /// Locked before the pending notices.
     pub(super) announcements: Mutex<Announcements>,
     /// No lock is taken while this one is held.
@@ -61,8 +61,8 @@ pub(crate) struct PresenceCore {
 pub(super) struct PresenceShard {
     /// The shard's home, if it is on this node.
     pub(super) home: Mutex<Option<PresenceHome>>,
-    /// What the shard's homes have posted.
-    pub(super) board: Mutex<PresenceTable>,
+    /// What the shard's homes have published.
+    pub(super) table: Mutex<PresenceTable>,
 }
 
 impl PresenceCore {
@@ -83,7 +83,7 @@ impl PresenceCore {
             to_contacts: Mutex::new(options.to_contacts),
             exchange: Exchange::default(),
             pending_notices: PendingNotices::default(),
-            boardless: PresenceQueues::default(),
+            queues: PresenceQueues::default(),
             announcements: Mutex::default(),
             activity_reports: Mutex::default(),
             slots: RecursiveRwLock::new(slots),
@@ -97,9 +97,9 @@ impl PresenceCore {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// `user` blocked or unblocked `other`. `other` is told in the same way as of changes, so that neither overtakes the other.
+    /// `user` blocked or unblocked `other`. `other` is notified in the same way as of changes, so that neither overtakes the other.
     pub(super) fn block_changed(&self, user: &UserId, other: &UserId) {
-        self.boardless.pending.add_block(user, other);
+        self.queues.pending.add_block(user, other);
     }
 
     /// The shard that has the user's rows.
@@ -107,7 +107,7 @@ impl PresenceCore {
         self.cluster.slots().of_user(user)
     }
 
-    /// The map by which users are on boards and in homes. No shard is split here while it is held.
+    /// The map by which users are on tables and in homes. No shard is split here while it is held.
     pub(super) fn slots(&self) -> RecursiveRwLockReadGuard<'_, SlotMap> {
         self.slots.read()
     }
@@ -134,26 +134,26 @@ impl PresenceCore {
             if let Some(home) = &mut *parent.home.lock() {
                 homeless.extend(home.split_off(moves));
             }
-            let board = Mutex::new(parent.board.lock().split_off(moves));
-            self.shards.get_or(child.0, || PresenceShard { home: Mutex::default(), board });
+            let table = Mutex::new(parent.table.lock().split_off(moves));
+            self.shards.get_or(child.0, || PresenceShard { home: Mutex::default(), table });
         }
         homeless
     }
 
-    /// A user's connections to this node have changed. Returns true if the home is on this node and must look
-    /// at the user.
+    /// A user's connections to this node have changed. Returns true if the home is on this node and must check
+    /// the user.
     pub(super) fn report(&self, user: &UserId) -> bool {
         let slots = self.slots();
         let id = slots.of_user(user);
         let Some(shard) = self.shard(id) else { return false };
-        let home = shard.board.lock().home();
+        let home = shard.table.lock().home();
         match home {
             AcceptedHome::Here(_) => shard.home.lock().as_mut().is_some_and(|home| {
-                let word = (user.clone(), self.connected_users.attention(user));
+                let report = (user.clone(), self.connected_users.attention(user));
                 if let Some(last_active_ms) = self.last_active_here(user) {
                     self.receive_last_active(user.clone(), last_active_ms);
                 }
-                !home.told(SightingSource::Here, vec![word]).is_empty()
+                !home.apply_reports(SightingSource::Here, vec![report]).is_empty()
             }),
             AcceptedHome::There(node, _) => {
                 self.exchange.changed(node, Topic::Connected(id), user, None);
@@ -178,14 +178,14 @@ impl PresenceCore {
 
     /// What others see of a user, as announced last.
     pub(super) fn announced(&self, user: &UserId) -> VisiblePresence {
-        self.posted(user).unwrap_or_default()
+        self.published(user).unwrap_or_default()
     }
 
-    /// What the board has of a user; `None`: offline.
-    fn posted(&self, user: &UserId) -> Option<VisiblePresence> {
+    /// What the table has of a user; `None`: offline.
+    fn published(&self, user: &UserId) -> Option<VisiblePresence> {
         let slots = self.slots();
-        let board = self.shard(slots.of_user(user))?.board.lock();
-        board.shown(user).cloned()
+        let table = self.shard(slots.of_user(user))?.table.lock();
+        table.shown(user).cloned()
     }
 
     /// A user's presence settings. On the home's node they are ready at once.
@@ -208,18 +208,18 @@ impl PresenceCore {
         let id = slots.of_user(user);
         let Some(shard) = self.shard(id) else { return };
         let news = {
-            let mut board = shard.board.lock();
-            let home = board.home();
+            let mut table = shard.table.lock();
+            let home = table.home();
             if !matches!(home, AcceptedHome::Here(_)) {
                 return;
             }
-            board.post(home, vec![(user.clone(), shown)]).unwrap_or_default()
+            table.publish(home, vec![(user.clone(), shown)]).unwrap_or_default()
         };
         for (user, shown) in &news {
-            self.exchange.changed_for_all(Topic::Posted(id), user, &Arc::new(shown.clone()));
+            self.exchange.changed_for_all(Topic::Published(id), user, &Arc::new(shown.clone()));
         }
         self.queue_notices(news.clone(), AnnouncedBy::Home);
-        self.boardless.pending.add(news, ChangeKind::Announced);
+        self.queues.pending.add(news, ChangeKind::Announced);
     }
 
     /// Stores when a user was last active, also if the shard is split or gets another leader meanwhile: the next home
@@ -235,38 +235,38 @@ impl PresenceCore {
         });
     }
 
-    /// Takes changes of a board. Those that no home announces are queued for the listeners on this node, and on the nodes
-    /// without boards.
+    /// Takes changes of a table. Those that no home announces are queued for the listeners on this node, and on the nodes
+    /// without tables.
     pub(super) fn queue_notices(&self, mut news: Vec<(UserId, VisiblePresence)>, by: AnnouncedBy) {
         let mut announcements = self.announcements.lock();
-        news.retain(|(user, shown)| announcements.on_post(user, shown, by, tokio::time::Instant::now()));
+        news.retain(|(user, shown)| announcements.on_published(user, shown, by, tokio::time::Instant::now()));
         if !news.is_empty() {
-            self.boardless.pending.add(news.clone(), ChangeKind::ForBoardless);
+            self.queues.pending.add(news.clone(), ChangeKind::ForTableless);
             self.pending_notices.add(news, ChangeKind::default());
         }
     }
 
     /// What others see of these users, in their order; `None`: offline.
     pub(super) async fn read(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
-        let here = self.read_boards(users).await;
-        if !self.may_lack_boards() {
+        let here = self.read_tables(users).await;
+        if !self.may_lack_tables() {
             return here;
         }
         let elsewhere = self.read_elsewhere(users).await;
         users.iter().zip(here).map(|(user, here)| elsewhere.get(user).cloned().or(here)).collect()
     }
 
-    /// The same from the boards of this node. Right after the node's start it waits a moment for homes that have not
-    /// posted yet.
-    pub(super) async fn read_boards(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
+    /// What others see of these users, from the tables of this node. Right after the node's start it waits a moment for homes that have not
+    /// published yet.
+    pub(super) async fn read_tables(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
         let slots = *self.slots();
         let mut shards: Vec<ShardId> = users.iter().map(|user| slots.of_user(user)).collect();
         shards.sort_unstable();
         shards.dedup();
         let whole = async {
             for shard in shards.iter().filter_map(|shard| self.shard(*shard)) {
-                while shard.board.lock().is_filling() {
-                    tokio::time::sleep(LOOK_AGAIN).await;
+                while shard.table.lock().is_filling() {
+                    tokio::time::sleep(POLL_INTERVAL).await;
                 }
             }
         };
@@ -275,6 +275,6 @@ impl PresenceCore {
         if (&mut whole).now_or_never().is_none() {
             let _ = tokio::time::timeout(WHOLE_WITHIN, whole).await;
         }
-        users.iter().map(|user| self.posted(user)).collect()
+        users.iter().map(|user| self.published(user)).collect()
     }
 }

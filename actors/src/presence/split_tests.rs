@@ -175,7 +175,7 @@ fn who_comes_goes_or_hides_while_the_new_shard_has_no_leader_is_shown_so_once_it
 }
 
 #[test]
-fn posts_of_a_home_that_does_not_know_of_the_split_count_until_the_new_shard_has_a_home() {
+fn updates_of_a_home_that_does_not_know_of_the_split_count_until_the_new_shard_has_a_home() {
     run(async {
         let pair = SplitPair::start().await;
         let minji = user_of(CHILD, "minji");
@@ -195,10 +195,10 @@ fn posts_of_a_home_that_does_not_know_of_the_split_count_until_the_new_shard_has
             home.as_ref().unwrap().epoch()
         };
         let gone = || vec![(minji.clone(), VisiblePresence::default())];
-        assert_eq!(second.hear(1, PresenceUpdate::Posted(PARENT, epoch, gone())), []);
+        assert_eq!(second.receive(1, PresenceUpdate::Published(PARENT, epoch, gone())), []);
         let unknown = ShardId(2);
         assert_eq!(
-            second.hear(1, PresenceUpdate::Posted(unknown, 7, gone())),
+            second.receive(1, PresenceUpdate::Published(unknown, 7, gone())),
             [Refused::NotTheHome(unknown)]
         );
         assert_eq!(state(&pair.nodes[1].0, &minji), Availability::Online);

@@ -1,10 +1,10 @@
-//! The board: the newest presence of one shard's users that their home has posted to this node. Reads and
-//! pushes on this node are answered from it.
+//! The table: the newest presence of one shard's users that their home has published to this node. Reads and
+//! pushes on this node are served from it.
 //!
-//! Posts are accepted from one home at a time. When the home moves, its posts stay: the new home first
-//! collects the reports of all nodes, and only when it is settled are users removed whom it has not posted.
+//! Updates are accepted from one home at a time. When the home moves, its updates stay: the new home first
+//! collects the reports of all nodes, and only when it is settled are users removed whom it has not published.
 //!
-//! A *closed* board only follows the home, and has no users: see `queues`.
+//! A *closed* table only follows the home, and has no users: see `queues`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use madang_model::id::UserId;
 
 use crate::session::views::{Availability, VisiblePresence};
 
-/// The home whose posts are accepted.
+/// The home whose updates are accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum AcceptedHome {
     /// None yet.
@@ -31,24 +31,24 @@ pub(super) use madang_cluster::Leader;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct NotTheHome;
 
-/// One shard's board.
+/// One shard's table.
 #[derive(Debug, Default)]
 pub(super) struct PresenceTable {
     home: AcceptedHome,
     /// The epochs of all reachable nodes that claim to be the home.
     claims: BTreeMap<u64, u64>,
-    /// Distinguishes posts of this home from posts of earlier ones.
+    /// Distinguishes updates of this home from updates of earlier ones.
     mark: u32,
-    /// Whether any home has posted all that it knows at least once.
+    /// Whether any home has published all that it knows at least once.
     whole: bool,
     is_closed: bool,
-    /// It was opened again. It refuses posts, so that the home begins with all that it knows.
+    /// It was opened again. It refuses updates, so that the home begins with all that it knows.
     awaits_list: bool,
-    users: BTreeMap<UserId, Posted>,
+    users: BTreeMap<UserId, PublishedPresence>,
 }
 
 #[derive(Debug)]
-struct Posted {
+struct PublishedPresence {
     shown: VisiblePresence,
     mark: u32,
 }
@@ -56,28 +56,31 @@ struct Posted {
 impl PresenceTable {
     /// The home is on this node from now on.
     pub(super) fn lead(&mut self, epoch: u64) {
-        (self.home, self.awaits_list) = (AcceptedHome::Here(epoch), false);
+        self.home = AcceptedHome::Here(epoch);
+        self.awaits_list = false;
         self.mark = self.mark.wrapping_add(1);
     }
 
-    /// Takes posts from now on. Returns whether the board was closed.
+    /// Takes updates from now on. Returns whether the table was closed.
     pub(super) fn open(&mut self) -> bool {
         if self.is_closed {
-            (self.whole, self.awaits_list) = (false, true);
+            self.whole = false;
+            self.awaits_list = true;
         }
         std::mem::take(&mut self.is_closed)
     }
 
-    /// Forgets all users and takes no posts, unless the home is on this node. Returns whether that changed anything.
+    /// Forgets all users and takes no updates, unless the home is on this node. Returns whether that changed anything.
     pub(super) fn close(&mut self) -> bool {
         if self.is_closed || matches!(self.home, AcceptedHome::Here(_)) {
             return false;
         }
-        (self.is_closed, self.users) = (true, BTreeMap::new());
+        self.is_closed = true;
+        self.users = BTreeMap::new();
         true
     }
 
-    /// Whether the board takes no posts.
+    /// Whether the table takes no updates.
     pub(super) fn is_closed(&self) -> bool {
         self.is_closed
     }
@@ -100,12 +103,13 @@ impl PresenceTable {
             }
             Leader::Node(_) | Leader::Unknown => {}
         }
-        (self.home, self.awaits_list) = (AcceptedHome::There(node, epoch), false);
+        self.home = AcceptedHome::There(node, epoch);
+        self.awaits_list = false;
         self.mark = self.mark.wrapping_add(1);
         Ok(())
     }
 
-    /// Moves the users whom `moves` accepts to the board of a new shard, which has no home yet.
+    /// Moves the users whom `moves` accepts to the table of a new shard, which has no home yet.
     pub(super) fn split_off(&mut self, moves: impl Fn(&UserId) -> bool) -> Self {
         let (users, staying) = std::mem::take(&mut self.users).into_iter().partition(|(user, _)| moves(user));
         self.users = staying;
@@ -120,11 +124,11 @@ impl PresenceTable {
         }
     }
 
-    /// Takes posts of a home. Returns what has changed.
-    pub(super) fn post(
+    /// Takes updates of a home. Returns what has changed.
+    pub(super) fn publish(
         &mut self,
         by: AcceptedHome,
-        posts: Vec<(UserId, VisiblePresence)>,
+        states: Vec<(UserId, VisiblePresence)>,
     ) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
         if !self.accepts(by) {
             return Err(NotTheHome);
@@ -134,7 +138,7 @@ impl PresenceTable {
         }
         let mark = self.mark;
         let mut news = Vec::new();
-        for (user, shown) in posts {
+        for (user, shown) in states {
             let before = self.users.get_mut(&user);
             if shown.state == Availability::Offline {
                 if before.is_some() {
@@ -144,13 +148,13 @@ impl PresenceTable {
                 continue;
             }
             match before {
-                Some(posted) if posted.shown == shown => posted.mark = mark,
-                Some(posted) => {
-                    *posted = Posted { shown: shown.clone(), mark };
+                Some(published) if published.shown == shown => published.mark = mark,
+                Some(published) => {
+                    *published = PublishedPresence { shown: shown.clone(), mark };
                     news.push((user, shown));
                 }
                 None => {
-                    self.users.insert(user.clone(), Posted { shown: shown.clone(), mark });
+                    self.users.insert(user.clone(), PublishedPresence { shown: shown.clone(), mark });
                     news.push((user, shown));
                 }
             }
@@ -158,7 +162,7 @@ impl PresenceTable {
         Ok(news)
     }
 
-    /// The home is settled: users whom it has not posted are offline. Returns them.
+    /// The home is settled: users whom it has not published are offline. Returns them.
     pub(super) fn settled(&mut self, by: AcceptedHome) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
         if !self.accepts(by) {
             return Err(NotTheHome);
@@ -166,15 +170,15 @@ impl PresenceTable {
         self.mark_complete();
         let mark = self.mark;
         let mut gone = Vec::new();
-        // A home on this node keeps the posts on this board when it begins, and does not post them again.
+        // A home on this node keeps the updates in this table when it begins, and does not publish them again.
         if matches!(by, AcceptedHome::There(..)) {
-            self.users.retain(|user, posted| {
-                let stays = posted.mark == mark;
+            self.users.retain(|user, published| {
+                let stays = published.mark == mark;
                 if !stays {
                     gone.push((
                         user.clone(),
                         VisiblePresence {
-                            last_active_ms: posted.shown.last_active_ms,
+                            last_active_ms: published.shown.last_active_ms,
                             ..VisiblePresence::default()
                         },
                     ));
@@ -185,7 +189,7 @@ impl PresenceTable {
         Ok(gone)
     }
 
-    /// The home has posted all that it knows so far.
+    /// The home has published all that it knows so far.
     pub(super) fn known(&mut self, by: AcceptedHome) -> Result<Vec<(UserId, VisiblePresence)>, NotTheHome> {
         if !self.accepts(by) {
             return Err(NotTheHome);
@@ -194,12 +198,12 @@ impl PresenceTable {
         Ok(Vec::new())
     }
 
-    /// The board is complete.
+    /// The table is complete.
     pub(super) fn mark_complete(&mut self) {
         self.whole = true;
     }
 
-    /// Whether it takes the posts of this home.
+    /// Whether it takes the updates of this home.
     pub(super) fn accepts(&self, by: AcceptedHome) -> bool {
         self.home == by && !self.awaits_list
     }
@@ -209,24 +213,24 @@ impl PresenceTable {
         self.home
     }
 
-    /// Whether any home has ever posted all that it knows. Before that, a user who is missing here may be
+    /// Whether any home has ever published all that it knows. Before that, a user who is missing here may be
     /// online.
     pub(super) fn is_complete(&self) -> bool {
         self.whole && !self.is_closed
     }
 
-    /// Whether the board is open, and not complete yet.
+    /// Whether the table is open, and not complete yet.
     pub(super) fn is_filling(&self) -> bool {
         !self.whole && !self.is_closed
     }
 
     /// What others see of a user who is online or idle.
     pub(super) fn shown(&self, user: &UserId) -> Option<&VisiblePresence> {
-        self.users.get(user).map(|posted| &posted.shown)
+        self.users.get(user).map(|published| &published.shown)
     }
 
     /// All users who are online or idle.
     pub(super) fn online_users(&self) -> impl Iterator<Item = (&UserId, &VisiblePresence)> {
-        self.users.iter().map(|(user, posted)| (user, &posted.shown))
+        self.users.iter().map(|(user, published)| (user, &published.shown))
     }
 }

@@ -12,13 +12,13 @@ fn shown(state: Availability) -> VisiblePresence {
     VisiblePresence { state, ..VisiblePresence::default() }
 }
 
-fn post(
-    board: &mut PresenceTable,
+fn publish(
+    table: &mut PresenceTable,
     by: AcceptedHome,
     name: &str,
     state: Availability,
 ) -> Result<usize, NotTheHome> {
-    board.post(by, vec![(user(name), shown(state))]).map(|news| news.len())
+    table.publish(by, vec![(user(name), shown(state))]).map(|news| news.len())
 }
 
 fn names(users: Vec<(UserId, VisiblePresence)>) -> Vec<String> {
@@ -27,61 +27,61 @@ fn names(users: Vec<(UserId, VisiblePresence)>) -> Vec<String> {
 
 #[test]
 fn only_what_is_new_is_news() {
-    let mut board = PresenceTable::default();
-    board.claim(1, 7, Leader::Node(1)).unwrap();
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Online), Ok(1));
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Online), Ok(0));
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Idle), Ok(1));
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Offline), Ok(1));
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Offline), Ok(0));
-    assert_eq!(board.shown(&user("jun")), None);
+    let mut table = PresenceTable::default();
+    table.claim(1, 7, Leader::Node(1)).unwrap();
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Online), Ok(1));
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Online), Ok(0));
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Idle), Ok(1));
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Offline), Ok(1));
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Offline), Ok(0));
+    assert_eq!(table.shown(&user("jun")), None);
 }
 
 #[test]
 fn a_new_home_takes_nobody_away_before_it_is_settled() {
-    let mut board = PresenceTable::default();
-    board.claim(1, 7, Leader::Node(1)).unwrap();
+    let mut table = PresenceTable::default();
+    table.claim(1, 7, Leader::Node(1)).unwrap();
     for name in ["jun", "minji"] {
-        post(&mut board, OLD, name, Availability::Online).unwrap();
+        publish(&mut table, OLD, name, Availability::Online).unwrap();
     }
-    board.settled(OLD).unwrap();
-    board.claim(2, 8, Leader::Node(2)).unwrap();
-    assert_eq!(post(&mut board, OLD, "jun", Availability::Offline), Err(NotTheHome));
-    assert_eq!(post(&mut board, NEW, "jun", Availability::Online), Ok(0), "that is known");
-    assert_eq!(board.online_users().count(), 2);
-    assert_eq!(board.settled(OLD), Err(NotTheHome));
-    assert_eq!(names(board.settled(NEW).unwrap()), ["minji"]);
-    assert_eq!(names(board.settled(NEW).unwrap()), Vec::<String>::new());
-    assert!(board.shown(&user("jun")).is_some());
+    table.settled(OLD).unwrap();
+    table.claim(2, 8, Leader::Node(2)).unwrap();
+    assert_eq!(publish(&mut table, OLD, "jun", Availability::Offline), Err(NotTheHome));
+    assert_eq!(publish(&mut table, NEW, "jun", Availability::Online), Ok(0), "that is known");
+    assert_eq!(table.online_users().count(), 2);
+    assert_eq!(table.settled(OLD), Err(NotTheHome));
+    assert_eq!(names(table.settled(NEW).unwrap()), ["minji"]);
+    assert_eq!(names(table.settled(NEW).unwrap()), Vec::<String>::new());
+    assert!(table.shown(&user("jun")).is_some());
 }
 
 #[test]
 fn one_that_was_cut_off_is_not_believed_beside_the_one_that_leads() {
-    let mut board = PresenceTable::default();
-    board.claim(1, 7, Leader::Unknown).unwrap();
-    board.claim(2, 8, Leader::Unknown).unwrap();
-    assert_eq!(board.claim(1, 7, Leader::Node(2)), Err(NotTheHome));
-    assert_eq!(board.home(), NEW);
-    assert_eq!(board.claim(1, 9, Leader::Here), Err(NotTheHome), "the home will be here");
+    let mut table = PresenceTable::default();
+    table.claim(1, 7, Leader::Unknown).unwrap();
+    table.claim(2, 8, Leader::Unknown).unwrap();
+    assert_eq!(table.claim(1, 7, Leader::Node(2)), Err(NotTheHome));
+    assert_eq!(table.home(), NEW);
+    assert_eq!(table.claim(1, 9, Leader::Here), Err(NotTheHome), "the home will be here");
     // This node does not know yet that the first one leads again, but the second cannot be reached.
-    board.linked(&[1].into());
-    assert_eq!(board.home(), AcceptedHome::Nowhere);
-    board.claim(1, 9, Leader::Node(2)).unwrap();
+    table.linked(&[1].into());
+    assert_eq!(table.home(), AcceptedHome::Nowhere);
+    table.claim(1, 9, Leader::Node(2)).unwrap();
 }
 
 #[test]
 fn what_was_said_stays_while_there_is_no_home_and_while_it_is_here() {
-    let mut board = PresenceTable::default();
-    board.claim(1, 7, Leader::Node(1)).unwrap();
-    assert!(!board.is_complete());
-    post(&mut board, OLD, "jun", Availability::Online).unwrap();
-    assert_eq!(board.known(NEW), Err(NotTheHome));
-    board.known(OLD).unwrap();
-    board.linked(&[].into());
-    assert!(board.is_complete() && board.shown(&user("jun")).is_some());
-    board.lead(9);
-    assert_eq!(names(board.settled(AcceptedHome::Here(9)).unwrap()), Vec::<String>::new());
-    assert!(board.shown(&user("jun")).is_some());
-    board.give_up();
-    assert_eq!(post(&mut board, AcceptedHome::Here(9), "jun", Availability::Offline), Err(NotTheHome));
+    let mut table = PresenceTable::default();
+    table.claim(1, 7, Leader::Node(1)).unwrap();
+    assert!(!table.is_complete());
+    publish(&mut table, OLD, "jun", Availability::Online).unwrap();
+    assert_eq!(table.known(NEW), Err(NotTheHome));
+    table.known(OLD).unwrap();
+    table.linked(&[].into());
+    assert!(table.is_complete() && table.shown(&user("jun")).is_some());
+    table.lead(9);
+    assert_eq!(names(table.settled(AcceptedHome::Here(9)).unwrap()), Vec::<String>::new());
+    assert!(table.shown(&user("jun")).is_some());
+    table.give_up();
+    assert_eq!(publish(&mut table, AcceptedHome::Here(9), "jun", Availability::Offline), Err(NotTheHome));
 }

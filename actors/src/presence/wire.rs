@@ -15,8 +15,8 @@ pub(super) enum PresenceUpdate {
     Home(ShardId, u64),
     /// From a home: the state of these users.
     #[serde(rename = "2")]
-    Posted(ShardId, u64, Vec<(UserId, VisiblePresence)>),
-    /// From a home: it is settled. Users whom it has not posted are offline.
+    Published(ShardId, u64, Vec<(UserId, VisiblePresence)>),
+    /// From a home: it is settled. Users whom it has not published are offline.
     #[serde(rename = "3")]
     Settled(ShardId, u64),
     /// From a home: all that it knows so far was sent.
@@ -44,16 +44,16 @@ pub(super) enum PresenceUpdate {
     /// From any node, first in each message once a shard has been split: there are at least so many shards.
     #[serde(rename = "11")]
     Shards(u16),
-    /// From any node: all shards of which it has no board. It may also have missed changes.
+    /// From any node: all shards of which it has no table. It may also have missed changes.
     #[serde(rename = "240")]
-    NoPosts(Vec<ShardId>),
+    MissingTables(Vec<ShardId>),
     /// From a home to a holder of the rooms and users in it, and from there to the nodes that pull their events.
     #[serde(rename = "241")]
     Observed(ObservedChange),
-    /// From a node without their board, last in its message: what do others see of these users?
+    /// From a node without their table, last in its message: what do others see of these users?
     #[serde(rename = "242")]
     Shown(Vec<UserId>),
-    /// Like `Posted`, for changes that the home announces itself.
+    /// Like `Published`, for changes that the home announces itself.
     #[serde(rename = "243")]
     Announced(ShardId, u64, Vec<(UserId, VisiblePresence)>),
     /// To the home, before the `Connected` by which these users turn idle or leave: when they were last active on the
@@ -92,12 +92,12 @@ pub(super) enum ListenerResponse {
     Unknown,
 }
 
-/// The answer to such a message.
+/// The response to such a message.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct PresenceReply {
     /// What was refused.
     pub(super) refused: Vec<Refused>,
-    /// The response to [`PresenceUpdate::Shown`], in its order; `None`: offline. Empty if this node lacks a board too.
+    /// The response to [`PresenceUpdate::Shown`], in its order; `None`: offline. Empty if this node lacks a table too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) shown: Vec<Option<VisiblePresence>>,
 }
@@ -134,7 +134,7 @@ mod tests {
         };
         check(&PresenceUpdate::Home(shard, 7), "81a131920307");
         check(
-            &PresenceUpdate::Posted(shard, 7, vec![(jun.clone(), shown)]),
+            &PresenceUpdate::Published(shard, 7, vec![(jun.clone(), shown)]),
             "81a1329303079192a36a756e93a13293a174a1650908",
         );
         check(&PresenceUpdate::Settled(shard, 7), "81a133920307");
@@ -142,8 +142,8 @@ mod tests {
         check(&PresenceUpdate::Begin(shard, 7), "81a134920307");
         let remembered = vec![(jun.clone(), Attention::Away)];
         check(&PresenceUpdate::Remembered(shard, 7, remembered), "81a231309303079192a36a756ea131");
-        let words = vec![(jun.clone(), Some(Attention::Active)), (jun.clone(), None)];
-        check(&PresenceUpdate::Connected(shard, 7, words), "81a1359303079292a36a756ea13292a36a756ec0");
+        let reports = vec![(jun.clone(), Some(Attention::Active)), (jun.clone(), None)];
+        check(&PresenceUpdate::Connected(shard, 7, reports), "81a1359303079292a36a756ea13292a36a756ec0");
         check(&PresenceUpdate::End(shard, 7), "81a136920307");
         let id = "01".repeat(16);
         check(
@@ -158,8 +158,8 @@ mod tests {
     }
 
     #[test]
-    fn messages_for_nodes_without_boards_never_change() {
-        check(&PresenceUpdate::NoPosts(vec![ShardId(3)]), "81a33234309103");
+    fn messages_for_nodes_without_tables_never_change() {
+        check(&PresenceUpdate::MissingTables(vec![ShardId(3)]), "81a33234309103");
         let change = ObservedChange {
             user: user("jun"),
             shown: VisiblePresence::default(),
@@ -167,7 +167,7 @@ mod tests {
             users: vec![user("ana")],
             except: vec![user("bob")],
             passed_on: true,
-            kind: ChangeKind::ForBoardless,
+            kind: ChangeKind::ForTableless,
         };
         let room = "01".repeat(16);
         check(
@@ -185,8 +185,8 @@ mod tests {
 
     #[test]
     fn announcements_never_change() {
-        let posts = vec![(user("jun"), VisiblePresence::default())];
-        check(&PresenceUpdate::Announced(ShardId(3), 7, posts), "81a33234339303079192a36a756e93a131c0c0");
+        let states = vec![(user("jun"), VisiblePresence::default())];
+        check(&PresenceUpdate::Announced(ShardId(3), 7, states), "81a33234339303079192a36a756e93a131c0c0");
         let queries = vec![
             ListenerQuery::Room(RoomId([1; 16]), 9),
             ListenerQuery::Contact(user("jun")),
