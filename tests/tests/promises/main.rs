@@ -42,6 +42,7 @@ mod resume;
 mod retention;
 mod ring;
 mod scale;
+mod session_costs;
 mod single_thread;
 mod spare;
 mod tls;
