@@ -876,8 +876,9 @@ macro_rules! for_each_operation {
                 /// Unblocks a user.
                 Unblock "unblock" [DELETE "/v1/me/blocks/{user}" 200] (OfUser => Empty)
                     Service::unblock { closed: Nothing, way_in: No };
-                /// Finds users by the beginning of their id or display name.
+                /// Finds users by the beginning of their id, or of a word of their display name.
                 ///
+                /// Case and accents do not count. In Korean, Chinese and Japanese any character may begin a word.
                 /// A user may be listed twice: once for the id and once for the name.
                 FindUsers "find_users" [GET "/v1/users" 200] (FindUsers => People)
                     Service::find_users { closed: May(FindPeople), way_in: No, bots: Read, pace: Searches, size: Pages(20) };

@@ -43,7 +43,12 @@ async fn store(data: &Path) {
     let state = StateStore::open(&data.join("state"), &StateOptions::default()).unwrap();
     let cluster = Cluster::start(ClusterOptions { shards: 4, ..ClusterOptions::default() }, log, state);
     let cluster = cluster.await.unwrap();
-    for (name, display_name, folded) in [("minji", "İrem", "i\u{307}rem"), ("jun", "\u{3164}", "\u{3164}")] {
+    for (name, display_name, folded) in [
+        ("minji", "İrem", "i\u{307}rem"),
+        ("jun", "\u{3164}", "\u{3164}"),
+        ("jn", "José", "josé"),
+        ("kms", "김민수", "김민수"),
+    ] {
         let names = vec![folded.to_owned()];
         let (display_name, password_hash) = (display_name.to_owned(), TYPED_HASH.to_owned());
         of_account(&cluster, name, AccountOp::SignUp { display_name, password_hash, names }).await;
@@ -97,11 +102,12 @@ async fn older_accounts_names_and_reactions_are_as_good_as_new_ones() {
         other.reply(id).await.get("error").is_none()
     })
     .await;
-    ask_until("the name is found as people type it", LIMIT, async || {
-        let found = jun.ask("find_users", json!({ "prefix": "irem" })).await;
-        found["users"][0]["user"] == "minji"
-    })
-    .await;
+    for (typed, user) in [("irem", "minji"), ("jose", "jn"), ("민수", "kms")] {
+        ask_until("the name is found as people type it", LIMIT, async || {
+            jun.ask("find_users", json!({ "prefix": typed })).await["users"][0]["user"] == user
+        })
+        .await;
+    }
     ask_until("the room is found in any case", LIMIT, async || {
         jun.ask("open_rooms", json!({ "search": "HAUPTSTRASSE" })).await["rooms"].as_array().unwrap().len()
             == 1

@@ -110,3 +110,21 @@ async fn an_emoji_that_looks_the_same_is_one_reaction_and_the_longest_is_one_too
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_search_by_name_finds_it_without_accents_and_by_a_korean_given_name() {
+    let node = TestNode::start_with(|config| config.safety.admins = vec!["root".to_owned()]).await;
+    let mut root = node.newcomer("root").await;
+    for (user, name, typed) in [("jn01", "José Núñez", "nunez"), ("kms01", "김민수", "민수")] {
+        let mut named = node.newcomer(user).await;
+        named.ask("set_profile", json!({ "display_name": name })).await;
+        let room = named.ask("create_room", json!({ "kind": "open", "title": name })).await["room"].take();
+        assert_eq!(root.ask("find_users", json!({ "prefix": typed })).await["users"][0]["user"], user);
+        assert_eq!(root.ask("accounts", json!({ "search": typed })).await["accounts"][0]["user"], user);
+        let members = named.ask("members", json!({ "room": room, "search": typed })).await;
+        assert_eq!(members["members"][0]["user"], user);
+        for list in ["open_rooms", "all_rooms"] {
+            assert_eq!(root.ask(list, json!({ "search": typed })).await["rooms"][0]["room"], room, "{list}");
+        }
+    }
+}

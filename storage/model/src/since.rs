@@ -71,6 +71,8 @@ features! {
         Transfers,
         /// A node reports to the home of presence when a user was last active.
         ReportedActivity,
+        /// Names are stored for search without accents, and also from inside a word.
+        PlainNames,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

@@ -10,6 +10,7 @@
 use std::ops::Range;
 
 use icu_properties::props::{BinaryProperty, DefaultIgnorableCodePoint, ExtendedPictographic};
+use madang_text::unicode::{is_decoration, is_unspaced};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
@@ -50,7 +51,7 @@ impl CharKind {
 
     fn of_other(c: char) -> Self {
         match c {
-            _ if is_part(c) => Self::Part,
+            _ if is_unspaced(c) => Self::Part,
             _ if c.is_alphanumeric() || is_combining_mark(c) => Self::Letter,
             _ => Self::Emoji,
         }
@@ -208,7 +209,7 @@ fn continues(first: char, before: char, c: char) -> bool {
         '\u{ac00}'..='\u{d7a3}' => false,
         '\u{200c}' | JOINER => true,
         // Vowels and finals of a Hangul syllable.
-        '\u{1160}'..='\u{11ff}' => is_part(before),
+        '\u{1160}'..='\u{11ff}' => is_unspaced(before),
         // Voice marks of half-width kana.
         '\u{ff9e}' | '\u{ff9f}' => matches!(before, '\u{ff66}'..='\u{ff9d}'),
         // Colours of skin, and the tags of regional flags.
@@ -254,7 +255,7 @@ fn fold_letter(cluster: &str, emit: &mut impl FnMut(char)) {
     let small: String = cluster.nfkc().flat_map(char::to_lowercase).collect();
     let mut base = None;
     let kept = small.nfd().filter(|c| match is_combining_mark(*c) {
-        true => base.is_some_and(|base| !is_decoration(base, *c)) || is_part(*c),
+        true => base.is_some_and(|base| !is_decoration(base, *c)) || is_unspaced(*c),
         false => {
             base = Some(*c);
             true
@@ -278,26 +279,9 @@ fn fold_letter(cluster: &str, emit: &mut impl FnMut(char)) {
             '\u{2010}'..='\u{2013}' | '\u{2212}' => emit('-'),
             '♯' => emit('#'),
             _ if DefaultIgnorableCodePoint::for_char(c) => {}
-            _ if c.is_ascii() || c.is_alphanumeric() || is_part(c) || is_combining_mark(c) => emit(c),
+            _ if c.is_ascii() || c.is_alphanumeric() || is_unspaced(c) || is_combining_mark(c) => emit(c),
             _ => emit(' '),
         }
-    }
-}
-
-/// Whether a mark only decorates its letter: people leave it out when they search. `й`, `が` and the vowels of
-/// Indian scripts are letters of their own.
-fn is_decoration(base: char, mark: char) -> bool {
-    match base {
-        // Latin, Greek, digits.
-        '\0'..='\u{3ff}' | '\u{1e00}'..='\u{1fff}' | '\u{2c60}'..='\u{2c7f}' | '\u{a720}'..='\u{a7ff}' => {
-            true
-        }
-        'е' => matches!(mark, '\u{300}' | '\u{301}' | '\u{308}'),
-        '\u{400}'..='\u{52f}' => matches!(mark, '\u{300}' | '\u{301}'),
-        // The points of Hebrew and Arabic.
-        '\u{590}'..='\u{5ff}' => true,
-        '\u{600}'..='\u{6ff}' => matches!(mark, '\u{64b}'..='\u{652}' | '\u{670}'),
-        _ => false,
     }
 }
 
@@ -307,16 +291,6 @@ fn is_emoji(c: char) -> bool {
 
 fn is_flag_letter(c: char) -> bool {
     matches!(c, '\u{1f1e6}'..='\u{1f1ff}')
-}
-
-/// Hangul, kana, Han, Thai, Lao, Burmese, Khmer.
-fn is_part(c: char) -> bool {
-    matches!(c,
-        '\u{e01}'..='\u{e4e}' | '\u{e81}'..='\u{ecf}' | '\u{1000}'..='\u{103f}' | '\u{1780}'..='\u{17d3}'
-        | '\u{1100}'..='\u{11ff}' | '\u{a960}'..='\u{a97f}' | '\u{ac00}'..='\u{d7ff}'
-        | '\u{3005}'..='\u{3007}' | '\u{3031}'..='\u{3035}' | '\u{3041}'..='\u{3096}' | '\u{3099}'..='\u{309f}'
-        | '\u{30a1}'..='\u{30fa}' | '\u{30fc}'..='\u{318f}' | '\u{31a0}'..='\u{31bf}' | '\u{31f0}'..='\u{31ff}'
-        | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{3ffff}')
 }
 
 #[cfg(test)]

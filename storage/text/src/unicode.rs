@@ -46,6 +46,32 @@ pub fn plain(text: &str) -> String {
     without_dot(&UniCase::unicode(visible(text).nfkc().collect::<String>()).to_folded_case()).nfkc().collect()
 }
 
+/// A [`caseless`] text as people type it whose keyboard lacks its accents: `josé` as `jose`, and `søren` as `soren`.
+pub fn without_accents(folded: &str) -> String {
+    if folded.is_ascii() {
+        return folded.to_owned();
+    }
+    let mut kept = String::with_capacity(folded.len());
+    let mut base = None;
+    for c in folded.nfd() {
+        if !is_mark(c) {
+            base = Some(c);
+        } else if base.is_some_and(|base| is_decoration(base, c)) {
+            continue;
+        }
+        match c {
+            'æ' => kept.push_str("ae"),
+            'œ' => kept.push_str("oe"),
+            'ł' => kept.push('l'),
+            'đ' => kept.push('d'),
+            'ø' => kept.push('o'),
+            'ħ' => kept.push('h'),
+            _ => kept.push(c),
+        }
+    }
+    kept.nfc().collect()
+}
+
 /// A password in the form in which it is hashed: composed, and with every kind of space as the usual one,
 /// because keyboards differ in both. Source: RFC 8265, 4.2 (OpaqueString).
 pub fn opaque(password: &str) -> String {
@@ -93,6 +119,35 @@ pub fn is_latin(c: char) -> bool {
 /// Whether a character is a combining mark, which belongs to the letter before it.
 pub fn is_mark(c: char) -> bool {
     !c.is_ascii() && GeneralCategoryGroup::Mark.contains(GeneralCategory::for_char(c))
+}
+
+/// Whether a mark only decorates its letter: people leave it out when they search. `й`, `が` and the vowels of
+/// Indian scripts are letters of their own.
+#[inline]
+pub fn is_decoration(base: char, mark: char) -> bool {
+    match base {
+        // Latin, Greek, digits.
+        '\0'..='\u{3ff}' | '\u{1e00}'..='\u{1fff}' | '\u{2c60}'..='\u{2c7f}' | '\u{a720}'..='\u{a7ff}' => {
+            true
+        }
+        'е' => matches!(mark, '\u{300}' | '\u{301}' | '\u{308}'),
+        '\u{400}'..='\u{52f}' => matches!(mark, '\u{300}' | '\u{301}'),
+        // The points of Hebrew and Arabic.
+        '\u{590}'..='\u{5ff}' => true,
+        '\u{600}'..='\u{6ff}' => matches!(mark, '\u{64b}'..='\u{652}' | '\u{670}'),
+        _ => false,
+    }
+}
+
+/// Whether a word may begin at this character without a space before it: Hangul, kana, Han, Thai, Lao, Burmese, Khmer.
+#[inline]
+pub fn is_unspaced(c: char) -> bool {
+    matches!(c,
+        '\u{e01}'..='\u{e4e}' | '\u{e81}'..='\u{ecf}' | '\u{1000}'..='\u{103f}' | '\u{1780}'..='\u{17d3}'
+        | '\u{1100}'..='\u{11ff}' | '\u{a960}'..='\u{a97f}' | '\u{ac00}'..='\u{d7ff}'
+        | '\u{3005}'..='\u{3007}' | '\u{3031}'..='\u{3035}' | '\u{3041}'..='\u{3096}' | '\u{3099}'..='\u{309f}'
+        | '\u{30a1}'..='\u{30fa}' | '\u{30fc}'..='\u{318f}' | '\u{31a0}'..='\u{31bf}' | '\u{31f0}'..='\u{31ff}'
+        | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{3ffff}')
 }
 
 /// The visible characters of a text, and its spaces.

@@ -1,6 +1,6 @@
 //! Updates the search index for users and open rooms that were stored by a build with other normalization
-//! rules: an older release, or one with older Unicode tables. The leader of each shard scans it once, slowly,
-//! and writes only what has changed. In the same way it lists the rooms that server keys have made before format 12.
+//! rules: an older release, or one with older Unicode tables. The leader of each shard scans it slowly, once for each
+//! [`NameForm`], and writes only what has changed. In the same way it lists the rooms that server keys have made before format 12.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,6 +13,7 @@ use madang_system::WorkClass;
 use tokio::time::sleep;
 
 use super::products::room_terms::terms_of;
+use super::search_names::NameForm;
 use super::{ServiceError, search_names};
 
 /// How often the task checks whether there is a shard to scan.
@@ -41,11 +42,12 @@ async fn run(cluster: Cluster) {
     loop {
         sleep(TURN).await;
         for shard in cluster.slots().all() {
-            if done.contains(&shard) || !cluster.leads(shard) {
+            let form = NameForm::of(&cluster);
+            if done.contains(&(shard, form)) || !cluster.leads(shard) {
                 continue;
             }
-            match (ShardScan { cluster: &cluster, shard }).whole().await {
-                Ok(()) => drop(done.insert(shard)),
+            match (ShardScan { cluster: &cluster, shard, form }).whole().await {
+                Ok(()) => drop(done.insert((shard, form))),
                 Err(error) => tracing::debug!(%error, %shard, "names are looked through again later"),
             }
         }
@@ -55,6 +57,7 @@ async fn run(cluster: Cluster) {
 struct ShardScan<'a> {
     cluster: &'a Cluster,
     shard: ShardId,
+    form: NameForm,
 }
 
 impl ShardScan<'_> {
@@ -64,8 +67,8 @@ impl ShardScan<'_> {
         loop {
             let names = self.reader().await?.all_names("", last.as_ref(), NAMES_AT_ONCE).await?;
             for (name, user) in &names {
-                if search_names::fold(name) != *name {
-                    self.user(user, name).await?;
+                if self.form.may_be_outdated(name) {
+                    self.user(user).await?;
                 }
             }
             let Some(end) = names.into_iter().nth(NAMES_AT_ONCE - 1) else { break };
@@ -107,12 +110,13 @@ impl ShardScan<'_> {
         }
     }
 
-    /// Updates the index for a user who was found under `name`.
-    async fn user(&self, user: &UserId, name: &String) -> Result<(), ServiceError> {
-        let row = self.reader().await?.user(user).await?;
+    /// Updates the index for a user, if it has other names than it should.
+    async fn user(&self, user: &UserId) -> Result<(), ServiceError> {
+        let reader = self.reader().await?;
+        let row = reader.user(user).await?.filter(|row| !row.is_deleted());
         let Some(display_name) = row.map(|row| row.display_name) else { return Ok(()) };
-        let names = search_names::names(&display_name);
-        if names.contains(name) {
+        let names = self.form.names(&display_name);
+        if reader.people(user).await?.unwrap_or_default().names == names {
             return Ok(());
         }
         self.file(ReindexOp::User { user: user.clone(), display_name, names }).await

@@ -16,7 +16,7 @@ use sha2::{Digest, Sha256};
 use super::sessions::WRONG_TOKEN;
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, fresh_id, responses, search_names};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 use crate::validity;
 
 /// Bots of the product at most.
@@ -43,7 +43,7 @@ impl Service {
             listed => listed?,
         }
         let display_name = display_name.map_or_else(|| bot.as_str().to_owned(), DisplayName::into_string);
-        let names = search_names::names(&display_name);
+        let names = self.search_names(&display_name);
         let create = BotOp::Create { owner: caller.user.clone(), display_name, names };
         let created = self.change_user(&bot, AccountOp::Bot(create)).await;
         if let Err(ServiceError::Refused(_)) = created {

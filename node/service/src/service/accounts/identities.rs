@@ -20,7 +20,7 @@ use super::readmission::{TOKEN_OF_DELETED, deleted_ms};
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{Service, ServiceError, fresh_id, search_names};
+use crate::service::{Service, ServiceError, fresh_id};
 
 /// Identities whose user name is kept in memory.
 const KNOWN_MAX: u64 = 100_000;
@@ -374,7 +374,7 @@ impl Service {
 
     async fn sign_up_identity(&self, identity: &VouchedIdentity, user: &UserId) -> Result<(), ServiceError> {
         let display_name = identity.display_name.clone().unwrap_or_else(|| user.as_str().to_owned());
-        let names = search_names::names(&display_name);
+        let names = self.search_names(&display_name);
         self.change_user(user, AccountOp::SignUpIdentity { display_name, names, identity: identity.id }).await
     }
 }

@@ -18,7 +18,7 @@ use super::passwords;
 use crate::auth::{Checked, SessionToken};
 use crate::service::caller::Caller;
 use crate::service::views::{bare_profile, profile_of_webhooks};
-use crate::service::{Service, ServiceError, fresh_id, responses, search_names};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The error for a wrong user name or password. It never says which of the two is wrong.
 const WRONG_LOGIN: &str = "the user name or the password is wrong; after 10 wrong passwords, a new device must wait up to 15 minutes";
@@ -88,7 +88,7 @@ impl Service {
         state: AccountState,
     ) -> Result<(), ServiceError> {
         let display_name = display_name.unwrap_or_else(|| user.as_str().to_owned());
-        let names = search_names::names(&display_name);
+        let names = self.search_names(&display_name);
         let op = match state {
             AccountState::Invited(invitation) => {
                 AccountOp::SignUpInvited { display_name, password_hash, names, invitation }
@@ -229,7 +229,7 @@ impl Service {
     /// Changes the caller's display name.
     pub async fn set_profile(&self, caller: &Caller, request: SetProfile) -> Result<Profile, ServiceError> {
         let display_name = request.display_name.into_string();
-        let names = search_names::names(&display_name);
+        let names = self.search_names(&display_name);
         self.change_profile(&caller.user, AccountOp::SetProfile { display_name, names }).await?;
         self.me(caller, Empty {}).await
     }

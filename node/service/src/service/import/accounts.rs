@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 use super::operator;
 use super::wire::{AccountForecast, ImportAnswer, ImportedPerson, PEOPLE_AT_ONCE_MAX, TakenNames};
 use crate::service::accounts::identity_names;
-use crate::service::{Expiry, Service, ServiceError, VouchedIdentity, search_names};
+use crate::service::{Expiry, Service, ServiceError, VouchedIdentity};
 
 /// Accounts that are created at the same time.
 pub(super) const ACCOUNTS_AT_ONCE: usize = 25;
@@ -199,7 +199,7 @@ impl Service {
         if is_by_import && person.suspended_for.is_none() {
             self.change_staff_as((by, Authority::Named), StaffOp::Restore(user.clone())).await?;
         }
-        let (display_name, names) = (person.display_name.clone(), search_names::names(&person.display_name));
+        let (display_name, names) = (person.display_name.clone(), self.search_names(&person.display_name));
         self.change_user(user, AccountOp::SetProfile { display_name, names }).await
     }
 

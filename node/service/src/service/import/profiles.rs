@@ -11,7 +11,7 @@ use super::accounts::{ACCOUNTS_AT_ONCE, derived};
 use super::operator;
 use super::wire::{AccountGrant, ImportAnswer, ImportedPerson};
 use crate::service::command_line::refusal;
-use crate::service::{Service, ServiceError, VouchedIdentity, search_names};
+use crate::service::{Service, ServiceError, VouchedIdentity};
 
 /// An account as it is elsewhere. It is a part of `wire`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,7 +125,7 @@ impl Service {
         details: &DescribedAccount,
     ) -> Result<(), ServiceError> {
         if let Some(display_name) = details.display_name.clone().filter(|name| *name != row.display_name) {
-            let names = search_names::names(&display_name);
+            let names = self.search_names(&display_name);
             self.change_profile(user, AccountOp::SetProfile { display_name, names }).await?;
         }
         let link = self.readers().of_user(user).await?.account_identity(user).await?;

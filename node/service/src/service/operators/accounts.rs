@@ -20,7 +20,7 @@ use crate::auth::random_password;
 use crate::lookups::lookup;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
-use crate::service::{Completeness, Expiry, Service, ServiceError, page_cursor, search_names};
+use crate::service::{Completeness, Expiry, Service, ServiceError, page_cursor};
 
 /// Accounts on a page at most.
 const PAGE_MAX: usize = 200;
@@ -49,7 +49,7 @@ impl Service {
         next: Option<&str>,
     ) -> Result<(AccountPage, Completeness), ServiceError> {
         let limit = limit.clamp(1, PAGE_MAX);
-        let (search, after) = (search_names::fold(search), page_cursor::parse::<Name>(next)?);
+        let (search, after) = (self.search_text(search), page_cursor::parse::<Name>(next)?);
         let read = || async {
             let readers = self.readers();
             found(&readers, &search, after.clone(), limit).await.map(|found| (found, readers))

@@ -15,7 +15,7 @@ use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::views::PROFILES;
-use crate::service::{Service, ServiceError, page_cursor, search_names};
+use crate::service::{Service, ServiceError, page_cursor};
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -96,10 +96,8 @@ impl Service {
     /// whose id and name both match may appear again on another page.
     pub async fn find_users(&self, _: &Caller, request: FindUsers) -> Result<People, ServiceError> {
         let limit = Operation::FindUsers.page_items(request.limit);
-        let (prefix, after) = (
-            search_names::fold(request.prefix.as_str()),
-            page_cursor::parse::<Name>(request.next.as_deref())?,
-        );
+        let (prefix, after) =
+            (self.search_text(request.prefix.as_str()), page_cursor::parse::<Name>(request.next.as_deref())?);
         if prefix.is_empty() {
             let what = "field `prefix`: there is nothing to look for".to_owned();
             return Err(ServiceError::BadRequest { what });

@@ -10,7 +10,7 @@ use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 use crate::service::accounts::identities::TRIES;
 use crate::service::accounts::readmission::deleted_ms;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, VouchedIdentity, responses, search_names};
+use crate::service::{Service, ServiceError, VouchedIdentity, responses};
 
 impl Service {
     /// Creates the account of an identity, or changes its name, data and permissions. What is `None` stays as it is.
@@ -40,7 +40,7 @@ impl Service {
                 self.change_user(&user, AccountOp::Server(set)).await?;
             }
             let name = identity.display_name.clone().map(|name| {
-                let names = search_names::names(&name);
+                let names = self.search_names(&name);
                 (name, names)
             });
             if name.is_some() || custom.is_some() {
@@ -143,7 +143,7 @@ impl Service {
                 return Ok((user, false));
             }
             let display_name = identity.display_name.clone().unwrap_or_else(|| user.as_str().to_owned());
-            let (key, names) = (key.to_owned(), search_names::names(&display_name));
+            let (key, names) = (key.to_owned(), self.search_names(&display_name));
             let create = ServerAccountOp::CreateUser { key, display_name, names, identity: identity.id };
             match self.change_user(&user, AccountOp::Server(create)).await {
                 Err(ServiceError::Refused(Refusal::UserExists)) => {

@@ -6,6 +6,7 @@ use madang_protocol::Operation;
 use madang_protocol::rooms::Rooms;
 use madang_protocol::rooms::moderation::OpenRoomsPage;
 use madang_protocol::watching::DirectoryOrder;
+use madang_text::unicode;
 use serde::{Deserialize, Serialize};
 
 use crate::lookups::lookup;
@@ -93,11 +94,17 @@ async fn first_entries(
     Ok((found, Completeness::Partial))
 }
 
-/// Whether each word of a search begins a word of a title. Both are normalized.
+/// Whether each word of a search begins a word of a title, with or without accents. Both are folded.
 fn is_match(title: &str, search: &str) -> bool {
-    let begins_word =
+    if search.is_empty() {
+        return true;
+    }
+    let title = search_names::plain(title);
+    let follows_gap =
         |at: usize| title.get(..at).is_some_and(|before| !before.ends_with(char::is_alphanumeric));
-    search.split_whitespace().all(|word| title.match_indices(word).any(|(at, _)| begins_word(at)))
+    search_names::plain(search).split_whitespace().all(|word| {
+        title.match_indices(word).any(|(at, _)| follows_gap(at) || word.starts_with(unicode::is_unspaced))
+    })
 }
 
 /// A text that is smaller for a room that comes earlier.
@@ -127,11 +134,11 @@ mod tests {
 
     #[test]
     fn each_word_of_a_search_begins_a_word_of_the_title() {
-        let title = "[live] friday night 게임 방송";
-        for search in ["", "live", "[live", "nig fri", "방", "[live] friday n"] {
+        let title = "[live] friday night café 게임방송";
+        for search in ["", "live", "[live", "nig fri", "방", "[live] friday n", "cafe", "café", "frí"] {
             assert!(is_match(title, search), "{search}");
         }
-        for search in ["day", "friday morning", "송"] {
+        for search in ["day", "friday morning", "송방"] {
             assert!(!is_match(title, search), "{search}");
         }
     }

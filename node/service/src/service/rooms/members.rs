@@ -23,7 +23,7 @@ use crate::lookups::lookup;
 use crate::service::caller::Caller;
 use crate::service::people::search::{FIRST_NAMES, NameIndex};
 use crate::service::readers::ShardReaders;
-use crate::service::{Service, ServiceError, page_cursor, responses, search_names};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 use search::{MatchPage, Portion, Walk, WalkBounds, WalkRequest};
 
 pub(in crate::service) use search::FoundBy;
@@ -46,7 +46,7 @@ impl Service {
         member_row.ok_or(Refusal::NotMember)?;
         // Sharing an open room shows no profile to somebody who may not find people.
         let hides_profiles = room_row.kind == RoomKind::Open && self.is_confined(caller).await?;
-        let (rows, next) = match request.search.map(|search| search_names::fold(search.as_str())) {
+        let (rows, next) = match request.search.map(|search| self.search_text(search.as_str())) {
             None => readers.roll(&room, limit, next).await?,
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),

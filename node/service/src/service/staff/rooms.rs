@@ -19,7 +19,8 @@ use crate::service::caller::Caller;
 use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
-use crate::service::{Service, ServiceError, page_cursor, search_names};
+use crate::service::search_names::NameForm;
+use crate::service::{Service, ServiceError, page_cursor};
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
 const OF_EACH_MIN: usize = 50;
@@ -39,8 +40,8 @@ impl Service {
             self.check_staff(caller).await?;
         }
         let readers = self.readers();
-        let search = search_names::fold(request.search.as_ref().map_or("", |search| search.as_str()));
-        let fits = |row: &RoomRow| search.is_empty() || search_names::fold(&row.title).contains(&search);
+        let search = NameForm::Plain.text(request.search.as_ref().map_or("", |search| search.as_str()));
+        let fits = |row: &RoomRow| search.is_empty() || NameForm::Plain.text(&row.title).contains(&search);
         let mut walk = RoomWalk::new(place.unwrap_or_else(|| first(now_ms)));
         let mut found = Vec::new();
         for _ in 0..STEPS_MAX {

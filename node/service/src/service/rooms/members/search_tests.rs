@@ -9,7 +9,7 @@ use madang_model::row::{MemberRow, MemberState, Role};
 use proptest::prelude::*;
 
 use super::search::{FoundBy, Walk, WalkBounds, WalkRequest, page_of};
-use crate::service::search_names;
+use crate::service::search_names::NameForm;
 
 const BOUNDS: WalkBounds = WalkBounds { at_once: 8, of_each_min: 2, enough: 16 };
 
@@ -46,7 +46,7 @@ struct Read {
 impl World {
     fn new(shards: usize, people: impl IntoIterator<Item = (String, String, Is)>) -> Self {
         let people = people.into_iter().enumerate().map(|(number, (id, display_name, is))| {
-            (user(&id), (number % shards, search_names::names(&display_name), is))
+            (user(&id), (number % shards, NameForm::Plain.names(&display_name), is))
         });
         Self { shards, people: people.collect() }
     }
