@@ -181,8 +181,10 @@ fn change(
         AccountOp::Notification(op) => return notifications::decide(scope, (user, &row), op),
         AccountOp::Bot(op) => return bots::decide(scope, (user, row), op).map(|()| None),
         AccountOp::Presence(op) => return presence::decide(scope, user, op).map(|()| None),
-        AccountOp::Delete { checked, by } => {
-            return deletion::delete(scope, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
+        AccountOp::Delete { checked, by } | AccountOp::Erase { checked, by } => {
+            let delete =
+                if matches!(op, AccountOp::Erase { .. }) { deletion::erase } else { deletion::delete };
+            return delete(scope, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
         }
     }
     save(scope, user, &row)?;
@@ -212,6 +214,7 @@ fn after_deletion(
 ) -> Result<(), CommandStop> {
     match op {
         AccountOp::Delete { .. } => Ok(()),
+        AccountOp::Erase { .. } if deletion::is_erased(scope, user)? => Ok(()),
         AccountOp::Readmit { by } => identity::readmit(scope, user, by),
         AccountOp::Link(AccountLinkOp::SetIdentity { identity, subject: None, by }) => {
             if identity::relink(scope, user, identity)? {

@@ -39,6 +39,14 @@ pub(super) fn decide(
             admin(scope, by, authority)?;
             Ok(appoint(scope, by, user, *role)?)
         }
+        StaffOp::StepDown { role, remaining } => {
+            admin(scope, by, authority)?;
+            let row = scope.rows.load(table::STAFF, remaining)?;
+            if remaining == by || row.is_none_or(|row| row.role != StaffRole::Admin) {
+                return Err(Refusal::OfStaff.into());
+            }
+            Ok(appoint(scope, by, by, *role)?)
+        }
         StaffOp::Suspend { user, until, reason, for_ms } => {
             rank(scope, by, authority)?;
             suspension::suspend(scope, by, user, (*until, *for_ms, reason))

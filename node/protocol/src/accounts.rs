@@ -242,6 +242,8 @@ pub struct DeleteAccount {
     /// The caller's password, as confirmation. Not needed if the account has no password.
     #[schema(value_type = Option<String>, format = Password)]
     pub password: Option<Secret>,
+    /// If true, the caller's messages, files and reactions are erased too. `may_erase` in `me` says whether that is possible.
+    pub messages: Option<bool>,
 }
 
 /// A user's sessions.
@@ -326,7 +328,7 @@ pub struct Profile {
     pub display_name: String,
     /// When the account was created.
     pub created_ms: u64,
-    /// Present and true if the account was deleted. The display name is then "Deleted user".
+    /// Present and true if the account was deleted. The display name is then "Deleted user", which a living user may have too.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub deleted: bool,
@@ -351,6 +353,10 @@ pub struct Profile {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub must_change_password: bool,
+    /// Only in the response to `me`: present and true if `delete_account` takes `messages`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub may_erase: bool,
     /// Custom data about the user, set with a server key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,

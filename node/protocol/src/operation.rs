@@ -210,11 +210,12 @@ macro_rules! for_each_operation {
                 /// becomes the owner only if the room has no other person. In a direct room, the other user can still
                 /// read but not write.
                 ///
-                /// Messages, reactions and files stay in their rooms until they are deleted there. They keep the user
+                /// Without `messages`, messages, reactions and files stay in their rooms. They keep the user
                 /// name in `user`. The profile of that user has `deleted: true` and the display name "Deleted user".
                 ///
-                /// Errors: `unauthenticated` if the password is wrong; `conflict` if the password was changed at the same
-                /// time; `rate_limited` after too many wrong passwords.
+                /// Errors: `unauthenticated` if the password is wrong; `conflict` if the caller is the only admin, or the
+                /// password was changed at the same time; `feature_off` if the server keeps the messages; `rate_limited`
+                /// after too many wrong passwords.
                 DeleteAccount "delete_account" [POST "/v1/me/delete" 200] (DeleteAccount => Empty)
                     Service::delete_account { closed: May(DeleteAccount), way_in: Fresh, pace: Passwords };
                 /// Lists the caller's sessions, one for each login.
@@ -982,7 +983,8 @@ macro_rules! for_each_operation {
                 /// Gives a user a staff role. The role `none` dismisses the user from the staff.
                 ///
                 /// Who: Staff admins.
-                /// Errors: `forbidden`; `not_found`; `bad_request` if the user is a bot.
+                /// Errors: `forbidden`; `not_found`; `bad_request` if the user is a bot; `conflict` if the only admin
+                /// would give the role up.
                 Appoint "appoint" [POST "/v1/staff/{user}" 200] (Appoint => Empty)
                     Service::appoint { closed: Staff, way_in: Fresh };
                 /// Suspends a user from the whole cluster.

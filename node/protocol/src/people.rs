@@ -55,6 +55,10 @@ pub struct Contact {
     pub user: UserId,
     /// The name shown to other users.
     pub display_name: String,
+    /// Present and true if the account was deleted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub deleted: bool,
     /// The path of the user's picture, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,

@@ -182,6 +182,10 @@ pub struct Member {
     pub user: UserId,
     /// The name shown to other users.
     pub display_name: String,
+    /// Present and true if the account was deleted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub deleted: bool,
     /// The member's nickname in an open room, if there is one. Show it in place of `display_name`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nickname: Option<String>,

@@ -161,6 +161,8 @@ pub struct ServiceOptions {
     pub newcomers: NewcomerRules,
     /// Whether users get the list of all people.
     pub people_list: bool,
+    /// Whether users and the operator can delete an account with its messages.
+    pub erase_messages: bool,
     /// Whether secret rooms can be created and written in.
     pub secret_rooms: bool,
     /// What all users may do, if the server is closed for a product.

@@ -120,7 +120,7 @@ fn of_two_values_of_any_rule_the_stricter_holds_on_all_machines_unless_a_gateway
         "safety.links": ["listed", "refuse"], "safety.hook_down": ["open", "closed"], "safety.hook_url": ["", "h"],
         "auth.strong_passwords auth.quiet_default_rooms product.closed product.protect_sent": [false, true],
         "safety.people_list safety.secret_rooms safety.web_previews openid.admit_everybody": [true, false],
-        "files.file_bytes_max limits.bots_per_user_max": [5, 0],
+        "safety.erase_messages": [true, false], "files.file_bytes_max limits.bots_per_user_max": [5, 0],
         "auth.reauthenticate_after_ms limits.text_bytes_max limits.rooms_per_user_max": [5, 4],
         "limits.invitations_per_user_max limits.room_places_max limits.tokens_per_bot_max": [5, 4],
         "auth.session_idle_ms auth.session_age_ms auth.staff_session_idle_ms auth.staff_session_age_ms": [0, 5],

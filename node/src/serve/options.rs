@@ -351,13 +351,13 @@ fn newcomers(config: &Config) -> NewcomerRules {
 }
 
 pub(super) fn service(settings: &SettingsInForce) -> ServiceOptions {
-    let config = &settings.config;
-    let limits = &config.limits;
+    let (config, limits) = (&settings.config, &settings.config.limits);
     ServiceOptions {
         text_bytes_max: limits.text_bytes_max,
         history_page_max: usize::try_from(limits.history_page_max).unwrap_or(usize::MAX),
         history_bytes_max: HISTORY_BYTES_MAX,
         people_list: config.safety.people_list,
+        erase_messages: config.safety.erase_messages,
         secret_rooms: config.safety.secret_rooms,
         closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),

@@ -28,7 +28,10 @@ async fn a_profile_can_be_changed_and_seen() {
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
     let profile = minji.ask("set_profile", json!({ "display_name": "민지" })).await;
     assert_eq!(profile["display_name"], "민지");
-    assert_eq!(jun.ask("profile", json!({ "user": "minji" })).await, profile);
+    let mut seen = jun.ask("profile", json!({ "user": "minji" })).await;
+    assert!(seen["may_erase"].is_null(), "that is only in the own profile");
+    seen["may_erase"] = json!(true);
+    assert_eq!(seen, profile);
     assert_eq!(minji.ask("me", json!({})).await, profile);
     assert_eq!(jun.refused("profile", json!({ "user": "nobody" })).await, "not_found");
 }

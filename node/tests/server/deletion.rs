@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
+use crate::retention::operate;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_deleted_account_leaves_its_rooms_and_contacts_and_its_messages_stay() {
@@ -51,4 +52,70 @@ async fn a_deleted_account_leaves_its_rooms_and_contacts_and_its_messages_stay()
     let answer = json!({ "room": direct, "cid": "two", "text": "are you there?" });
     assert_eq!(jun.refused("send", answer).await, "forbidden", "nobody reads it");
     assert_eq!(jun.refused("invite", json!({ "room": group, "user": "minji" })).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_user_and_the_operator_delete_an_account_with_its_messages() {
+    let node = TestNode::start().await;
+    let mut jun = node.newcomer("jun").await;
+    let room = jun.create_room("open", &[]).await;
+    let (mut minji, mut hana) = (node.newcomer("minji").await, node.newcomer("hana").await);
+    for writer in [&mut minji, &mut hana] {
+        writer.ask("join", json!({ "room": room })).await;
+        writer.send(&room, "one", "my address").await;
+    }
+    jun.send(&room, "one", "noted").await;
+    jun.ask("ban", json!({ "room": room, "user": "hana" })).await;
+
+    assert_eq!(minji.ask("me", json!({})).await["may_erase"], true);
+    minji.ask("delete_account", json!({ "password": PASSWORD, "messages": true })).await;
+    assert_eq!(minji.closed().await, 3502);
+    operate(&node, &["user", "delete", "hana", "--messages", "--yes"]);
+    ask_until("only the words of the others are left", LIMIT, async || {
+        let history = jun.ask("history", json!({ "room": room })).await.to_string();
+        history.contains("noted") && !history.contains("my address")
+    })
+    .await;
+    assert_eq!(jun.ask("bans", json!({ "room": room })).await["bans"][0]["deleted"], true);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_server_that_keeps_messages_says_so_and_deletes_nothing() {
+    for (erase_messages, protect_sent) in [(false, false), (true, true)] {
+        let node = TestNode::start_with(|config| {
+            config.safety.erase_messages = erase_messages;
+            config.product.protect_sent = protect_sent;
+        })
+        .await;
+        let mut minji = node.newcomer("minji").await;
+        let with_messages = json!({ "password": PASSWORD, "messages": true });
+        assert_eq!(minji.refused("delete_account", with_messages).await, "feature_off");
+        assert!(minji.ask("me", json!({})).await["may_erase"].is_null());
+        minji.ask("delete_account", json!({ "password": PASSWORD })).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_only_admin_appoints_somebody_before_leaving_and_the_operator_need_not() {
+    let node = TestNode::start_with(|config| config.safety.admins = vec!["root".to_owned()]).await;
+    let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    let mut jun = node.newcomer("jun").await;
+    let (confirmed, role) =
+        (json!({ "password": PASSWORD }), |user: &str, role: &str| json!({ "user": user, "role": role }));
+    root.ask("appoint", role("minji", "moderator")).await;
+    assert_eq!(root.refused("delete_account", confirmed.clone()).await, "conflict");
+    root.ask("appoint", role("minji", "admin")).await;
+    root.ask("delete_account", confirmed.clone()).await;
+
+    // The settings still name root, who is deleted.
+    assert_eq!(minji.refused("delete_account", confirmed.clone()).await, "conflict");
+    for lower in ["moderator", "none"] {
+        assert_eq!(minji.refused("appoint", role("minji", lower)).await, "conflict");
+    }
+    minji.ask("appoint", role("jun", "admin")).await;
+    minji.ask("appoint", role("minji", "none")).await;
+    assert_eq!(minji.refused("staff", json!({})).await, "forbidden");
+    assert_eq!(jun.refused("delete_account", confirmed.clone()).await, "conflict");
+    operate(&node, &["user", "admin", "jun", "none"]);
+    jun.ask("delete_account", confirmed).await;
 }

@@ -73,6 +73,10 @@ features! {
         ReportedActivity,
         /// Names are stored for search without accents, and also from inside a word.
         PlainNames,
+        /// A user and the operator delete an account with its messages.
+        OwnErasures,
+        /// An admin gives the role up only while another one has it.
+        SteppingDown,
         /// Every link between nodes is TLS.
         EncryptedLinks;
 }

@@ -333,6 +333,6 @@ async function secretRooms({ call, show }) {
 }
 
 async function endings({ show, minji, jun }) {
-  await show(jun, 'delete_account', { password: PASSWORD });
+  await show(jun, 'delete_account', { password: PASSWORD, messages: true });
   await show(minji, 'logout');
 }

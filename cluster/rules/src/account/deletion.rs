@@ -65,6 +65,17 @@ pub(super) fn delete(
     Ok(resume(scope, user)?)
 }
 
+/// Deletes the account with all that its user has written.
+pub(super) fn erase(
+    scope: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, UserRow),
+    checked: Option<&str>,
+    by: Option<&UserId>,
+) -> Result<(), CommandStop> {
+    delete(scope, (user, row), checked, by)?;
+    Ok(scope.rows.save(table::ERASED_ACCOUNT, user, &SweepRow { since_ms: scope.at_ms })?)
+}
+
 /// Whether the account was deleted.
 pub(super) fn is_deleted(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<bool, StorageError> {
     let row = scope.rows.load(table::USER, user)?;

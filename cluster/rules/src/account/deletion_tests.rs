@@ -118,3 +118,19 @@ fn a_room_that_learns_of_the_deletion_late_is_left_too() {
     shard.room(None, 4);
     assert!(!shard.has(table::USER_ROOM, key));
 }
+
+#[test]
+fn an_account_is_erased_only_with_its_password_and_only_with_its_deletion() {
+    let mut shard = two_users();
+    let erase = |checked: &str| AccountOp::Erase { checked: Some(checked.to_owned()), by: None };
+    assert_eq!(shard.tell("minji", erase("another hash")), Err(Refusal::PasswordChanged));
+    assert!(!shard.has(table::ERASED_ACCOUNT, &user("minji")));
+    for _ in 0..2 {
+        shard.tell("minji", erase("hash")).unwrap();
+    }
+    assert!(shard.load(table::USER, &user("minji")).unwrap().is_deleted());
+    assert!(shard.has(table::ERASED_ACCOUNT, &user("minji")));
+    shard.tell("jun", delete("hash")).unwrap();
+    assert_eq!(shard.tell("jun", erase("hash")), Err(Refusal::NoUser));
+    assert!(!shard.has(table::ERASED_ACCOUNT, &user("jun")));
+}

@@ -45,6 +45,7 @@ pub fn may_change(op: &AccountOp) -> bool {
         | Op::WithCode { .. }
         | Op::EndSession { .. }
         | Op::Delete { .. }
+        | Op::Erase { .. }
         | Op::Guard(_) => true,
         Op::SignUp { .. }
         | Op::SignUpInvited { .. }

@@ -139,6 +139,14 @@ pub enum AccountOp {
         /// Who deletes it, if it is not the user.
         by: Option<UserId>,
     },
+    /// Like [`Self::Delete`], and all that the user has written is erased. From format 16 on.
+    #[serde(rename = "95")]
+    Erase {
+        /// The hash that the password was checked against; `None` if somebody else deletes the account.
+        checked: Option<String>,
+        /// Who deletes it, if it is not the user.
+        by: Option<UserId>,
+    },
     /// End a session of somebody else.
     #[serde(rename = "93")]
     EndSession {

@@ -124,6 +124,7 @@ fn account_commands_keep_their_bytes() {
     check(AccountOp::SessionSeen(session), &format!("81a23631{id}"));
     let delete = AccountOp::Delete { checked: Some("h".into()), by: Some(user()) };
     check(delete, "81a2393292a168a56d696e6a69");
+    check(AccountOp::Erase { checked: None, by: Some(user()) }, "81a2393592c0a56d696e6a69");
     let (display_name, password_hash, names) = ("M".to_owned(), "h".to_owned(), vec!["m".to_owned()]);
     let invited =
         AccountOp::SignUpInvited { display_name, password_hash, names, invitation: LinkId([4; 16]) };
@@ -205,6 +206,7 @@ fn commands_to_the_desk_and_effects_on_people_keep_their_bytes() {
     safety(first, &format!("81a2393094{five}0601c3"));
     safety(StaffOp::RevokeInvitation(link), &format!("81a23931{four}"));
     safety(StaffOp::UseInvitation(secret), &format!("81a23932{five}"));
+    safety(StaffOp::StepDown { role: None, remaining: user() }, "81a13692c0a56d696e6a69");
     safety(StaffOp::ReturnInvitation(link), &format!("81a23933{four}"));
     let default = StaffOp::SetDefaultRoom(RoomId([4; 16]), madang_model::row::Switch::On);
     safety(default, &format!("81a331313492{four}a131"));

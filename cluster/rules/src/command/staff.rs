@@ -104,6 +104,15 @@ pub enum StaffOp {
         /// Each setting, with its new value in words.
         values: Vec<(String, String)>,
     },
+    /// The sender, an admin, takes a lower role or none, if another user is still an admin. So of two admins who step
+    /// down at the same time, one stays. From format 16 on.
+    #[serde(rename = "6")]
+    StepDown {
+        /// The sender's new role.
+        role: Option<StaffRole>,
+        /// The admin who remains.
+        remaining: UserId,
+    },
     /// An operation that a server key runs. The node that accepts it checks the key.
     #[serde(rename = "160")]
     ByKey {
@@ -140,6 +149,7 @@ impl StaffOp {
             }
             Self::ByKey { key, op } => key.len() + op.approx_bytes(),
             Self::Appoint { .. }
+            | Self::StepDown { .. }
             | Self::Restore(_)
             | Self::Invite { .. }
             | Self::RevokeInvitation(_)

@@ -40,6 +40,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
             user,
             op:
                 AccountOp::Delete { .. }
+                | AccountOp::Erase { .. }
                 | AccountOp::SecondFactor(_)
                 | AccountOp::EndSession { .. }
                 | AccountOp::GivePassword { .. }

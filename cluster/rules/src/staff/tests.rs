@@ -261,3 +261,21 @@ fn quotes_end_only_while_the_report_stays_closed() {
     assert!(has_quotes_after(5, end(2)), "it was closed later");
     assert!(!has_quotes_after(6, end(4)));
 }
+
+#[test]
+fn of_two_admins_who_step_down_at_the_same_time_one_stays() {
+    let mut shard = crate::test_shard::TestShard::default();
+    for name in ["ann", "ben"] {
+        let op = appoint(name, Some(StaffRole::Admin));
+        shard.apply(Op::Staff { by: user("root"), standing: Authority::Named, op }).unwrap();
+    }
+    let mut step_down = |name: &str, remaining: &str| {
+        let op = StaffOp::StepDown { role: Some(StaffRole::Moderator), remaining: user(remaining) };
+        shard.apply(Op::Staff { by: user(name), standing: Authority::Listed, op }).err()
+    };
+    assert_eq!(step_down("ann", "ben"), None);
+    assert_eq!(step_down("ben", "ann"), Some(Refusal::OfStaff));
+    assert_eq!(step_down("ben", "ben"), Some(Refusal::OfStaff));
+    let roles = ["ann", "ben"].map(|name| shard.load(table::STAFF, &user(name)).unwrap().role);
+    assert_eq!(roles, [StaffRole::Moderator, StaffRole::Admin]);
+}

@@ -193,8 +193,9 @@ fn unguarded() -> impl Strategy<Value = AccountOp> {
         1 => (names(), hash()).prop_map(|(names, password_hash)| AccountOp::SignUpInvited {
             display_name: "i".into(), password_hash, names, invitation: LinkId([1; 16])
         }),
-        1 => (prop::option::of(hash()), prop::option::of(user()))
-            .prop_map(|(checked, by)| AccountOp::Delete { checked, by }),
+        1 => (prop::option::of(hash()), prop::option::of(user()), any::<bool>()).prop_map(|(checked, by, erases)| {
+            if erases { AccountOp::Erase { checked, by } } else { AccountOp::Delete { checked, by } }
+        }),
         1 => names().prop_map(|names| AccountOp::SetProfile { display_name: "m".into(), names }),
         2 => prop::option::of(picture()).prop_map(AccountOp::SetPicture),
         1 => (names(), identity()).prop_map(|(names, identity)| AccountOp::SignUpIdentity {

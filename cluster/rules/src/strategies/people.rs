@@ -100,7 +100,9 @@ fn safety() -> impl Strategy<Value = StaffOp> {
             is_unverified: false,
         }),
         4 => (report(), to).prop_map(|(report, to)| StaffOp::Move { report, to, note: String::new() }),
-        2 => (user(), role).prop_map(|(user, role)| StaffOp::Appoint { user, role }),
+        3 => (user(), role, 0..3u8).prop_map(|(user, role, kind)| {
+            if kind == 0 { StaffOp::StepDown { role, remaining: user } } else { StaffOp::Appoint { user, role } }
+        }),
         2 => (user(), until(), for_ms()).prop_map(|(user, until, for_ms)| StaffOp::Suspend {
             user,
             until,

@@ -175,6 +175,10 @@ pub struct BanInfo {
     pub user: UserId,
     /// The name shown to other users.
     pub display_name: String,
+    /// Present and true if the account was deleted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub deleted: bool,
     /// The user who imposed the ban.
     #[schema(value_type = String)]
     pub by: UserId,

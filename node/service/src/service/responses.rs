@@ -46,6 +46,7 @@ pub(super) fn profile(profile: ProfileView) -> Profile {
         owner,
         without_password,
         must_change_password: false,
+        may_erase: false,
         may_not: None,
         custom,
         subject: None,

@@ -3,6 +3,7 @@
 pub(crate) mod accounts;
 mod audit;
 pub(crate) mod community;
+mod last_admin;
 pub(crate) mod reports;
 pub(crate) mod rooms;
 pub(crate) mod suspension;

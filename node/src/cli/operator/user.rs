@@ -148,10 +148,14 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
-    /// Delete an account permanently. Its messages remain, shown as from a deleted user, and its name is never reused.
+    /// Delete an account permanently. Its name is never reused.
     Delete {
         #[command(flatten)]
         user: UserName,
+
+        /// Erase its messages, files and reactions too. Otherwise they remain, shown as from a deleted user
+        #[arg(long)]
+        messages: bool,
 
         /// Do not ask for confirmation
         #[arg(long)]
@@ -312,7 +316,10 @@ pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
             })?;
             said(&format!("{user} can log in\n"))
         }
-        UserAction::Delete { user: UserName { user }, yes, contact } => delete(&user, yes, contact.open()?),
+        UserAction::Delete { user: UserName { user }, messages, yes, contact } => {
+            let fate = if messages { MessageFate::Erased } else { MessageFate::Kept };
+            delete(&user, fate, yes, contact.open()?)
+        }
         UserAction::Readmit { user: UserName { user }, contact } => readmit(&user, contact.open()?),
         UserAction::Subject { user, subject, replace: replaces, contact } => {
             give_subject(user.user, contact, |issuer| AccountGrant::Subject { issuer, subject, replaces })
@@ -332,18 +339,34 @@ pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
     }
 }
 
-fn delete(user: &UserId, yes: bool, mut contact: OperatorContact) -> anyhow::Result<CommandEnd> {
+/// What becomes of the messages of a deleted account.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum MessageFate {
+    Kept,
+    Erased,
+}
+
+fn delete(
+    user: &UserId,
+    fate: MessageFate,
+    yes: bool,
+    mut contact: OperatorContact,
+) -> anyhow::Result<CommandEnd> {
     if !yes {
         if !std::io::stdin().is_terminal() {
             bail!("there is no terminal to confirm on: add `--yes` to delete {user} without being asked");
         }
         let found = async |node| client::show(&node, user.clone()).await;
         let found = DetailsReport::new(wait(async { Ok(contact.account(found).await?) })?);
-        print(&text::delete_question(&found))?;
+        print(&text::delete_question(&found, fate))?;
         if !is_yes()? {
             print("Nothing was done.\n")?;
             return Ok(CommandEnd::Unhealthy);
         }
+    }
+    if fate == MessageFate::Erased {
+        wait(async { Ok(contact.account(async |node| client::erase(&node, user.clone()).await).await?) })?;
+        return said(&format!("{user} is deleted, and the messages are being erased\n"));
     }
     wait(async { Ok(contact.account(async |node| client::delete(&node, user.clone()).await).await?) })?;
     said(&format!("{user} is deleted and leaves all rooms within seconds\n"))

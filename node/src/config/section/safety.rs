@@ -15,6 +15,8 @@ section! {
         /// Whether users can list all people who allow themselves to be found. If not, they can only search for people
         /// by name.
         people_list: bool = true, ValueShape::Flag, Restart, Rule(Lowest);
+        /// Whether users and `madang user delete` can delete an account with its messages. A server key always can.
+        erase_messages: bool = true, ValueShape::Flag, Restart, Rule(Lowest);
         /// Whether people can use secret rooms, which are encrypted end to end, so that neither the content filter nor the
         /// staff can read them. If not, existing ones can still be read and deleted.
         secret_rooms: bool = true, ValueShape::Flag, Restart, Rule(Lowest);

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Role, RoomLife, RoomRow};
 use madang_protocol::accounts::DeleteAccount;
@@ -40,7 +41,35 @@ impl Service {
             true => self.check_own_password(caller, password).await?,
             false => self.account_row(&caller.user).await?.password_hash,
         };
-        self.change_user(&caller.user, AccountOp::Delete { checked: Some(hash), by: None }).await
+        let op = if request.messages == Some(true) {
+            self.check_own_erasure()?;
+            AccountOp::Erase { checked: Some(hash), by: None }
+        } else {
+            AccountOp::Delete { checked: Some(hash), by: None }
+        };
+        self.step_down_for_deletion(caller).await?;
+        self.change_user(&caller.user, op).await
+    }
+
+    /// Refuses if users cannot delete their accounts with their messages.
+    pub(super) fn check_own_erasure(&self) -> Result<(), ServiceError> {
+        if self.protects_sent() {
+            let why =
+                "the product decides about messages here: its key erases them with `server_delete_user`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::FeatureOff, why });
+        }
+        self.check_erasure()
+    }
+
+    fn check_erasure(&self) -> Result<(), ServiceError> {
+        let why = if !self.options().erase_messages {
+            "this server keeps the messages of deleted accounts (`safety.erase_messages`)"
+        } else if !self.0.cluster.supports(Since::OwnErasures) {
+            "an account can be deleted with its messages once the operator has finished the cluster's upgrade"
+        } else {
+            return Ok(());
+        };
+        Err(ServiceError::RefusedBecause { refusal: Refusal::FeatureOff, why })
     }
 
     /// Who logs in elsewhere needs a fresh login there instead, even if the account was once given a password.
@@ -58,6 +87,16 @@ impl Service {
         by: UserId,
     ) -> Result<(), ServiceError> {
         self.change_user(user, AccountOp::Delete { checked: None, by: Some(by) }).await
+    }
+
+    /// The same with all that the user has written.
+    pub(in crate::service) async fn erase_account_of(
+        &self,
+        user: &UserId,
+        by: UserId,
+    ) -> Result<(), ServiceError> {
+        self.check_erasure()?;
+        self.change_user(user, AccountOp::Erase { checked: None, by: Some(by) }).await
     }
 }
 

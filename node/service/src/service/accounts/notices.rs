@@ -58,6 +58,7 @@ impl Service {
     /// What must be announced if this command succeeds. A repeat announces nothing.
     pub(in crate::service) async fn change_by_staff(
         &self,
+        by: &UserId,
         op: &StaffOp,
     ) -> Result<StaffChange, ServiceError> {
         let op = if let StaffOp::ByKey { op, .. } = op { &**op } else { op };
@@ -65,6 +66,7 @@ impl Service {
             StaffOp::Appoint { user, role } if self.listed_role(user).await? != *role => {
                 (user, AccountChange::RoleChanged)
             }
+            StaffOp::StepDown { .. } => (by, AccountChange::RoleChanged),
             StaffOp::Suspend { user, .. } if !self.is_suspended_now(user).await? => {
                 (user, AccountChange::Suspended)
             }

@@ -31,6 +31,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::GivePassword { .. }
             | AccountOp::Link(AccountLinkOp::UseReset { .. } | AccountLinkOp::SetIdentity { .. })
             | AccountOp::Delete { .. }
+            | AccountOp::Erase { .. }
             | AccountOp::SecondFactor(SecondFactorOp::Confirm { .. })
             | AccountOp::Server(
                 ServerAccountOp::RevokeKey { .. }

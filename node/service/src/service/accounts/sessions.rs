@@ -204,7 +204,9 @@ impl Service {
         let without_password = !profile.bot && !self.has_password(caller).await?;
         let subject = self.subject_of(&caller.user).await?;
         let must_change_password = self.account_guard(&caller.user).await?.given_ms.is_some();
-        self.with_permissions(Profile { without_password, must_change_password, subject, ..profile }).await
+        let may_erase = !profile.bot && self.check_own_erasure().is_ok();
+        let profile = Profile { without_password, must_change_password, may_erase, subject, ..profile };
+        self.with_permissions(profile).await
     }
 
     pub(in crate::service) async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {

@@ -89,6 +89,11 @@ pub async fn delete(node: &Operator, user: UserId) -> Answered<()> {
     done(ask(node, AccountRequest::Delete(user)).await?)
 }
 
+/// The same with all that its user has written.
+pub async fn erase(node: &Operator, user: UserId) -> Answered<()> {
+    done(ask(node, AccountRequest::Erase(user)).await?)
+}
+
 /// Lets the user of a deleted account, who logs in elsewhere, have a new one.
 pub async fn readmit(node: &Operator, user: UserId) -> Answered<()> {
     done(ask(node, AccountRequest::Readmit(user)).await?)

@@ -71,6 +71,10 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             service.delete_account_of(&user, operator()?.0).await?;
             Ok(AccountAnswer::Done)
         }
+        AccountRequest::Erase(user) => {
+            service.readers().existing(&user).await?;
+            service.erase_account_of(&user, operator()?.0).await.map(|()| AccountAnswer::Done)
+        }
         AccountRequest::Readmit(user) => {
             service.readmit_as(&user, operator()?.0).await?;
             Ok(AccountAnswer::Done)

@@ -73,6 +73,9 @@ pub(super) enum AccountRequest {
     /// Deletes an account for good.
     #[serde(rename = "11")]
     Delete(UserId),
+    /// The same with all that its user has written. From format 16 on.
+    #[serde(rename = "17")]
+    Erase(UserId),
     /// Lets the user of a deleted account, who logs in elsewhere, have a new one.
     #[serde(rename = "12")]
     Readmit(UserId),
@@ -262,6 +265,7 @@ mod tests {
         check(&AccountRequest::RevokeInvitation(link), &format!("81a23130c410{}", "04".repeat(16)));
         check(&AccountRequest::RemoveSecondFactor(user.clone()), &format!("81a23330{jun}"));
         check(&AccountRequest::Delete(user.clone()), &format!("81a23131{jun}"));
+        check(&AccountRequest::Erase(user.clone()), &format!("81a23137{jun}"));
         check(&AccountRequest::Readmit(user.clone()), &format!("81a23132{jun}"));
         check(&AccountAnswer::Invitations(Vec::new()), "81a13690");
         let suspended =

@@ -216,11 +216,15 @@ impl Service {
     }
 }
 
-fn contact(ProfileView { user, display_name, picture, .. }: ProfileView, row: &ContactRow) -> Contact {
+fn contact(
+    ProfileView { user, display_name, deleted, picture, .. }: ProfileView,
+    row: &ContactRow,
+) -> Contact {
     Contact {
         picture: picture_path(&user, picture),
         user,
         display_name,
+        deleted,
         state: row.relation().into(),
         at_ms: row.at_ms,
     }

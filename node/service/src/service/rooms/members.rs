@@ -91,6 +91,7 @@ impl Service {
                 picture: picture_path(&user, profile.picture),
                 user,
                 display_name: profile.display_name,
+                deleted: profile.deleted,
                 nickname: row.nickname.map(|nickname| nickname.text),
                 bot: profile.bot_owner.is_some(),
                 role: row.role.into(),

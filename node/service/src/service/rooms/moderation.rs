@@ -140,6 +140,7 @@ impl Service {
                 BanInfo {
                     user,
                     display_name: profile.display_name,
+                    deleted: profile.deleted,
                     by,
                     at_ms,
                     until_ms: until_ms(until),

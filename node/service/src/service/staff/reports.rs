@@ -232,8 +232,17 @@ impl Service {
 
     /// Gives a user a role in the staff, or removes it. Only for admins.
     pub async fn appoint(&self, caller: &Caller, request: Appoint) -> Result<(), ServiceError> {
-        let (user, role) = (request.user, request.role.into());
+        let user = request.user;
+        let role: Option<StaffRole> = request.role.into();
         self.check_appointable(&user, role).await?;
+        // An admin of the settings stays one.
+        let steps_down = user == caller.user
+            && role != Some(StaffRole::Admin)
+            && self.standing(caller) == Authority::Listed
+            && self.current_staff_role(&user).await? == Some(StaffRole::Admin);
+        if steps_down {
+            return self.step_down(caller, role).await;
+        }
         self.change_staff(caller, StaffOp::Appoint { user, role }).await
     }
 
@@ -253,8 +262,8 @@ impl Service {
         (by, standing): (UserId, Authority),
         op: StaffOp,
     ) -> Result<(), ServiceError> {
-        let changes_role = matches!(op, StaffOp::Appoint { .. });
-        let change = self.change_by_staff(&op).await?;
+        let changes_role = matches!(op, StaffOp::Appoint { .. } | StaffOp::StepDown { .. });
+        let change = self.change_by_staff(&by, &op).await?;
         let op = Op::Staff { by: by.clone(), standing, op };
         let desk = self.0.cluster.slots().staff_shard();
         if let Reply::Done { outbox } = self.0.cluster.propose(desk, op).await?? {

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use madang_model::id::UserId;
 use madang_model::row::StaffRole;
 
+use super::MessageFate;
 use super::invitations::InvitationReport;
 use super::report::{
     AccountReport, AccountsReport, DetailsReport, PasswordReport, SuspensionReport, role_name,
@@ -163,12 +164,16 @@ pub(super) fn invitations(reports: &[InvitationReport]) -> String {
 }
 
 /// The question before a deletion: what goes, and what stays.
-pub(super) fn delete_question(report: &DetailsReport) -> String {
+pub(super) fn delete_question(report: &DetailsReport, fate: MessageFate) -> String {
     let AccountReport { user, display_name, .. } = &report.account;
+    let messages = match fate {
+        MessageFate::Kept => "stay in their rooms, as those of a deleted user (`--messages` erases them)",
+        MessageFate::Erased => "are erased in all rooms",
+    };
     format!(
         "Deleting {user} ({}) logs all devices out, and removes the profile, the contacts and the memberships in {} \
          rooms. Rooms that {user} owns get another owner.\n\
-         Messages and files stay in their rooms, as those of a deleted user. Nobody else gets the name {user}. This \
+         Messages and files {messages}. Nobody else gets the name {user}. This \
          cannot be undone, unlike `madang user suspend {user}`.\n\
          Delete {user}? [y/N] ",
         printable(display_name),
