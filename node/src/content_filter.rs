@@ -19,7 +19,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, ErrorReason};
 use madang_service::replaceable::{Replaceable, SettingsDigest};
 
 use crate::config::{HookDown, Safety};
@@ -78,7 +78,7 @@ impl ContentFilter {
 
     /// Checks texts by the rules for words and links. Errors: `content_refused` with the reason.
     pub fn check_rules(&self, words: &ShownText<'_>) -> Result<(), ApiError> {
-        words.texts.iter().try_for_each(|text| self.0.checks.rules.check(text)).map_err(refused)
+        words.texts.iter().try_for_each(|text| self.0.checks.rules.check(text)).map_err(refused_by_rule)
     }
 
     /// Reserves the position after all messages that the session has sent to the room so far.
@@ -102,7 +102,10 @@ impl ContentFilter {
         let ShownText { what, room, custom, .. } = *words;
         match hook.ask(&HookQuestion { user, what, room, text: &words.text(), custom }).await {
             Ok(webhook::HookVerdict::Allow) => Ok(()),
-            Ok(webhook::HookVerdict::Refuse { reason }) => Err(refused(reason)),
+            Ok(webhook::HookVerdict::Refuse { reason }) if reason == webhook::NO_REASON => {
+                Err(refused(reason))
+            }
+            Ok(webhook::HookVerdict::Refuse { reason }) => Err(refused(reason.as_str()).with_note(&reason)),
             Err(error) => {
                 tracing::warn!(%error, down = ?self.0.checks.down, "the safety hook did not answer");
                 match self.0.checks.down {
@@ -115,6 +118,12 @@ impl ContentFilter {
             }
         }
     }
+}
+
+fn refused_by_rule(why: &str) -> ApiError {
+    let reason =
+        if why == rules::FORBIDDEN_LINK { ErrorReason::ForbiddenLink } else { ErrorReason::ForbiddenWord };
+    refused(why).with_reason(reason)
 }
 
 fn refused(why: impl Into<String>) -> ApiError {

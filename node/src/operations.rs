@@ -23,7 +23,7 @@ mod web_previews;
 mod webhooks;
 
 pub use dispatch::{OperationParts, Operations};
-pub(crate) use errors::{ERROR_REASONS, api_error};
+pub(crate) use errors::api_error;
 pub(crate) use files::{file_error, uploaded};
 
 #[cfg(doc)]

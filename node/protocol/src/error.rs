@@ -2,8 +2,10 @@
 
 use std::fmt;
 
-use serde::Serialize;
 use serde::ser::{SerializeMap, Serializer};
+use serde::{Deserialize, Serialize};
+
+use crate::ErrorReason;
 
 macro_rules! errors {
     ($( $(#[doc = $doc:literal])* $kind:ident = $code:literal, $name:literal, $http:literal, $temporary:literal; )*) => {
@@ -131,14 +133,37 @@ pub struct ApiError {
     pub retry_after_ms: Option<u64>,
     /// With `wrong_offset`: the bytes that the live message has.
     pub length: Option<u64>,
-    /// With `unauthenticated`: why the session has ended, if the client should tell its user.
-    pub reason: Option<&'static str>,
+    /// The cause, if the kind has several.
+    pub reason: Option<ErrorReason>,
+    /// Boxed, since every result has room for its error.
+    pub details: Option<Box<ErrorDetails>>,
+}
+
+/// The values that a client needs to explain an error in its own words.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ErrorDetails {
+    /// The field of the request that is wrong.
+    pub field: Option<String>,
+    /// The limit that is reached.
+    pub limit: Option<u64>,
+    /// The user whom it is about.
+    pub user: Option<String>,
+    /// What the staff, or the operator's content hook, gave as the reason.
+    pub note: Option<String>,
+}
+
+/// The field that a message begins with, as in ``field `title`: …``. All checks of requests name it that way.
+fn named_field(message: &str) -> Option<&str> {
+    Some(message.strip_prefix("field `")?.split_once('`')?.0)
 }
 
 impl ApiError {
     /// An error without a waiting time.
     pub fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
-        Self { kind, message: message.into(), retry_after_ms: None, length: None, reason: None }
+        let message: String = message.into();
+        let details = named_field(&message)
+            .map(|field| Box::new(ErrorDetails { field: Some(field.to_owned()), ..ErrorDetails::default() }));
+        Self { kind, message, retry_after_ms: None, length: None, reason: None, details }
     }
 
     /// A malformed command.
@@ -152,6 +177,34 @@ impl ApiError {
         self.retry_after_ms = Some(wait_ms);
         self
     }
+
+    /// The same error with a reason.
+    #[must_use]
+    pub fn with_reason(mut self, reason: ErrorReason) -> Self {
+        self.reason = Some(reason);
+        self
+    }
+
+    /// The same error with the limit that is reached.
+    #[must_use]
+    pub fn with_limit(mut self, limit: u64) -> Self {
+        self.details.get_or_insert_default().limit = Some(limit);
+        self
+    }
+
+    /// The same error with the user whom it is about.
+    #[must_use]
+    pub fn with_user(mut self, user: &str) -> Self {
+        self.details.get_or_insert_default().user = Some(user.to_owned());
+        self
+    }
+
+    /// The same error with the words of whoever refused.
+    #[must_use]
+    pub fn with_note(mut self, note: &str) -> Self {
+        self.details.get_or_insert_default().note = Some(note.to_owned());
+        self
+    }
 }
 
 impl fmt::Display for ApiError {
@@ -162,7 +215,7 @@ impl fmt::Display for ApiError {
 
 impl std::error::Error for ApiError {}
 
-/// The WebSocket form: {code, name, message, temporary, retry_after_ms?, length?, reason?}.
+/// The WebSocket form: {code, name, message, temporary, retry_after_ms?, length?, reason?}, and the details.
 impl Serialize for ApiError {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let mut map = to.serialize_map(None)?;
@@ -177,7 +230,17 @@ impl Serialize for ApiError {
             map.serialize_entry("length", &length)?;
         }
         if let Some(reason) = self.reason {
-            map.serialize_entry("reason", reason)?;
+            map.serialize_entry("reason", reason.name())?;
+        }
+        if let Some(ErrorDetails { field, limit, user, note }) = self.details.as_deref() {
+            if let Some(limit) = limit {
+                map.serialize_entry("limit", limit)?;
+            }
+            for (name, text) in [("field", field), ("user", user), ("note", note)] {
+                if let Some(text) = text {
+                    map.serialize_entry(name, text)?;
+                }
+            }
         }
         map.end()
     }
@@ -204,15 +267,27 @@ pub struct Problem {
     /// With `wrong_offset`: the bytes that the live message has. Send again from there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub length: Option<u64>,
-    /// With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session, and `wiped` if the
-    /// device is to delete its data.
+    /// The cause, if the error has several. `CommandError` lists them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<&'static str>,
+    /// The field of the request that is wrong.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub field: Option<String>,
+    /// The limit that is reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The user whom it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+    /// What the staff, or the operator's content hook, gave as the reason.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 impl From<ApiError> for Problem {
     fn from(error: ApiError) -> Self {
         let name = error.kind.name();
+        let ErrorDetails { field, limit, user, note } = error.details.map(|boxed| *boxed).unwrap_or_default();
         Self {
             r#type: format!("urn:madang:error:{name}"),
             title: name,
@@ -222,7 +297,11 @@ impl From<ApiError> for Problem {
             temporary: error.kind.is_temporary(),
             retry_after_ms: error.retry_after_ms,
             length: error.length,
-            reason: error.reason,
+            reason: error.reason.map(ErrorReason::name),
+            field,
+            limit,
+            user,
+            note,
         }
     }
 }
@@ -250,6 +329,23 @@ mod tests {
         let error = ApiError { length: Some(0), ..ApiError::new(ErrorKind::WrongOffset, "a gap") };
         assert_eq!(serde_json::to_value(&error).unwrap()["length"], 0);
         assert_eq!(serde_json::to_value(Problem::from(error)).unwrap()["length"], 0);
+    }
+
+    #[test]
+    fn reason_and_details_are_the_same_in_both_forms() {
+        let error = ApiError::bad_request("field `title`: `x` is wrong")
+            .with_reason(ErrorReason::RoomFull)
+            .with_limit(3)
+            .with_user("jun")
+            .with_note("spam");
+        let over_websocket = serde_json::to_value(&error).unwrap();
+        let over_http = serde_json::to_value(Problem::from(error)).unwrap();
+        for form in [over_websocket, over_http] {
+            assert_eq!(
+                serde_json::json!([form["reason"], form["field"], form["limit"], form["user"], form["note"]]),
+                serde_json::json!(["room_full", "title", 3, "jun", "spam"])
+            );
+        }
     }
 
     #[test]

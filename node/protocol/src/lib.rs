@@ -30,6 +30,7 @@ pub mod operation;
 pub mod rows;
 
 pub mod error;
+mod error_reason;
 pub mod push;
 pub mod request;
 pub mod response;
@@ -37,7 +38,8 @@ pub mod response;
 pub mod json;
 pub mod mls;
 
-pub use error::{ApiError, ErrorKind};
+pub use error::{ApiError, ErrorDetails, ErrorKind};
+pub use error_reason::ErrorReason;
 pub use operation::{Operation, Request, Response};
 pub use push::Push;
 pub use request::{ClientCommand, IncomingObject, InvalidCommand};

@@ -5,6 +5,7 @@ use madang_cluster::ClusterError;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::BotScope;
+use madang_protocol::ErrorReason;
 use madang_rules::command::Refusal;
 
 use crate::auth::PasswordError;
@@ -43,6 +44,14 @@ pub enum ServiceError {
         refusal: Refusal,
         /// The cause, and what to do.
         why: &'static str,
+    },
+    /// Another error, with a cause that clients tell their users.
+    #[error("{error}")]
+    WithReason {
+        /// The error.
+        error: Box<Self>,
+        /// Its cause.
+        reason: ErrorReason,
     },
     /// The code of a second factor is wrong or used.
     #[error("the code is wrong, or was used before: enter the next one that the app shows")]
@@ -149,6 +158,12 @@ pub enum ServiceError {
 }
 
 impl ServiceError {
+    /// The same error with a cause for clients. Only for errors that no caller matches on.
+    #[must_use]
+    pub fn with_reason(self, reason: ErrorReason) -> Self {
+        Self::WithReason { error: Box::new(self), reason }
+    }
+
     /// The actor that had the request is gone: it is being restarted, or the node stops.
     pub(crate) fn lost() -> Self {
         Self::Timeout

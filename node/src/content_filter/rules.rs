@@ -6,6 +6,9 @@ use madang_text::unicode;
 use super::links::LinkFilter;
 use crate::config::Safety;
 
+/// Why a text with a forbidden link is refused.
+pub(super) const FORBIDDEN_LINK: &str = "there is a link in it that is not allowed here";
+
 /// The rules from the settings, compiled for matching.
 pub(super) struct Rules {
     words: Option<AhoCorasick>,
@@ -49,7 +52,7 @@ impl Rules {
                 return Err("there is a word in it that is not allowed here");
             }
         }
-        if self.links.allow(text) { Ok(()) } else { Err("there is a link in it that is not allowed here") }
+        if self.links.allow(text) { Ok(()) } else { Err(FORBIDDEN_LINK) }
     }
 }
 

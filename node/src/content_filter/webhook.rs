@@ -22,6 +22,9 @@ use crate::answer_body::{self, AnswerBody};
 use crate::config::{HookDown, Safety};
 use crate::outgoing_http::{THROTTLED_FOR, retry_after};
 
+/// The reason of a refusal for which the hook gives none.
+pub(super) const NO_REASON: &str = "it was refused";
+
 /// The longest answer that is read.
 const ANSWER_BYTES_MAX: usize = 4 * 1024;
 /// The longest reason that is passed on to the sender.
@@ -175,7 +178,7 @@ fn read(body: &[u8]) -> Result<HookVerdict, WebhookError> {
     if answer.allow {
         return Ok(HookVerdict::Allow);
     }
-    let reason = answer.reason.unwrap_or_else(|| "it was refused".to_owned());
+    let reason = answer.reason.unwrap_or_else(|| NO_REASON.to_owned());
     Ok(HookVerdict::Refuse { reason: reason.chars().take(REASON_CHARS_MAX).collect() })
 }
 

@@ -7,14 +7,13 @@ use madang_actors::session::feed_position::Positions;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{ResponseSummary, WrittenRequest};
-use madang_protocol::{ApiError, ErrorKind};
+use madang_protocol::{ApiError, ErrorKind, ErrorReason};
 use madang_service::service::caller::Caller;
 use madang_service::service::{ConfirmedRooms, ListedRooms};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{ClientAddress, RequestSource};
 use crate::dispatch::ClientCaller;
-use crate::operations::ERROR_REASONS;
 
 /// A request to the target.
 #[derive(Serialize, Deserialize)]
@@ -112,6 +111,8 @@ pub(super) struct ForwardedError {
     message: String,
     retry_after_ms: Option<u64>,
     length: Option<u64>,
+    /// The reason's name, and then a space and the details as JSON if there are any. Release 0.6.0 ignores a reason
+    /// that it does not know, but cannot read another field.
     reason: Option<String>,
 }
 
@@ -136,8 +137,13 @@ impl UncheckedClient {
 }
 
 impl From<ApiError> for ForwardedError {
-    fn from(ApiError { kind, message, retry_after_ms, length, reason }: ApiError) -> Self {
-        Self { code: kind.code(), message, retry_after_ms, length, reason: reason.map(str::to_owned) }
+    fn from(ApiError { kind, message, retry_after_ms, length, reason, details }: ApiError) -> Self {
+        let name = reason.map(ErrorReason::name);
+        let reason = match details.and_then(|details| serde_json::to_string(&details).ok()) {
+            Some(json) => Some(format!("{} {json}", name.unwrap_or_default())),
+            None => name.map(str::to_owned),
+        };
+        Self { code: kind.code(), message, retry_after_ms, length, reason }
     }
 }
 
@@ -145,8 +151,10 @@ impl From<ForwardedError> for ApiError {
     fn from(ForwardedError { code, message, retry_after_ms, length, reason }: ForwardedError) -> Self {
         let kind =
             ErrorKind::ALL.iter().copied().find(|kind| kind.code() == code).unwrap_or(ErrorKind::Internal);
-        let reason = ERROR_REASONS.into_iter().find(|known| reason.as_deref() == Some(*known));
-        Self { kind, message, retry_after_ms, length, reason }
+        let written = reason.unwrap_or_default();
+        let (name, json) = written.split_once(' ').unwrap_or((written.as_str(), ""));
+        let reason = ErrorReason::ALL.iter().copied().find(|known| known.name() == name);
+        Self { kind, message, retry_after_ms, length, reason, details: serde_json::from_str(json).ok() }
     }
 }
 
@@ -249,12 +257,20 @@ mod tests {
 
     #[test]
     fn every_error_arrives_as_it_was() {
-        for (kind, reason) in ErrorKind::ALL.iter().zip(ERROR_REASONS.into_iter().cycle()) {
+        for (kind, reason) in ErrorKind::ALL.iter().zip(ErrorReason::ALL.iter().copied().cycle()) {
             let error = ApiError {
                 length: Some(3),
                 reason: Some(reason),
                 ..ApiError::new(*kind, "why").retry_after_ms(5)
             };
+            assert_eq!(ApiError::from(ForwardedError::from(error.clone())), error);
+        }
+    }
+
+    #[test]
+    fn details_arrive_with_and_without_a_reason() {
+        let error = ApiError::bad_request("field `title`: no").with_limit(3).with_note("two words");
+        for error in [error.clone(), error.with_reason(ErrorReason::RoomFull)] {
             assert_eq!(ApiError::from(ForwardedError::from(error.clone())), error);
         }
     }

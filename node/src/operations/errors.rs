@@ -2,7 +2,7 @@
 //! nowhere else.
 
 use madang_protocol::accounts::ClientLimits;
-use madang_protocol::{ApiError, ErrorKind, Operation};
+use madang_protocol::{ApiError, ErrorKind, ErrorReason, Operation};
 use madang_rules::command::Refusal;
 use madang_service::service::ServiceError;
 
@@ -11,14 +11,12 @@ use crate::identity::IdentityError;
 /// How long a client should wait before it tries an overloaded or unavailable node again, in milliseconds.
 const RETRY_AFTER_MS: u64 = 500;
 
-const TOO_MANY_SESSIONS: &str = "too_many_sessions";
-const WIPED: &str = "wiped";
-/// All values of [`ApiError::reason`].
-pub(crate) const ERROR_REASONS: [&str; 2] = [TOO_MANY_SESSIONS, WIPED];
-
 /// The error that the client of `operation` gets.
 pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError {
     let kind = match error {
+        ServiceError::WithReason { error, reason } => {
+            return api_error(operation, error).with_reason(*reason);
+        }
         ServiceError::BadRequest { .. } => ErrorKind::BadRequest,
         ServiceError::Unauthenticated(_) | ServiceError::SessionDisplaced | ServiceError::SessionWiped(_) => {
             ErrorKind::Unauthenticated
@@ -50,7 +48,7 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         }
         other => other.to_string(),
     };
-    let api_error = ApiError::new(kind, message);
+    let api_error = explained(ApiError::new(kind, message), error);
     match error {
         ServiceError::RateLimited { retry_after_ms }
         | ServiceError::TooManyMails { retry_after_ms }
@@ -71,10 +69,72 @@ pub(crate) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::Refused(Refusal::WrongOffset { length }) => {
             ApiError { length: Some(*length), ..api_error }
         }
-        ServiceError::SessionDisplaced => ApiError { reason: Some(TOO_MANY_SESSIONS), ..api_error },
-        ServiceError::SessionWiped(_) => ApiError { reason: Some(WIPED), ..api_error },
         _ => api_error,
     }
+}
+
+/// Adds the reason and the details, from which a client makes its own sentence.
+fn explained(plain: ApiError, error: &ServiceError) -> ApiError {
+    match error {
+        ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => {
+            let plain = ApiError { reason: reason_of(refusal), ..plain };
+            match refusal {
+                Refusal::RoomFull { max } | Refusal::TooMany { max, .. } | Refusal::ListFull { max } => {
+                    plain.with_limit(*max)
+                }
+                Refusal::Suspended { reason, .. } if !reason.is_empty() => plain.with_note(reason),
+                _ => plain,
+            }
+        }
+        ServiceError::SessionDisplaced => plain.with_reason(ErrorReason::TooManySessions),
+        ServiceError::SessionWiped(_) => plain.with_reason(ErrorReason::Wiped),
+        ServiceError::TooManyPasswords { .. } => plain.with_reason(ErrorReason::TooManyAttempts),
+        ServiceError::TooManyMails { .. } => plain.with_reason(ErrorReason::TooManyMails),
+        ServiceError::NoUser(user) => plain.with_reason(ErrorReason::NoUser).with_user(user.as_str()),
+        ServiceError::NoRoom(_) => plain.with_reason(ErrorReason::NoRoom),
+        ServiceError::TooLarge { limit, .. } => plain.with_limit(*limit),
+        ServiceError::TooManyRooms { user, limit } => {
+            plain.with_reason(ErrorReason::TooManyRooms).with_user(user.as_str()).with_limit(*limit)
+        }
+        ServiceError::TooManyInvitations { user, limit } => {
+            plain.with_reason(ErrorReason::TooManyInvitations).with_user(user.as_str()).with_limit(*limit)
+        }
+        _ => plain,
+    }
+}
+
+/// The reason of a refusal that a person can meet, and that its kind alone does not explain.
+fn reason_of(refusal: &Refusal) -> Option<ErrorReason> {
+    Some(match refusal {
+        Refusal::NoUser => ErrorReason::NoUser,
+        Refusal::NoRoom => ErrorReason::NoRoom,
+        Refusal::NoMessage => ErrorReason::NoMessage,
+        Refusal::NoFile => ErrorReason::NoFile,
+        Refusal::NotMember => ErrorReason::NotMember,
+        Refusal::InviteOnly => ErrorReason::InviteOnly,
+        Refusal::DirectRoom => ErrorReason::DirectRoom,
+        Refusal::OwnerLeaves => ErrorReason::OwnerLeaves,
+        Refusal::RoomFull { .. } => ErrorReason::RoomFull,
+        Refusal::NicknameTaken => ErrorReason::NicknameTaken,
+        Refusal::TooMany { .. } | Refusal::ListFull { .. } => ErrorReason::TooMany,
+        Refusal::PasswordChanged => ErrorReason::PasswordChanged,
+        Refusal::TooManyCodes { .. } => ErrorReason::TooManyAttempts,
+        Refusal::HasSecondFactor => ErrorReason::HasSecondFactor,
+        Refusal::NoSecondFactor => ErrorReason::NoSecondFactor,
+        Refusal::PollEnded => ErrorReason::PollEnded,
+        Refusal::NoButton => ErrorReason::NoButton,
+        Refusal::StillWriting => ErrorReason::StillWriting,
+        Refusal::Private => ErrorReason::Private,
+        Refusal::BlockedByYou => ErrorReason::BlockedByYou,
+        Refusal::NotAsked => ErrorReason::NotAsked,
+        Refusal::Yourself => ErrorReason::Yourself,
+        Refusal::NotStaff => ErrorReason::NotStaff,
+        Refusal::OfStaff => ErrorReason::OfStaff,
+        Refusal::ReportTaken => ErrorReason::ReportTaken,
+        Refusal::ReportNotTaken => ErrorReason::ReportNotTaken,
+        Refusal::ReportClosed => ErrorReason::ReportClosed,
+        _ => return None,
+    })
 }
 
 /// The error for somebody for whom no issuer vouches.
@@ -185,6 +245,24 @@ mod tests {
     fn the_turn_of_another_device_is_waited_for_like_a_rate_limit() {
         let error = api_error(Operation::ClaimKeyPackages, &Refusal::TurnTaken { retry_after_ms: 7 }.into());
         assert_eq!((error.kind, error.retry_after_ms), (ErrorKind::RateLimited, Some(7)));
+    }
+
+    #[test]
+    fn a_client_gets_what_it_needs_for_a_sentence_of_its_own() {
+        let check = |error: ServiceError, expected: &str| {
+            let error = serde_json::to_value(api_error(Operation::Send, &error)).unwrap();
+            let told = ["name", "reason", "limit", "note", "retry_after_ms"].map(|field| &error[field]);
+            assert_eq!(serde_json::to_string(&told).unwrap(), expected);
+        };
+        check(Refusal::RoomFull { max: 3 }.into(), r#"["conflict","room_full",3,null,null]"#);
+        check(
+            Refusal::Suspended { reason: "spam".into(), retry_after_ms: Some(7) }.into(),
+            r#"["suspended",null,null,"spam",7]"#,
+        );
+        check(
+            ServiceError::TooLarge { what: "a file", limit: 9 }.with_reason(ErrorReason::FileTooLarge),
+            r#"["too_large","file_too_large",9,null,null]"#,
+        );
     }
 
     #[test]

@@ -33,6 +33,8 @@ async fn malformed_commands_are_answered_by_name_and_the_connection_stays() {
         assert_eq!((&error["code"], &error["name"]), (&json!(1000), &json!("bad_request")), "{text}");
         assert_eq!(error["temporary"], false);
     }
+    minji.say(r#"{"id":94,"set_profile":{"display_name":""}}"#).await;
+    assert_eq!(minji.reply(94).await["error"]["field"], "display_name");
     minji.ask("me", json!({})).await;
 }
 

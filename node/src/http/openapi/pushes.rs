@@ -1,6 +1,6 @@
 //! The routes by which a client connects and receives pushes.
 
-use madang_protocol::Operation;
+use madang_protocol::{ErrorReason, Operation};
 use serde_json::{Value, json};
 
 use super::endpoint::{Endpoint, JSON};
@@ -86,6 +86,7 @@ fn openid() -> [Endpoint; 4] {
 }
 
 pub(super) fn schemas() -> Vec<(&'static str, Value)> {
+    let reasons: Vec<String> = ErrorReason::ALL.iter().map(|reason| format!("`{}`", reason.name())).collect();
     let error = [
         ("code", number("The error's code in the error table.")),
         ("name", text("Its name there.")),
@@ -94,11 +95,12 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("retry_after_ms?", number("How long to wait before trying again, if waiting helps.")),
         (
             "reason?",
-            text(
-                "With `unauthenticated`: `too_many_sessions` if a newer login has ended the session, and `wiped` if the \
-                 device is to delete its data.",
-            ),
+            text(&format!("The cause, if the error has several: {}. More may come.", reasons.join(", "))),
         ),
+        ("field?", text("The field of the request that is wrong.")),
+        ("limit?", number("The limit that is reached.")),
+        ("user?", text("The user whom it is about.")),
+        ("note?", text("What the staff, or the operator's content hook, gave as the reason.")),
         ("length?", number("With `wrong_offset`: the bytes that the live message has.")),
     ];
     let close = [("code", number("The close code of the protocol.")), ("name", text("Its name there."))];

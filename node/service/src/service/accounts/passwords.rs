@@ -6,6 +6,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use madang_model::id::{SessionId, UserId};
+use madang_protocol::ErrorReason;
 use madang_protocol::accounts::passwords::{CheckPassword, CheckedPassword, PasswordWeakness};
 use madang_protocol::fields::{Password, Secret};
 use madang_rules::account::guard::{password_wait_ms, wrong_passwords};
@@ -39,15 +40,17 @@ impl Service {
         if self.account_policy().strong_passwords
             && let Some(weakness) = self.weakness(password.expose(), user.as_str(), display_name)
         {
-            let why = match weakness {
-                PasswordWeakness::Short => "has fewer than 8 characters",
-                PasswordWeakness::Common => "is too common",
-                PasswordWeakness::Name => "is too like the name of the account or of the server",
+            let (why, reason) = match weakness {
+                PasswordWeakness::Short => ("has fewer than 8 characters", ErrorReason::PasswordShort),
+                PasswordWeakness::Common => ("is too common", ErrorReason::PasswordCommon),
+                PasswordWeakness::Name => {
+                    ("is too like the name of the account or of the server", ErrorReason::PasswordLikeName)
+                }
             };
             let what = format!(
                 "the new password {why} (`auth.strong_passwords`): choose another, such as a few words"
             );
-            return Err(ServiceError::BadRequest { what });
+            return Err(ServiceError::BadRequest { what }.with_reason(reason));
         }
         Ok(self.0.passwords.hash(password.expose()).await?)
     }
@@ -60,7 +63,8 @@ impl Service {
     ) -> Result<String, ServiceError> {
         let hash = self.own_password(caller).await?;
         match self.guess(&caller.user, Some(caller.session), password, Some(&hash)).await? {
-            Checked::Wrong => Err(ServiceError::Unauthenticated("the password is wrong")),
+            Checked::Wrong => Err(ServiceError::Unauthenticated("the password is wrong")
+                .with_reason(ErrorReason::WrongPassword)),
             Checked::Right | Checked::Outdated => Ok(hash),
         }
     }
@@ -99,7 +103,7 @@ impl Service {
             return Err(ServiceError::Unauthenticated(
                 "this password was handed out more than 7 days ago and never changed (`auth.strong_passwords`): ask an \
                  admin for a reset link",
-            ));
+            ).with_reason(ErrorReason::PasswordExpired));
         }
         Ok(())
     }

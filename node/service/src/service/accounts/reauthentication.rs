@@ -2,8 +2,8 @@
 
 use madang_model::id::UserId;
 use madang_model::row::AccountGuardRow;
-use madang_protocol::Request;
 use madang_protocol::accounts::passwords::Reauthenticate;
+use madang_protocol::{ErrorReason, Request};
 use madang_rules::command::{AccountOp, GuardOp, Refusal};
 
 use super::identities::VouchedIdentity;
@@ -29,7 +29,8 @@ impl Service {
         let own = self.readers().of_user(&caller.user).await?.account_identity(&caller.user).await?;
         if own.is_none_or(|own| own.identity != identity.id) {
             let why = "you have logged in at the provider as somebody else: use the login of this account";
-            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why }
+                .with_reason(ErrorReason::OtherLogin));
         }
         let op = GuardOp::Prove { session: caller.session, checked: None };
         self.change_user(&caller.user, AccountOp::Guard(op)).await

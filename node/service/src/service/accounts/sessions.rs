@@ -2,6 +2,7 @@
 
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, UserRow};
+use madang_protocol::ErrorReason;
 use madang_protocol::accounts::invitations::SignUpCode;
 use madang_protocol::accounts::{
     ChangePassword, Empty, GetProfile, LoggedIn, Login, Profile, Revoke, SessionInfo, Sessions, SetProfile,
@@ -246,7 +247,7 @@ impl Service {
         let old_hash = self.check_own_password(caller, old).await?;
         if self.account_policy().strong_passwords && unicode::opaque(old) == unicode::opaque(new) {
             let what = "the new password is the old one (`auth.strong_passwords`): choose another".to_owned();
-            return Err(ServiceError::BadRequest { what });
+            return Err(ServiceError::BadRequest { what }.with_reason(ErrorReason::PasswordUnchanged));
         }
         let display_name = self.account_row(&caller.user).await?.display_name;
         let new_hash = self.hash_chosen(&request.new_password, &caller.user, &display_name).await?;

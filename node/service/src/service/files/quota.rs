@@ -7,6 +7,7 @@ use futures_util::future::try_join_all;
 use madang_model::Since;
 use madang_model::id::UserId;
 use madang_model::row::BotsRow;
+use madang_protocol::ErrorReason;
 use madang_rules::command::{AccountOp, BotOp};
 
 use crate::service::caller::Caller;
@@ -57,7 +58,7 @@ impl Service {
                 1 => "the size of all your files together",
                 _ => "the size of all files of a user and her bots together",
             };
-            return Err(ServiceError::TooLarge { what, limit });
+            return Err(ServiceError::TooLarge { what, limit }.with_reason(ErrorReason::UserStorageFull));
         }
         if uploader != holder && !bots.uploaders.contains(uploader) {
             self.add_uploader(holder, &bots, uploader).await?;
@@ -84,7 +85,7 @@ impl Service {
         let used = self.read_across_splits(|| self.bytes_of_all_files()).await?;
         if used.saturating_add(bytes) > limit {
             let what = "the size of all files on this server together";
-            return Err(ServiceError::TooLarge { what, limit });
+            return Err(ServiceError::TooLarge { what, limit }.with_reason(ErrorReason::ServerStorageFull));
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use futures_util::future::join;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::MemberState;
+use madang_protocol::ErrorReason;
 use madang_rules::command::{FileOp, Refusal, RoomOp};
 use madang_rules::room::secret::SECRET_FILE_NAME;
 use tokio::sync::{Mutex, OwnedMutexGuard};
@@ -70,11 +71,13 @@ impl Service {
         reserved.map_err(|excess| match excess {
             UploadExcess::Count(limit) => {
                 ServiceError::TooLarge { what: "the number of your unfinished uploads", limit }
+                    .with_reason(ErrorReason::TooManyUploads)
             }
             UploadExcess::Bytes => ServiceError::TooLarge {
                 what: "the size of your files and unfinished uploads together",
                 limit: self.user_bytes_max(),
-            },
+            }
+            .with_reason(ErrorReason::UserStorageFull),
         })?;
         self.0.files.begin_upload(file, about).await?;
         Ok(file)
@@ -141,7 +144,8 @@ impl Service {
     fn check_file_size(&self, bytes: u64) -> Result<(), ServiceError> {
         let limit = self.file_bytes_max();
         if bytes > limit {
-            return Err(ServiceError::TooLarge { what: "the size of the file in bytes", limit });
+            return Err(ServiceError::TooLarge { what: "the size of the file in bytes", limit }
+                .with_reason(ErrorReason::FileTooLarge));
         }
         Ok(())
     }

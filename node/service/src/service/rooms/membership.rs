@@ -2,6 +2,7 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, Role, RoomKind};
+use madang_protocol::ErrorReason;
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp, SecretOp};
@@ -102,7 +103,8 @@ impl Service {
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
         if self.drop_lapsed_invitation(room, &caller.user).await? {
             let why = "the person who invited you may not invite any more: ask a member for a new invitation";
-            return Err(ServiceError::RefusedBecause { refusal: Refusal::LinkExpired, why });
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::LinkExpired, why }
+                .with_reason(ErrorReason::InviterLostRight));
         }
         self.enter(caller, room, BotEntry::Join).await?;
         self.changed_room(caller, room).await

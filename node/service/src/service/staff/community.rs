@@ -7,6 +7,7 @@
 use bytes::Bytes;
 use madang_model::id::FileId;
 use madang_model::row::{CommunityValues, TeamLogo};
+use madang_protocol::ErrorReason;
 use madang_protocol::accounts::Empty;
 use madang_protocol::accounts::invitations::SignUpBy;
 use madang_protocol::rows::logo_path;
@@ -152,7 +153,8 @@ impl Service {
             self.check_admin(caller).await?;
             if self.has_password(caller).await? && !self.has_second_factor(&caller.user).await? {
                 let why = "you have no second factor, and the demand would hold you back: set one up first";
-                return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+                return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why }
+                    .with_reason(ErrorReason::NeedsSecondFactor));
             }
         }
         self.change_community(caller, request.into(), None).await
