@@ -98,7 +98,7 @@ test-rust test-browser test-sdk:
 
 sim: ## the whole cluster in simulated time: new seeds for a minute (SECONDS=600), or one seed with its timeline (SEED=7)
 	@deploy/setup.sh build
-	@$(PROFILE_ENV) cargo test --profile $(CARGO_PROFILE) --locked --workspace --test sim -- run \
+	@$(PROFILE_ENV) cargo test --config tests/assertions.toml --profile $(CARGO_PROFILE) --locked --workspace --test sim -- run \
 	  $(if $(SEED),--seed $(SEED)) $(if $(SECONDS),--seconds $(SECONDS)) $(ARGS)
 
 fault: ## random faults against three to five nodes, while clients resume and lose rights (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SEED=18)

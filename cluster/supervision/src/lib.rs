@@ -3,14 +3,16 @@
 //!
 //! Never here: what a task does to catch up. Each begins from what is stored, as after a start of the node.
 //!
-//! Reading order: `backoff`, `guard`, `supervisor`, `panic_switch`.
+//! Reading order: `backoff`, `guard`, `supervisor`, `panic_switch`, `invariants`.
 
 mod backoff;
 mod guard;
+mod invariants;
 mod panic_switch;
 mod supervisor;
 
 pub use backoff::RestartBackoff;
 pub use guard::TaskGuard;
+pub use invariants::abort_if_invariant_broke;
 pub use panic_switch::{PanicSwitch, TaskRecord};
 pub use supervisor::{TaskSupervisor, VitalTaskFailed};

@@ -12,6 +12,7 @@ use tokio::time::Instant;
 
 use crate::backoff::RestartBackoff;
 use crate::guard::TaskGuard;
+use crate::invariants;
 use crate::panic_switch::PanicSwitch;
 
 /// A task has failed that cannot be started again while the node runs.
@@ -21,7 +22,7 @@ pub struct VitalTaskFailed(pub &'static str);
 
 /// Supervises the tasks of one node. Clones share everything. Tasks are started on the current runtime; their names are
 /// for the log.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct TaskSupervisor(Arc<SupervisorShared>);
 
 #[derive(Debug, Default)]
@@ -29,6 +30,13 @@ struct SupervisorShared {
     failures: AtomicU64,
     fatal: watch::Sender<Option<VitalTaskFailed>>,
     switch: PanicSwitch,
+}
+
+impl Default for TaskSupervisor {
+    fn default() -> Self {
+        invariants::install_hook();
+        Self(Arc::default())
+    }
 }
 
 impl TaskSupervisor {

@@ -1,6 +1,7 @@
 //! One node on this machine: a folder and addresses that stay, and a process that comes and goes.
 
 use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::ExitStatusExt;
 use std::process::{Child, ExitStatus};
 use std::time::{Duration, Instant};
 
@@ -110,8 +111,9 @@ impl LocalNode {
         let Some(mut child) = self.child.take() else { bail!("the node at {} does not run", self.url()) };
         let at = Instant::now();
         child.kill()?;
-        child.wait()?;
+        let status = child.wait()?;
         self.forget_ready();
+        ensure!(!has_aborted(status), "the node had aborted; its log ends with:\n{}", self.last_words());
         Ok(at)
     }
 
@@ -211,10 +213,21 @@ impl Drop for LocalNode {
         if let Some(mut child) = self.child.take() {
             // It may have ended already.
             let _ = child.kill();
-            let _ = child.wait();
+            let was_aborted = child.wait().is_ok_and(has_aborted);
+            // The other nodes may have hidden it from the test.
+            debug_assert!(
+                !was_aborted || std::thread::panicking(),
+                "the node had aborted; its log ends with:\n{}",
+                self.last_words()
+            );
         }
         self.forget_ready();
     }
+}
+
+/// A node with debug assertions aborts when it finds a broken invariant.
+fn has_aborted(status: ExitStatus) -> bool {
+    status.signal() == Some(Signal::ABORT.as_raw())
 }
 
 fn url_told(ready: &str) -> Option<String> {

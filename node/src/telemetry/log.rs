@@ -84,6 +84,7 @@ pub fn start_logging(log: &Log, traces: &Traces) -> anyhow::Result<(LogFilter, L
         let (thread, place) = (thread.name().unwrap_or_default(), place.unwrap_or_default());
         let why = panic.payload_as_str().unwrap_or_default();
         tracing::error!(thread, place, "panicked: {why}\n{backtrace}");
+        madang_supervision::abort_if_invariant_broke(panic);
     }));
     Ok((LogFilter(handle), end))
 }
