@@ -53,6 +53,7 @@ impl CommandInFlight {
 impl Drop for CommandInFlight {
     fn drop(&mut self) {
         let mut all = self.all.0.lock();
+        debug_assert!(all.contains_key(&self.key), "invariant: a command is counted while it is in flight");
         match all.get_mut(&self.key) {
             Some(own) if own.count > 1 => own.count -= 1,
             _ => drop(all.remove(&self.key)),

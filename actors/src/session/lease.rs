@@ -74,6 +74,10 @@ impl SessionLeases {
 
     /// The next shard gets a lease of its own: what is left of its parent's, which was for its users too.
     pub(crate) fn split_off(&self, parent: ShardId, child: ShardId) {
+        debug_assert!(
+            child.0 == self.slots().shards(),
+            "invariant: each new shard inherits its parent's lease once, in the order of the splits"
+        );
         if let (Some(parent), Some(child)) = (self.of(parent), self.of(child)) {
             child.send_replace(*parent.borrow());
         }

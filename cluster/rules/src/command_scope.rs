@@ -182,6 +182,10 @@ impl CommandScope<'_, '_> {
         body: EventBody,
         changes: Vec<LogChange>,
     ) -> Result<u64, StorageError> {
+        debug_assert!(
+            self.rows.written(table::ROOM, room).is_none_or(|written| written.last_seq == room_row.last_seq),
+            "invariant: a room's seq has no gap and no repeat"
+        );
         room_row.last_seq += 1;
         if body.is_message() {
             room_row.last_message_seq = room_row.last_seq;

@@ -59,6 +59,7 @@ use crate::command::{Command, MetaOp, MetaRefusal, NewNode, Op, Outcome, Refusal
 const FIRST_FORMAT: u32 = 1;
 /// The most shards of a cluster.
 const SHARDS_MAX: u64 = 1_024;
+const _: () = assert!(SHARDS_MAX <= crate::slots::SLOTS as u64, "each shard needs a slot");
 /// The most replicas of a shard.
 const REPLICATION_MAX: u64 = 7;
 /// The longest name of the region in which shards are led.

@@ -9,6 +9,8 @@ use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{CachedRow, Row};
 
 use crate::fault_switch::FaultSwitch;
+use crate::ownership::slot_of_row;
+use crate::slots::Slot;
 
 /// The stored rows, read where the batch has not written a row itself.
 pub trait Base: Sync {
@@ -33,6 +35,8 @@ pub struct RowSet<'a> {
     /// Of all writes since it was taken last.
     digest: u32,
     fault: FaultSwitch,
+    /// The slot of the command that is being applied. Only builds with debug assertions set it.
+    pub(super) slot: Option<Slot>,
     /// Rows are encoded here and then copied, so that each is allocated once and has no spare capacity.
     buffer: Vec<u8>,
 }
@@ -46,6 +50,7 @@ impl<'a> RowSet<'a> {
             bytes: 0,
             digest: 0,
             fault: FaultSwitch::None,
+            slot: None,
             buffer: Vec::new(),
         }
     }
@@ -71,6 +76,12 @@ impl<'a> RowSet<'a> {
         }
     }
 
+    /// The row as this batch has written it, if it has. It reads nothing from the store.
+    pub(super) fn written<K: TableKey, R: Row>(&self, table: Table<K, R>, key: K) -> Option<R> {
+        let bytes = self.writes.get(&table.row_key(key))?.as_ref()?;
+        R::decode(bytes).ok()
+    }
+
     /// Reads the bytes of a row.
     pub fn bytes_of(&self, table: u8, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
         match self.writes.get(&(table, key.to_vec())) {
@@ -81,6 +92,10 @@ impl<'a> RowSet<'a> {
 
     /// Writes the bytes of a row; `None` removes it.
     pub(super) fn write(&mut self, (table, key): RowKey, row: Option<Vec<u8>>) {
+        debug_assert!(
+            self.slot.is_none() || slot_of_row(table, &key).is_none_or(|slot| Some(slot) == self.slot),
+            "invariant: a command writes only rows of its slot, but one is in table {table}"
+        );
         let (kind, content) = row.as_deref().map_or((0, &[][..]), |bytes| (1, bytes));
         self.bytes += key.len() + content.len();
         for part in [[table, kind].as_slice(), key.as_slice(), content] {
@@ -160,5 +175,25 @@ impl MemoryBase {
                 None => self.0.remove(&key),
             };
         }
+    }
+}
+
+#[cfg(all(test, debug_assertions))]
+mod tests {
+    use madang_model::id::RoomId;
+    use madang_model::row::table;
+
+    use super::*;
+
+    #[test]
+    #[should_panic(expected = "invariant: a command writes only rows of its slot")]
+    fn a_write_outside_the_slot_of_the_command_fails_an_assertion() {
+        let own = Slot::of_room(&RoomId([0; 16]));
+        let mut rooms = (1..=u8::MAX).map(|byte| RoomId([byte; 16]));
+        let other = rooms.find(|room| Slot::of_room(room) != own).unwrap();
+        let base = MemoryBase::default();
+        let mut rows = RowSet::new(&base);
+        rows.slot = Some(own);
+        rows.remove(table::ROOM, &other);
     }
 }

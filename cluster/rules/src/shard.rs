@@ -22,6 +22,31 @@ pub fn apply(
     events: &mut Vec<ShardEvent>,
     command: &Command,
 ) -> Result<Outcome, StorageError> {
+    if cfg!(debug_assertions) {
+        rows.slot = slot_of_op(&command.op);
+    }
+    let bytes_before = rows.bytes();
+    let pos_before = counters.pos;
+    let events_before = events.len();
+    let outcome = run(rows, counters, events, command);
+    rows.slot = None;
+    debug_assert!(
+        !matches!(outcome, Ok(Err(_))) || rows.bytes() == bytes_before,
+        "invariant: a refused command writes no row"
+    );
+    debug_assert!(
+        positions_grow(pos_before, events.iter().skip(events_before), counters.pos),
+        "invariant: pos grows with each event"
+    );
+    outcome
+}
+
+fn run(
+    rows: &mut RowSet<'_>,
+    counters: &mut ShardCounters,
+    events: &mut Vec<ShardEvent>,
+    command: &Command,
+) -> Result<Outcome, StorageError> {
     let Command { at_ms, by, .. } = *command;
     if is_given_away(counters, &command.op) {
         return Ok(Err(Refusal::OtherShard));
@@ -82,4 +107,17 @@ fn is_given_away(counters: &ShardCounters, op: &Op) -> bool {
         }
         op => counters.has_given_away(|| slot_of_op(op)),
     }
+}
+
+/// Whether the events of rooms have growing positions, above `before` and up to `after`.
+fn positions_grow<'a>(before: u64, events: impl Iterator<Item = &'a ShardEvent>, after: u64) -> bool {
+    let mut last = before;
+    for event in events {
+        let ShardEvent::Room(event) = event else { continue };
+        if event.row.pos <= last {
+            return false;
+        }
+        last = event.row.pos;
+    }
+    last <= after
 }

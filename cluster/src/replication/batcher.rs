@@ -188,7 +188,14 @@ fn give(answers: Vec<Waiter>, outcomes: Result<Vec<Outcome>, ClusterError>, coun
         then(answer);
     };
     match outcomes {
-        Ok(outcomes) => answers.into_iter().zip(outcomes).for_each(|(then, outcome)| give(then, Ok(outcome))),
+        Ok(outcomes) => {
+            // No caller is left if the negative control has responded early.
+            debug_assert!(
+                answers.is_empty() || answers.len() == outcomes.len(),
+                "invariant: each command of an entry has one outcome"
+            );
+            answers.into_iter().zip(outcomes).for_each(|(then, outcome)| give(then, Ok(outcome)));
+        }
         Err(error) => answers.into_iter().for_each(|then| give(then, Err(error.clone()))),
     }
 }

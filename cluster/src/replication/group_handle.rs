@@ -174,6 +174,7 @@ impl GroupHandle {
 
     /// The replica here has applied all that was acknowledged before this time, so that is in the feed.
     pub(crate) fn note_feed_complete(&self, as_of: Instant) {
+        debug_assert!(as_of <= Instant::now(), "invariant: a session lease counts from a time in the past");
         self.note_caught_up(as_of);
         self.feed_complete_at.send_modify(|known| *known = (*known).max(Some(as_of)));
     }

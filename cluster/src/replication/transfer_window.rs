@@ -18,6 +18,7 @@ const PIECE_BYTES_MIN: usize = 32 * 1024;
 const FIRST_BYTES: usize = 2 * PART_BYTES;
 /// The largest window. A link queues four times as much.
 const BYTES_MAX: usize = 16 * PART_BYTES;
+const _: () = assert!(FIRST_BYTES <= BYTES_MAX);
 /// A window has up to so many pieces, so that the line stays busy while one is acknowledged.
 const PIECES: usize = 6;
 /// After this time the window is emptied, and the round trip is measured again: the route may have changed.

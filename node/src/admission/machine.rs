@@ -23,6 +23,7 @@ pub(super) const WINDOW_MIN: u32 = 256;
 /// The same while requests are refused, which leaves less time for the others.
 const OVERLOAD_WINDOW_MIN: u32 = 128;
 const WINDOW_MAX: u32 = 65_536;
+const _: () = assert!(WINDOW_MIN <= WINDOW_MAX);
 /// How long the requests of a full window should take on busy processors.
 pub(super) const IN_FLIGHT_TARGET: Duration = Duration::from_millis(150);
 /// While requests are refused or a leader's load is unknown, the window grows only by this in a tick. An election
@@ -50,6 +51,7 @@ const OVERLOAD_ENDS_AFTER: Duration = Duration::from_secs(2);
 pub(super) const RETRY_AFTER_MIN: Duration = Duration::from_secs(1);
 /// The longest. It is below the default of `auth.auth_deadline_ms`.
 pub(super) const RETRY_AFTER_MAX: Duration = Duration::from_secs(8);
+const _: () = assert!(RETRY_AFTER_MIN.as_millis() <= RETRY_AFTER_MAX.as_millis());
 
 /// What a request asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

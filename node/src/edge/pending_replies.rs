@@ -21,6 +21,7 @@ const ENDS_AT_ONCE: usize = 16;
 /// waited, within these limits. Without the upper one, requests would wait in their sockets, where nothing refuses them.
 const RUN_MIN: Duration = Duration::from_millis(2);
 const RUN_MAX: Duration = Duration::from_millis(50);
+const _: () = assert!(RUN_MIN.as_millis() <= RUN_MAX.as_millis());
 
 type PendingReplyTask = Pin<Box<dyn Future<Output = ()>>>;
 

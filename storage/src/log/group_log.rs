@@ -74,6 +74,10 @@ impl LogGroup {
     /// Adds entries that [`LogGroup::check_append`] has accepted. Answers their size in bytes.
     pub(super) fn append(&mut self, number: u64, entries: &[LogEntry]) -> usize {
         let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return 0 };
+        debug_assert!(
+            self.present.is_none_or(|(_, end)| end + 1 == first.index),
+            "invariant: a raft log has no gap"
+        );
         self.present = Some((self.present.map_or(first.index, |(first, _)| first), last.index));
         self.tail.extend(entries.iter().map(|entry| TailEntry { number, entry: entry.clone() }));
         entries.iter().map(|entry| entry.bytes.len()).sum()

@@ -153,6 +153,10 @@ impl LogGroups {
             batch.extend(self.queue.pop_front());
         }
         self.queue_bytes -= bytes;
+        debug_assert!(
+            !self.queue.is_empty() || self.queue_bytes == 0,
+            "invariant: the count of bytes matches the queue"
+        );
         batch
     }
 
@@ -163,6 +167,10 @@ impl LogGroups {
 
     /// Operations up to `number` are on stable storage, so their entries may be dropped from memory.
     pub(super) fn mark_durable(&mut self, number: u64) {
+        debug_assert!(
+            self.durable_number < number && number <= self.last_number,
+            "invariant: operations become durable in the order in which they were accepted"
+        );
         self.durable_number = number;
         self.pending_meta.retain(|_, pending| pending.number > number);
         while self.tail_bytes > self.tail_bytes_max || self.appended.len() > TAIL_APPENDS_MAX {

@@ -10,6 +10,7 @@ const FULL_BYTES_MAX: u64 = 512 << 20;
 const UPLOADS_BYTES_MAX: u64 = 2 << 30;
 /// It is low when less than a fifth is free, and less than this.
 const LOW_BYTES_MAX: u64 = 10 << 30;
+const _: () = assert!(FULL_BYTES_MAX <= LOW_BYTES_MAX);
 /// Enough to flush the memtables of both stores, and to go on with the log for a long time.
 const RESERVE_BYTES_MAX: u64 = 96 << 20;
 const MEMTABLE_BYTES_MIN: u64 = 1 << 20;

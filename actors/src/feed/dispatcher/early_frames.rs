@@ -72,6 +72,10 @@ impl EarlyFrames {
             !frames.is_empty()
         });
         self.bytes -= taken.iter().map(|(_, frame)| frame.len()).sum::<usize>();
+        debug_assert!(
+            !self.rooms.is_empty() || self.bytes == 0,
+            "invariant: the count of bytes matches the waiting frames"
+        );
         taken
     }
 }

@@ -14,6 +14,7 @@ use madang_rules::event::{EventRun, RoomEvent};
 const PAGE_BYTES: usize = 256 * 1024;
 /// No page is asked for with fewer.
 const PAGE_BYTES_MIN: usize = 8 * 1024;
+const _: () = assert!(PAGE_BYTES_MIN <= PAGE_BYTES);
 /// A page that takes longer was too large for the line.
 const PAGE_WITHIN: Duration = Duration::from_millis(500);
 /// A room that has not caught up for so long is shed.

@@ -18,6 +18,7 @@ use crate::session::hub::HubId;
 pub(super) const RETRY_MS_MIN: u64 = 20;
 /// The longest delay.
 const RETRY_MS_MAX: u64 = 2_000;
+const _: () = assert!(RETRY_MS_MIN <= RETRY_MS_MAX);
 
 /// The next delay, after a delay of `waited_ms` without progress.
 pub(super) fn longer(waited_ms: u64) -> u64 {
@@ -327,6 +328,10 @@ impl DispatcherMachine {
 
     /// Checks whether a listener lacks an event, and returns what to do about it.
     fn settle(&mut self, id: RoomId, full: HubFull) -> Option<Heal> {
+        debug_assert!(
+            self.healing <= self.rooms.len(),
+            "invariant: each room that is being healed is counted once"
+        );
         let room = self.rooms.get_mut(&id)?;
         let Some(after) = room.listeners.iter().map(|listener| listener.delivered_seq).min() else {
             self.remove(&id);
@@ -353,6 +358,10 @@ impl DispatcherMachine {
         if self.rooms.remove(id).is_some_and(|room| room.state == ListenState::Healing) {
             self.healing -= 1;
         }
+        debug_assert!(
+            self.healing <= self.rooms.len(),
+            "invariant: a room without listeners does not hold cursors back"
+        );
     }
 }
 

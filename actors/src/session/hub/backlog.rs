@@ -36,6 +36,10 @@ impl Backlog {
     /// Removes a frame.
     pub(super) fn remove(&self, bytes: usize) {
         let before = self.bytes.fetch_sub(bytes, Ordering::AcqRel);
+        debug_assert!(
+            before >= bytes,
+            "invariant: a frame leaves a hub's backlog only once, and after it was counted"
+        );
         if before >= self.limit_bytes && before.saturating_sub(bytes) < self.limit_bytes {
             self.eased.notify_waiters();
         }

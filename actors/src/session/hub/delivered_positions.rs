@@ -46,6 +46,11 @@ impl DeliveredPositions {
     /// All rooms have passed the mark, if there was one.
     pub(super) fn passed(&mut self) {
         if let Some(marked) = self.marked.take() {
+            debug_assert!(
+                self.handed.covers(&marked),
+                "invariant: a cursor covers only what the hub was sent"
+            );
+            debug_assert!(marked.covers(&self.through), "invariant: a cursor never moves backwards");
             self.through = marked;
         }
     }

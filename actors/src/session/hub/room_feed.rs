@@ -192,6 +192,14 @@ impl RoomFeed {
         self.running -= count;
         self.wrapped -= count;
         self.run_bytes -= bytes;
+        debug_assert!(
+            self.wrapped <= self.running && self.running <= self.frames.len(),
+            "invariant: a run consists of a room's oldest frames"
+        );
+        debug_assert!(
+            self.running > 0 || self.run_bytes == 0,
+            "invariant: the count of bytes matches the run"
+        );
         self.before_mark = self.before_mark.map(|before| before.saturating_sub(count));
         self.run.clear();
         if self.running == 0 {

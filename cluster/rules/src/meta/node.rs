@@ -142,6 +142,7 @@ fn live(row: &mut MetaRow, id: u64) -> Result<&mut NodeRow, MetaRefusal> {
 
 fn take_in(row: &mut MetaRow, node: &NewNode, state: NodeState, at_ms: u64) -> u64 {
     let id = row.next_node;
+    debug_assert!(row.nodes.range(id..).next().is_none(), "invariant: node ids are never reused");
     row.next_node += 1;
     row.nodes.insert(id, node_row(node, state, at_ms));
     id

@@ -165,6 +165,11 @@ fn apply_commit(
     let added = check_commit((context.room, &row), (context.user, &key), &proposed)?;
 
     let ProposedCommit { previous, at, roster, commit, welcome } = proposed;
+    debug_assert!(
+        previous == row.commit_seq
+            && (commit.is_none() || row.at.as_ref().is_none_or(|current| current == at)),
+        "invariant: a secret room takes one commit for each epoch"
+    );
     let body = EventBody::Commit { cid: cid.clone(), previous, is_restart: commit.is_none() };
     let seq = log_once(scope, &mut context, (cid, hash), body)?;
     for (user, member) in &mut row.members {

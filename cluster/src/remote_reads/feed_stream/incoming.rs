@@ -35,6 +35,7 @@ const OPENING_TOPICS_MAX: usize = 1_000;
 const REQUESTS_EAGER: usize = 8;
 /// With so many, everything waits.
 const REQUESTS_MAX: usize = 256;
+const _: () = assert!(REQUESTS_EAGER <= REQUESTS_MAX);
 /// A stream moves to a new leader only after this time: a move pauses it for a round trip, and the commands that have waited for
 /// the leader should not meet that too.
 const MOVE_AFTER: Duration = Duration::from_secs(5);

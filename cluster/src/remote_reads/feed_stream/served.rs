@@ -31,6 +31,7 @@ use crate::router::ClusterRouter;
 const GATHER_FOR_EACH: Duration = Duration::from_millis(4);
 /// The limit of that.
 const GATHER_MAX: Duration = Duration::from_millis(40);
+const _: () = assert!(GATHER_FOR_EACH.as_millis() <= GATHER_MAX.as_millis());
 /// A stream ends if its receiver has sent no request for this long.
 const RECEIVER_GONE_AFTER: Duration = Duration::from_secs(10);
 

@@ -24,6 +24,10 @@ impl EntryCache {
     /// Adds an appended entry that takes `bytes` in the log.
     pub(super) fn push(&mut self, entry: GroupEntry, bytes: usize) {
         self.truncate(entry.index());
+        debug_assert!(
+            !self.entries.is_empty() || self.bytes == 0,
+            "invariant: the count of bytes matches the cached entries"
+        );
         if self.end() != Some(entry.index()) {
             (self.entries, self.bytes) = (VecDeque::new(), 0);
         }

@@ -98,6 +98,12 @@ impl GroupMachine {
         Ok(machine)
     }
 
+    /// Whether the node knows of every split that the rows have behind them.
+    fn knows_its_splits(&self) -> bool {
+        let known = self.shards.now();
+        self.counters.held.is_none_or(|held| known.with_shards(held.shards).shards() <= known.shards())
+    }
+
     /// Publishes the applied position.
     fn show(&self) {
         if let Some(log_id) = &self.applied {
@@ -159,6 +165,10 @@ impl GroupMachine {
     /// Writes the rows, sends the answers, then publishes the events. The order matters: nothing may be
     /// reported before it is in the state.
     async fn write(&self, rows: RowSet<'_>, waiting: &mut PendingWrite) -> Result<(), StorageError> {
+        debug_assert!(
+            self.knows_its_splits(),
+            "invariant: a node learns of a split before it sees data from after it"
+        );
         self.make_room().await?;
         let applied = Applied::new(self.applied, self.membership.clone());
         self.state.write(
@@ -218,6 +228,10 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
                 self.membership = StoredMembership::new(Some(log_id), membership);
                 self.feed_source.on_members(&self.membership, &mut waiting.events);
             }
+            debug_assert!(
+                self.applied.is_none_or(|applied| applied.index + 1 == log_id.index),
+                "invariant: entries are applied in order, without a gap"
+            );
             self.applied = Some(log_id);
             let earlier = waiting.events.len();
             let outcomes = match &entry.payload {
@@ -244,7 +258,7 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
 
     async fn install_snapshot(
         &mut self,
-        _meta: &SnapshotMeta,
+        label: &SnapshotMeta,
         export: SnapshotRows,
     ) -> Result<(), io::Error> {
         let SnapshotRows::Staged(generation) = export else {
@@ -258,6 +272,11 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
         let (voice, shown) = (self.feed_source.clone(), self.shown.clone());
         *self = Self::load(Arc::clone(&self.state), voice, shown, self.shards.clone(), self.fault)
             .map_err(io::Error::other)?;
+        let is_removed = self.state.copy().is_none();
+        debug_assert!(
+            is_removed || label.last_log_id.is_none() || label.last_log_id == self.applied,
+            "invariant: an installed snapshot has the rows of exactly its position"
+        );
         tracing::info!(shard = ?self.state.shard().map(|shard| shard.0), "a snapshot of another node is installed");
         // Listeners missed all events between the old and the new rows.
         if let Some(shard) = self.state.shard() {

@@ -7,6 +7,10 @@ use crate::fields::{Check, Secret};
 
 /// The longest text that is checked, in bytes. It is more than any password or name may have.
 const CHECKED_BYTES_MAX: usize = 1_024;
+const _: () = assert!(
+    CHECKED_BYTES_MAX > crate::fields::PASSWORD_BYTES_MAX,
+    "a password that is too long must be checked too"
+);
 
 /// Proves that the owner of the account is using this session.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]

@@ -27,6 +27,7 @@ use super::{FilesError, FilesShared};
 const EVERY_MIN: Duration = Duration::from_millis(100);
 /// … and at least.
 const EVERY_MAX: Duration = Duration::from_secs(60);
+const _: () = assert!(EVERY_MIN.as_millis() <= EVERY_MAX.as_millis());
 /// About how many objects the nodes are asked for at once.
 const ASKED_AT_ONCE: usize = 10_000;
 

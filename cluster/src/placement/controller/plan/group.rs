@@ -165,6 +165,10 @@ impl<'p> GroupPlan<'p> {
 
     /// The change of voters, if it is safe.
     fn set_voters(&self, voters: BTreeSet<u64>) -> Option<PlacementStep> {
+        debug_assert!(
+            voters.symmetric_difference(&self.report.voters).count() <= 1,
+            "invariant: voters change one at a time"
+        );
         let is_reached = |node: u64| self.sight.reaches(node);
         let reached = self.report.voters.iter().filter(|node| is_reached(**node)).count();
         let safe = reached > self.report.voters.len() / 2

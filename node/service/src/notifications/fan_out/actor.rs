@@ -44,6 +44,7 @@ const SAVED_EVERY: Duration = Duration::from_secs(5);
 const TOO_OLD_MS: u64 = 24 * 3_600_000;
 /// How far back a shard is read that has no stored position.
 const JUST_NOW_MS: u64 = 60_000;
+const _: () = assert!(JUST_NOW_MS <= TOO_OLD_MS);
 /// The rooms that a catch-up reads at the same time, and the pages that wait for the machine.
 const MISSED_AT_ONCE: usize = 32;
 /// The classes of work in which batches run.

@@ -207,6 +207,7 @@ impl RoomBacklog {
 
     /// Takes all events and reads, and the first crowd.
     pub(super) fn begin(&mut self, room: Option<RoomId>, urgency: Urgency) -> RoomWork {
+        debug_assert!(self.in_flight.is_none(), "invariant: a room has one batch in flight");
         let crowd = self.crowds.pop_front();
         let of_crowd = crowd.as_ref().map(|crowd| crowd.oldest);
         let mut work = RoomWork { room, crowd, ..RoomWork::default() };
@@ -220,6 +221,7 @@ impl RoomBacklog {
             self.take_events(&mut work);
         }
         let oldest = of_crowd.into_iter().chain(work.since).reduce(EventTime::earliest);
+        debug_assert!(oldest.is_some(), "invariant: a batch in flight holds the stored position back");
         self.in_flight = oldest.map(|oldest| (urgency, oldest));
         work
     }

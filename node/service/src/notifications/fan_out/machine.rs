@@ -23,14 +23,17 @@ use super::mailbox::{BatchOutcome, UserShard};
 use super::window::RoomWindow;
 use crate::notifications::content::messages::is_read_by_author;
 use crate::notifications::notifier::Urgency;
+use crate::notifications::wire::DELAYED_FOR;
 
 /// The events and reads that wait in memory; urgent ones may be as many again. Each shard has its [`shard_share`].
 const ITEMS_MAX: usize = 65_536;
 /// The newest changes outside the logs that are kept for a catch-up. Each shard has its [`shard_share`].
 const UNLOGGED_MAX: usize = 32_768;
 /// How long a plain message is held back for users whose notification is delayed. Well below
-/// [`crate::notifications::wire::DELAYED_FOR`].
+/// [`DELAYED_FOR`].
 const HELD_FOR: Duration = Duration::from_secs(5);
+const _: () =
+    assert!(HELD_FOR.as_millis() < DELAYED_FOR.as_millis(), "a held message must reach its summary");
 
 /// Events that must be read from the logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -340,5 +343,9 @@ impl FanOutTerm {
         if backlog.oldest(true).is_none() && backlog.delayed.is_empty() {
             self.rooms.remove(&room);
         }
+        debug_assert!(
+            !self.rooms.is_empty() || self.items == 0,
+            "invariant: the count of items matches the backlogs"
+        );
     }
 }

@@ -28,6 +28,7 @@ use crate::notifications::options::NotificationOptions;
 /// The lowest and the highest limit for attempts under way. Each shard has its [`shard_share`].
 const AT_ONCE_MIN: usize = 1_024;
 const AT_ONCE_MAX: usize = 8_192;
+const _: () = assert!(AT_ONCE_MIN <= AT_ONCE_MAX);
 /// So many more may be under way if they are not of a crowd. Each shard has its [`shard_share`].
 const FURTHER_OF_GROUPS: usize = 256;
 

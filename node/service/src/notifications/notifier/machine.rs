@@ -25,6 +25,10 @@ pub(crate) const SENT_WITHIN: Duration = Duration::from_millis(500);
 /// How long a result waits for others, to share their command. The next leader can withdraw only what is stored, so none
 /// waits for a slower push service.
 pub(super) const STORED_WITHIN: Duration = Duration::from_millis(10);
+const _: () = assert!(
+    STORED_WITHIN.as_millis() < SENT_WITHIN.as_millis(),
+    "a result must not wait for a slower push service"
+);
 /// The notifications of one urgency that wait in memory. Further ones are read from the queue on disk.
 pub(super) const WAITING_MAX: usize = 4_096;
 
@@ -170,10 +174,15 @@ impl NotifierMachine {
             self.changed_at.get_or_insert(now);
         }
         if self.store_at().is_some_and(|at| at <= now) {
+            debug_assert!(self.storing.is_none(), "invariant: a notifier has one command under way");
             self.storing = Some(take(&mut self.after));
             self.changed_at = None;
             self.effects.push(NotifierEffect::Store(take(&mut self.changes)));
         }
+        debug_assert!(
+            self.sending <= self.active.len(),
+            "invariant: each attempt under way has an active notification"
+        );
         take(&mut self.effects)
     }
 
@@ -274,6 +283,10 @@ impl NotifierMachine {
 
     fn begin(&mut self, key: NotificationKey, urgency: Urgency, row: Option<QueuedPushRow>, is_early: bool) {
         let active = self.active.entry(key.clone()).or_default();
+        debug_assert!(
+            !matches!(active.stage, AttemptStage::Sending(_)),
+            "invariant: a notification has one attempt under way"
+        );
         active.stage = AttemptStage::Sending(urgency);
         self.sending += 1;
         let (unstored, prepared) =
@@ -345,6 +358,10 @@ impl NotifierMachine {
         let is_at_rest =
             |active: &&mut ActiveNotification| active.stage == AttemptStage::Idle && active.storing == 0;
         let Some(active) = self.active.get_mut(&key).filter(is_at_rest) else { return };
+        debug_assert!(
+            active.unstored.is_none(),
+            "invariant: a notification is stored before it is forgotten or repeated"
+        );
         if take(&mut active.missed_review) {
             self.effects.push(NotifierEffect::Review(key.clone()));
         }

@@ -19,6 +19,7 @@ use crate::validity::current;
 /// The shortest and the longest time between two rounds.
 const PAUSE_MIN: Duration = Duration::from_millis(200);
 const PAUSE_MAX: Duration = Duration::from_secs(30 * 60);
+const _: () = assert!(PAUSE_MIN.as_millis() <= PAUSE_MAX.as_millis());
 /// Rows that are read at once.
 const FILES_AT_ONCE: usize = 500;
 const REPORTS_AT_ONCE: usize = 50;

@@ -21,6 +21,7 @@ const ROOMS_AT_ONCE: usize = 50;
 const SCANNED_ROOMS: usize = 4_096;
 /// … and that each of them does at least.
 const SCANNED_ROOMS_MIN: usize = 32;
+const _: () = assert!(SCANNED_ROOMS_MIN <= SCANNED_ROOMS);
 /// Messages in one page of a user's reactions.
 const REACTIONS_AT_ONCE: usize = 200;
 

@@ -33,6 +33,7 @@ use crate::service::{RoomList, Service, ServiceError};
 const FIRST_PAGE_EVENTS: usize = 20;
 /// Events in each page after that.
 const PAGE_EVENTS: usize = 200;
+const _: () = assert!(FIRST_PAGE_EVENTS <= PAGE_EVENTS);
 /// How long a node may take to hear of a split that another one knows.
 const SPLIT_HEARD_WITHIN: Duration = Duration::from_secs(1);
 
