@@ -208,6 +208,10 @@ impl ClusterRouter {
         let deadline = began + Duration::from_millis(after_ms);
         let (repeatable, mut unsure) = (is_repeatable(&op), None);
         loop {
+            debug_assert!(
+                repeatable || unsure.is_none(),
+                "invariant: a command that may have happened is sent again only if a repeat is harmless"
+            );
             let handle = self.groups.get(self.group_of(&op, group)?)?;
             let mut leader = handle.leader();
             let at = *leader.borrow_and_update();

@@ -123,6 +123,7 @@ fn change(
     (user, mut row): (&UserId, UserRow),
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
+    let hash_before = cfg!(debug_assertions).then(|| row.password_hash.clone());
     match op {
         AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
         AccountOp::Readmit { .. } | AccountOp::Server(_) | AccountOp::KeyPackages(_) => return Ok(None),
@@ -187,6 +188,7 @@ fn change(
             return delete(scope, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
         }
     }
+    ways_in::assert_password_guarded(op, hash_before.as_deref(), &row);
     save(scope, user, &row)?;
     Ok(None)
 }

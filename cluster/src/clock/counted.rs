@@ -107,9 +107,14 @@ impl Timekeeper {
         let (follows, passed_ms) = (self.pause(at).is_none(), at.steady_ms.saturating_sub(self.steady_ms));
         self.steady_ms = self.steady_ms.max(at.steady_ms);
         if let Some(CountedTime { now_ms, .. }) = &mut self.counted {
+            let before_ms = *now_ms;
             let on_ms = now_ms.saturating_add(passed_ms);
             *now_ms =
                 if follows { at.clock_ms.clamp(*now_ms, on_ms.saturating_add(passed_ms)) } else { on_ms };
+            debug_assert!(
+                before_ms <= *now_ms && *now_ms - before_ms <= passed_ms.saturating_mul(2),
+                "invariant: no clock makes the counted time go back, or on at more than twice the pace"
+            );
         }
         // Only now: what the others have counted includes the time that has passed.
         self.counted = self.counted.take().into_iter().chain(heard).reduce(CountedTime::joined);

@@ -141,6 +141,7 @@ async fn run(
         let usual = timeout_at(proposed_at + EXTRA_AFTER, Arc::clone(&limits.usual).acquire_owned()).await;
         let Ok(permit) = Arc::clone(&limits.entries).acquire_owned().await else { return };
         let (commands, mut answers) = fill(first, &mut waiting, &limits);
+        debug_assert!(commands.len() <= limits.commands.max(1), "invariant: an entry's commands are bounded");
         let guessed =
             (limits.fault_switch == FaultSwitch::AckBeforeCommit).then(|| guess(&group, &commands)).flatten();
         let written = group.write(CommandBatch { commands: Arc::new(commands) }).await;

@@ -101,6 +101,11 @@ impl LogWriter {
 fn process(shared: &WriterShared, journal: &mut dyn Journal, batch: Vec<Queued>) {
     match persist(shared, journal, &batch) {
         Ok((written, sync)) => {
+            // Only the writer activates the fence of a log.
+            debug_assert!(
+                shared.fence.cause().is_none(),
+                "invariant: nothing counts as durable after a failed sync"
+            );
             if let Some(last) = batch.last() {
                 shared.logs.lock().mark_durable(last.number);
             }

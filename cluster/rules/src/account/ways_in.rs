@@ -73,6 +73,16 @@ pub fn may_change(op: &AccountOp) -> bool {
     }
 }
 
+/// Asserts that [`may_change`] knows of an operation that has changed the password. Only builds with assertions pass a hash.
+pub(super) fn assert_password_guarded(op: &AccountOp, hash_before: Option<&str>, row: &UserRow) {
+    let is_unchanged = hash_before.is_none_or(|hash| hash == row.password_hash);
+    // A renewal stores another hash of the same password.
+    debug_assert!(
+        is_unchanged || may_change(op) || matches!(op, AccountOp::RenewPassword { .. }),
+        "invariant: only a guarded operation changes a password"
+    );
+}
+
 /// Applies `op`, for which `session` has asked, and announces what it has changed.
 pub(super) fn decide(
     scope: &mut CommandScope<'_, '_>,
