@@ -124,8 +124,11 @@ impl Actors {
             hubs: hubs.clone(),
             supervisor: supervisor.clone(),
         };
-        let shedder = (options.shedding == OnOff::On)
-            .then(|| shedder::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()));
+        let shedder = if options.shedding == OnOff::On {
+            Some(shedder::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()))
+        } else {
+            None
+        };
         let arguments = SupervisorArguments {
             cluster,
             rooms: rooms.clone(),
@@ -163,7 +166,7 @@ impl Actors {
         })
     }
 
-    /// The room owners.
+    /// The room actors.
     pub fn rooms(&self) -> &RoomActors {
         &self.rooms
     }
@@ -245,7 +248,7 @@ fn start_presence(
         return Ok(PresenceHandle::off(connected_users.clone()));
     }
     let dispatchers = dispatchers.clone();
-    let has_listeners = Arc::new(move |room: &RoomId| dispatchers.is_heard(room));
+    let has_listeners = Arc::new(move |room: &RoomId| dispatchers.is_listened_to(room));
     let announcer = Announcer { has_listeners, hubs: hubs.clone(), encoder: encoder.clone() };
     PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)
 }

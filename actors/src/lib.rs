@@ -9,6 +9,18 @@
 //! up    session ← session::hub ← feed::dispatcher ← the shard's feed
 //! ```
 //!
+//! The way of a message:
+//!
+//! 1. The service submits a command to [`room::handle`], which takes a permit and sends it to the shard's router.
+//! 2. The router (`room/router`) forwards it to the node that leads the shard, and starts the room's actor there.
+//! 3. The room's actor (`room/actor.rs`) applies rate limits, and submits it to raft through [`runtime::cluster_port`].
+//! 4. After the commit, the sender gets the response, and the event appears on the shard's feed.
+//! 5. On each node with listeners, the [`feed::dispatcher`] encodes the event once and sends it to the hubs.
+//! 6. Each [`session::hub`] puts the bytes into the [`session::outbound`] queues of its sessions, and writes them.
+//!
+//! Hubs are actors of actix. Routers, room actors, dispatchers and the supervisor are actors of ractor. A loop of tokio,
+//! such as the shedder, is called a task.
+//!
 //! Each folder imports only from those after it:
 //!
 //! - [`room`]: a command's way down, through the router to the room's actor

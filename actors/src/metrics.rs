@@ -14,7 +14,7 @@ use crate::session::hub::Hubs;
 /// A snapshot. Fields that say "now" are gauges; all others count since the node started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ActorMetrics {
-    /// Rooms with an owner in memory now.
+    /// Rooms with an actor in memory now.
     pub rooms_active: usize,
     /// Memory of the cached newest events of these rooms now.
     pub tail_bytes: usize,

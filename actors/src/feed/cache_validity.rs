@@ -83,7 +83,7 @@ struct FollowedTopics {
     skips: BTreeMap<ShardId, u64>,
     /// The shards whose hubs may still lack events after a skip. A listener may have been banned by one of them.
     behind: BTreeSet<ShardId>,
-    /// The same for single rooms, whose events the feed has deferred.
+    /// The rooms whose hubs may still lack events, because the feed has deferred them.
     deferred: BTreeSet<RoomId>,
     /// The number of each room's last change.
     rooms: BTreeMap<RoomId, u64>,
@@ -253,7 +253,10 @@ impl CacheValidity {
     }
 
     fn find_page(&self, user: &UserId, room: RoomId, wanted: PageRequest) -> Option<NewestPage> {
-        let mut topics = self.lock().filter(|_| wanted.limit <= CACHED_EVENTS)?;
+        let mut topics = self.lock()?;
+        if wanted.limit > CACHED_EVENTS {
+            return None;
+        }
         self.feed(&topics, |slots| slots.of_user(user))?;
         if topics.behind.contains(&self.leases.slots().of_room(&room)) || topics.deferred.contains(&room) {
             return None;
@@ -268,7 +271,10 @@ impl CacheValidity {
         let is_ahead = topics.users.get(user)?.commands.iter().any(|(about, answered)| {
             about.is_none_or(|about| about == room) && answered.get().is_none_or(|at| *at >= complete_at)
         });
-        let events = topics.events.loaded(&room).filter(|_| !is_ahead)?;
+        let events = topics.events.loaded(&room)?;
+        if is_ahead {
+            return None;
+        }
         // The user's hub may not have got to this event yet.
         if events.iter().any(|event| event.row.removed_user() == Some(user)) {
             return None;

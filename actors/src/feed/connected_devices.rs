@@ -1,5 +1,5 @@
 //! Finds which of a user's devices are connected, to any node. It asks all nodes on request and keeps
-//! nothing: the answer is rarely needed, and a list of all devices in the cluster would make every connect
+//! nothing: the response is rarely needed, and a list of all devices in the cluster would make every connect
 //! more expensive.
 
 use std::collections::BTreeSet;
@@ -45,8 +45,8 @@ impl Devices {
             self.cluster.request(node, ServiceId::DEVICES, question)
         });
         let mut connected: BTreeSet<SessionId> = self.connected_users.sessions_of(user).into_iter().collect();
-        for answer in join_all(asked).await.into_iter().flatten() {
-            match madang_model::msgpack::from_slice::<Vec<SessionId>>(&answer) {
+        for response in join_all(asked).await.into_iter().flatten() {
+            match madang_model::msgpack::from_slice::<Vec<SessionId>>(&response) {
                 Ok(sessions) => connected.extend(sessions),
                 Err(error) => tracing::warn!(%error, "a node says something odd about devices"),
             }
@@ -55,7 +55,7 @@ impl Devices {
     }
 }
 
-/// Answers other nodes with the devices of this node. Shape: the request is the user's id, the answer a
+/// Answers other nodes with the devices of this node. Shape: the request is the user's id, the response a
 /// MessagePack array of session ids.
 struct DevicesForPeers(ConnectedUsers);
 
@@ -63,11 +63,11 @@ impl PeerService for DevicesForPeers {
     fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let user = std::str::from_utf8(&payload).map_err(|error| error.to_string());
         let user = user.and_then(|text| UserId::parse(text).map_err(|error| error.to_string()));
-        let answer = user.and_then(|user| {
+        let response = user.and_then(|user| {
             let sessions = self.0.sessions_of(&user);
             madang_model::msgpack::to_vec(&sessions).map(Bytes::from).map_err(|error| error.to_string())
         });
-        ready(answer).boxed()
+        ready(response).boxed()
     }
 }
 

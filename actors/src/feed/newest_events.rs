@@ -127,10 +127,12 @@ impl NewestEvents {
         if page.events.last().is_some_and(|last| last.seq < self.rewritten_seq) {
             return;
         }
-        if let Some(first) = page.events.first().filter(|_| !page.more) {
+        if let Some(first) = page.events.first()
+            && !page.more
+        {
             self.oldest_seq = first.seq;
         }
-        let heard_of = std::mem::take(&mut self.last_seq);
+        let received_seq = std::mem::take(&mut self.last_seq);
         let newer = std::mem::take(&mut self.events);
         self.budget.remove(std::mem::take(&mut self.bytes));
         for event in page.events.into_iter().chain(newer) {
@@ -138,10 +140,10 @@ impl NewestEvents {
                 self.append(event);
             }
         }
-        if self.last_seq < heard_of {
+        if self.last_seq < received_seq {
             // Newer events came and were dropped, so the loaded events are not the end of the log any more.
             self.forget(self.events.len());
-            self.last_seq = heard_of;
+            self.last_seq = received_seq;
         }
     }
 

@@ -20,7 +20,7 @@ use crate::session::outbound::Close;
 
 /// How long the end of a session waits for the other nodes. One that takes longer is bound by its
 /// [lease](crate::session::lease).
-const TOLD_WITHIN: Duration = Duration::from_secs(1);
+const RESPONSE_WITHIN: Duration = Duration::from_secs(1);
 /// Users who are looked up at the same time.
 const READS_AT_ONCE: usize = 32;
 
@@ -66,7 +66,7 @@ impl SessionEnds {
             .into_iter()
             .map(|node| self.cluster.request(node, ServiceId::SESSION_ENDS, payload.clone()));
         let all = async { tokio::join!(self.close_of_user(user), join_all(asked)) };
-        let _ = tokio::time::timeout(TOLD_WITHIN, all).await;
+        let _ = tokio::time::timeout(RESPONSE_WITHIN, all).await;
     }
 
     /// Closes the ended sessions of all connected users of a shard.
@@ -118,7 +118,7 @@ impl SessionEnds {
     }
 }
 
-/// Shape: the request is the user's id, the answer is empty. Weak, since the cluster holds it.
+/// Shape: the request is the user's id, the response is empty. Weak, since the cluster holds it.
 struct SessionEndsForPeers(Weak<SessionEnds>);
 
 impl PeerService for SessionEndsForPeers {

@@ -1,4 +1,4 @@
-//! The room owner actor: asks the machine, submits commands to the cluster, and reads pages in tasks of their
+//! The room's actor: asks the machine, submits commands to the cluster, and reads pages in tasks of their
 //! own.
 
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use madang_rules::command::{Op, Outcome, Refusal, Reply, RoomOp};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
 use super::display_names::{self, DisplayNames};
-use super::heat_report::{HeatReport, NextLook, until_next_look};
+use super::heat_report::{HeatReport, NextPoll, until_next_poll};
 use super::large_sends::LargeSends;
 use super::machine::{RoomEffect, RoomMachine};
 use super::mailbox::{PageReader, ReadPage, RoomMessage, Submit, TypingNote};
@@ -32,17 +32,17 @@ use crate::signals::typing::TypingRelay;
 /// Bytes in one load of the newest events at most.
 const LOAD_BYTES_MAX: usize = 1 << 20;
 
-/// The owner of one room. The shard's router starts and restarts it.
+/// The actor of one room. The shard's router starts and restarts it.
 pub(crate) struct RoomActor;
 
-/// What an owner starts with.
+/// What an actor starts with.
 pub(crate) struct RoomActorArguments {
     pub(crate) room: RoomId,
     /// What it shares with the shard's other rooms.
     pub(crate) around: Arc<ShardContext>,
 }
 
-/// What the owners of one shard share.
+/// What the actors of one shard share.
 pub(crate) struct ShardContext {
     pub(crate) shard: ShardId,
     pub(crate) cluster: Arc<dyn ClusterPort>,
@@ -56,16 +56,16 @@ pub(crate) struct ShardContext {
     pub(crate) crowds: Arc<NoticeRelay<CrowdSum>>,
     /// The warmest rooms of the node.
     pub(crate) board: HotRoomBoard,
-    /// The start of the owners' clock.
+    /// The start of the actors' clock.
     pub(crate) epoch: Instant,
 }
 
-/// The state of a running owner.
+/// The state of a running actor.
 pub(crate) struct RoomActorState {
     room: RoomId,
     around: Arc<ShardContext>,
     machine: RoomMachine<PageReader>,
-    /// Each command that waits for its answer has a clone.
+    /// Each command that waits for its response has a clone.
     in_flight: Arc<()>,
     large_sends: LargeSends,
     plain_words: PlainWordsCheck,
@@ -89,7 +89,7 @@ impl Actor for RoomActor {
         let RoomActorArguments { room, around } = arguments;
         let machine = RoomMachine::new(&around.options, around.budget.clone());
         let active = Arc::clone(&around.counters.rooms_active);
-        let warmth = HeatReport::new(room, around.board.clone());
+        let heat = HeatReport::new(room, around.board.clone());
         Ok(RoomActorState {
             room,
             around,
@@ -99,7 +99,7 @@ impl Actor for RoomActor {
             plain_words: PlainWordsCheck::default(),
             display_names: DisplayNames::default(),
             crowd: None,
-            heat: warmth,
+            heat,
             _active: active,
         })
     }
@@ -120,7 +120,7 @@ impl Actor for RoomActor {
                 state.count(Some(RequestKind::Fetch), &myself);
                 let per_second = state.around.cluster.tuned().shed.pages_per_s;
                 if let Err(why) = state.machine.admit_page(wanted.page, per_second, state.now_us()) {
-                    reader.answer.send(Err(why));
+                    reader.response.send(Err(why));
                     return Ok(());
                 }
                 let effects = state.machine.read(wanted, reader);
@@ -144,9 +144,9 @@ impl Actor for RoomActor {
             RoomMessage::SumCrowd => state.sum_crowd(&myself),
             RoomMessage::MeasureHeat => {
                 let now_ms = state.now_us() / 1_000;
-                let then = state.heat.look(&state.around.cluster.tuned().heat, now_ms);
+                let then = state.heat.poll(&state.around.cluster.tuned().heat, now_ms);
                 state.machine.heated(state.heat.is_hot());
-                look_again(then, now_ms, &myself);
+                poll_again(then, now_ms, &myself);
             }
             #[cfg(test)]
             RoomMessage::Fail => panic!("told to fail"),
@@ -159,12 +159,12 @@ impl RoomActorState {
     fn count(&mut self, asked: Option<RequestKind>, myself: &ActorRef<RoomMessage>) {
         let now_ms = self.now_us() / 1_000;
         if let Some(asked) = asked {
-            look_again(self.heat.count(asked, now_ms), now_ms, myself);
+            poll_again(self.heat.count(asked, now_ms), now_ms, myself);
         }
     }
 
     fn submit(&mut self, submit: Submit) {
-        let Submit { user, op, answer, permit } = submit;
+        let Submit { user, op, response, permit } = submit;
         let now_us = self.now_us();
         let in_flight = Arc::strong_count(&self.in_flight) - 1;
         let admitted =
@@ -173,21 +173,22 @@ impl RoomActorState {
                 _ => Ok(()),
             });
         if let Err(refused) = admitted {
-            return answer.send(Err(refused));
+            return response.send(Err(refused));
         }
         if let Some(refusal) = self.plain_words.refusal(&self.around, (&self.room, &user), &op) {
-            return answer.send(Ok(Err(refusal)));
+            return response.send(Ok(Err(refusal)));
         }
         if self.plain_words.is_room_open() && matches!(op.without_key(), RoomOp::Send { .. }) {
             self.display_names.before_send(&self.around, self.room, &user, now_us / 1_000);
         }
-        let entrant = (RequestKind::by(&op) == Some(RequestKind::Join)).then(|| user.clone());
+        let is_join = RequestKind::by(&op) == Some(RequestKind::Join);
+        let entrant = if is_join { Some(user.clone()) } else { None };
         let op = Op::Room { room: self.room, user, op };
-        let Some(answer) = self.large_sends.enter(&op, answer) else { return };
+        let Some(response) = self.large_sends.enter(&op, response) else { return };
         let counted = Arc::clone(&self.in_flight);
         let then = move |outcome: CommandAnswer| {
             drop((permit, counted));
-            answer.send(match outcome {
+            response.send(match outcome {
                 // Like a change of leader: nothing was done, and the next try finds the room.
                 Ok(Err(Refusal::OtherShard)) => Err(ClusterError::NotLeader { leader: None }.into()),
                 outcome => outcome.map_err(Into::into),
@@ -237,11 +238,11 @@ impl RoomActorState {
     }
 
     fn typing(&mut self, note: TypingNote) {
-        let TypingNote { user, session, typing, answer, permit } = note;
+        let TypingNote { user, session, typing, response, permit } = note;
         let now_us = self.now_us();
         let told = match self.machine.typists().admit(&user, now_us) {
             Ok(told) => told,
-            Err(refused) => return answer.send(Err(refused)),
+            Err(refused) => return response.send(Err(refused)),
         };
         let members_max = self.around.options.typing.room_members_max;
         let (around, room) = (self.around.clone(), self.room);
@@ -255,12 +256,12 @@ impl RoomActorState {
                 }
                 Ok(TypingPermission::Member { .. }) => Ok(Reply::Done { outbox: Vec::new() }),
                 Ok(TypingPermission::Refused(refusal)) => Err(refusal),
-                Err(error) => return answer.send(Err(error.into())),
+                Err(error) => return response.send(Err(error.into())),
             };
             if outcome.is_ok() && told == TypingReach::ToAll {
                 around.typing.tell(room, user, session, typing);
             }
-            answer.send(Ok(outcome));
+            response.send(Ok(outcome));
             drop(permit);
         });
         // A leader reads its own rows at once.
@@ -282,18 +283,18 @@ impl RoomActorState {
     ) {
         for effect in effects {
             match effect {
-                RoomEffect::Give(reader, page) => reader.answer.send(Ok(page)),
+                RoomEffect::Give(reader, page) => reader.response.send(Ok(page)),
                 RoomEffect::Load { events_max } => self.load(events_max, myself.clone()),
                 RoomEffect::ReadFor(reader, wanted) => self.read_for(reader, wanted, None),
                 RoomEffect::ReadForAll(key, reader, wanted) => {
                     self.read_for(reader, wanted, Some((key, myself.clone())));
                 }
                 RoomEffect::TurnAway(reader, limit) => {
-                    reader.answer.send(Err(ActorError::Overloaded { what: "the room's readers", limit }));
+                    reader.response.send(Err(ActorError::Overloaded { what: "the room's readers", limit }));
                 }
                 RoomEffect::Fail(reader) => {
                     let why = why.clone().map_or(ActorError::Restarted, Into::into);
-                    reader.answer.send(Err(why));
+                    reader.response.send(Err(why));
                 }
             }
         }
@@ -308,7 +309,7 @@ impl RoomActorState {
                 Ok(now) => now.page(&room, LogPage::Newest, events_max, LOAD_BYTES_MAX).await,
                 Err(error) => Err(error),
             };
-            // If the owner has stopped, its readers were dropped and got an error.
+            // If the actor has stopped, its readers were dropped and got an error.
             let _ = myself.cast(RoomMessage::Loaded(page));
         });
     }
@@ -323,22 +324,22 @@ impl RoomActorState {
         self.around.counters.page_read();
         let room = self.room;
         tokio::spawn(async move {
-            let PageReader { from, answer, permit } = reader;
+            let PageReader { from, response, permit } = reader;
             let PageRequest { page, limit, bytes_max, .. } = wanted;
             let page = from.page(&room, page, limit, bytes_max).await;
             if let Some((key, myself)) = for_all {
-                // If the owner has stopped, its readers were dropped and got an error.
+                // If the actor has stopped, its readers were dropped and got an error.
                 let _ = myself.cast(RoomMessage::SharedRead(key, page.clone()));
             }
-            answer.send(page.map_err(Into::into));
+            response.send(page.map_err(Into::into));
             drop(permit);
         });
     }
 }
 
-fn look_again(then: NextLook, now_ms: u64, myself: &ActorRef<RoomMessage>) {
-    if then == NextLook::Look {
-        // If the owner has stopped by then, the message is dropped.
-        myself.send_after(until_next_look(now_ms), || RoomMessage::MeasureHeat);
+fn poll_again(then: NextPoll, now_ms: u64, myself: &ActorRef<RoomMessage>) {
+    if then == NextPoll::Poll {
+        // If the actor has stopped by then, the message is dropped.
+        myself.send_after(until_next_poll(now_ms), || RoomMessage::MeasureHeat);
     }
 }

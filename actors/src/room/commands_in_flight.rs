@@ -46,7 +46,10 @@ impl CommandInFlight {
     /// Calls `submit` if the command has been the only one so far. No other is added meanwhile.
     pub(crate) fn if_alone<T>(&self, submit: impl FnOnce(RoomId, &UserId) -> T) -> Option<T> {
         let all = self.all.0.lock();
-        all.get(&self.key).is_some_and(|own| !own.have_overlapped).then(|| submit(self.key.0, &self.key.1))
+        if all.get(&self.key)?.have_overlapped {
+            return None;
+        }
+        Some(submit(self.key.0, &self.key.1))
     }
 }
 

@@ -29,7 +29,7 @@ use crate::runtime::restartable_ref::RestartableRef;
 use crate::signals::typing::Typing;
 pub(crate) use peer_requests::RoomsForPeers;
 
-/// How often a read is tried when the room's owner is replaced meanwhile.
+/// How often a read is tried when the room's actor is replaced meanwhile.
 const READ_TRIES: usize = 3;
 /// The delay before a command is submitted again during a change of leader, in milliseconds.
 const HANDED_OVER_MS: u64 = 20;
@@ -69,9 +69,9 @@ pub struct RoomActors(Arc<RoomsShared>);
 
 struct RoomsShared {
     cluster: Weak<dyn ClusterPort>,
-    /// The shards that have a lane. A new shard's rooms use that of its parent until its router runs.
+    /// The shards that have a router handle. A new shard's rooms use that of its parent until its router runs.
     shards: KnownShards,
-    lanes: GrowingTable<RouterHandle>,
+    routers: GrowingTable<RouterHandle>,
     in_flight: CommandsInFlight,
     commands_max: usize,
     forwarded_max: usize,
@@ -84,47 +84,47 @@ struct RoomsShared {
 struct RouterHandle {
     router: RestartableRef<ShardMessage>,
     leader: watch::Receiver<Leader>,
-    commands: LanePermits,
+    commands: RouterPermits,
     /// For commands from other nodes.
-    forwarded: LanePermits,
-    reads: LanePermits,
+    forwarded: RouterPermits,
+    reads: RouterPermits,
     /// For typing notices.
-    typing: LanePermits,
+    typing: RouterPermits,
 }
 
 /// The permits for one kind of request in one shard.
-struct LanePermits {
+struct RouterPermits {
     /// Their name in the error.
     what: &'static str,
     limit: usize,
     free: Arc<Semaphore>,
 }
 
-impl LanePermits {
+impl RouterPermits {
     fn take(&self) -> Result<OwnedSemaphorePermit, ActorError> {
         let permit = Arc::clone(&self.free).try_acquire_owned();
         permit.map_err(|_| ActorError::Overloaded { what: self.what, limit: self.limit })
     }
 }
 
-/// A command whose place among the others of its user in its room is fixed. The answer comes later.
+/// A command whose place among the others of its user in its room is fixed. The response comes later.
 pub struct OrderedCommand {
     rooms: RoomActors,
     room: RoomId,
     in_flight: CommandInFlight,
     op: RoomOp,
-    answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+    response: oneshot::Receiver<Result<Outcome, ActorError>>,
 }
 
 impl OrderedCommand {
-    /// Waits for the answer, like [`RoomActors::decide`]. But a command that comes back undone is submitted again only if
+    /// Waits for the response, like [`RoomActors::decide`]. But a command that comes back undone is submitted again only if
     /// no other of its user to its room was in flight beside it.
     pub async fn answered(self) -> Result<Outcome, ActorError> {
-        let Self { rooms, room, in_flight, op, answer } = self;
+        let Self { rooms, room, in_flight, op, response } = self;
         let again = |waited_ms| {
             in_flight.if_alone(|room, user| rooms.submit_after(waited_ms, room, user.clone(), op.clone()))
         };
-        rooms.answered_after_tries(room, answer, again).await
+        rooms.answered_after_tries(room, response, again).await
     }
 }
 
@@ -133,7 +133,7 @@ impl RoomActors {
         Self(Arc::new(RoomsShared {
             cluster: Arc::downgrade(cluster),
             shards: KnownShards::new(cluster.slots()),
-            lanes: GrowingTable::default(),
+            routers: GrowingTable::default(),
             in_flight: CommandsInFlight::default(),
             commands_max: options.shard_commands_max,
             forwarded_max: options.shard_forwarded_max,
@@ -144,7 +144,7 @@ impl RoomActors {
     }
 
     /// Sends the requests of a shard's rooms to this router from now on.
-    pub(crate) fn open_lane(
+    pub(crate) fn open_router(
         &self,
         shard: ShardId,
         router: ActorRef<ShardMessage>,
@@ -153,7 +153,7 @@ impl RoomActors {
         let shards = self.0.shards.now().shards().max(shard.0.saturating_add(1));
         let permits = |what, node_limit| {
             let limit = shard_share(node_limit, shards);
-            LanePermits { what, limit, free: Arc::new(Semaphore::new(limit)) }
+            RouterPermits { what, limit, free: Arc::new(Semaphore::new(limit)) }
         };
         let new = || RouterHandle {
             router: RestartableRef::shut(),
@@ -163,23 +163,25 @@ impl RoomActors {
             reads: permits("the shard's reads", self.0.reads_max),
             typing: permits("those who say that they type", TYPING_MAX),
         };
-        if let Some(lane) = self.0.lanes.get_or(shard.0, new) {
-            lane.router.open(router);
+        if let Some(handle) = self.0.routers.get_or(shard.0, new) {
+            handle.router.open(router);
             self.0.shards.raise(shard.0.saturating_add(1));
         }
     }
 
     /// A shard's router has ended.
-    pub(crate) fn close_lane(&self, shard: ShardId) {
-        self.lane(shard).iter().for_each(|lane| lane.router.close());
+    pub(crate) fn close_router(&self, shard: ShardId) {
+        if let Some(handle) = self.router_handle(shard) {
+            handle.router.close();
+        }
     }
 
     /// Submits a command to a room, on whichever node leads it. Order: accepted commands of one caller to one
     /// room are decided in the order of calls.
     pub fn submit_in_order(&self, room: RoomId, user: &UserId, op: RoomOp) -> OrderedCommand {
         let in_flight = self.0.in_flight.add(room, user.clone());
-        let answer = self.submit(room, user.clone(), op.clone());
-        OrderedCommand { rooms: self.clone(), room, in_flight, op, answer }
+        let response = self.submit(room, user.clone(), op.clone());
+        OrderedCommand { rooms: self.clone(), room, in_flight, op, response }
     }
 
     /// Whether a command of [`Self::submit_in_order`] has no response yet.
@@ -187,7 +189,7 @@ impl RoomActors {
         self.0.in_flight.has(room, user.clone())
     }
 
-    /// Submits a command once. The receiver always gets an answer.
+    /// Submits a command once. The receiver always gets a response.
     pub(crate) fn submit(
         &self,
         room: RoomId,
@@ -207,51 +209,51 @@ impl RoomActors {
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
             self.shard_of(&room),
-            |lane| &lane.commands,
-            |answer, permit| ShardMessage::Submit {
+            |handle| &handle.commands,
+            |response, permit| ShardMessage::Submit {
                 room,
-                submit: Submit { user, op, answer, permit },
+                submit: Submit { user, op, response, permit },
                 waited_ms,
             },
         )
     }
 
-    /// Waits for the answer to a command that was first submitted at `began`, until its shard has been silent for the timeout
+    /// Waits for the response to a command that was first submitted at `began`, until its shard has been silent for the timeout
     /// of commands. The command may still be executed after that.
     async fn outcome(
         &self,
         room: RoomId,
         began: Instant,
-        answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+        response: oneshot::Receiver<Result<Outcome, ActorError>>,
     ) -> Result<Outcome, ActorError> {
         let is_committing =
             || self.0.cluster.upgrade().is_some_and(|cluster| cluster.is_committing(self.shard_of(&room)));
-        while_committing(began, self.0.answer_timeout_ms, is_committing, answer)
+        while_committing(began, self.0.answer_timeout_ms, is_committing, response)
             .await?
             .unwrap_or(Err(ActorError::Restarted))
     }
 
-    /// The same, but only as long as its client is there.
+    /// Waits for a command's response, but only as long as its client is there.
     async fn answered(
         &self,
         room: RoomId,
         began: Instant,
-        answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+        response: oneshot::Receiver<Result<Outcome, ActorError>>,
     ) -> Result<Outcome, ActorError> {
         let span = tracing::info_span!(target: TRACED, "room");
-        let answer = self.outcome(room, began, answer).instrument(span);
+        let response = self.outcome(room, began, response).instrument(span);
         if IS_CLIENT_GONE.try_with(|_| ()).is_err() {
-            return answer.await;
+            return response.await;
         }
-        // A command that waits for a leader is dropped with the receiver of its answer.
+        // A command that waits for a leader is dropped with the receiver of its response.
         tokio::select! {
             biased;
-            answer = answer => answer,
+            response = response => response,
             () = client_gone() => Err(ClusterError::Interrupted { why: "its client is gone".to_owned() }.into()),
         }
     }
 
-    /// Submits a command and waits for the answer. It submits the command again if that comes back undone, because the
+    /// Submits a command and waits for the response. It submits the command again if that comes back undone, because the
     /// leadership moves to another node or the shard is split. Later commands of the caller may then be decided first.
     pub async fn decide(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<Outcome, ActorError> {
         let again = |waited_ms| Some(self.submit_after(waited_ms, room, user.clone(), op.clone()));
@@ -267,17 +269,17 @@ impl RoomActors {
         again: impl Fn(u64) -> Option<oneshot::Receiver<Result<Outcome, ActorError>>>,
     ) -> Result<Outcome, ActorError> {
         let (began, after_ms) = (Instant::now(), self.0.answer_timeout_ms);
-        let mut answer = self.answered(room, began, first).await;
-        while matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
+        let mut response = self.answered(room, began, first).await;
+        while matches!(response, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
             tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;
             let waited_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
             if waited_ms >= self.0.leader_wait_ms.min(after_ms) || is_client_gone() {
                 break;
             }
             let Some(next) = again(waited_ms) else { break };
-            answer = self.answered(room, began, next).await;
+            response = self.answered(room, began, next).await;
         }
-        answer
+        response
     }
 
     /// Submits a command of a caller on another node, if this node leads the shard. Order: as of calls.
@@ -289,10 +291,10 @@ impl RoomActors {
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
             self.shard_for_peer(&room),
-            |lane| &lane.forwarded,
-            |answer, permit| ShardMessage::DecideForPeer {
+            |handle| &handle.forwarded,
+            |response, permit| ShardMessage::DecideForPeer {
                 room,
-                submit: Submit { user, op, answer, permit },
+                submit: Submit { user, op, response, permit },
             },
         )
     }
@@ -307,15 +309,15 @@ impl RoomActors {
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
             self.shard_of(&room),
-            |lane| &lane.typing,
-            |answer, permit| ShardMessage::Typing {
+            |handle| &handle.typing,
+            |response, permit| ShardMessage::Typing {
                 room,
-                note: TypingNote { user, session, typing, answer, permit },
+                note: TypingNote { user, session, typing, response, permit },
             },
         )
     }
 
-    /// The same for a user on another node, if this node leads the shard.
+    /// Sends the typing notice of a user on another node, if this node leads the shard.
     pub(crate) fn typing_for_peer(
         &self,
         room: RoomId,
@@ -325,30 +327,30 @@ impl RoomActors {
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
             self.shard_of(&room),
-            |lane| &lane.typing,
-            |answer, permit| ShardMessage::TypingForPeer {
+            |handle| &handle.typing,
+            |response, permit| ShardMessage::TypingForPeer {
                 room,
-                note: TypingNote { user, session, typing, answer, permit },
+                note: TypingNote { user, session, typing, response, permit },
             },
         )
     }
 
-    /// Sends a request to its shard's router, if one of the permits that `places` selects is free.
+    /// Sends a request to its shard's router, if one of the permits that `permits_of` selects is free.
     fn enter(
         &self,
         shard: ShardId,
-        places: impl Fn(&RouterHandle) -> &LanePermits,
+        permits_of: impl Fn(&RouterHandle) -> &RouterPermits,
         message: impl FnOnce(ReplyTo<Outcome>, OwnedSemaphorePermit) -> ShardMessage,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
-        let (answer, receiver) = ReplyTo::new();
-        let Some(lane) = self.lane(shard) else {
-            answer.send(Err(no_such_shard()));
+        let (response, receiver) = ReplyTo::new();
+        let Some(handle) = self.router_handle(shard) else {
+            response.send(Err(no_such_shard()));
             return receiver;
         };
-        match places(lane).take() {
+        match permits_of(handle).take() {
             // Without a router the message is dropped, and the reply in it reports that.
-            Ok(permit) => lane.router.cast(message(answer, permit)),
-            Err(error) => answer.send(Err(error)),
+            Ok(permit) => handle.router.cast(message(response, permit)),
+            Err(error) => response.send(Err(error)),
         }
         receiver
     }
@@ -363,14 +365,14 @@ impl RoomActors {
         limit: usize,
         bytes_max: usize,
     ) -> Result<EventPage, ActorError> {
-        let answer = async {
+        let response = async {
             let Some(head) = from.head(&room).await? else { return Ok(EventPage::default()) };
             let wanted = PageRequest { page, limit, bytes_max, at_least: head.last_seq };
             self.insist(&from, room, wanted).await
         };
         let after_ms = self.0.answer_timeout_ms;
-        match tokio::time::timeout(Duration::from_millis(after_ms), answer).await {
-            Ok(answer) => answer,
+        match tokio::time::timeout(Duration::from_millis(after_ms), response).await {
+            Ok(response) => response,
             Err(_) => Err(ClusterError::Timeout { after_ms }.into()),
         }
     }
@@ -381,16 +383,16 @@ impl RoomActors {
         room: RoomId,
         wanted: PageRequest,
     ) -> Result<EventPage, ActorError> {
-        let mut answer = Err(ActorError::Restarted);
+        let mut response = Err(ActorError::Restarted);
         for _ in 0..READ_TRIES {
-            answer = self.read(from.clone(), room, wanted).await;
-            if !matches!(answer, Err(ActorError::Restarted)) {
+            response = self.read(from.clone(), room, wanted).await;
+            if !matches!(response, Err(ActorError::Restarted)) {
                 break;
             }
-            // The owner was replaced before it answered. Reading twice is harmless.
+            // The actor was replaced before it answered. Reading twice is harmless.
             tokio::task::yield_now().await;
         }
-        answer
+        response
     }
 
     async fn read(
@@ -399,25 +401,25 @@ impl RoomActors {
         room: RoomId,
         wanted: PageRequest,
     ) -> Result<EventPage, ActorError> {
-        let lane = self.lane(self.shard_of(&room)).ok_or_else(no_such_shard)?;
-        let permit = lane.reads.take()?;
-        let (answer, receiver) = ReplyTo::new();
-        let message = RoomMessage::Read(ReadPage { wanted, reader: PageReader { from, answer, permit } });
-        lane.router.cast(ShardMessage::Route { room, message });
+        let handle = self.router_handle(self.shard_of(&room)).ok_or_else(no_such_shard)?;
+        let permit = handle.reads.take()?;
+        let (response, receiver) = ReplyTo::new();
+        let message = RoomMessage::Read(ReadPage { wanted, reader: PageReader { from, response, permit } });
+        handle.router.cast(ShardMessage::Route { room, message });
         receiver.await.unwrap_or(Err(ActorError::Restarted))
     }
 
-    /// Makes a room's owner panic as a bug would.
+    /// Makes a room's actor panic as a bug would.
     #[cfg(test)]
     pub(crate) fn fail_room(&self, room: RoomId) {
-        let lane = self.lane(self.shard_of(&room)).unwrap();
-        lane.router.cast(ShardMessage::Route { room, message: RoomMessage::Fail });
+        let handle = self.router_handle(self.shard_of(&room)).unwrap();
+        handle.router.cast(ShardMessage::Route { room, message: RoomMessage::Fail });
     }
 
     /// Makes a shard's router panic as a bug would.
     #[cfg(test)]
     pub(crate) fn fail_shard(&self, shard: ShardId) {
-        self.lane(shard).unwrap().router.cast(ShardMessage::Fail);
+        self.router_handle(shard).unwrap().router.cast(ShardMessage::Fail);
     }
 
     fn shard_of(&self, room: &RoomId) -> ShardId {
@@ -429,12 +431,15 @@ impl RoomActors {
     fn shard_for_peer(&self, room: &RoomId) -> ShardId {
         let slots = self.0.shards.now();
         let shard = slots.of_room(room);
-        let is_unled = || self.lane(shard).is_some_and(|lane| *lane.leader.borrow() == Leader::Unknown);
-        slots.parent(shard).filter(|_| shard.0 + 1 == slots.shards() && is_unled()).unwrap_or(shard)
+        let is_unled =
+            || self.router_handle(shard).is_some_and(|handle| *handle.leader.borrow() == Leader::Unknown);
+        let Some(parent) = slots.parent(shard) else { return shard };
+        let is_newest = shard.0 + 1 == slots.shards();
+        if is_newest && is_unled() { parent } else { shard }
     }
 
-    fn lane(&self, shard: ShardId) -> Option<&RouterHandle> {
-        self.0.lanes.get(shard.0)
+    fn router_handle(&self, shard: ShardId) -> Option<&RouterHandle> {
+        self.0.routers.get(shard.0)
     }
 }
 

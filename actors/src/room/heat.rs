@@ -138,7 +138,7 @@ impl HeatMeter {
     }
 
     /// Reads the rates, and updates whether the room is hot.
-    pub(crate) fn look(&mut self, limits: &HeatLimits, now_ms: u64) -> HeatReading {
+    pub(crate) fn poll(&mut self, limits: &HeatLimits, now_ms: u64) -> HeatReading {
         let heat = self.window.heat(now_ms / 1_000);
         self.state = self.state.next(heat.degree(limits), limits, now_ms);
         let hot_for_ms = match self.state {

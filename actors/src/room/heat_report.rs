@@ -1,4 +1,4 @@
-//! Measures an owner's room and reports it to the node's board. For an idle room this costs one counter; a
+//! Measures an actor's room and reports it to the node's board. For an idle room this costs one counter; a
 //! warm room is reported once a second.
 
 use std::time::Duration;
@@ -10,13 +10,13 @@ use crate::room::heat::{HeatMeter, RequestKind};
 use crate::room::hot_rooms::HotRoomBoard;
 
 /// How often a warm room is reported.
-const LOOK_EVERY_MS: u64 = 1_000;
+const POLL_EVERY_MS: u64 = 1_000;
 /// Reports are due at multiples of this time, so that many rooms share the wake-up of a thread.
-const LOOK_TICK_MS: u64 = 100;
+const POLL_TICK_MS: u64 = 100;
 
 /// The time until the next report.
-pub(super) fn until_next_look(now_ms: u64) -> Duration {
-    Duration::from_millis(LOOK_EVERY_MS - now_ms % LOOK_TICK_MS)
+pub(super) fn until_next_poll(now_ms: u64) -> Duration {
+    Duration::from_millis(POLL_EVERY_MS - now_ms % POLL_TICK_MS)
 }
 
 /// The heat of one room.
@@ -26,14 +26,14 @@ pub(super) struct HeatReport {
     board: HotRoomBoard,
     thermometer: HeatMeter,
     /// Whether the timer for the next report is set.
-    looks: bool,
+    polls: bool,
 }
 
-/// Whether the owner must set a timer of [`until_next_look`].
+/// Whether the actor must set a timer of [`until_next_poll`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum NextLook {
+pub(super) enum NextPoll {
     /// Yes.
-    Look,
+    Poll,
     /// No: it is already set, or the room is not warm.
     Nothing,
 }
@@ -41,30 +41,30 @@ pub(super) enum NextLook {
 impl HeatReport {
     /// A room without any request.
     pub(super) fn new(room: RoomId, board: HotRoomBoard) -> Self {
-        Self { room, board, thermometer: HeatMeter::default(), looks: false }
+        Self { room, board, thermometer: HeatMeter::default(), polls: false }
     }
 
     /// Counts a request.
-    pub(super) fn count(&mut self, asked: RequestKind, now_ms: u64) -> NextLook {
+    pub(super) fn count(&mut self, asked: RequestKind, now_ms: u64) -> NextPoll {
         self.thermometer.count(asked, now_ms);
-        if self.looks || !self.thermometer.is_warm() {
-            return NextLook::Nothing;
+        if self.polls || !self.thermometer.is_warm() {
+            return NextPoll::Nothing;
         }
-        self.looks = true;
-        NextLook::Look
+        self.polls = true;
+        NextPoll::Poll
     }
 
     /// Reads the heat and reports it to the board.
-    pub(super) fn look(&mut self, limits: &HeatLimits, now_ms: u64) -> NextLook {
+    pub(super) fn poll(&mut self, limits: &HeatLimits, now_ms: u64) -> NextPoll {
         // As of its tick, so that two readings are whole seconds apart.
-        let reading = self.thermometer.look(limits, now_ms - now_ms % LOOK_TICK_MS);
-        self.looks = self.thermometer.is_warm();
-        if self.looks {
+        let reading = self.thermometer.poll(limits, now_ms - now_ms % POLL_TICK_MS);
+        self.polls = self.thermometer.is_warm();
+        if self.polls {
             self.board.tell(self.room, reading);
-            NextLook::Look
+            NextPoll::Poll
         } else {
             self.board.forget(&self.room);
-            NextLook::Nothing
+            NextPoll::Nothing
         }
     }
 
@@ -76,7 +76,7 @@ impl HeatReport {
 
 impl Drop for HeatReport {
     fn drop(&mut self) {
-        if self.looks {
+        if self.polls {
             self.board.forget(&self.room);
         }
     }

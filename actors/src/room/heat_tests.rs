@@ -33,7 +33,7 @@ impl Room {
             self.thermometer.count(asked, self.second * 1_000 + 500);
         }
         self.second += 1;
-        self.thermometer.look(limits, self.second * 1_000)
+        self.thermometer.poll(limits, self.second * 1_000)
     }
 
     fn sends(&mut self, each: u32, seconds: u64) -> Vec<u32> {
@@ -59,7 +59,7 @@ fn sends_fetches_and_joins_are_counted_apart() {
     for asked in [RequestKind::Send, RequestKind::Fetch, RequestKind::Fetch, RequestKind::Join] {
         room.asked(3, asked, 1);
     }
-    let heat = room.thermometer.look(&LIMITS, 3_000).heat;
+    let heat = room.thermometer.poll(&LIMITS, 3_000).heat;
     assert_eq!(heat, Heat { sends_per_s: 0, fetches_per_s: 2, joins_per_s: 1 });
     assert_eq!(heat.total_per_s(), 3);
 }
@@ -156,9 +156,9 @@ proptest! {
         now_ms += later_ms;
         let now_s = now_ms / 1_000;
         let within = all.iter().filter(|second| (now_s.saturating_sub(3)..now_s).contains(*second)).count();
-        let heat = room.look(&LIMITS, now_ms).heat;
+        let heat = room.poll(&LIMITS, now_ms).heat;
         prop_assert_eq!(heat, Heat { sends_per_s: u32::try_from(within / 3).unwrap(), ..Heat::default() });
-        let silent = room.look(&LIMITS, now_ms + 4_000).heat;
+        let silent = room.poll(&LIMITS, now_ms + 4_000).heat;
         prop_assert_eq!(silent, Heat::default());
     }
 
@@ -169,8 +169,8 @@ proptest! {
         let mut room = Room::default();
         let hot: Vec<bool> = seconds.iter().map(|each| room.hot(*each, 1)[0].is_some()).collect();
         let stays: Vec<(bool, usize)> = hot.chunk_by(|a, b| a == b).map(|run| (run[0], run.len())).collect();
-        for (hot, looks) in &stays[..stays.len() - 1] {
-            prop_assert!(*looks >= if *hot { 10 } else { 3 }, "{stays:?}");
+        for (hot, polls) in &stays[..stays.len() - 1] {
+            prop_assert!(*polls >= if *hot { 10 } else { 3 }, "{stays:?}");
         }
     }
 
@@ -179,8 +179,8 @@ proptest! {
         let mut room = HeatMeter::default();
         for now_ms in times_ms {
             room.count(RequestKind::Fetch, now_ms);
-            room.look(&LIMITS, now_ms);
+            room.poll(&LIMITS, now_ms);
         }
-        prop_assert!(room.look(&LIMITS, u64::MAX).heat.total_per_s() <= 50);
+        prop_assert!(room.poll(&LIMITS, u64::MAX).heat.total_per_s() <= 50);
     }
 }

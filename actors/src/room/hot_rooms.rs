@@ -1,6 +1,6 @@
 //! Finds the hot rooms of this node and of the whole cluster.
 //!
-//! Each room's owner measures the requests to its room (`heat.rs`) and reports a warm room to the node's
+//! Each room's actor measures the requests to its room (`heat.rs`) and reports a warm room to the node's
 //! board. Commands are counted on the leader's node, reads on the node that serves them. A report on the
 //! cluster asks all nodes and adds the numbers up. Each node decides by its own load whether a room is hot.
 //!

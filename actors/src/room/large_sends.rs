@@ -18,7 +18,7 @@ pub(super) struct LargeSends(Vec<Weak<LargeSend>>);
 
 pub(super) struct LargeSend {
     op: Op,
-    answer: Mutex<Option<ReplyTo<Outcome>>>,
+    response: Mutex<Option<ReplyTo<Outcome>>>,
 }
 
 /// Who gets the outcome of a proposed command.
@@ -28,25 +28,25 @@ pub(super) enum OutcomeTaker {
 }
 
 impl LargeSends {
-    /// `None`: the command is under way already, and `answer` gets its outcome.
-    pub(super) fn enter(&mut self, op: &Op, answer: ReplyTo<Outcome>) -> Option<OutcomeTaker> {
-        let Op::Room { op: in_room, .. } = op else { return Some(OutcomeTaker::Sender(answer)) };
+    /// `None`: the command is under way already, and `response` gets its outcome.
+    pub(super) fn enter(&mut self, op: &Op, response: ReplyTo<Outcome>) -> Option<OutcomeTaker> {
+        let Op::Room { op: in_room, .. } = op else { return Some(OutcomeTaker::Sender(response)) };
         let is_send = matches!(
             in_room.without_key(),
             RoomOp::Send { .. } | RoomOp::Secret(SecretOp::Send { .. } | SecretOp::Commit { .. })
         );
         if !is_send || op.approx_bytes() < LARGE_BYTES_MIN {
-            return Some(OutcomeTaker::Sender(answer));
+            return Some(OutcomeTaker::Sender(response));
         }
         self.0.retain(|send| send.strong_count() > 0);
         for send in self.0.iter().filter_map(Weak::upgrade) {
-            let mut waiting = send.answer.lock();
+            let mut waiting = send.response.lock();
             if waiting.as_ref().is_some_and(ReplyTo::is_abandoned) && send.op == *op {
-                *waiting = Some(answer);
+                *waiting = Some(response);
                 return None;
             }
         }
-        let send = Arc::new(LargeSend { op: op.clone(), answer: Mutex::new(Some(answer)) });
+        let send = Arc::new(LargeSend { op: op.clone(), response: Mutex::new(Some(response)) });
         self.0.push(Arc::downgrade(&send));
         Some(OutcomeTaker::NewestAttempt(send))
     }
@@ -54,12 +54,12 @@ impl LargeSends {
 
 impl OutcomeTaker {
     pub(super) fn send(self, result: Result<Outcome, ActorError>) {
-        let answer = match self {
-            Self::Sender(answer) => Some(answer),
-            Self::NewestAttempt(send) => send.answer.lock().take(),
+        let response = match self {
+            Self::Sender(response) => Some(response),
+            Self::NewestAttempt(send) => send.response.lock().take(),
         };
-        if let Some(answer) = answer {
-            answer.send(result);
+        if let Some(response) = response {
+            response.send(result);
         }
     }
 }

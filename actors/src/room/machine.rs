@@ -1,4 +1,4 @@
-//! Decides which commands a room owner submits, and whether a page comes from the cache.
+//! Decides which commands a room actor submits, and whether a page comes from the cache.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use super::shared_reads::{PageKey, ReadDone, ReadJoined, SharedPage, SharedReads
 use super::typing_rate::TypingRate;
 use crate::feed::newest_events::{NewestEvents, PageRequest, TailBudget};
 use crate::room::heat::RequestKind;
-use crate::room::rate_limit::{Admission, Bucket, TooFast, UserRates};
+use crate::room::rate_limit::{Bucket, RateLimiter, TooFast, UserRates};
 use crate::runtime::error::ActorError;
 use crate::runtime::options::{ActorOptions, SendRate};
 
@@ -36,7 +36,7 @@ pub(super) enum RoomEffect<W> {
     Fail(W),
 }
 
-/// One room's owner.
+/// One room's actor.
 #[derive(Debug)]
 pub(super) struct RoomMachine<W> {
     limits: Arc<ActorOptions>,
@@ -46,9 +46,9 @@ pub(super) struct RoomMachine<W> {
     /// The rate of all senders together.
     everybody: Bucket,
     typists: TypingRate,
-    join_limit: Admission,
+    join_limit: RateLimiter,
     /// The rate limit for reads that catch up.
-    catch_up_limit: Admission,
+    catch_up_limit: RateLimiter,
     newest_events: NewestEvents,
     loading: Loading<W>,
     shared_reads: SharedReads<W>,
@@ -69,7 +69,7 @@ enum Loading<W> {
 type PageWaiters<W> = Vec<(PageRequest, W)>;
 
 impl<W> RoomMachine<W> {
-    /// The machine of an owner that has just started.
+    /// The machine of an actor that has just started.
     pub(super) fn new(options: &Arc<ActorOptions>, budget: TailBudget) -> Self {
         Self {
             limits: Arc::clone(options),
@@ -77,8 +77,8 @@ impl<W> RoomMachine<W> {
             entrants: UserRates::default(),
             everybody: Bucket::default(),
             typists: TypingRate::new(options.typing),
-            join_limit: Admission::default(),
-            catch_up_limit: Admission::default(),
+            join_limit: RateLimiter::default(),
+            catch_up_limit: RateLimiter::default(),
             newest_events: NewestEvents::new(options.tail_events_max, budget),
             loading: Loading::No,
             shared_reads: SharedReads::new(options.room_readers_max),
@@ -92,7 +92,7 @@ impl<W> RoomMachine<W> {
         self.newest_events.keep(busy_max.max(self.limits.tail_events_max));
     }
 
-    /// Whether a command may be submitted, with `in_flight` commands of the room waiting for an answer.
+    /// Whether a command may be submitted, with `in_flight` commands of the room waiting for a response.
     pub(super) fn admit(
         &mut self,
         user: &UserId,

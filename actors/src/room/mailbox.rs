@@ -1,4 +1,4 @@
-//! The messages of a room owner.
+//! The messages of a room actor.
 
 use std::sync::Arc;
 
@@ -15,10 +15,10 @@ use crate::runtime::cluster_port::ShardLog;
 use crate::runtime::reply::ReplyTo;
 use crate::signals::typing::Typing;
 
-/// A message to a room owner.
+/// A message to a room actor.
 pub(crate) enum RoomMessage {
     /// From the service, through the shard's router: a command for the room. The cluster answers it, or the
-    /// owner at once if it is refused.
+    /// actor at once if it is refused.
     Submit(Submit),
     /// From the service, through the shard's router: a typing notice. Answered once it is forwarded or
     /// refused.
@@ -28,15 +28,15 @@ pub(crate) enum RoomMessage {
     /// From the router: a new event in the room's log. A repeat does nothing; after a gap the cache starts
     /// anew.
     Logged(Arc<RoomEvent>),
-    /// From the owner's own read: the newest events.
+    /// From the actor's own read: the newest events.
     Loaded(Result<EventPage, ClusterError>),
-    /// From the owner's own read: a page that several readers may wait for. Without a reader it does nothing.
+    /// From the actor's own read: a page that several readers may wait for. Without a reader it does nothing.
     SharedRead(PageKey, SharedPage),
     /// From any node: its part of the room's crowd. A repeat counts its signals again, so it is never repeated.
     CrowdReport { node: u64, report: CrowdReport },
-    /// From the owner's timer: sum up the crowd.
+    /// From the actor's timer: sum up the crowd.
     SumCrowd,
-    /// From the owner's timer: measure the room's heat.
+    /// From the actor's timer: measure the room's heat.
     MeasureHeat,
     /// Panics, as a bug would.
     #[cfg(test)]
@@ -50,8 +50,8 @@ impl ractor::Message for RoomMessage {}
 pub(crate) struct Submit {
     pub(crate) user: UserId,
     pub(crate) op: RoomOp,
-    pub(crate) answer: ReplyTo<Outcome>,
-    /// One of the shard's permits for commands, released with the answer.
+    pub(crate) response: ReplyTo<Outcome>,
+    /// One of the shard's permits for commands, released with the response.
     pub(crate) permit: OwnedSemaphorePermit,
 }
 
@@ -60,8 +60,8 @@ pub(crate) struct TypingNote {
     pub(crate) user: UserId,
     pub(crate) session: SessionId,
     pub(crate) typing: Typing,
-    pub(crate) answer: ReplyTo<Outcome>,
-    /// One of the shard's permits for typing notices, released with the answer.
+    pub(crate) response: ReplyTo<Outcome>,
+    /// One of the shard's permits for typing notices, released with the response.
     pub(crate) permit: OwnedSemaphorePermit,
 }
 
@@ -75,7 +75,7 @@ pub(crate) struct ReadPage {
 pub(crate) struct PageReader {
     /// Reads what is not cached. It shows everything that the page must include.
     pub(crate) from: Arc<dyn ShardLog>,
-    pub(crate) answer: ReplyTo<EventPage>,
-    /// One of the shard's permits for reads, released with the answer.
+    pub(crate) response: ReplyTo<EventPage>,
+    /// One of the shard's permits for reads, released with the response.
     pub(crate) permit: OwnedSemaphorePermit,
 }

@@ -8,7 +8,7 @@ use madang_rules::command::{MessageOp, Refusal, RoomOp};
 use super::ShardContext;
 use crate::runtime::cluster_port::RoomSecrecy;
 
-/// A plain room never becomes secret, so its owner reads that only once.
+/// A plain room never becomes secret, so its actor reads that only once.
 #[derive(Debug, Default)]
 pub(super) struct PlainWordsCheck {
     is_room_plain: bool,

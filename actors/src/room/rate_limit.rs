@@ -1,7 +1,7 @@
 //! Admits requests at a rate, with a burst after a pause: the generic cell rate algorithm, which needs one number
 //! (ITU-T I.371, "virtual scheduling"). Pure. It limits sends, joins, pages read to catch up, and WebSocket handshakes.
 //!
-//! With an [`Admission`], a request that comes too early is told when to retry, each one later than the one before, at
+//! With a [`RateLimiter`], a request that comes too early is told when to retry, each one later than the one before, at
 //! the same rate. So deferred requests do not come back together, and are admitted then as long as no new ones come. No
 //! state is kept for each of them.
 
@@ -24,7 +24,7 @@ pub(crate) struct Bucket {
 
 /// A rate limit that spreads the retries of refused requests.
 #[derive(Debug, Default)]
-pub struct Admission {
+pub struct RateLimiter {
     bucket: Bucket,
     /// The latest retry time that was given out.
     promised_us: u64,
@@ -32,7 +32,7 @@ pub struct Admission {
 
 /// When a request is admitted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AdmissionTurn {
+pub enum RateDecision {
     /// At once.
     Now,
     /// After this waiting time.
@@ -64,28 +64,28 @@ impl Bucket {
     }
 }
 
-impl Admission {
+impl RateLimiter {
     /// Handles a request that can wait up to `wait_max` for its turn. With a rate of 0 all are admitted.
-    pub fn turn(&mut self, rate: SendRate, wait_max: Duration, now_us: u64) -> AdmissionTurn {
+    pub fn decide(&mut self, rate: SendRate, wait_max: Duration, now_us: u64) -> RateDecision {
         if rate.per_second == 0 {
-            return AdmissionTurn::Now;
+            return RateDecision::Now;
         }
         let first_us = match self.bucket.take(rate, wait_max.as_micros(), now_us) {
-            Ok(0) => return AdmissionTurn::Now,
-            Ok(wait_us) => return AdmissionTurn::After(Duration::from_micros(wait_us)),
+            Ok(0) => return RateDecision::Now,
+            Ok(wait_us) => return RateDecision::After(Duration::from_micros(wait_us)),
             Err(wait_us) => now_us + wait_us,
         };
         let next_us = first_us.max(self.promised_us + interval_us(rate));
         // Beyond the limit it starts anew, so that further requests are spread over the same time again.
         self.promised_us = if next_us > now_us + RETRY_US_MAX { first_us } else { next_us };
-        AdmissionTurn::RetryAfter(Duration::from_micros(self.promised_us - now_us))
+        RateDecision::RetryAfter(Duration::from_micros(self.promised_us - now_us))
     }
 
     /// Admits a request that cannot wait, or returns after how many milliseconds to retry.
     pub(crate) fn admit(&mut self, rate: SendRate, now_us: u64) -> Result<(), u64> {
-        match self.turn(rate, Duration::ZERO, now_us) {
-            AdmissionTurn::Now | AdmissionTurn::After(_) => Ok(()),
-            AdmissionTurn::RetryAfter(_) => Err((self.promised_us - now_us).div_ceil(1_000)),
+        match self.decide(rate, Duration::ZERO, now_us) {
+            RateDecision::Now | RateDecision::After(_) => Ok(()),
+            RateDecision::RetryAfter(_) => Err((self.promised_us - now_us).div_ceil(1_000)),
         }
     }
 }
@@ -106,34 +106,34 @@ mod tests {
 
     #[test]
     fn exactly_as_many_are_let_in_as_the_rate_says() {
-        let (mut door, mut admitted) = (Admission::default(), 0);
+        let (mut limiter, mut admitted) = (RateLimiter::default(), 0);
         // 3,000 a second for ten seconds.
         for step in 0..30_000_u64 {
-            admitted += u64::from(door.admit(LIMITS, step * 1_000_000 / 3_000).is_ok());
+            admitted += u64::from(limiter.admit(LIMITS, step * 1_000_000 / 3_000).is_ok());
         }
         assert_eq!(admitted, 10 + 10 * 100 - 1, "a burst, then one each ten milliseconds");
     }
 
     #[test]
     fn who_is_put_off_is_told_a_time_of_their_own() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         for _ in 0..10 {
-            assert_eq!(door.admit(LIMITS, 0), Ok(()));
+            assert_eq!(limiter.admit(LIMITS, 0), Ok(()));
         }
-        let told: Vec<_> = (0..50).map(|_| door.admit(LIMITS, 0).unwrap_err()).collect();
-        assert_eq!(told, (1..=50).map(|place| place * 10).collect::<Vec<_>>());
+        let waits_ms: Vec<_> = (0..50).map(|_| limiter.admit(LIMITS, 0).unwrap_err()).collect();
+        assert_eq!(waits_ms, (1..=50).map(|place| place * 10).collect::<Vec<_>>());
     }
 
     #[test]
     fn all_are_inside_once_the_rate_allows_if_they_come_when_they_were_told() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         let mut waiting: Vec<u64> = vec![0; 500];
         let (mut inside, mut asked, mut last_us) = (0, 0, 0);
         while !waiting.is_empty() {
             waiting.sort_unstable_by(|a, b| b.cmp(a));
             let now_us = waiting.pop().unwrap();
             asked += 1;
-            match door.admit(LIMITS, now_us) {
+            match limiter.admit(LIMITS, now_us) {
                 Ok(()) => (inside, last_us) = (inside + 1, now_us),
                 Err(wait_ms) => waiting.push(now_us + wait_ms * 1_000),
             }
@@ -144,34 +144,34 @@ mod tests {
 
     #[test]
     fn nobody_is_put_off_for_longer_than_a_minute() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         let limits = SendRate { per_second: 1, burst: 1 };
-        let longest = (0..1_000).filter_map(|_| door.admit(limits, 0).err()).max();
+        let longest = (0..1_000).filter_map(|_| limiter.admit(limits, 0).err()).max();
         assert_eq!(longest, Some(60_000));
     }
 
     #[test]
     fn without_a_rate_all_are_let_in() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         let open = SendRate { per_second: 0, burst: 1 };
-        assert!((0..10_000).all(|_| door.admit(open, 0).is_ok()));
+        assert!((0..10_000).all(|_| limiter.admit(open, 0).is_ok()));
     }
 
     #[test]
     fn a_burst_goes_at_once_and_the_others_one_after_the_other_at_the_rate() {
-        let mut door = Admission::default();
-        let turns: Vec<AdmissionTurn> =
-            (0..15).map(|_| door.turn(HANDSHAKES, Duration::from_millis(3), 0)).collect();
-        assert_eq!(turns[..10], [AdmissionTurn::Now; 10]);
-        let wait = |ms| AdmissionTurn::After(Duration::from_millis(ms));
-        assert_eq!(turns[10..13], [wait(1), wait(2), wait(3)]);
-        let again = |ms| AdmissionTurn::RetryAfter(Duration::from_millis(ms));
-        assert_eq!(turns[13..], [again(4), again(5)]);
+        let mut limiter = RateLimiter::default();
+        let decisions: Vec<RateDecision> =
+            (0..15).map(|_| limiter.decide(HANDSHAKES, Duration::from_millis(3), 0)).collect();
+        assert_eq!(decisions[..10], [RateDecision::Now; 10]);
+        let wait = |ms| RateDecision::After(Duration::from_millis(ms));
+        assert_eq!(decisions[10..13], [wait(1), wait(2), wait(3)]);
+        let again = |ms| RateDecision::RetryAfter(Duration::from_millis(ms));
+        assert_eq!(decisions[13..], [again(4), again(5)]);
     }
 
     #[test]
     fn a_whole_node_is_let_in_as_fast_as_the_rate_says_and_nobody_comes_more_than_twice() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         let mut coming: BinaryHeap<Reverse<(u64, u32)>> = vec![Reverse((0, 1)); 18_000].into();
         let (mut inside, mut last_us, mut most) = (0, 0, 0);
         while let Some(Reverse((now_us, times))) = coming.pop() {
@@ -180,10 +180,10 @@ mod tests {
                 last_us = last_us.max(at_us);
                 most = most.max(times);
             };
-            match door.turn(HANDSHAKES, Duration::from_millis(2_000), now_us) {
-                AdmissionTurn::Now => enter(now_us),
-                AdmissionTurn::After(wait) => enter(now_us + wait.as_micros() as u64),
-                AdmissionTurn::RetryAfter(wait) => {
+            match limiter.decide(HANDSHAKES, Duration::from_millis(2_000), now_us) {
+                RateDecision::Now => enter(now_us),
+                RateDecision::After(wait) => enter(now_us + wait.as_micros() as u64),
+                RateDecision::RetryAfter(wait) => {
                     coming.push(Reverse((now_us + wait.as_micros() as u64, times + 1)))
                 }
             }
@@ -194,20 +194,21 @@ mod tests {
 
     #[test]
     fn who_is_put_off_is_put_off_for_a_minute_at_most() {
-        let mut door = Admission::default();
+        let mut limiter = RateLimiter::default();
         let slow = SendRate { per_second: 1, burst: 1 };
-        let waits = (0..1_000).filter_map(|_| match door.turn(slow, Duration::ZERO, 0) {
-            AdmissionTurn::RetryAfter(wait) => Some(wait),
-            AdmissionTurn::Now | AdmissionTurn::After(_) => None,
+        let waits = (0..1_000).filter_map(|_| match limiter.decide(slow, Duration::ZERO, 0) {
+            RateDecision::RetryAfter(wait) => Some(wait),
+            RateDecision::Now | RateDecision::After(_) => None,
         });
         assert_eq!(waits.max(), Some(Duration::from_secs(60)));
     }
 
     #[test]
     fn without_a_rate_everybody_is_let_in() {
-        let mut door = Admission::default();
-        assert!((0..10_000).all(
-            |_| door.turn(SendRate { per_second: 0, burst: 1 }, Duration::ZERO, 0) == AdmissionTurn::Now
-        ));
+        let mut limiter = RateLimiter::default();
+        assert!(
+            (0..10_000).all(|_| limiter.decide(SendRate { per_second: 0, burst: 1 }, Duration::ZERO, 0)
+                == RateDecision::Now)
+        );
     }
 }

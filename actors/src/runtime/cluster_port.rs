@@ -40,7 +40,7 @@ pub(crate) const USER_READS_AT_ONCE: usize = 8;
 
 /// Submits commands to a shard.
 pub trait Proposer: Send + Sync + 'static {
-    /// Enqueues a command, in the order of calls, and never waits. `then` gets the answer, and must return at
+    /// Enqueues a command, in the order of calls, and never waits. `then` gets the response, and must return at
     /// once.
     fn submit(&self, shard: ShardId, op: Op, then: OnAnswer);
 
@@ -147,7 +147,7 @@ pub trait PeerNodes: Send + Sync + 'static {
         self.linked().borrow().iter().copied().collect()
     }
 
-    /// Those of them that may have a listener of a topic.
+    /// The nodes with clients that may have a listener of a topic.
     fn nodes_listening_to(&self, _topic: &FeedTopic) -> Vec<u64> {
         self.client_nodes()
     }

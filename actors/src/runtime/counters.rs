@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The counters of one node's actors.
 #[derive(Debug, Default)]
 pub(crate) struct ActorCounters {
-    /// Each owner has a clone.
+    /// Each room actor has a clone.
     pub(crate) rooms_active: Arc<()>,
     pub(crate) feed_skips: AtomicU64,
     pub(crate) heal_reads: AtomicU64,

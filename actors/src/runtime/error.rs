@@ -23,7 +23,7 @@ pub enum ActorError {
     /// been submitted to the cluster. A retry with the same `cid` is executed once.
     #[error("the room is being restarted: it may or may not have happened")]
     Restarted,
-    /// The cluster's answer.
+    /// The cluster's response.
     #[error(transparent)]
     Cluster(#[from] ClusterError),
 }

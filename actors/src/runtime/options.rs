@@ -17,13 +17,13 @@ pub fn shard_share(node_limit: usize, shards: u16) -> usize {
 /// The limits and settings of a node's actors.
 #[derive(Debug, Clone)]
 pub struct ActorOptions {
-    /// Room owners in memory at the same time, over all shards. At the limit the longest idle ones hibernate.
+    /// Room actors in memory at the same time, over all shards. At the limit the longest idle ones hibernate.
     pub rooms_active_max: usize,
-    /// An owner that has been idle for this long hibernates.
+    /// A room actor that has been idle for this long hibernates.
     pub room_idle_ms: u64,
-    /// Commands of one room that wait for the cluster's answer at most.
+    /// Commands of one room that wait for the cluster's response at most.
     pub room_commands_max: usize,
-    /// Messages that wait at most while an owner hibernates and its successor starts.
+    /// Messages that wait at most while a room actor hibernates and its successor starts.
     pub room_queue_max: usize,
     /// Devices on which a user can be logged in; a newer login ends the oldest one.
     pub sessions_per_user_max: usize,
@@ -35,22 +35,22 @@ pub struct ActorOptions {
     pub room_rate: Option<SendRate>,
     /// Newest events of an active room that are cached.
     pub tail_events_max: usize,
-    /// The same for a hot room; at least as many.
+    /// Newest events of a hot room that are cached, at least `tail_events_max`.
     pub busy_tail_events_max: usize,
     /// Bytes of cached events of all rooms of the node together.
     pub tails_bytes_max: usize,
-    /// Commands of rooms that wait for an answer at most. Each shard has its [`shard_share`]. On the leader they also need a
+    /// Commands of rooms that wait for a response at most. Each shard has its [`shard_share`]. On the leader they also need a
     /// place in the shard's queue (`queue_commands_max`), which is the tighter limit with few shards.
     pub shard_commands_max: usize,
-    /// The same for commands that other nodes forward to this one.
+    /// Commands that other nodes have forwarded to this one and that wait for a response at most.
     pub shard_forwarded_max: usize,
     /// Commands that wait for a leader at most; more are refused as overloaded. Each shard has its [`shard_share`].
     pub leader_queue_max: usize,
     /// How long they wait for a leader.
     pub leader_wait_ms: u64,
-    /// Reads of rooms that wait for an answer at most. Each shard has its [`shard_share`].
+    /// Reads of rooms that wait for a response at most. Each shard has its [`shard_share`].
     pub shard_reads_max: usize,
-    /// How long a command waits for the cluster's answer, and a reader for a page.
+    /// How long a command waits for the cluster's response, and a reader for a page.
     pub answer_timeout_ms: u64,
     /// Batches of a shard's feed on their way to one actor at most.
     pub feed_batches_ahead_max: usize,

@@ -1,4 +1,4 @@
-//! The reply to a request. A caller always gets one: a reply that is dropped without an answer, for example
+//! The reply to a request. A caller always gets one: a reply that is dropped without a response, for example
 //! with the mailbox of a failed actor, sends [`ActorError::Restarted`].
 
 use tokio::sync::oneshot;
@@ -21,7 +21,7 @@ impl<T> ReplyTo<T> {
         self.0.as_ref().is_none_or(oneshot::Sender::is_closed)
     }
 
-    /// Sends the answer. It is dropped if the caller has given up.
+    /// Sends the response. It is dropped if the caller has given up.
     pub(crate) fn send(mut self, result: Result<T, ActorError>) {
         if let Some(sender) = self.0.take() {
             let _ = sender.send(result);
@@ -43,11 +43,11 @@ mod tests {
 
     #[test]
     fn an_answer_that_is_dropped_says_so() {
-        let (answer, mut receiver) = ReplyTo::<u8>::new();
-        drop(answer);
+        let (response, mut receiver) = ReplyTo::<u8>::new();
+        drop(response);
         assert!(matches!(receiver.try_recv(), Ok(Err(ActorError::Restarted))));
-        let (answer, mut receiver) = ReplyTo::new();
-        answer.send(Ok(7));
+        let (response, mut receiver) = ReplyTo::new();
+        response.send(Ok(7));
         assert!(matches!(receiver.try_recv(), Ok(Ok(7))));
     }
 }

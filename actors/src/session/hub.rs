@@ -18,13 +18,13 @@
 //! shed are gathered for a moment and go out as one, or the newest replaces all others. The hub counts each
 //! room's deliveries, as if nothing were shed (`demand`), and `shed` decides by these numbers.
 //!
-//! Those who watch a room are a second list of listeners, served in the same way (`watch`, `machine/watching.rs`). A session
+//! A room's watchers are a second list of listeners, served in the same way (`watch`, `machine/watching.rs`). A session
 //! that follows only some of its rooms gets a head of each other one, once a second (`machine/following.rs`).
 
 pub mod interest;
 mod mailbox;
 pub use mailbox::{
-    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, InitialPushes,
+    BeginRoom, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, InitialPushes,
     LeaseRenewed, LeaveUser, Logged, Notice, NoticeTopic, Reached, Receivers, RoomListEntry, RoomSeat,
     SetRooms, TransientFrame,
 };

@@ -89,7 +89,7 @@ impl SessionLeases {
         self.end_of_shard(self.slots().of_user(user))
     }
 
-    /// The same for a shard.
+    /// When the lease of a shard ends.
     pub(crate) fn end_of_shard(&self, shard: ShardId) -> Option<Instant> {
         self.of(shard)?.borrow().map(|end| self.real_end(end))
     }
@@ -133,7 +133,10 @@ impl SessionLeases {
                 None => expired.push(shard),
             }
         }
-        (ExpiredLeases((!expired.is_empty()).then_some((slots, expired))), next)
+        if expired.is_empty() {
+            return (ExpiredLeases(None), next);
+        }
+        (ExpiredLeases(Some((slots, expired))), next)
     }
 
     /// When a lease ends that would last until `end` if the machine had not been suspended.

@@ -123,9 +123,9 @@ struct OutboundState {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OutboundPhase {
     Open,
-    /// Open. A close waits for the answer to a command.
+    /// Open. A close waits for the response to a command.
     Answering,
-    /// The same, and this close waits.
+    /// Open. This close waits for the response to a command.
     ClosingAfterAnswer(Close),
     /// The close frame is the last one in the queue, or is written.
     Closing(Close),
@@ -173,14 +173,14 @@ impl Outbound {
     }
 
     /// From now on a close waits for [`Self::release_close`]: a command is under way that has the connection closed, and
-    /// its answer comes first.
+    /// its response comes first.
     pub fn hold_close(&self) {
         if self.0.phase.get() == OutboundPhase::Open {
             self.0.phase.set(OutboundPhase::Answering);
         }
     }
 
-    /// The answer is queued.
+    /// The response is queued.
     pub fn release_close(&self) {
         let phase = self.0.phase.get();
         if matches!(phase, OutboundPhase::Answering | OutboundPhase::ClosingAfterAnswer(_)) {
@@ -210,7 +210,7 @@ impl Outbound {
             let kept = self.half_written();
             let dropped = self.0.queue.borrow_mut().clear(kept);
             self.0.bytes.set(self.0.bytes.get().saturating_sub(dropped));
-            // It waits for no answer.
+            // It waits for no response.
             self.0.phase.set(OutboundPhase::Open);
             self.close_after_queue(close);
         }
@@ -253,7 +253,7 @@ impl Outbound {
         !matches!(self.0.phase.get(), OutboundPhase::Closing(_) | OutboundPhase::Gone)
     }
 
-    /// Whether the connection is closed, or only stays open for an answer.
+    /// Whether the connection is closed, or only stays open for a response.
     pub fn is_ending(&self) -> bool {
         !matches!(self.0.phase.get(), OutboundPhase::Open | OutboundPhase::Answering)
     }
@@ -340,7 +340,9 @@ impl Outbound {
                 }
                 let rest = frame.get(skip..).unwrap_or_default();
                 *slice = IoSlice::new(rest);
-                (count, bytes, skip) = (count + 1, bytes + rest.len(), 0);
+                count += 1;
+                bytes += rest.len();
+                skip = 0;
             }
             if count == 0 {
                 return None;

@@ -4,7 +4,7 @@
 //! Each node decides by its own deliveries. Its hubs count for each room what would be delivered if nothing
 //! were shed (logged events times listeners), so shedding does not make a room look idle. A node with few
 //! listeners to a hot room keeps pushing everything to them. The *requests* to a room, which make it hot, are
-//! measured by its owner (`heat.rs`); the owner refuses requests, but sheds nothing else.
+//! measured by its actor (`heat.rs`); the actor refuses requests, but sheds nothing else.
 //!
 //! Reading order: `level` (the levels), `ladder` (pure: when the level changes), `busy_rooms` (pure: all busy
 //! rooms), `pressure` (pure: which thresholds hold), `levels` (the table that every sender reads). The task that

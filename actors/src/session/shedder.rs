@@ -13,7 +13,7 @@ use crate::session::hub::{Deliver, DeliveryPace, Hubs, Receivers};
 use crate::session::shed::{BusyRooms, NodePressure, ShedChange, ShedStatus, ShedTable, WatchedRoom};
 
 /// The time between two looks.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_EVERY: Duration = Duration::from_millis(100);
 
 impl Drop for Shedder {
     fn drop(&mut self) {
@@ -44,10 +44,10 @@ struct Shedder {
 
 impl Shedder {
     async fn run(self) {
-        self.levels.look();
+        self.levels.poll();
         let (mut crowd, mut pressure, epoch) =
             (BusyRooms::default(), NodePressure::default(), Instant::now());
-        let mut ticks = tokio::time::interval(LOOK_EVERY);
+        let mut ticks = tokio::time::interval(POLL_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             // Without a busy room the task sleeps.
@@ -57,8 +57,8 @@ impl Shedder {
             ticks.tick().await;
             let now_ms = u64::try_from(epoch.elapsed().as_millis()).unwrap_or(u64::MAX);
             let others_wait = self.levels.take_others_wait();
-            let limits = pressure.look(others_wait, &self.cluster.tuned().shed, now_ms);
-            let (changes, watched) = crowd.look(self.levels.take_demands(), &limits, now_ms);
+            let limits = pressure.poll(others_wait, &self.cluster.tuned().shed, now_ms);
+            let (changes, watched) = crowd.poll(self.levels.take_demands(), &limits, now_ms);
             self.levels.watch(watched.into_iter().map(|WatchedRoom { room, level, load }| {
                 (room, ShedStatus { level, deliveries_per_s: load })
             }));

@@ -125,7 +125,9 @@ impl OwnMembership {
     /// Takes the settings from the row of the room in the user's list.
     pub fn set_from(&mut self, entry: Option<UserRoomRow>) {
         if let Some(entry) = entry {
-            (self.quiet, self.pinned_ms, self.notify) = (entry.quiet, entry.pinned_ms, entry.notify);
+            self.quiet = entry.quiet;
+            self.pinned_ms = entry.pinned_ms;
+            self.notify = entry.notify;
         }
     }
 }
@@ -159,7 +161,7 @@ pub struct LivePart {
 pub struct PageNotification {
     /// Who is called.
     pub to: UserId,
-    /// The same for each repeat.
+    /// The id of the notification, which each repeat keeps.
     pub id: String,
     /// What it is about.
     pub subject: NotificationSubject,

@@ -33,7 +33,7 @@ impl LivePartRelay {
         encoder: Arc<dyn FrameEncoder>,
     ) -> Self {
         Self(NoticeRelay::new(cluster, move |part: &LivePart| {
-            if dispatchers.is_heard(&part.room) && !hubs.levels().sheds(&part.room, ShedClass::Typing) {
+            if dispatchers.is_listened_to(&part.room) && !hubs.levels().sheds(&part.room, ShedClass::Typing) {
                 dispatchers.send_behind(part.room, part.after_seq, encoder.part(part));
             }
         }))

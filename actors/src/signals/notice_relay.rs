@@ -37,12 +37,12 @@ pub(crate) trait RelayedNotice: Clone + Serialize + DeserializeOwned + Send + Sy
 pub(crate) struct NoticeRelay<N> {
     cluster: Arc<dyn ClusterPort>,
     /// Tells the listeners on this node.
-    tell_here: Box<dyn Fn(&N) + Send + Sync>,
-    lanes: Mutex<HashMap<u64, NodeLane<N>>>,
+    deliver_here: Box<dyn Fn(&N) + Send + Sync>,
+    queues: Mutex<HashMap<u64, NodeQueue<N>>>,
 }
 
 /// The waiting notices for one node.
-struct NodeLane<N> {
+struct NodeQueue<N> {
     notices: Vec<N>,
     weight: usize,
     busy: bool,
@@ -52,34 +52,35 @@ impl<N: RelayedNotice> NoticeRelay<N> {
     /// Creates the relay and registers it for notices from other nodes.
     pub(crate) fn new(
         cluster: Arc<dyn ClusterPort>,
-        tell_here: impl Fn(&N) + Send + Sync + 'static,
+        deliver_here: impl Fn(&N) + Send + Sync + 'static,
     ) -> Arc<Self> {
-        let relay = Arc::new(Self { cluster, tell_here: Box::new(tell_here), lanes: Mutex::default() });
+        let relay =
+            Arc::new(Self { cluster, deliver_here: Box::new(deliver_here), queues: Mutex::default() });
         relay.cluster.serve(N::SERVICE, Arc::new(NoticesOfPeers(Arc::downgrade(&relay))));
         relay
     }
 
     /// Sends a notice to the listeners of all nodes. Order: as of calls.
     pub(crate) fn tell(self: &Arc<Self>, notice: &N) {
-        (self.tell_here)(notice);
+        (self.deliver_here)(notice);
         let nodes = match notice.room() {
             Some(room) => self.cluster.nodes_listening_to(&FeedTopic::Room(room)),
             None => self.cluster.client_nodes(),
         };
         for node in nodes {
-            self.tell_node(node, notice);
+            self.send_to_node(node, notice);
         }
     }
 
-    fn tell_node(self: &Arc<Self>, node: u64, notice: &N) {
-        let mut lanes = self.lanes.lock();
-        let lane =
-            lanes.entry(node).or_insert_with(|| NodeLane { notices: Vec::new(), weight: 0, busy: false });
-        if lane.weight < N::WAITING_MAX {
-            lane.weight += notice.weight();
-            lane.notices.push(notice.clone());
+    fn send_to_node(self: &Arc<Self>, node: u64, notice: &N) {
+        let mut queues = self.queues.lock();
+        let queue =
+            queues.entry(node).or_insert_with(|| NodeQueue { notices: Vec::new(), weight: 0, busy: false });
+        if queue.weight < N::WAITING_MAX {
+            queue.weight += notice.weight();
+            queue.notices.push(notice.clone());
         }
-        if !std::mem::replace(&mut lane.busy, true) {
+        if !std::mem::replace(&mut queue.busy, true) {
             let relay = self.clone();
             self.cluster.supervisor().start(N::TASK, move || relay.clone().send(node)).detach();
         }
@@ -87,15 +88,15 @@ impl<N: RelayedNotice> NoticeRelay<N> {
 
     /// Takes the waiting notices for a node. If there are none, the next notice starts a new sending task.
     fn take(&self, node: u64) -> Vec<N> {
-        let mut lanes = self.lanes.lock();
-        let Some(lane) = lanes.get_mut(&node) else { return Vec::new() };
-        if lane.notices.is_empty() {
+        let mut queues = self.queues.lock();
+        let Some(queue) = queues.get_mut(&node) else { return Vec::new() };
+        if queue.notices.is_empty() {
             // Each start of a gateway has a new id.
-            lanes.remove(&node);
+            queues.remove(&node);
             return Vec::new();
         }
-        lane.weight = 0;
-        std::mem::take(&mut lane.notices)
+        queue.weight = 0;
+        std::mem::take(&mut queue.notices)
     }
 
     /// Sends until no notice waits. Failed messages are not repeated.
@@ -123,9 +124,9 @@ struct NoticesOfPeers<N>(Weak<NoticeRelay<N>>);
 
 impl<N: RelayedNotice> PeerService for NoticesOfPeers<N> {
     fn request(&self, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
-        let heard = match (wire::read::<Vec<N>>(&payload), self.0.upgrade()) {
+        let received = match (wire::read::<Vec<N>>(&payload), self.0.upgrade()) {
             (Ok(notices), Some(relay)) => {
-                notices.iter().for_each(|notice| (relay.tell_here)(notice));
+                notices.iter().for_each(|notice| (relay.deliver_here)(notice));
                 Ok(Bytes::new())
             }
             (Err(error), _) => {
@@ -134,6 +135,6 @@ impl<N: RelayedNotice> PeerService for NoticesOfPeers<N> {
             }
             (_, None) => Err("this node is stopping".to_owned()),
         };
-        ready(heard).boxed()
+        ready(received).boxed()
     }
 }

@@ -59,8 +59,9 @@ impl ProfileChanges {
         let (dispatchers, hubs, encoder) = (dispatchers.clone(), hubs.clone(), encoder.clone());
         let relay = NoticeRelay::new(cluster.clone(), move |notice: &ProfileNotice| {
             let ProfileNotice { about, mut rooms, users, except } = notice.clone();
-            rooms
-                .retain(|room| dispatchers.is_heard(room) && !hubs.levels().sheds(room, ShedClass::Presence));
+            rooms.retain(|room| {
+                dispatchers.is_listened_to(room) && !hubs.levels().sheds(room, ShedClass::Presence)
+            });
             let line = encoder.profile_changed(&about);
             hubs.notice(&Notice { about, topic: NoticeTopic::Profile, rooms, users, except, line });
         });

@@ -1,7 +1,7 @@
-//! Typing notices. A room's owner forwards them to the current listeners on all nodes; nothing is stored.
+//! Typing notices. A room's actor forwards them to the current listeners on all nodes; nothing is stored.
 //! Clients end the display by themselves, so a lost notice is harmless, and overload drops notices first.
 //!
-//! Reading order: `wire`, `relay` (from the owner to the listeners of all nodes). The room's owner limits the rate, and
+//! Reading order: `wire`, `relay` (from the actor to the listeners of all nodes). The room's actor limits the rate, and
 //! `cluster_port/typing_permission.rs` decides who may send notices.
 
 mod wire;

@@ -159,7 +159,7 @@ impl SupervisorState {
                     ShardRouter::spawn_linked(None, ShardRouter, arguments, myself.get_cell()).await?;
                 let id = actor.get_id();
                 if let Ok(leader) = self.parts.cluster.leader(shard) {
-                    self.parts.rooms.open_lane(shard, actor, leader);
+                    self.parts.rooms.open_router(shard, actor, leader);
                 }
                 id
             }
@@ -188,7 +188,7 @@ impl SupervisorState {
 
     fn shut(&self, child: Child) {
         match child {
-            Child::Shard(shard) => self.parts.rooms.close_lane(shard),
+            Child::Shard(shard) => self.parts.rooms.close_router(shard),
             Child::EventDispatcher(shard) => {
                 if let Some(seats) = self.parts.dispatchers.of_shard(shard) {
                     seats.actor.close();

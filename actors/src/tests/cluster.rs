@@ -34,7 +34,7 @@ fn sends_are_logged_once_in_order_and_heard_while_actors_fail() {
         let (kind, members, sort_title) = (RoomKind::Open, vec![], String::new());
         let create = RoomOp::Create { kind, title, topic, members, sort_title };
         yard.insist(ROOM, &minji, &create).await;
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         for number in 0..200 {
             match number {
                 50 => yard.dispatchers.fail(shard),
@@ -42,13 +42,13 @@ fn sends_are_logged_once_in_order_and_heard_while_actors_fail() {
                 150 => yard.actors.rooms().fail_shard(shard),
                 _ => {}
             }
-            answers.push(yard.actors.rooms().submit(ROOM, minji.clone(), send(number)));
+            responses.push(yard.actors.rooms().submit(ROOM, minji.clone(), send(number)));
             tokio::task::yield_now().await;
         }
         // A client retries from the first unanswered command on, one after the other.
         let mut seqs = Vec::new();
-        for (number, answer) in answers.into_iter().enumerate() {
-            let answered = match answer.await.unwrap() {
+        for (number, response) in responses.into_iter().enumerate() {
+            let answered = match response.await.unwrap() {
                 Ok(outcome) => outcome.unwrap(),
                 Err(_) => yard.insist(ROOM, &minji, &send(number)).await,
             };

@@ -59,9 +59,9 @@ impl Pair {
 async fn knows(yard: &TestNode, leads: Option<u64>) {
     let asked = async {
         loop {
-            let answer =
+            let response =
                 yard.actors.rooms().decide_for_peer(ROOM, user("nobody"), send("never")).await.unwrap();
-            match answer {
+            match response {
                 Err(ActorError::Cluster(ClusterError::NotLeader { leader })) if leader == leads => return,
                 Err(_) => tokio::task::yield_now().await,
                 Ok(outcome) => panic!("decided here: {outcome:?}"),
@@ -71,9 +71,9 @@ async fn knows(yard: &TestNode, leads: Option<u64>) {
     tokio::time::timeout(Duration::from_secs(10), asked).await.expect("never known");
 }
 
-async fn all_decided(answers: Answers) {
-    for answer in answers {
-        answer.await.unwrap().unwrap().unwrap();
+async fn all_decided(responses: Answers) {
+    for response in responses {
+        response.await.unwrap().unwrap().unwrap();
     }
 }
 
@@ -93,14 +93,14 @@ fn commands_are_decided_in_order_on_the_node_that_leads() {
 }
 
 #[test]
-fn refusals_of_the_node_that_leads_are_those_of_its_owners() {
+fn refusals_of_the_node_that_leads_are_those_of_its_actors() {
     run(async {
         let send_rate = Some(SendRate { per_second: 1, burst: 2 });
         let pair = Pair::start(ActorOptions { send_rate, ..options() }).await;
-        let mut answers = pair.submit(0..3);
-        let third = answers.pop().unwrap().await.unwrap();
+        let mut responses = pair.submit(0..3);
+        let third = responses.pop().unwrap().await.unwrap();
         assert!(matches!(third, Err(ActorError::RateLimited { retry_after_ms: 1.. })), "{third:?}");
-        all_decided(answers).await;
+        all_decided(responses).await;
         pair.stop().await;
     });
 }
@@ -112,10 +112,10 @@ fn commands_wait_while_nobody_leads_and_go_on_in_order_on_the_next_leader() {
         all_decided(pair.submit(0..1)).await;
         pair.here.1.leader.send_replace(Leader::Unknown);
         knows(&pair.here.0, None).await;
-        let answers = pair.submit(1..100);
+        let responses = pair.submit(1..100);
         tokio::task::yield_now().await;
         pair.here.1.leader.send_replace(Leader::Here);
-        all_decided(answers).await;
+        all_decided(responses).await;
         assert_eq!(pair.here.1.texts(ROOM), texts(1..100));
         pair.stop().await;
     });
@@ -125,10 +125,10 @@ fn commands_wait_while_nobody_leads_and_go_on_in_order_on_the_next_leader() {
 fn a_node_that_does_not_lead_yet_is_asked_again_until_it_does() {
     run(async {
         let pair = Pair::start_with(options(), Leader::Unknown).await;
-        let answers = pair.submit(0..1);
+        let responses = pair.submit(0..1);
         wait_until("it was asked twice", LIMIT, || pair.here.1.requests.load(Ordering::Relaxed) >= 2).await;
         pair.there.1.leader.send_replace(Leader::Here);
-        all_decided(answers).await;
+        all_decided(responses).await;
         assert_eq!(pair.there.1.texts(ROOM), texts(0..1));
         pair.stop().await;
     });
@@ -148,8 +148,8 @@ fn a_change_of_a_room_that_meets_a_change_of_leader_is_handed_over_again() {
 
         // Not without end: the caller gets the error at last.
         cluster.deposed.store(usize::MAX, Ordering::Relaxed);
-        let answer = rooms.decide(ROOM, &user("minji"), send("m1")).await;
-        assert!(matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))), "{answer:?}");
+        let response = rooms.decide(ROOM, &user("minji"), send("m1")).await;
+        assert!(matches!(response, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))), "{response:?}");
         yard.actors.stop().await;
     });
 }
@@ -161,7 +161,8 @@ fn a_send_that_meets_a_change_of_leader_is_submitted_again_unless_that_could_cha
         let cluster = FakeCluster::new(1);
         let node = TestNode::start(cluster.clone(), options()).await;
         let submit = |room, name, text| node.actors.rooms().submit_in_order(room, &user(name), send(text));
-        let is_undone = |answer| matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. })));
+        let is_undone =
+            |response| matches!(response, Err(ActorError::Cluster(ClusterError::NotLeader { .. })));
 
         cluster.deposed.store(1, Ordering::Relaxed);
         let (overtaken, next) = (submit(ROOM, "minji", "overtaken"), submit(ROOM, "minji", "m0"));
@@ -217,13 +218,13 @@ fn nobody_waits_for_a_leader_longer_than_the_limit_and_no_more_than_may() {
         let pair = Pair::start(limits).await;
         pair.here.1.leader.send_replace(Leader::Unknown);
         knows(&pair.here.0, None).await;
-        let mut answers = pair.submit(0..3);
-        let third = answers.pop().unwrap().await.unwrap();
+        let mut responses = pair.submit(0..3);
+        let third = responses.pop().unwrap().await.unwrap();
         assert!(matches!(third, Err(ActorError::Overloaded { limit: 2, .. })), "{third:?}");
-        for answer in answers {
-            let answer = answer.await.unwrap();
-            let late = matches!(answer, Err(ActorError::Cluster(ClusterError::Unavailable { .. })));
-            assert!(late, "{answer:?}");
+        for response in responses {
+            let response = response.await.unwrap();
+            let late = matches!(response, Err(ActorError::Cluster(ClusterError::Unavailable { .. })));
+            assert!(late, "{response:?}");
         }
         pair.stop().await;
     });
@@ -234,12 +235,12 @@ fn forwarded_commands_have_places_of_their_own() {
     run(async {
         let pair = Pair::start(ActorOptions { shard_forwarded_max: 1, ..options() }).await;
         pair.there.1.hold();
-        let mut answers = pair.submit(0..2);
-        let second = answers.pop().unwrap().await.unwrap();
+        let mut responses = pair.submit(0..2);
+        let second = responses.pop().unwrap().await.unwrap();
         assert!(matches!(second, Err(ActorError::Overloaded { limit: 1, .. })), "{second:?}");
         wait_until("the cluster has it", LIMIT, || pair.there.1.texts(ROOM).len() == 1).await;
         pair.there.1.let_go();
-        all_decided(answers).await;
+        all_decided(responses).await;
         pair.stop().await;
     });
 }
@@ -249,13 +250,13 @@ fn a_command_under_way_is_answered_once_though_the_leader_changed() {
     run(async {
         let pair = Pair::start(options()).await;
         pair.there.1.hold();
-        let answers = pair.submit(0..1);
+        let responses = pair.submit(0..1);
         wait_until("the cluster has it", LIMIT, || pair.there.1.texts(ROOM).len() == 1).await;
         pair.here.1.leader.send_replace(Leader::Here);
         pair.there.1.leader.send_replace(Leader::Node(1));
         all_decided(pair.submit(1..2)).await;
         pair.there.1.let_go();
-        all_decided(answers).await;
+        all_decided(responses).await;
         assert_eq!(pair.there.1.texts(ROOM), texts(0..1));
         assert_eq!(pair.here.1.texts(ROOM), texts(1..2), "nothing was sent twice");
         pair.stop().await;

@@ -27,20 +27,20 @@ fn lines(cluster: &FakeCluster) -> Vec<String> {
 /// Pipelines sends, makes something fail in their midst, and returns the texts that were acknowledged.
 async fn sends_around(yard: &TestNode, fail: impl Fn()) -> Vec<String> {
     let minji = user("minji");
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     for number in 0..60 {
         if number == 20 {
             fail();
         }
         let text = format!("m{number}");
-        answers.push((text.clone(), yard.actors.rooms().submit(ROOM, minji.clone(), send(&text))));
+        responses.push((text.clone(), yard.actors.rooms().submit(ROOM, minji.clone(), send(&text))));
         if number % 10 == 0 {
             tokio::task::yield_now().await;
         }
     }
     let mut acked = Vec::new();
-    for (text, answer) in answers {
-        match answer.await.expect("every command is answered") {
+    for (text, response) in responses {
+        match response.await.expect("every command is answered") {
             Ok(outcome) => {
                 outcome.unwrap();
                 acked.push(text);
@@ -59,7 +59,7 @@ fn assert_acked_are_logged_in_order(cluster: &FakeCluster, acked: &[String]) {
 }
 
 #[test]
-fn an_owner_that_fails_is_replaced_and_nothing_acknowledged_is_lost() {
+fn an_actor_that_fails_is_replaced_and_nothing_acknowledged_is_lost() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         let mut listener = yard.listener(&user("jun"), SESSION);
@@ -113,32 +113,32 @@ fn a_command_that_the_cluster_has_is_answered_though_its_router_failed() {
     run(async {
         let (yard, cluster) = TestNode::fake(options()).await;
         cluster.hold();
-        let answer = yard.actors.rooms().submit(ROOM, user("minji"), send("held"));
+        let response = yard.actors.rooms().submit(ROOM, user("minji"), send("held"));
         wait_until("the cluster has it", LIMIT, || cluster.texts(ROOM).len() == 1).await;
         yard.actors.rooms().fail_shard(FIRST_SHARD);
         tokio::task::yield_now().await;
         cluster.let_go();
-        let reply = answer.await.unwrap().unwrap().unwrap();
+        let reply = response.await.unwrap().unwrap().unwrap();
         assert!(matches!(reply, Reply::Sent { seq: 1, .. }), "{reply:?}");
         yard.actors.stop().await;
     });
 }
 
 #[test]
-fn owners_that_fall_asleep_under_load_lose_nothing_and_keep_the_order() {
+fn actors_that_fall_asleep_under_load_lose_nothing_and_keep_the_order() {
     run(async {
         let (yard, cluster) = TestNode::fake(ActorOptions { rooms_active_max: 2, ..options() }).await;
         let rooms: Vec<_> = (1..=20).map(|number| RoomId([number; 16])).collect();
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         for number in 0..50 {
             for room in &rooms {
                 let text = format!("m{number}");
-                answers.push(yard.actors.rooms().submit(*room, user("minji"), send(&text)));
+                responses.push(yard.actors.rooms().submit(*room, user("minji"), send(&text)));
             }
             tokio::task::yield_now().await;
         }
-        for answer in answers {
-            answer.await.unwrap().unwrap().unwrap();
+        for response in responses {
+            response.await.unwrap().unwrap().unwrap();
         }
         let expected: Vec<_> = (0..50).map(|number| format!("m{number}")).collect();
         for room in rooms {

@@ -3,7 +3,7 @@
 //!
 //! Properties of ractor_cluster, and how they are handled:
 //! - It announces every serialisable local actor to every peer: the pipes are the only ones.
-//! - For that it wakes every session at the start and the end of any actor, such as a room's owner: a session that is ready
+//! - For that it wakes every session at the start and the end of any actor, such as a room's actor: a session that is ready
 //!   has its pipe, and is told no more.
 //! - Registry and process groups are global to the process, and remote actors of two node servers can have
 //!   the same id: a peer's pipe is looked up among the children of its own session, by the number given in

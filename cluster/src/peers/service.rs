@@ -13,7 +13,7 @@ use parking_lot::RwLock;
 pub struct ServiceId(pub(crate) u8);
 
 impl ServiceId {
-    /// Commands for the owners of rooms.
+    /// Commands for the actors of rooms.
     pub const ROOMS: Self = Self(32);
     /// Who is online.
     pub const PRESENCE: Self = Self(33);

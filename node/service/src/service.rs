@@ -1,7 +1,7 @@
 //! All operations of a client, as one async method each. The table in [`madang_protocol::operation`] names them.
 //!
 //! A method takes the caller and the request, checks what the state machines cannot (whether users exist, this node's
-//! limits, read permissions), submits commands to the room owners or to the user's shard, and returns the response or a
+//! limits, read permissions), submits commands to the room actors or to the user's shard, and returns the response or a
 //! [`ServiceError`]. It returns `()` where the response is empty. A clone of the service is cheap.
 //!
 //! Absent on purpose: sockets, and the rules of rooms and accounts, which the cluster's state machines decide. Reading

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use madang_actors::room::rate_limit::{Admission, AdmissionTurn};
+use madang_actors::room::rate_limit::{RateDecision, RateLimiter};
 use madang_actors::runtime::options::SendRate;
 
 /// The admission rate for connections.
@@ -28,7 +28,7 @@ impl Default for ConnectionAdmission {
 
 impl ConnectionAdmission {
     /// Handles one new handshake; `state` is that of the node's limit.
-    pub(super) fn turn(self, state: &mut Admission, now_us: u64) -> AdmissionTurn {
-        state.turn(SendRate { per_second: self.per_second, burst: self.burst }, self.wait_max, now_us)
+    pub(super) fn turn(self, state: &mut RateLimiter, now_us: u64) -> RateDecision {
+        state.decide(SendRate { per_second: self.per_second, burst: self.burst }, self.wait_max, now_us)
     }
 }

@@ -10,7 +10,7 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_actors::room::rate_limit::{Admission, AdmissionTurn};
+use madang_actors::room::rate_limit::{RateDecision, RateLimiter};
 use madang_actors::session::outbound::Close;
 use madang_service::shares::{HeldPlace, ShareHolder, ShareLedger};
 use madang_supervision::TaskSupervisor;
@@ -45,7 +45,7 @@ pub(super) struct Connections {
     over_http: AtomicUsize,
     open_max: usize,
     admission: ConnectionAdmission,
-    handshake_rate: Mutex<Admission>,
+    handshake_rate: Mutex<RateLimiter>,
     put_off: AtomicU64,
     /// Writes to the sockets of WebSocket connections.
     socket_writes: Arc<AtomicU64>,
@@ -268,9 +268,9 @@ impl Connections {
     fn take_turn(&self) -> Result<Duration, AdmissionRefusal> {
         let now_us = u64::try_from(self.began.elapsed().as_micros()).unwrap_or(u64::MAX);
         match self.admission.turn(&mut self.handshake_rate.lock(), now_us) {
-            AdmissionTurn::Now => Ok(Duration::ZERO),
-            AdmissionTurn::After(wait) => Ok(wait),
-            AdmissionTurn::RetryAfter(wait) => {
+            RateDecision::Now => Ok(Duration::ZERO),
+            RateDecision::After(wait) => Ok(wait),
+            RateDecision::RetryAfter(wait) => {
                 self.put_off.fetch_add(1, Ordering::Relaxed);
                 Err(AdmissionRefusal::Later(wait))
             }

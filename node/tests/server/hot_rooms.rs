@@ -278,7 +278,7 @@ async fn a_room_lets_people_in_at_its_rate_and_counts_each_once() {
     let (status, _) = tune(&node, &json!({ "joins.per_s": 5, "joins.burst": 5 })).await;
     assert_eq!(status, StatusCode::OK);
     ask_until("a full door", LIMIT, async || {
-        // The room's owner learns of changes in META a moment later.
+        // The room's actor learns of changes in META a moment later.
         let (_, shown) = tune(&node, &json!({})).await;
         shown["tunables"]
             .as_array()

@@ -12,7 +12,7 @@ use crate::feed::newest_events::{NewestEvents, TailBudget};
 
 pub(super) struct CachedRooms {
     rooms: BTreeMap<RoomId, CachedRoom>,
-    /// The same rooms, by the number of their load.
+    /// The cached rooms, by the number of their load.
     by_age: BTreeMap<u64, RoomId>,
     /// It only counts: a room that was shortened would hold memory and serve no page.
     used: TailBudget,

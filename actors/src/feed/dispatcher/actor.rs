@@ -18,7 +18,7 @@ use tokio::sync::Semaphore;
 
 use super::early_frames::EarlyFrames;
 use super::feed_interest::{FeedInterest, FeedWish, ListenerState};
-use super::feed_progress::{FeedProgress, LookId, Looked};
+use super::feed_progress::{FeedProgress, LookupId, LookupStep};
 use super::frame_sink::HubSink;
 use super::handle::ShardDispatcher;
 use super::lagging_rooms::LaggingRooms;
@@ -162,31 +162,32 @@ impl Actor for EventDispatcher {
             }
             DispatcherMessage::Fed(FeedMessage::Complete(at)) => state.lease.complete(at),
             DispatcherMessage::NewRooms(rooms) => state.read_tails(None, rooms, RETRY_MS_MIN, &myself),
-            DispatcherMessage::LogEnds { look, tails } => state.tails(look, &tails, &myself),
-            DispatcherMessage::LogEndsFailed { look, rooms, error, wait_ms } => {
+            DispatcherMessage::LogEnds { lookup, tails } => state.tails(lookup, &tails, &myself),
+            DispatcherMessage::LogEndsFailed { lookup, rooms, error, wait_ms } => {
                 let (shard, what) = (state.parts.shard, "cannot read where rooms are");
                 if wait_ms >= LASTS_MS {
                     tracing::warn!(%shard, %error, "{what}");
                 } else {
                     tracing::debug!(%shard, %error, "{what}");
                 }
-                let retry = move || DispatcherMessage::RetryLogEnds { look, rooms, wait_ms: longer(wait_ms) };
+                let retry =
+                    move || DispatcherMessage::RetryLogEnds { lookup, rooms, wait_ms: longer(wait_ms) };
                 myself.send_after(Duration::from_millis(wait_ms), retry);
             }
-            DispatcherMessage::RetryLogEnds { look, rooms, wait_ms } => {
-                state.read_tails(look, rooms, wait_ms, &myself);
+            DispatcherMessage::RetryLogEnds { lookup, rooms, wait_ms } => {
+                state.read_tails(lookup, rooms, wait_ms, &myself);
             }
             DispatcherMessage::SendProgress => {
-                state.look_who_listens();
+                state.poll_listeners();
                 state.early.tick();
-                if !state.tell_reach() || !state.early.is_empty() {
+                if !state.send_progress() || !state.early.is_empty() {
                     state.timer.soon();
                 }
             }
-            DispatcherMessage::SendReach => _ = state.tell_reach(),
-            DispatcherMessage::SendReceipts => state.tell_receipts(),
+            DispatcherMessage::SendReach => _ = state.send_progress(),
+            DispatcherMessage::SendReceipts => state.send_receipts(),
             DispatcherMessage::ReadMemberCounts => state.read_sizes(&myself),
-            DispatcherMessage::MemberCounts(sizes) => state.tell_sizes(&sizes, &myself),
+            DispatcherMessage::MemberCounts(sizes) => state.send_member_counts(&sizes, &myself),
             DispatcherMessage::Page { room, page } => state.page(room, page, &myself),
             DispatcherMessage::Retry(room) => {
                 let heal = state.dispatcher.table.lock().retry(room);
@@ -220,7 +221,7 @@ impl DispatcherState {
         for event in events {
             match event {
                 ShardEvent::Room(event) => {
-                    self.progress.heard(event.row.pos);
+                    self.progress.received(event.row.pos);
                     if changes_size(&event.row.body) {
                         resized.push(event.room);
                     }
@@ -228,7 +229,7 @@ impl DispatcherState {
                     heals.extend(self.dispatcher.table.lock().fed(event, &mut sink));
                 }
                 ShardEvent::Deferred(run) => {
-                    self.progress.heard(run.pos);
+                    self.progress.received(run.pos);
                     let mut table = self.dispatcher.table.lock();
                     heals.extend(table.deferred(*run));
                     if !table.has_delivered(&run.room, run.seq) {
@@ -237,7 +238,7 @@ impl DispatcherState {
                 }
                 ShardEvent::Resized(room) => resized.push(*room),
                 ShardEvent::UserRoom { user, room, state, pos } => {
-                    self.progress.heard(*pos);
+                    self.progress.received(*pos);
                     self.user_events.moved(user, *room, *state, *pos);
                 }
                 &ShardEvent::Read { ref user, ref room, read_seq, unread, mentions, unread_in_threads } => {
@@ -257,7 +258,7 @@ impl DispatcherState {
                     receipts.push((*room, user, mark));
                 }
                 ShardEvent::Sections { user, row } => {
-                    self.progress.heard(row.pos);
+                    self.progress.received(row.pos);
                     self.user_events.sorted(user, row);
                 }
                 ShardEvent::Contact { .. }
@@ -265,13 +266,13 @@ impl DispatcherState {
                 | ShardEvent::NotificationChoice { .. }
                 | ShardEvent::Inbox { .. }
                 | ShardEvent::Saved { .. }
-                | ShardEvent::Block { .. } => self.user_events.tell_devices(event),
+                | ShardEvent::Block { .. } => self.user_events.send_device_changes(event),
                 ShardEvent::Skipped => {
                     self.begin_at_offered_heads();
                     skipped = true;
                 }
                 ShardEvent::Continued => self.parts.presence.feed_continued(),
-                ShardEvent::LeftOut { pos } | ShardEvent::Incomplete { pos } => self.progress.heard(*pos),
+                ShardEvent::LeftOut { pos } | ShardEvent::Incomplete { pos } => self.progress.received(*pos),
                 ShardEvent::Presence { user, row } => self.user_events.shows(user, row),
                 ShardEvent::Outbox | ShardEvent::Sweep => {}
             }
@@ -297,8 +298,8 @@ impl DispatcherState {
         self.parts.dispatchers.cache_validity().skipped(self.parts.shard);
         self.begin_at_offered_heads();
         self.lease.skipped();
-        let look = self.progress.skipped();
-        self.read_tails(Some(look), Vec::new(), RETRY_MS_MIN, myself);
+        let lookup = self.progress.skipped();
+        self.read_tails(Some(lookup), Vec::new(), RETRY_MS_MIN, myself);
     }
 
     /// To be called before the first event after a skip, and before a look-up of all rooms, which must heal these too.
@@ -308,11 +309,11 @@ impl DispatcherState {
 
     /// How far the feed has come, also under an earlier instance of this actor or before a split.
     fn fed_pos(&self) -> u64 {
-        self.progress.heard_pos().max(self.dispatcher.reached.load(Ordering::Acquire))
+        self.progress.received_pos().max(self.dispatcher.reached.load(Ordering::Acquire))
     }
 
     /// The feed's position is known: looks the rooms up in chunks.
-    fn look_at_rooms(&mut self, look: LookId, myself: &ActorRef<DispatcherMessage>) {
+    fn look_up_rooms(&mut self, lookup: LookupId, myself: &ActorRef<DispatcherMessage>) {
         self.begin_at_offered_heads();
         let rooms = self.dispatcher.table.lock().all_rooms();
         let mut parts: Vec<Vec<RoomId>> = rooms.chunks(TAILS_AT_ONCE).map(<[RoomId]>::to_vec).collect();
@@ -320,11 +321,11 @@ impl DispatcherState {
             // An empty chunk, so that the look-up still ends.
             parts.push(Vec::new());
         }
-        self.progress.counted(look, parts.len());
-        parts.into_iter().for_each(|rooms| self.read_tails(Some(look), rooms, RETRY_MS_MIN, myself));
+        self.progress.counted(lookup, parts.len());
+        parts.into_iter().for_each(|rooms| self.read_tails(Some(lookup), rooms, RETRY_MS_MIN, myself));
     }
 
-    fn tails(&mut self, look: Option<LookId>, tails: &LogEnds, myself: &ActorRef<DispatcherMessage>) {
+    fn tails(&mut self, lookup: Option<LookupId>, tails: &LogEnds, myself: &ActorRef<DispatcherMessage>) {
         // The position may be from after a split.
         self.parts.dispatchers.slots();
         // Stored first: whoever finds that a room has begun reads it.
@@ -336,17 +337,17 @@ impl DispatcherState {
             }
         }
         self.dispatcher.looked_up.notify_waiters();
-        let Some(look) = look else { return };
-        match self.progress.looked(look, tails.pos) {
-            Looked::Begun => self.look_at_rooms(look, myself),
+        let Some(lookup) = lookup else { return };
+        match self.progress.looked(lookup, tails.pos) {
+            LookupStep::Begun => self.look_up_rooms(lookup, myself),
             // Only now, so that the users' rows are at least as new as the position that was reached.
-            Looked::All => self.user_events.catch_up(),
-            Looked::Part => {}
+            LookupStep::All => self.user_events.catch_up(),
+            LookupStep::Part => {}
         }
     }
 
     /// Tells the hubs how far the feed was delivered, behind all that was sent to them before. Returns whether they know it.
-    fn tell_reach(&self) -> bool {
+    fn send_progress(&self) -> bool {
         let healing = self.dispatcher.table.lock().healing();
         let Some(through) = self.progress.through(healing) else { return false };
         self.parts.dispatchers.cache_validity().caught_up(self.parts.shard);
@@ -355,7 +356,7 @@ impl DispatcherState {
 
     /// Requests the feed as long as this node has a listener to a room of the shard, or a connected user
     /// whose rows are in the shard.
-    fn look_who_listens(&mut self) {
+    fn poll_listeners(&mut self) {
         let slots = self.parts.dispatchers.slots();
         // The lock is held until the request is made: a listener that comes meanwhile makes its own request
         // afterwards.
@@ -364,7 +365,7 @@ impl DispatcherState {
         let listens =
             !table.is_empty() || self.parts.connected_users.any_user(|user| slots.of_user(user) == shard);
         let listeners = if listens { ListenerState::Some } else { ListenerState::None };
-        match self.interest.on_look(listeners, Instant::now()) {
+        match self.interest.on_poll(listeners, Instant::now()) {
             Some(FeedWish::Want) => cluster.want_feed(shard),
             Some(FeedWish::Forgo) => cluster.forgo_feed(shard),
             None => {}
@@ -373,8 +374,8 @@ impl DispatcherState {
 
     /// Adds a room whose member count changed to the batch if a hub listens to it.
     fn gather_size(&mut self, room: RoomId, myself: &ActorRef<DispatcherMessage>) {
-        let heard = self.dispatcher.table.lock().is_heard(&room);
-        if heard && self.sizes.add(room) == Gathered::First {
+        let has_listeners = self.dispatcher.table.lock().is_listened_to(&room);
+        if has_listeners && self.sizes.add(room) == Gathered::First {
             myself.send_after(member_counts::GATHER_FOR, || DispatcherMessage::ReadMemberCounts);
         }
     }
@@ -398,7 +399,7 @@ impl DispatcherState {
         });
     }
 
-    fn tell_sizes(&mut self, sizes: &[(RoomId, u64)], myself: &ActorRef<DispatcherMessage>) {
+    fn send_member_counts(&mut self, sizes: &[(RoomId, u64)], myself: &ActorRef<DispatcherMessage>) {
         if self.sizes.read() == Gathered::First {
             myself.send_after(member_counts::GATHER_FOR, || DispatcherMessage::ReadMemberCounts);
         }
@@ -416,7 +417,7 @@ impl DispatcherState {
         if self.early.has(&room) || !table.has_delivered(&room, after_seq) {
             return self.early.add(room, after_seq, frame);
         }
-        table.hubs(&room).for_each(|hub| sink.tell_to(Receivers::All, hub, room, &frame));
+        table.hubs(&room).for_each(|hub| sink.send_to(Receivers::All, hub, room, &frame));
     }
 
     fn send_early_frames(&mut self) {
@@ -426,7 +427,7 @@ impl DispatcherState {
         let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
         let table = self.dispatcher.table.lock();
         for (room, frame) in self.early.take_due(|room, seq| table.has_delivered(room, seq)) {
-            table.hubs(&room).for_each(|hub| sink.tell_to(Receivers::All, hub, room, &frame));
+            table.hubs(&room).for_each(|hub| sink.send_to(Receivers::All, hub, room, &frame));
         }
     }
 
@@ -465,12 +466,12 @@ impl DispatcherState {
     /// Reads the newest seqs of these rooms. `wait_ms` is the delay before the next try if that fails.
     fn read_tails(
         &self,
-        look: Option<LookId>,
+        lookup: Option<LookupId>,
         mut rooms: Vec<RoomId>,
         wait_ms: u64,
         myself: &ActorRef<DispatcherMessage>,
     ) {
-        // Those that a split has taken since are looked up by the new dispatcher.
+        // Rooms that a split has taken since are looked up by the new dispatcher.
         let slots = self.parts.dispatchers.slots();
         rooms.retain(|room| !slots.has_grown() || slots.of_room(room) == self.parts.shard);
         let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
@@ -481,8 +482,8 @@ impl DispatcherState {
                 Err(error) => Err(error),
             };
             let _ = myself.cast(match tails {
-                Ok(tails) => DispatcherMessage::LogEnds { look, tails },
-                Err(error) => DispatcherMessage::LogEndsFailed { look, rooms, error, wait_ms },
+                Ok(tails) => DispatcherMessage::LogEnds { lookup, tails },
+                Err(error) => DispatcherMessage::LogEndsFailed { lookup, rooms, error, wait_ms },
             });
         });
     }

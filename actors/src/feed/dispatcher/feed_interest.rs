@@ -33,13 +33,16 @@ pub(super) struct FeedInterest {
 
 impl FeedInterest {
     /// Takes note of whether there are listeners now. Returns what to request; `None`: no change yet.
-    pub(super) fn on_look(&mut self, listeners: ListenerState, now: Instant) -> Option<FeedWish> {
+    pub(super) fn on_poll(&mut self, listeners: ListenerState, now: Instant) -> Option<FeedWish> {
         if listeners == ListenerState::Some {
             self.quiet_since = None;
             return Some(FeedWish::Want);
         }
         let since = *self.quiet_since.get_or_insert(now);
-        (now.saturating_duration_since(since) >= KEPT_FOR).then_some(FeedWish::Forgo)
+        if now.saturating_duration_since(since) < KEPT_FOR {
+            return None;
+        }
+        Some(FeedWish::Forgo)
     }
 }
 
@@ -50,23 +53,24 @@ mod tests {
     #[test]
     fn a_feed_is_wanted_while_somebody_listens_and_a_little_longer() {
         let (mut wanting, began) = (FeedInterest::default(), Instant::now());
-        let mut look = |listeners, seconds| wanting.on_look(listeners, began + Duration::from_secs(seconds));
-        assert_eq!(look(ListenerState::None, 0), None, "nobody has said yet that it is not");
-        assert_eq!(look(ListenerState::Some, 1), Some(FeedWish::Want));
-        assert_eq!(look(ListenerState::None, 2), None);
-        assert_eq!(look(ListenerState::None, 31), None);
-        assert_eq!(look(ListenerState::None, 32), Some(FeedWish::Forgo));
-        assert_eq!(look(ListenerState::None, 33), Some(FeedWish::Forgo));
-        assert_eq!(look(ListenerState::Some, 34), Some(FeedWish::Want));
+        let mut lookup =
+            |listeners, seconds| wanting.on_poll(listeners, began + Duration::from_secs(seconds));
+        assert_eq!(lookup(ListenerState::None, 0), None, "nobody has said yet that it is not");
+        assert_eq!(lookup(ListenerState::Some, 1), Some(FeedWish::Want));
+        assert_eq!(lookup(ListenerState::None, 2), None);
+        assert_eq!(lookup(ListenerState::None, 31), None);
+        assert_eq!(lookup(ListenerState::None, 32), Some(FeedWish::Forgo));
+        assert_eq!(lookup(ListenerState::None, 33), Some(FeedWish::Forgo));
+        assert_eq!(lookup(ListenerState::Some, 34), Some(FeedWish::Want));
     }
 
     #[test]
     fn who_comes_and_goes_keeps_it() {
         let (mut wanting, began) = (FeedInterest::default(), Instant::now());
-        for turn in 0..10 {
-            let at = began + KEPT_FOR * turn;
-            assert_ne!(wanting.on_look(ListenerState::None, at), Some(FeedWish::Forgo));
-            assert_eq!(wanting.on_look(ListenerState::Some, at + KEPT_FOR / 2), Some(FeedWish::Want));
+        for tick in 0..10 {
+            let at = began + KEPT_FOR * tick;
+            assert_ne!(wanting.on_poll(ListenerState::None, at), Some(FeedWish::Forgo));
+            assert_eq!(wanting.on_poll(ListenerState::Some, at + KEPT_FOR / 2), Some(FeedWish::Want));
         }
     }
 }

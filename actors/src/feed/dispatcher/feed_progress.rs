@@ -11,17 +11,17 @@ use madang_rules::event::ShardEvent;
 #[derive(Debug, Default)]
 pub(super) struct FeedProgress {
     /// The newest position received.
-    heard: u64,
+    received: u64,
     /// Positions above this one do not count yet: older events are still to come.
     limit: Option<u64>,
-    look: Option<ReachLook>,
-    looks: u64,
+    lookup: Option<RoomsLookup>,
+    lookups: u64,
 }
 
 /// A look-up of all rooms in progress.
 #[derive(Debug)]
-struct ReachLook {
-    id: LookId,
+struct RoomsLookup {
+    id: LookupId,
     /// The feed's position before the rooms were counted, once it was read. A hub that begins to listen to a
     /// room later needs no event before it.
     through: Option<u64>,
@@ -31,11 +31,11 @@ struct ReachLook {
 
 /// Identifies one look-up of all rooms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct LookId(u64);
+pub(crate) struct LookupId(u64);
 
 /// The next step of a look-up of all rooms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Looked {
+pub(super) enum LookupStep {
     /// Count the rooms, call [`FeedProgress::counted`], and look them up.
     Begun,
     /// This was the last chunk.
@@ -46,8 +46,8 @@ pub(super) enum Looked {
 
 impl FeedProgress {
     /// The feed brought an item at this position.
-    pub(super) fn heard(&mut self, pos: u64) {
-        self.heard = self.heard.max(pos.min(self.limit.unwrap_or(pos)));
+    pub(super) fn received(&mut self, pos: u64) {
+        self.received = self.received.max(pos.min(self.limit.unwrap_or(pos)));
     }
 
     /// The next items are those of this batch.
@@ -59,46 +59,51 @@ impl FeedProgress {
     }
 
     /// The newest position received.
-    pub(super) fn heard_pos(&self) -> u64 {
-        self.heard
+    pub(super) fn received_pos(&self) -> u64 {
+        self.received
     }
 
     /// The feed skipped, or the actor is new: starts a look-up of all rooms, which first reads the feed's
     /// position. It replaces a look-up in progress.
-    pub(super) fn skipped(&mut self) -> LookId {
-        self.looks += 1;
-        let id = LookId(self.looks);
-        self.look = Some(ReachLook { id, through: None, missing: 0 });
+    pub(super) fn skipped(&mut self) -> LookupId {
+        self.lookups += 1;
+        let id = LookupId(self.lookups);
+        self.lookup = Some(RoomsLookup { id, through: None, missing: 0 });
         id
     }
 
     /// The rooms are looked up in this many chunks.
-    pub(super) fn counted(&mut self, id: LookId, parts: usize) {
-        if let Some(look) = self.look.as_mut().filter(|look| look.id == id) {
-            look.missing = parts;
+    pub(super) fn counted(&mut self, id: LookupId, parts: usize) {
+        if let Some(lookup) = self.lookup.as_mut().filter(|lookup| lookup.id == id) {
+            lookup.missing = parts;
         }
     }
 
     /// One read of a look-up is done and handled; the feed's position was `pos`.
-    pub(super) fn looked(&mut self, id: LookId, pos: u64) -> Looked {
-        let Some(look) = self.look.as_mut().filter(|look| look.id == id) else { return Looked::Part };
-        let Some(through) = look.through else {
-            look.through = Some(pos);
-            return Looked::Begun;
+    pub(super) fn looked(&mut self, id: LookupId, pos: u64) -> LookupStep {
+        let Some(lookup) = self.lookup.as_mut().filter(|lookup| lookup.id == id) else {
+            return LookupStep::Part;
         };
-        look.missing = look.missing.saturating_sub(1);
-        if look.missing > 0 {
-            return Looked::Part;
+        let Some(through) = lookup.through else {
+            lookup.through = Some(pos);
+            return LookupStep::Begun;
+        };
+        lookup.missing = lookup.missing.saturating_sub(1);
+        if lookup.missing > 0 {
+            return LookupStep::Part;
         }
-        self.look = None;
-        self.heard = self.heard.max(through);
-        Looked::All
+        self.lookup = None;
+        self.received = self.received.max(through);
+        LookupStep::All
     }
 
     /// Up to which position everything was delivered, if that is known now. `healing` is the number of rooms
     /// that are being healed.
     pub(super) fn through(&self, healing: usize) -> Option<u64> {
-        (self.look.is_none() && healing == 0).then_some(self.heard)
+        if self.lookup.is_some() || healing > 0 {
+            return None;
+        }
+        Some(self.received)
     }
 }
 
@@ -111,7 +116,7 @@ mod tests {
         let mut reach = FeedProgress::default();
         assert_eq!(reach.through(0), Some(0));
         for pos in [1, 2, 7] {
-            reach.heard(pos);
+            reach.received(pos);
         }
         assert_eq!(reach.through(0), Some(7));
     }
@@ -120,19 +125,19 @@ mod tests {
     fn an_incomplete_batch_counts_only_as_far_as_it_says() {
         let mut reach = FeedProgress::default();
         reach.begin_batch(&[ShardEvent::Incomplete { pos: 3 }]);
-        reach.heard(7);
+        reach.received(7);
         assert_eq!(reach.through(0), Some(3));
         reach.begin_batch(&[ShardEvent::LeftOut { pos: 7 }]);
-        reach.heard(7);
+        reach.received(7);
         assert_eq!(reach.through(0), Some(7));
     }
 
     #[test]
     fn it_stays_while_a_room_is_healed() {
         let mut reach = FeedProgress::default();
-        reach.heard(7);
+        reach.received(7);
         assert_eq!(reach.through(1), None);
-        reach.heard(8);
+        reach.received(8);
         assert_eq!(reach.through(2), None);
         assert_eq!(reach.through(0), Some(8));
     }
@@ -140,43 +145,43 @@ mod tests {
     #[test]
     fn after_a_skip_it_stays_until_all_rooms_were_looked_up() {
         let mut reach = FeedProgress::default();
-        reach.heard(7);
-        let look = reach.skipped();
-        reach.heard(20);
+        reach.received(7);
+        let lookup = reach.skipped();
+        reach.received(20);
         assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(look, 30), Looked::Begun);
-        reach.counted(look, 2);
-        assert_eq!(reach.looked(look, 31), Looked::Part);
+        assert_eq!(reach.looked(lookup, 30), LookupStep::Begun);
+        reach.counted(lookup, 2);
+        assert_eq!(reach.looked(lookup, 31), LookupStep::Part);
         assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(look, 33), Looked::All);
+        assert_eq!(reach.looked(lookup, 33), LookupStep::All);
         assert_eq!(reach.through(1), None, "what was found is being healed");
         assert_eq!(reach.through(0), Some(30), "who began to listen later is owed nothing through there");
     }
 
     #[test]
-    fn a_skip_during_a_look_begins_another() {
+    fn a_skip_during_a_lookup_begins_another() {
         let mut reach = FeedProgress::default();
         let first = reach.skipped();
-        assert_eq!(reach.looked(first, 8), Looked::Begun);
+        assert_eq!(reach.looked(first, 8), LookupStep::Begun);
         reach.counted(first, 1);
         let second = reach.skipped();
-        assert_eq!(reach.looked(first, 9), Looked::Part);
+        assert_eq!(reach.looked(first, 9), LookupStep::Part);
         reach.counted(first, 7);
         assert_eq!(reach.through(0), None);
-        assert_eq!(reach.looked(second, 12), Looked::Begun);
+        assert_eq!(reach.looked(second, 12), LookupStep::Begun);
         reach.counted(second, 1);
-        assert_eq!(reach.looked(second, 13), Looked::All);
+        assert_eq!(reach.looked(second, 13), LookupStep::All);
         assert_eq!(reach.through(0), Some(12));
     }
 
     #[test]
-    fn a_look_that_shows_less_than_was_heard_takes_nothing_back() {
+    fn a_lookup_that_shows_less_than_was_received_takes_nothing_back() {
         let mut reach = FeedProgress::default();
-        let look = reach.skipped();
-        reach.heard(40);
-        reach.looked(look, 30);
-        reach.counted(look, 1);
-        reach.looked(look, 30);
+        let lookup = reach.skipped();
+        reach.received(40);
+        reach.looked(lookup, 30);
+        reach.counted(lookup, 1);
+        reach.looked(lookup, 30);
         assert_eq!(reach.through(0), Some(40));
     }
 }

@@ -7,7 +7,7 @@ use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
 use madang_rules::event::{EventRun, RoomEvent};
 
-use super::machine::{OfferAnswer, Sink};
+use super::machine::{OfferOutcome, Sink};
 use crate::session::feed_position::FeedPos;
 use crate::session::frame_encoder::FrameEncoder;
 use crate::session::hub::{ChangeWatches, Deliver, DeliveryPace, HubId, HubRef, Hubs, Logged, Receivers};
@@ -38,11 +38,11 @@ impl<'a> HubSink<'a> {
 
     /// Sends a frame that is not logged. A full hub misses it.
     pub(super) fn tell(&mut self, hub: HubId, room: RoomId, frame: &Bytes) {
-        self.tell_to(Receivers::Members, hub, room, frame);
+        self.send_to(Receivers::Members, hub, room, frame);
     }
 
     /// Like [`Self::tell`], which sends only to members.
-    pub(super) fn tell_to(&mut self, to: Receivers, hub: HubId, room: RoomId, frame: &Bytes) {
+    pub(super) fn send_to(&mut self, to: Receivers, hub: HubId, room: RoomId, frame: &Bytes) {
         if let Some(hub) = self.hub(hub) {
             let _ = hub.try_deliver(Deliver {
                 room,
@@ -102,15 +102,15 @@ impl<'a> HubSink<'a> {
 }
 
 impl Sink for HubSink<'_> {
-    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferAnswer {
+    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferOutcome {
         let (shape, pace) = self.shape(event);
         let (frame, shard) = (self.frame(event, shape), self.shard);
         let to = receivers(&event.row.body, shape);
-        let Some(hub) = self.hub(hub) else { return OfferAnswer::Gone };
+        let Some(hub) = self.hub(hub) else { return OfferOutcome::Gone };
         let at = FeedPos { shard, pos: event.row.pos };
         let logged = Some(Logged { seq: event.seq, at });
         if hub.try_deliver(Deliver { room: event.room, logged, frame, pace, to }).is_err() {
-            return OfferAnswer::Full;
+            return OfferOutcome::Full;
         }
         // The user's own shard says it too, but that may take any time.
         if let Some(user) = event.row.removed_user() {
@@ -119,7 +119,7 @@ impl Sink for HubSink<'_> {
         if let Some(change) = event.watch_change() {
             hub.change_watches(ChangeWatches { room: event.room, seq: event.seq, change });
         }
-        OfferAnswer::Yes
+        OfferOutcome::Yes
     }
 }
 
@@ -155,8 +155,8 @@ mod tests {
             let mut sink = HubSink::new(&hubs, &Words, ShardId(0));
             let event = event(RoomId([1; 16]), 1, &user("minji"), "hi");
             let started = hubs.local().hub().id();
-            assert_eq!(sink.offer(started, &event), OfferAnswer::Yes);
-            assert_eq!(sink.offer(HubId(7), &event), OfferAnswer::Gone);
+            assert_eq!(sink.offer(started, &event), OfferOutcome::Yes);
+            assert_eq!(sink.offer(HubId(7), &event), OfferOutcome::Gone);
         });
     }
 }

@@ -125,7 +125,7 @@ impl EventDispatchers {
             let Some(seats) = self.of_shard(shard) else { continue };
             let unheard: Vec<RoomId> = {
                 let table = seats.table.lock();
-                rooms.iter().filter(|room| !table.is_heard(room)).copied().collect()
+                rooms.iter().filter(|room| !table.is_listened_to(room)).copied().collect()
             };
             // Read before the table is changed, because what is applied in between must count as new, and
             // without the lock. If the table changed meanwhile, it ignores the value or starts a little
@@ -137,7 +137,7 @@ impl EventDispatchers {
                     continue;
                 };
                 let is_unknown = |room: &RoomId| {
-                    if !table.is_heard(room) {
+                    if !table.is_listened_to(room) {
                         self.0.cluster.want_topic(FeedTopic::Room(*room));
                         self.0.validity.add_room(*room);
                     }
@@ -175,9 +175,9 @@ impl EventDispatchers {
 
     /// A hub stops listening to `room`. Returns at once.
     pub fn unlisten(&self, hub: HubId, room: RoomId) {
-        if let Some(mut table) = self.table_of(&room).filter(|table| table.is_heard(&room)) {
+        if let Some(mut table) = self.table_of(&room).filter(|table| table.is_listened_to(&room)) {
             table.remove_listener(hub, room);
-            if !table.is_heard(&room) {
+            if !table.is_listened_to(&room) {
                 self.0.validity.remove_room(&room);
                 self.0.cluster.forgo_topic(FeedTopic::Room(room));
             }
@@ -211,8 +211,8 @@ impl EventDispatchers {
     }
 
     /// Whether a hub on this node listens to the room.
-    pub(crate) fn is_heard(&self, room: &RoomId) -> bool {
-        self.table_of(room).is_some_and(|table| table.is_heard(room))
+    pub(crate) fn is_listened_to(&self, room: &RoomId) -> bool {
+        self.table_of(room).is_some_and(|table| table.is_listened_to(room))
     }
 
     /// Sends a frame that is not logged to all listeners of these rooms on this node. Under overload such

@@ -17,7 +17,7 @@ const BYTES_MAX: usize = 64 * 1024;
 
 impl UserEventParts {
     /// `None`: the user has left again. The hubs must listen to the room already: what is not read here comes from them.
-    pub(super) async fn admission(
+    pub(super) async fn read_initial_pushes(
         &self,
         user: &UserId,
         room: RoomId,

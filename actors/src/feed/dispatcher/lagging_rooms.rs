@@ -53,7 +53,9 @@ impl LaggingRooms {
 
     /// The feed has brought an event.
     pub(super) fn fed(&mut self, event: &RoomEvent) {
-        if let Some(lag) = self.rooms.get_mut(&event.room).filter(|_| !event.ends_membership()) {
+        if let Some(lag) = self.rooms.get_mut(&event.room)
+            && !event.ends_membership()
+        {
             lag.add(event.as_run());
         }
     }
@@ -84,7 +86,8 @@ impl LaggingRooms {
 impl RoomLag {
     fn add(&mut self, run: EventRun) {
         if let Some(last) = self.runs.last_mut().filter(|last| last.seq == run.after_seq) {
-            (last.seq, last.pos) = (run.seq, run.pos);
+            last.seq = run.seq;
+            last.pos = run.pos;
         } else if self.runs.len() < RUNS_MAX {
             self.runs.push(run);
         }

@@ -136,7 +136,9 @@ async fn run(lease: Arc<LeaseShortcut>, mut changes: watch::Receiver<FeedSummary
             ends.hubs.handled().await;
         }
         // An earlier time may be older than what the shortcut has renewed since.
-        if let Some(at) = now.complete_at.filter(|_| now.complete_as != done.complete_as) {
+        if let Some(at) = now.complete_at
+            && now.complete_as != done.complete_as
+        {
             lease.renew(at);
         }
         done = now;

@@ -27,7 +27,7 @@ pub(super) fn longer(waited_ms: u64) -> u64 {
 
 /// The result of offering an event to a hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum OfferAnswer {
+pub(super) enum OfferOutcome {
     /// The hub has taken it.
     Yes,
     /// The hub is full: try again later.
@@ -39,7 +39,7 @@ pub(super) enum OfferAnswer {
 /// Takes events for the hubs.
 pub(super) trait Sink {
     /// Offers a hub its next event.
-    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferAnswer;
+    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferOutcome;
 }
 
 /// What the actor does to heal a gap.
@@ -117,7 +117,7 @@ enum ListenState {
 
 impl DispatcherMachine {
     /// Whether a hub listens to the room.
-    pub(super) fn is_heard(&self, room: &RoomId) -> bool {
+    pub(super) fn is_listened_to(&self, room: &RoomId) -> bool {
         self.rooms.contains_key(room)
     }
 
@@ -146,7 +146,8 @@ impl DispatcherMachine {
         let waiting =
             self.rooms.get_mut(room).filter(|room| room.state == ListenState::Unknown { head: None });
         let Some(room) = waiting else { return false };
-        (room.state, room.target) = (ListenState::Offered { head }, room.target.max(head));
+        room.state = ListenState::Offered { head };
+        room.target = room.target.max(head);
         true
     }
 
@@ -409,11 +410,11 @@ impl HeardRoom {
             if listener.delivered_seq + 1 != event.seq {
                 return true;
             }
-            let taken = if is_passed_over { OfferAnswer::Yes } else { sink.offer(listener.hub, event) };
+            let taken = if is_passed_over { OfferOutcome::Yes } else { sink.offer(listener.hub, event) };
             match taken {
-                OfferAnswer::Yes => listener.delivered_seq = event.seq,
-                OfferAnswer::Full => full = HubFull::Yes,
-                OfferAnswer::Gone => return false,
+                OfferOutcome::Yes => listener.delivered_seq = event.seq,
+                OfferOutcome::Full => full = HubFull::Yes,
+                OfferOutcome::Gone => return false,
             }
             true
         });

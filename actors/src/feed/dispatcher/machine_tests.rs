@@ -5,7 +5,7 @@ use madang_model::id::RoomId;
 use madang_rules::event::RoomEvent;
 use proptest::prelude::*;
 
-use super::machine::{DispatcherMachine, Heal, OfferAnswer, Sink};
+use super::machine::{DispatcherMachine, Heal, OfferOutcome, Sink};
 use crate::session::hub::HubId;
 use crate::tests::fake_cluster::{event, user};
 
@@ -15,21 +15,21 @@ const TWO: HubId = HubId(2);
 
 #[derive(Default)]
 struct Hubs {
-    heard: HashMap<HubId, Vec<u64>>,
+    received: HashMap<HubId, Vec<u64>>,
     full: HashSet<HubId>,
     gone: HashSet<HubId>,
 }
 
 impl Sink for Hubs {
-    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferAnswer {
+    fn offer(&mut self, hub: HubId, event: &Arc<RoomEvent>) -> OfferOutcome {
         if self.gone.contains(&hub) {
-            return OfferAnswer::Gone;
+            return OfferOutcome::Gone;
         }
         if self.full.contains(&hub) {
-            return OfferAnswer::Full;
+            return OfferOutcome::Full;
         }
-        self.heard.entry(hub).or_default().push(event.seq);
-        OfferAnswer::Yes
+        self.received.entry(hub).or_default().push(event.seq);
+        OfferOutcome::Yes
     }
 }
 
@@ -62,13 +62,13 @@ fn events_go_to_those_who_hear_the_room_and_repeats_are_dropped() {
     for seq in [9, 10, 11, 11, 12] {
         assert_eq!(machine.fed(&at(seq), &mut hubs), None);
     }
-    assert!(machine.is_heard(&ROOM));
+    assert!(machine.is_listened_to(&ROOM));
     machine.add_listener(TWO, ROOM, None);
     machine.fed(&at(13), &mut hubs);
     machine.remove_listener(ONE, ROOM);
     machine.fed(&at(14), &mut hubs);
-    assert_eq!(hubs.heard[&ONE], [11, 12, 13]);
-    assert_eq!(hubs.heard[&TWO], [13, 14]);
+    assert_eq!(hubs.received[&ONE], [11, 12, 13]);
+    assert_eq!(hubs.received[&TWO], [13, 14]);
     machine.remove_listener(TWO, ROOM);
     machine.fed(&at(15), &mut hubs);
     assert!(machine.all_rooms().is_empty());
@@ -79,7 +79,7 @@ fn what_is_applied_between_the_look_and_the_listening_is_healed_with_the_next_ev
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.fed(&at(12), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=12), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [11, 12]);
+    assert_eq!(hubs.received[&ONE], [11, 12]);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn who_missed_what_has_expired_meanwhile_hears_the_rest() {
     let (mut machine, mut hubs) = live();
     assert_eq!(machine.fed(&at(52), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(50..=52), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [50, 51, 52]);
+    assert_eq!(hubs.received[&ONE], [50, 51, 52]);
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn a_room_that_could_not_be_looked_up_is_heard_from_its_next_event_on() {
     assert_eq!(machine.retry(ROOM), None);
     assert_eq!(machine.fed(&at(11), &mut hubs), None);
     assert_eq!(machine.fed(&at(13), &mut hubs), read(11));
-    assert_eq!(hubs.heard[&ONE], [11]);
+    assert_eq!(hubs.received[&ONE], [11]);
 }
 
 /// A room that was at seq 10 some time before hub 1 began to listen.
@@ -115,7 +115,7 @@ fn a_room_with_an_offered_head_is_heard_from_the_first_event_of_the_feed_on() {
     assert_eq!(machine.head(ROOM, 12), None);
     assert!(machine.has_delivered(&ROOM, 12) && !machine.has_delivered(&ROOM, 13));
     assert_eq!(machine.fed(&at(13), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [13]);
+    assert_eq!(hubs.received[&ONE], [13]);
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn after_a_skip_a_room_with_an_offered_head_misses_nothing_that_the_feed_had_not
     machine.begin_at_offered_heads(11);
     assert_eq!(machine.fed(&at(14), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=14), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [12, 13, 14]);
+    assert_eq!(hubs.received[&ONE], [12, 13, 14]);
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn what_is_applied_while_a_room_is_looked_up_is_heard_when_the_feed_brings_it() 
     assert_eq!(machine.page(ROOM, &page(11..=11), &mut hubs), None);
     machine.fed(&at(11), &mut hubs);
     machine.fed(&at(12), &mut hubs);
-    assert_eq!(hubs.heard[&ONE], [10, 11, 12]);
+    assert_eq!(hubs.received[&ONE], [10, 11, 12]);
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn a_room_that_was_looked_up_late_misses_nothing_behind_what_was_found() {
     assert_eq!(machine.head(ROOM, 11), None);
     assert_eq!(machine.head(ROOM, 13), read(11), "the feed skipped meanwhile");
     assert_eq!(machine.page(ROOM, &page(12..=13), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [12, 13]);
+    assert_eq!(hubs.received[&ONE], [12, 13]);
 }
 
 #[test]
@@ -167,7 +167,7 @@ fn a_room_does_not_begin_with_what_a_feed_that_goes_back_had_passed() {
         for seq in 9..=13 {
             assert_eq!(machine.fed(&at(seq), &mut hubs), None);
         }
-        assert_eq!(hubs.heard[&ONE], [12, 13]);
+        assert_eq!(hubs.received[&ONE], [12, 13]);
     }
 }
 
@@ -178,7 +178,7 @@ fn a_room_that_has_begun_takes_what_it_lacks_from_a_feed_that_goes_back() {
     for seq in 9..=13 {
         assert_eq!(machine.fed(&at(seq), &mut hubs), None);
     }
-    assert_eq!(hubs.heard[&ONE], [11, 12, 13]);
+    assert_eq!(hubs.received[&ONE], [11, 12, 13]);
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn what_the_feed_passed_between_the_look_and_the_listening_is_not_delivered_late
     machine.add_listener(ONE, ROOM, Some(10));
     assert_eq!(machine.fed(&at(13), &mut hubs), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=13), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [12, 13]);
+    assert_eq!(hubs.received[&ONE], [12, 13]);
 }
 
 #[test]
@@ -199,7 +199,7 @@ fn a_hole_is_healed_from_the_log_while_later_events_wait_there() {
     assert_eq!(machine.page(ROOM, &page(11..=13), &mut hubs), read(13));
     assert_eq!(machine.page(ROOM, &page(14..=14), &mut hubs), None);
     machine.fed(&at(15), &mut hubs);
-    assert_eq!(hubs.heard[&ONE], [11, 12, 13, 14, 15]);
+    assert_eq!(hubs.received[&ONE], [11, 12, 13, 14, 15]);
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn after_the_feed_skipped_all_rooms_are_looked_at() {
     assert_eq!(machine.head(ROOM, 10), None, "nothing is missing");
     assert_eq!(machine.head(ROOM, 12), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=12), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [11, 12]);
+    assert_eq!(hubs.received[&ONE], [11, 12]);
 }
 
 #[test]
@@ -223,8 +223,8 @@ fn a_hub_that_is_full_is_caught_up_later_and_the_others_do_not_wait() {
     hubs.full.clear();
     assert_eq!(machine.retry(ROOM), read(10));
     assert_eq!(machine.page(ROOM, &page(11..=11), &mut hubs), None);
-    assert_eq!(hubs.heard[&ONE], [11]);
-    assert_eq!(hubs.heard[&TWO], [11]);
+    assert_eq!(hubs.received[&ONE], [11]);
+    assert_eq!(hubs.received[&TWO], [11]);
 }
 
 #[test]
@@ -335,10 +335,10 @@ proptest! {
                 Step::Retry => machine.retry(ROOM),
             };
             heal.extend(next);
-            let passed = hubs.heard.get(&ONE).and_then(|heard| heard.last().copied()).unwrap_or(0);
+            let passed = hubs.received.get(&ONE).and_then(|received| received.last().copied()).unwrap_or(0);
             prop_assert_eq!(machine.healing() == 0, passed >= known, "nobody lacks what is known, or it is being healed");
         }
-        let heard = hubs.heard.remove(&ONE).unwrap_or_default();
-        prop_assert_eq!(heard, (1..=log).collect::<Vec<_>>());
+        let received = hubs.received.remove(&ONE).unwrap_or_default();
+        prop_assert_eq!(received, (1..=log).collect::<Vec<_>>());
     }
 }

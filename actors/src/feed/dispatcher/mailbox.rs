@@ -4,7 +4,7 @@ use bytes::Bytes;
 use madang_cluster::{ClusterError, EventPage, LogEnds};
 use madang_model::id::RoomId;
 
-use super::feed_progress::LookId;
+use super::feed_progress::LookupId;
 use crate::feed::subscription::FeedMessage;
 
 /// A message to a dispatcher actor.
@@ -16,13 +16,13 @@ pub(crate) enum DispatcherMessage {
     /// From the dispatcher's own read: the newest seqs of rooms.
     LogEnds {
         /// The look-up of all rooms that this belongs to, if any.
-        look: Option<LookId>,
+        lookup: Option<LookupId>,
         tails: LogEnds,
     },
     /// From the dispatcher's own read: these rooms could not be looked up.
     LogEndsFailed {
         /// The look-up of all rooms that this belongs to, if any.
-        look: Option<LookId>,
+        lookup: Option<LookupId>,
         rooms: Vec<RoomId>,
         error: ClusterError,
         /// The delay before the next try.
@@ -39,7 +39,7 @@ pub(crate) enum DispatcherMessage {
     /// From a timer: read the newest seqs of these rooms again.
     RetryLogEnds {
         /// The look-up of all rooms that this belongs to, if any.
-        look: Option<LookId>,
+        lookup: Option<LookupId>,
         rooms: Vec<RoomId>,
         /// The delay if that fails again.
         wait_ms: u64,

@@ -24,11 +24,11 @@ pub(super) struct ReadPushes {
 impl ReadPushes {
     /// Starts the task.
     pub(super) fn start(tasks: &LinkedTasks, parts: UserEventParts, waiting_max: usize) -> Self {
-        let (waiting, mut heard) = mpsc::channel(waiting_max.max(1));
+        let (waiting, mut receiver) = mpsc::channel(waiting_max.max(1));
         let (own, at_once) = (parts.clone(), shard_share(COUNTS_AT_ONCE, parts.cluster.slots().shards()));
         let task = async move {
-            let heard = stream::poll_fn(|context| heard.poll_recv(context));
-            heard.for_each_concurrent(at_once, |(user, room)| own.count_and_push(user, room)).await;
+            let receiver = stream::poll_fn(|context| receiver.poll_recv(context));
+            receiver.for_each_concurrent(at_once, |(user, room)| own.count_and_push(user, room)).await;
         };
         Self { parts, waiting, _task: tasks.start("read pushes", task) }
     }

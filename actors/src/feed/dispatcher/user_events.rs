@@ -23,7 +23,7 @@ use crate::runtime::cluster_port::{ClusterPort, USER_READS_AT_ONCE, USERS_PER_RE
 use crate::runtime::linked_tasks::LinkedTasks;
 use crate::session::feed_position::FeedPos;
 use crate::session::frame_encoder::FrameEncoder;
-use crate::session::hub::{Admit, Hubs, RoomListEntry, RoomSeat};
+use crate::session::hub::{BeginRoom, Hubs, RoomListEntry, RoomSeat};
 use crate::session::outbound::Close;
 use crate::session::views::{RoomViewer, Unreadable};
 
@@ -84,10 +84,16 @@ impl UserEventTask {
         seats: Arc<ShardDispatcher>,
         news_max: usize,
     ) -> Self {
-        let (news, heard) = mpsc::channel(news_max.max(1));
+        let (news, receiver) = mpsc::channel(news_max.max(1));
         let catch_up = Arc::new(CatchUp::default());
         let task = Task { parts: parts.clone(), dispatcher: seats.clone(), catch_up: catch_up.clone() };
-        Self { parts, dispatcher: seats, news, catch_up, _task: tasks.start("user events", task.run(heard)) }
+        Self {
+            parts,
+            dispatcher: seats,
+            news,
+            catch_up,
+            _task: tasks.start("user events", task.run(receiver)),
+        }
     }
 
     /// A user's room list changed. Order: a user's changes are sent in the order of these calls.
@@ -142,23 +148,23 @@ impl UserEventTask {
     }
 
     /// Sends a change that concerns only the user's own devices.
-    pub(super) fn tell_devices(&self, event: &ShardEvent) {
+    pub(super) fn send_device_changes(&self, event: &ShardEvent) {
         match event {
             ShardEvent::Contact { user, other, relation, at_ms } => {
-                self.tell_of(user, |to| to.contact(other, *relation, *at_ms));
+                self.send_to_user(user, |to| to.contact(other, *relation, *at_ms));
             }
             ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify } => {
-                self.tell_of(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
+                self.send_to_user(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
             }
             ShardEvent::NotificationChoice { user, notify } => {
-                self.tell_of(user, |to| to.my_notifications(*notify))
+                self.send_to_user(user, |to| to.my_notifications(*notify))
             }
-            ShardEvent::Inbox { user, unread, read } => self.tell_of(user, |to| to.inbox(*unread, read)),
+            ShardEvent::Inbox { user, unread, read } => self.send_to_user(user, |to| to.inbox(*unread, read)),
             ShardEvent::Saved { user, room, seq, to } => {
-                self.tell_of(user, |encoder| encoder.saved(room, *seq, *to))
+                self.send_to_user(user, |encoder| encoder.saved(room, *seq, *to))
             }
             ShardEvent::Block { user, other, blocked } => {
-                self.tell_of(user, |to| to.block(other, *blocked));
+                self.send_to_user(user, |to| to.block(other, *blocked));
                 // The other one gets no presence of the user while the block holds.
                 self.parts.presence.block_changed(user, other);
             }
@@ -166,7 +172,7 @@ impl UserEventTask {
         }
     }
 
-    fn tell_of(&self, user: &UserId, frame: impl FnOnce(&dyn FrameEncoder) -> Bytes) {
+    fn send_to_user(&self, user: &UserId, frame: impl FnOnce(&dyn FrameEncoder) -> Bytes) {
         if self.parts.connected_users.is_here(user) {
             self.parts.hubs.deliver_user(user, None, &frame(&*self.parts.encoder));
         }
@@ -276,8 +282,8 @@ impl UserEventParts {
                 let at = FeedPos { shard: self.shard, pos };
                 self.hubs.deliver_user(&user, Some(at), &self.encoder.room_removed(&room));
             }
-            Ok(_) => self.turn_away(&user, &Unreadable("it is not in the user's list".to_owned())),
-            Err(error) => self.turn_away(&user, &Unreadable(error.to_string())),
+            Ok(_) => self.refuse(&user, &Unreadable("it is not in the user's list".to_owned())),
+            Err(error) => self.refuse(&user, &Unreadable(error.to_string())),
         }
     }
 
@@ -307,7 +313,7 @@ impl UserEventParts {
             if (is_news || changed.binary_search(&room).is_ok())
                 && let Err(error) = self.tell(user, room, &row).await
             {
-                return self.turn_away(user, &error);
+                return self.refuse(user, &error);
             }
         }
     }
@@ -327,12 +333,14 @@ impl UserEventParts {
             }
             Some(MemberState::Joined) => {
                 let slots = self.cluster.slots();
-                let admission = match self.admission(user, room, row).await {
+                let pushes = match self.read_initial_pushes(user, room, row).await {
                     // The room's shard may have been split meanwhile.
-                    Err(_) if self.cluster.slots() != slots => self.admission(user, room, row).await,
-                    admission => admission,
+                    Err(_) if self.cluster.slots() != slots => {
+                        self.read_initial_pushes(user, room, row).await
+                    }
+                    pushes => pushes,
                 }?;
-                self.hubs.admit(&Admit { user: user.clone(), room, seq: row.room_seq, admission });
+                self.hubs.begin_room(&BeginRoom { user: user.clone(), room, seq: row.room_seq, pushes });
             }
         }
         Ok(())
@@ -340,7 +348,7 @@ impl UserEventParts {
 
     /// Closes the connections of a user to whom a change cannot be sent. They reconnect with cursors that do
     /// not cover the change.
-    fn turn_away(&self, user: &UserId, why: &Unreadable) {
+    fn refuse(&self, user: &UserId, why: &Unreadable) {
         tracing::warn!(%why, "a change of rooms cannot be told: closing its user's connections");
         for session in self.connected_users.sessions_of(user) {
             self.hubs.close_session(session, Close::INTERNAL);

@@ -36,7 +36,8 @@ impl RoomActors {
     fn send_reports(&self, cluster: &dyn ClusterPort, reports: Vec<CrowdReport>) {
         let mut by_leader: BTreeMap<u64, Vec<CrowdReport>> = BTreeMap::new();
         for report in reports {
-            let leader = self.lane(self.shard_of(&report.room)).map(|lane| *lane.leader.borrow());
+            let leader =
+                self.router_handle(self.shard_of(&report.room)).map(|handle| *handle.leader.borrow());
             match leader {
                 Some(Leader::Here) => self.take_report(cluster.node_id(), report),
                 Some(Leader::Node(node)) => by_leader.entry(node).or_default().push(report),
@@ -53,8 +54,9 @@ impl RoomActors {
 
     fn take_report(&self, node: u64, report: CrowdReport) {
         let room = report.room;
-        if let Some(lane) = self.lane(self.shard_of(&room)) {
-            lane.router
+        if let Some(handle) = self.router_handle(self.shard_of(&room)) {
+            handle
+                .router
                 .cast(ShardMessage::Route { room, message: RoomMessage::CrowdReport { node, report } });
         }
     }

@@ -18,17 +18,17 @@ impl PeerService for RoomsForPeers {
         match RouterRequest::read(&payload) {
             Ok(RouterRequest::Decide(room, user, op)) => {
                 // Called here and not in the future, so that commands keep the order of the requests.
-                let (rooms, answer) = (self.0.clone(), self.0.decide_for_peer(room, user, op));
+                let (rooms, response) = (self.0.clone(), self.0.decide_for_peer(room, user, op));
                 async move {
-                    let result = rooms.outcome(room, Instant::now(), answer).await;
+                    let result = rooms.outcome(room, Instant::now(), response).await;
                     Response::of(result).write().map_err(|error| error.to_string())
                 }
                 .boxed()
             }
             Ok(RouterRequest::Typing(room, user, session, typing)) => {
-                let answer = self.0.typing_for_peer(room, user, session, typing);
+                let response = self.0.typing_for_peer(room, user, session, typing);
                 async move {
-                    let result = answer.await.unwrap_or(Err(ActorError::Restarted));
+                    let result = response.await.unwrap_or(Err(ActorError::Restarted));
                     Response::of(result).write().map_err(|error| error.to_string())
                 }
                 .boxed()

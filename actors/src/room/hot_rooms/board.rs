@@ -26,7 +26,7 @@ pub struct BoardSummary {
 }
 
 impl HotRoomBoard {
-    /// Records a room's current heat. The owner of a warm room calls this every second.
+    /// Records a room's current heat. The actor of a warm room calls this every second.
     pub(crate) fn tell(&self, room: RoomId, reading: HeatReading) {
         let mut rooms = self.0.lock();
         if rooms.len() >= ROOMS_MAX && !rooms.contains_key(&room) {
@@ -39,7 +39,7 @@ impl HotRoomBoard {
         rooms.insert(room, reading);
     }
 
-    /// Removes a room that is not warm any more, or whose owner has stopped.
+    /// Removes a room that is not warm any more, or whose actor has stopped.
     pub(crate) fn forget(&self, room: &RoomId) {
         self.0.lock().remove(room);
     }

@@ -21,7 +21,7 @@ use crate::session::shed::ShedTable;
 /// Rooms in a report at most.
 const ROOMS_MAX: usize = 100;
 /// How long a node may take to answer.
-const TOLD_WITHIN: Duration = Duration::from_secs(2);
+const RESPONSE_WITHIN: Duration = Duration::from_secs(2);
 /// How long the look-up of a room's kind and size may take; the report does without them.
 const LOOKED_UP_WITHIN: Duration = Duration::from_millis(500);
 
@@ -45,7 +45,7 @@ impl HotRoomReporter {
         Arc::new(HeatForPeers(Arc::downgrade(&self.0)))
     }
 
-    /// Whether a room whose owner is on this node is hot.
+    /// Whether a room whose actor is on this node is hot.
     pub fn is_hot(&self, room: &RoomId) -> bool {
         self.0.board.is_hot(room)
     }
@@ -62,8 +62,8 @@ impl ReporterShared {
         let limit = limit.min(ROOMS_MAX);
         let nodes = self.cluster.client_nodes();
         let (mut told, mut silent) = (self.here(limit), Vec::new());
-        for (node, answer) in join_all(nodes.into_iter().map(|node| self.ask(node, limit))).await {
-            match answer {
+        for (node, response) in join_all(nodes.into_iter().map(|node| self.ask(node, limit))).await {
+            match response {
                 Some(warm) => told.extend(warm),
                 None => silent.push(node),
             }
@@ -82,11 +82,11 @@ impl ReporterShared {
 
     async fn ask(&self, node: u64, limit: usize) -> (u64, Option<Vec<RoomLoad>>) {
         let question = HeatRequest::Here(u32::try_from(limit).unwrap_or(u32::MAX));
-        let answer = async {
-            let answer = self.cluster.request(node, ServiceId::HEAT, write(&question).ok()?).await.ok()?;
-            read(&answer).ok()
+        let response = async {
+            let response = self.cluster.request(node, ServiceId::HEAT, write(&question).ok()?).await.ok()?;
+            read(&response).ok()
         };
-        (node, timeout(TOLD_WITHIN, answer).await.ok().flatten())
+        (node, timeout(RESPONSE_WITHIN, response).await.ok().flatten())
     }
 
     async fn describe(&self, warm: RoomLoad) -> HotRoom {
@@ -150,6 +150,6 @@ fn size(limit: u32) -> usize {
 pub async fn ask(node: &Operator, limit: usize) -> Result<HotRooms, ClusterError> {
     let odd = |error: WireError| ClusterError::Unavailable { why: error.to_string() };
     let question = HeatRequest::Everywhere(u32::try_from(limit).unwrap_or(u32::MAX));
-    let answer = node.request(ServiceId::HEAT, write(&question).map_err(odd)?).await?;
-    read(&answer).map_err(odd)
+    let response = node.request(ServiceId::HEAT, write(&question).map_err(odd)?).await?;
+    read(&response).map_err(odd)
 }

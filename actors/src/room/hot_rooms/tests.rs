@@ -122,7 +122,7 @@ fn what_several_nodes_measure_is_added_up_and_a_node_that_cannot_answer_is_named
 }
 
 #[test]
-fn a_room_whose_owner_has_gone_has_no_place() {
+fn a_room_whose_actor_has_gone_is_not_listed() {
     run(async {
         let (yard, _) = TestNode::fake(options()).await;
         let talk = async || {
@@ -133,7 +133,7 @@ fn a_room_whose_owner_has_gone_has_no_place() {
         }
         shows_during("warm", &yard, &talk, |shown| !shown.rooms.is_empty()).await;
         yard.actors.rooms().fail_room(ROOM);
-        // The failed owner makes no further report, so nothing else would remove the room.
+        // The failed actor makes no further report, so nothing else would remove the room.
         shows("gone", &yard, |shown| shown.rooms.is_empty()).await;
         yard.actors.stop().await;
     });

@@ -11,10 +11,10 @@ use crate::session::shed::{ShedLevel, ShedStatus};
 /// A request to a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum HeatRequest {
-    /// The warmest rooms of this node, this many at most. The answer is a list of their loads.
+    /// The warmest rooms of this node, this many at most. The response is a list of their loads.
     #[serde(rename = "1")]
     Here(u32),
-    /// From an operator: the warmest rooms of the cluster, this many at most. The answer is [`HotRooms`].
+    /// From an operator: the warmest rooms of the cluster, this many at most. The response is [`HotRooms`].
     #[serde(rename = "2")]
     Everywhere(u32),
 }
@@ -37,7 +37,7 @@ pub(super) struct RoomLoad {
 }
 
 impl RoomLoad {
-    /// The load that the room's owner measures.
+    /// The load that the room's actor measures.
     pub(super) fn asked(room: RoomId, heat: Heat, hot_for_ms: Option<u64>) -> Self {
         let Heat { sends_per_s, fetches_per_s, joins_per_s } = heat;
         Self { room, sends_per_s, fetches_per_s, joins_per_s, hot_for_ms, deliveries_per_s: 0, level: None }

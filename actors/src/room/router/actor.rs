@@ -1,4 +1,4 @@
-//! The router actor: starts owners, sends them their messages, and has them hibernate.
+//! The router actor: starts room actors, sends them their messages, and has them hibernate.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -26,8 +26,8 @@ use crate::runtime::options::shard_share;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The owners that were asked for a page. Only these get events: the others would cache them for nobody.
-/// An owner loads what came before its first reader.
+/// The room actors that were asked for a page. Only these get events: the others would cache them for nobody.
+/// An actor loads what came before its first reader.
 type ReadRooms = Arc<Mutex<HashMap<RoomId, ActorRef<RoomMessage>>>>;
 
 /// The router of one shard. The node's supervisor starts and restarts it.
@@ -42,7 +42,7 @@ pub(crate) struct ShardState {
     /// When the timer for waiting commands fires, if it is set.
     wakes_at_ms: Option<u64>,
     rooms: HashMap<ActorId, RoomId>,
-    /// Whether the timer for idle owners is set. A shard without owners has none.
+    /// Whether the timer for idle actors is set. A shard without actors has none.
     will_sweep: bool,
     read: ReadRooms,
     _feed: TaskGuard,
@@ -62,7 +62,7 @@ impl Actor for ShardRouter {
         let options = &around.options;
         let machine = RunningActors::new(awake_max(&around), options.room_queue_max, options.room_idle_ms);
         let read = ReadRooms::default();
-        let feed = feed_owners(around.cluster.feed(around.shard)?, Arc::clone(&read));
+        let feed = feed_room_actors(around.cluster.feed(around.shard)?, Arc::clone(&read));
         let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
         let feed = tasks.start("router's feed", feed);
         let mut leader = around.cluster.leader(around.shard)?;
@@ -143,7 +143,7 @@ impl Actor for ShardRouter {
         let who = match &event {
             SupervisionEvent::ActorTerminated(who, ..) => who,
             SupervisionEvent::ActorFailed(who, error) => {
-                tracing::error!(shard = %state.around.shard, %error, "a room's owner failed");
+                tracing::error!(shard = %state.around.shard, %error, "a room's actor failed");
                 state.around.cluster.supervisor().count_failure();
                 who
             }
@@ -164,17 +164,17 @@ impl ShardState {
         for step in steps {
             match step {
                 // These commands have waited. One whose caller has given up must not undo what came later.
-                RouterStep::Here(_, submit) if submit.answer.is_abandoned() => {}
-                RouterStep::There(_, pass, submit) if submit.answer.is_abandoned() => {
+                RouterStep::Here(_, submit) if submit.response.is_abandoned() => {}
+                RouterStep::There(_, pass, submit) if submit.response.is_abandoned() => {
                     self.commands.answered(pass);
                 }
                 // Later commands of a room that a split has taken went to the new shard's router.
                 RouterStep::Here(room, submit) if !self.has_room(&room) => {
-                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                    submit.response.send(Err(self.refusal(TurnedAway::Overtaken)));
                 }
                 RouterStep::There(_, pass, submit) if !self.has_room(&pass.room) => {
                     self.commands.answered(pass);
-                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                    submit.response.send(Err(self.refusal(TurnedAway::Overtaken)));
                 }
                 step => self.take(step, myself).await,
             }
@@ -188,17 +188,17 @@ impl ShardState {
             RouterStep::There(node, pass, submit) => match wire::decide(&pass.room, &submit.user, &submit.op)
             {
                 Ok(payload) => {
-                    let answer = self.around.cluster.request(node, ServiceId::ROOMS, payload);
+                    let response = self.around.cluster.request(node, ServiceId::ROOMS, payload);
                     self.forwarding.take_answered().for_each(|pass| self.commands.answered(pass));
-                    self.forwarding.carry(ForwardedCommand { node, answer, pass, submit });
+                    self.forwarding.carry(ForwardedCommand { node, response, pass, submit });
                 }
                 Err(error) => {
                     self.commands.answered(pass);
-                    submit.answer.send(Err(ClusterError::Misfit(error.to_string()).into()));
+                    submit.response.send(Err(ClusterError::Misfit(error.to_string()).into()));
                 }
             },
             RouterStep::Waits => {}
-            RouterStep::TurnAway(submit, why) => submit.answer.send(Err(self.refusal(why))),
+            RouterStep::TurnAway(submit, why) => submit.response.send(Err(self.refusal(why))),
         }
     }
 
@@ -224,7 +224,7 @@ impl ShardState {
     async fn decide(&mut self, room: RoomId, submit: Submit, myself: &ActorRef<ShardMessage>) {
         match self.commands.leads() {
             Leader::Here => self.route(room, RoomMessage::Submit(submit), myself).await,
-            _ => submit.answer.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
+            _ => submit.response.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
         }
     }
 
@@ -232,19 +232,19 @@ impl ShardState {
         let Leader::Node(node) = self.commands.leads() else {
             return self.typing_there(room, note, myself).await;
         };
-        let TypingNote { user, session, typing, answer, permit } = note;
+        let TypingNote { user, session, typing, response, permit } = note;
         let payload = match wire::typing(&room, &user, &session, typing) {
             Ok(payload) => payload,
-            Err(error) => return answer.send(Err(ClusterError::Misfit(error.to_string()).into())),
+            Err(error) => return response.send(Err(ClusterError::Misfit(error.to_string()).into())),
         };
         let answered = self.around.cluster.request(node, ServiceId::ROOMS, payload);
         tokio::spawn(async move {
             let answered = match answered.await.map(|bytes| Response::read(&bytes)) {
-                Ok(Ok(response)) => response.into(),
+                Ok(Ok(decoded)) => decoded.into(),
                 Ok(Err(error)) => Err(ClusterError::Interrupted { why: error.to_string() }.into()),
                 Err(error) => Err(error.into()),
             };
-            answer.send(answered);
+            response.send(answered);
             drop(permit);
         });
     }
@@ -253,7 +253,7 @@ impl ShardState {
     async fn typing_there(&mut self, room: RoomId, note: TypingNote, myself: &ActorRef<ShardMessage>) {
         match self.commands.leads() {
             Leader::Here => self.route(room, RoomMessage::Typing(note), myself).await,
-            _ => note.answer.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
+            _ => note.response.send(Err(ClusterError::NotLeader { leader: self.leader() }.into())),
         }
     }
 
@@ -284,19 +284,19 @@ impl ShardState {
 
     async fn route(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
         match self.machine.route(room, message, self.now_ms()) {
-            Routed::To(owner, message) => self.send(room, &owner, message),
+            Routed::To(room_actor, message) => self.send(room, &room_actor, message),
             Routed::Start(message) => self.start(room, message, myself).await,
             Routed::Waits => {}
-            Routed::Full(message) => self.turn_away(message),
+            Routed::Full(message) => self.refuse(message),
         }
     }
 
-    fn send(&mut self, room: RoomId, owner: &ActorRef<RoomMessage>, message: RoomMessage) {
+    fn send(&mut self, room: RoomId, room_actor: &ActorRef<RoomMessage>, message: RoomMessage) {
         if matches!(message, RoomMessage::Read(_)) {
-            self.read.lock().insert(room, owner.clone());
+            self.read.lock().insert(room, room_actor.clone());
         }
         // With any other error the message is dropped, and the reply in it reports that.
-        if let Err(MessagingErr::SendErr(message)) = owner.cast(message) {
+        if let Err(MessagingErr::SendErr(message)) = room_actor.cast(message) {
             self.machine.rejected(room, message);
         }
     }
@@ -304,24 +304,24 @@ impl ShardState {
     async fn start(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
         let arguments = RoomActorArguments { room, around: self.around.clone() };
         match RoomActor::spawn_linked(None, RoomActor, arguments, myself.get_cell()).await {
-            Ok((owner, _)) => {
-                self.rooms.insert(owner.get_id(), room);
+            Ok((room_actor, _)) => {
+                self.rooms.insert(room_actor.get_id(), room);
                 self.sweep_in_time(myself);
-                put_to_sleep(self.machine.started(room, owner.clone(), self.now_ms()));
-                self.send(room, &owner, message);
+                put_to_sleep(self.machine.started(room, room_actor.clone(), self.now_ms()));
+                self.send(room, &room_actor, message);
             }
             // The message is dropped, and the reply in it reports that.
-            Err(error) => tracing::error!(%error, "cannot start a room's owner"),
+            Err(error) => tracing::error!(%error, "cannot start a room's actor"),
         }
     }
 
-    fn turn_away(&self, message: RoomMessage) {
+    fn refuse(&self, message: RoomMessage) {
         let limit = self.around.options.room_queue_max;
         let error = ActorError::Overloaded { what: "what waits for the room to wake up", limit };
         match message {
-            RoomMessage::Submit(submit) => submit.answer.send(Err(error)),
-            RoomMessage::Typing(note) => note.answer.send(Err(error)),
-            RoomMessage::Read(read) => read.reader.answer.send(Err(error)),
+            RoomMessage::Submit(submit) => submit.response.send(Err(error)),
+            RoomMessage::Typing(note) => note.response.send(Err(error)),
+            RoomMessage::Read(read) => read.reader.response.send(Err(error)),
             _ => {}
         }
     }
@@ -331,8 +331,8 @@ impl ShardState {
     }
 }
 
-/// Passes events on without waking the router. An owner notices skipped events by the gap in `seq`.
-async fn feed_owners(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
+/// Passes events on without waking the router. An actor notices skipped events by the gap in `seq`.
+async fn feed_room_actors(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
     loop {
         let batch = match feed.recv().await {
             Ok(batch) => batch,
@@ -341,23 +341,23 @@ async fn feed_owners(mut feed: Receiver<FeedBatch>, read: ReadRooms) {
         };
         for event in batch.events.iter() {
             if let ShardEvent::Room(event) = event
-                && let Some(owner) = read.lock().get(&event.room)
+                && let Some(room_actor) = read.lock().get(&event.room)
             {
-                // An owner that is stopping needs no events.
-                let _ = owner.cast(RoomMessage::Logged(event.clone()));
+                // An actor that is stopping needs no events.
+                let _ = room_actor.cast(RoomMessage::Logged(event.clone()));
             }
         }
     }
 }
 
-/// A shard's share of the rooms that may have an owner.
+/// A shard's share of the rooms that may have an actor.
 fn awake_max(around: &ShardContext) -> usize {
     around.options.rooms_active_max.div_ceil(around.cluster.slots().shards().into())
 }
 
-fn put_to_sleep(owners: Vec<ActorRef<RoomMessage>>) {
-    for owner in owners {
-        // An owner that has already stopped needs no request to.
-        let _ = owner.drain();
+fn put_to_sleep(room_actors: Vec<ActorRef<RoomMessage>>) {
+    for room_actor in room_actors {
+        // An actor that has already stopped needs no request to.
+        let _ = room_actor.drain();
     }
 }

@@ -1,4 +1,4 @@
-//! Decides where commands go: to the owners on this node while it leads the shard, to the leader's node, or
+//! Decides where commands go: to the actors on this node while it leads the shard, to the leader's node, or
 //! into a queue while there is no leader. `C` is a command. Pure.
 //!
 //! No command is sent twice, except one that comes back undone from a node that turned out not to be the
@@ -16,7 +16,7 @@ pub(super) const PAUSE_MS: u64 = 50;
 /// What the router does next.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RouterStep<C> {
-    /// Send the command to the room's owner on this node.
+    /// Send the command to the room's actor on this node.
     Here(RoomId, C),
     /// Forward the command to this node, then call [`CommandRoute::answered`] or [`CommandRoute::refused`].
     There(u64, ForwardPass, C),
@@ -70,7 +70,7 @@ struct WaitingCommand<C> {
 /// A room with forwarded commands.
 #[derive(Debug)]
 struct ForwardingRoom {
-    /// How many of them have no answer yet.
+    /// How many of them have no response yet.
     under_way: usize,
     /// The number of the room's last command that was sent, to any node.
     last: u64,

@@ -1,4 +1,4 @@
-//! Waits for the answers to forwarded commands. One task does this for a whole shard, so that a command costs
+//! Waits for the responses to forwarded commands. One task does this for a whole shard, so that a command costs
 //! no task of its own. Commands in progress are answered even after the router has stopped.
 
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>, mpsc::Unbo
 /// A command that was forwarded to another node. Their number is bounded by the shard's permits.
 pub(super) struct ForwardedCommand {
     pub(super) node: u64,
-    pub(super) answer: BoxFuture<'static, Result<Bytes, ClusterError>>,
+    pub(super) response: BoxFuture<'static, Result<Bytes, ClusterError>>,
     /// The router's data on the command.
     pub(super) pass: ForwardPass,
     pub(super) submit: Submit,
@@ -64,7 +64,7 @@ impl Forwarding {
         std::iter::from_fn(move || self.1.try_recv().ok())
     }
 
-    /// Waits for a command's answer in the task.
+    /// Waits for a command's response in the task.
     pub(super) fn carry(&self, command: ForwardedCommand) {
         // Without the task the command is dropped, and the reply in it reports that.
         let _ = self.0.send(command);
@@ -77,11 +77,12 @@ async fn finish(
     router: &ActorRef<ShardMessage>,
     around: &ShardContext,
 ) -> Option<ForwardPass> {
-    let ForwardedCommand { node, answer, pass, submit } = command;
+    let ForwardedCommand { node, response, pass, submit } = command;
     let is_committing = || around.cluster.is_committing(around.shard);
-    let answered = while_committing(Instant::now(), around.options.answer_timeout_ms, is_committing, answer)
-        .await
-        .flatten();
+    let answered =
+        while_committing(Instant::now(), around.options.answer_timeout_ms, is_committing, response)
+            .await
+            .flatten();
     let result = match answered.map(|bytes| Response::read(&bytes)) {
         Ok(Ok(Response::Decided(outcome))) => Ok(outcome),
         // Nothing was done there. The router decides whether to send it again.
@@ -96,6 +97,6 @@ async fn finish(
         }
         Err(error) => Err(error.into()),
     };
-    submit.answer.send(result);
+    submit.response.send(result);
     Some(pass)
 }

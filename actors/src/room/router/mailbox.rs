@@ -50,14 +50,14 @@ pub(crate) enum ShardMessage {
     Leads(Leader),
     /// From a timer: check the waiting commands.
     Wake,
-    /// From [`RoomActors`](crate::room::handle::RoomActors): a message to a room's owner on this node, which is
+    /// From [`RoomActors`](crate::room::handle::RoomActors): a message to a room's actor on this node, which is
     /// started if necessary.
     Route {
         room: RoomId,
-        /// For the room's owner.
+        /// For the room's actor.
         message: RoomMessage,
     },
-    /// From a timer: check for idle owners.
+    /// From a timer: check for idle actors.
     Sweep,
     /// Panics, as a bug would.
     #[cfg(test)]

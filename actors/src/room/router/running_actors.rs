@@ -1,28 +1,28 @@
-//! Tracks which rooms have an owner, and which owners hibernate. Pure. `O` is an owner's address, `M` a
+//! Tracks which rooms have an actor, and which actors hibernate. Pure. `O` is an actor's address, `M` a
 //! message to it.
 
 use std::collections::{HashMap, VecDeque};
 
 use madang_model::id::RoomId;
 
-/// One in this many owners hibernates at once. At the limit, this saves a search for the longest idle owner
-/// with each new one. It also bounds how many idle owners stop together.
+/// One in this many actors hibernates at once. At the limit, this saves a search for the longest idle actor
+/// with each new one. It also bounds how many idle actors stop together.
 const EVICT_SHARE: usize = 16;
 
 /// What to do with a message.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Routed<O, M> {
-    /// Send it to this owner.
+    /// Send it to this actor.
     To(O, M),
-    /// Start an owner and send it this message.
+    /// Start an actor and send it this message.
     Start(M),
-    /// The message waits for the owner's successor.
+    /// The message waits for the actor's successor.
     Waits,
     /// Too many messages are waiting: refuse this one.
     Full(M),
 }
 
-/// The rooms that have an owner.
+/// The rooms that have an actor.
 #[derive(Debug)]
 pub(super) struct RunningActors<O, M> {
     rooms: HashMap<RoomId, RoomActorSlot<O, M>>,
@@ -34,29 +34,29 @@ pub(super) struct RunningActors<O, M> {
 
 #[derive(Debug)]
 enum RoomActorSlot<O, M> {
-    /// The room has an owner.
-    Awake { owner: O, used_ms: u64 },
-    /// The owner is stopping. These messages wait for its successor.
+    /// The room has an actor.
+    Awake { room_actor: O, used_ms: u64 },
+    /// The actor is stopping. These messages wait for its successor.
     Ending(VecDeque<M>),
 }
 
 impl<O: Clone, M> RunningActors<O, M> {
-    /// Without any owner.
+    /// Without any actor.
     pub(super) fn new(awake_max: usize, queue_max: usize, idle_ms: u64) -> Self {
         Self { rooms: HashMap::new(), awake: 0, awake_max: awake_max.max(1), queue_max, idle_ms }
     }
 
-    /// Changes how many owners there may be. Those above that hibernate when others start.
+    /// Changes how many actors there may be. Actors above that limit hibernate when others start.
     pub(super) fn limit_awake(&mut self, awake_max: usize) {
         self.awake_max = awake_max.max(1);
     }
 
-    /// Takes a message for a room's owner.
+    /// Takes a message for a room's actor.
     pub(super) fn route(&mut self, room: RoomId, message: M, now_ms: u64) -> Routed<O, M> {
         match self.rooms.get_mut(&room) {
-            Some(RoomActorSlot::Awake { owner, used_ms }) => {
+            Some(RoomActorSlot::Awake { room_actor, used_ms }) => {
                 *used_ms = now_ms;
-                Routed::To(owner.clone(), message)
+                Routed::To(room_actor.clone(), message)
             }
             Some(RoomActorSlot::Ending(queue)) if queue.len() >= self.queue_max => Routed::Full(message),
             Some(RoomActorSlot::Ending(queue)) => {
@@ -67,15 +67,15 @@ impl<O: Clone, M> RunningActors<O, M> {
         }
     }
 
-    /// An owner was started. Returns the owners that must hibernate to make room for it.
-    pub(super) fn started(&mut self, room: RoomId, owner: O, now_ms: u64) -> Vec<O> {
+    /// An actor was started. Returns the actors that must hibernate to make room for it.
+    pub(super) fn started(&mut self, room: RoomId, room_actor: O, now_ms: u64) -> Vec<O> {
         let asleep = if self.awake >= self.awake_max { self.evict() } else { Vec::new() };
-        self.rooms.insert(room, RoomActorSlot::Awake { owner, used_ms: now_ms });
+        self.rooms.insert(room, RoomActorSlot::Awake { room_actor, used_ms: now_ms });
         self.awake += 1;
         asleep
     }
 
-    /// The owner did not take the message: it is stopping, and its successor will get it.
+    /// The actor did not take the message: it is stopping, and its successor will get it.
     pub(super) fn rejected(&mut self, room: RoomId, message: M) {
         self.end(room);
         if let Some(RoomActorSlot::Ending(queue)) = self.rooms.get_mut(&room) {
@@ -83,7 +83,7 @@ impl<O: Clone, M> RunningActors<O, M> {
         }
     }
 
-    /// The owner has stopped. Returns the messages for its successor. If there are none, no successor is
+    /// The actor has stopped. Returns the messages for its successor. If there are none, no successor is
     /// needed.
     pub(super) fn ended(&mut self, room: RoomId) -> VecDeque<M> {
         match self.rooms.remove(&room) {
@@ -96,7 +96,7 @@ impl<O: Clone, M> RunningActors<O, M> {
         }
     }
 
-    /// Returns idle owners, which must hibernate: the longest idle first, and a few at a time, so that rooms
+    /// Returns idle actors, which must hibernate: the longest idle first, and a few at a time, so that rooms
     /// that became idle together do not free their memory together.
     pub(super) fn sweep(&mut self, now_ms: u64) -> Vec<O> {
         let idle_ms = self.idle_ms;
@@ -131,9 +131,9 @@ impl<O: Clone, M> RunningActors<O, M> {
     fn end(&mut self, room: RoomId) -> Option<O> {
         let place = self.rooms.get_mut(&room)?;
         match std::mem::replace(place, RoomActorSlot::Ending(VecDeque::new())) {
-            RoomActorSlot::Awake { owner, .. } => {
+            RoomActorSlot::Awake { room_actor, .. } => {
                 self.awake -= 1;
-                Some(owner)
+                Some(room_actor)
             }
             ending @ RoomActorSlot::Ending(_) => {
                 *place = ending;

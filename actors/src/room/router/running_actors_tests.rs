@@ -13,7 +13,7 @@ fn router(awake_max: usize) -> Router {
 }
 
 #[test]
-fn a_room_gets_an_owner_with_its_first_message() {
+fn a_room_gets_an_actor_with_its_first_message() {
     let mut router = router(10);
     assert_eq!(router.route(A, 1, 0), Routed::Start(1));
     assert!(router.started(A, "a", 0).is_empty());
@@ -22,7 +22,7 @@ fn a_room_gets_an_owner_with_its_first_message() {
 }
 
 #[test]
-fn what_comes_while_an_owner_falls_asleep_waits_for_the_next_in_order() {
+fn what_comes_while_an_actor_falls_asleep_waits_for_the_next_in_order() {
     let mut router = router(10);
     router.started(A, "a", 0);
     assert_eq!(router.sweep(1_000), ["a"]);
@@ -57,7 +57,7 @@ fn only_the_idle_fall_asleep() {
 fn many_that_are_idle_fall_asleep_a_few_at_a_time_the_longest_idle_first() {
     let (mut router, rooms) = (router(160), 100_u8);
     for number in 0..rooms {
-        router.started(RoomId([number; 16]), "owner", u64::from(rooms - number));
+        router.started(RoomId([number; 16]), "actor", u64::from(rooms - number));
     }
     let steps: Vec<usize> =
         std::iter::repeat_with(|| router.sweep(2_000).len()).take_while(|asleep| *asleep > 0).collect();
@@ -76,7 +76,7 @@ fn at_the_limit_the_longest_idle_make_room() {
     router.route(A, 1, 2);
     assert_eq!(router.started(C, "c", 3), ["b"]);
     assert_eq!(router.route(B, 2, 3), Routed::Waits);
-    // A failed owner no longer counts towards the limit.
+    // A failed actor no longer counts towards the limit.
     assert!(router.ended(C).is_empty());
     assert_eq!(router.ended(B), [2]);
     assert!(router.started(B, "b", 4).is_empty());

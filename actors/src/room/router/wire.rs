@@ -22,7 +22,7 @@ pub(crate) enum RouterRequest {
     Typing(RoomId, UserId, SessionId, Typing),
 }
 
-/// The same with borrowed fields, for writing.
+/// A [`RouterRequest`] with borrowed fields, for writing.
 #[derive(Serialize)]
 enum RequestRef<'a> {
     #[serde(rename = "1")]
@@ -31,7 +31,7 @@ enum RequestRef<'a> {
     Typing(&'a RoomId, &'a UserId, &'a SessionId, Typing),
 }
 
-/// The answer to such a request.
+/// The response to such a request.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Response {
     /// The room's decision.
@@ -54,7 +54,7 @@ pub(crate) enum RoomFailure {
     /// Nothing was done: the user must wait for this many milliseconds.
     #[serde(rename = "3")]
     RateLimited(u64),
-    /// It may or may not have been done: there was no answer within this many milliseconds.
+    /// It may or may not have been done: there was no response within this many milliseconds.
     #[serde(rename = "4")]
     Timeout(u64),
     /// It may or may not have been done.
@@ -88,7 +88,7 @@ impl RouterRequest {
 }
 
 impl Response {
-    /// The answer for a result.
+    /// The response for a result.
     pub(crate) fn of(result: Result<Outcome, ActorError>) -> Self {
         match result {
             Ok(outcome) => Self::Decided(outcome),
@@ -96,7 +96,7 @@ impl Response {
         }
     }
 
-    /// Encodes the answer.
+    /// Encodes the response.
     pub(crate) fn write(&self) -> Result<Bytes, WireError> {
         wire::write(self)
     }
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_between_nodes_never_change() {
+    fn responses_between_nodes_never_change() {
         let read = Reply::Read { read_seq: 7, unread: 1, mentions: 2, unread_in_threads: 0 };
         for (response, golden) in [
             (Response::Decided(Ok(read)), "81a13181a24f6b81a13393070102"),

@@ -57,12 +57,12 @@ mod tests {
     async fn all(cluster: &Cluster, ops: impl Iterator<Item = Op>) {
         let shard = cluster.slots().of_user(&user("jun"));
         let begin = |op| {
-            let (answer, answered) = oneshot::channel();
-            cluster.submit(shard, op, Box::new(|outcome| answer.send(outcome).unwrap()));
+            let (response, answered) = oneshot::channel();
+            cluster.submit(shard, op, Box::new(|outcome| response.send(outcome).unwrap()));
             answered
         };
-        for answer in ops.map(begin).collect::<Vec<_>>() {
-            answer.await.unwrap().unwrap().unwrap();
+        for response in ops.map(begin).collect::<Vec<_>>() {
+            response.await.unwrap().unwrap().unwrap();
         }
     }
 
@@ -95,9 +95,9 @@ mod tests {
             }
             let (friend, foe) = (user("z-friend"), user("z-foe"));
             let yes = ContactSide { version: 1, given: 1, ..ContactSide::default() };
-            let answer = Effect::Contact { from: friend.clone(), to: jun.clone(), side: yes };
+            let response = Effect::Contact { from: friend.clone(), to: jun.clone(), side: yes };
             let request = people(ContactOp::Request(friend.clone()));
-            let last = [request, Op::Effect(answer), people(ContactOp::Block(foe.clone()))];
+            let last = [request, Op::Effect(response), people(ContactOp::Block(foe.clone()))];
             all(&cluster, last.into_iter()).await;
             let reader = cluster.reader(home).await.unwrap();
             let expected = Observers { contacts: vec![friend], blocked: vec![foe] };

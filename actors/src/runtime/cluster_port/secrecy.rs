@@ -1,4 +1,4 @@
-//! Whether a room is secret, as its owner must know before it proposes plain words.
+//! Whether a room is secret, as its actor must know before it proposes plain words.
 
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, UserId};

@@ -71,7 +71,10 @@ impl Cursors {
         }
         let (first, most) = (self.slots.first_shards(), self.slots.shards_max());
         let is_possible = (usize::from(first)..=usize::from(most)).contains(&by_shard.len());
-        is_possible.then(|| Positions { first: SlotMap::new(first), by_shard })
+        if !is_possible {
+            return None;
+        }
+        Some(Positions { first: SlotMap::new(first), by_shard })
     }
 }
 

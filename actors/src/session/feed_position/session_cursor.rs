@@ -1,7 +1,7 @@
 //! Decides which cursor a session gets, and when. Pure.
 //!
 //! Invariant: a cursor covers only what the session was given, and is nowhere behind the one before it. A hub's positions
-//! hold for all its sessions, but the answer to `connect` may be ahead of them: until they have caught up, a session gets
+//! hold for all its sessions, but the response to `connect` may be ahead of them: until they have caught up, a session gets
 //! the greater of both.
 
 use madang_model::id::{RoomId, ShardId};
@@ -15,7 +15,7 @@ pub enum SessionStart {
     Anew(Positions),
     /// It was given everything up to these positions. Pushes at or before them are repeats.
     Resumed(Positions),
-    /// It is unknown whether all its rooms are pushed, so it keeps the cursor of the answer.
+    /// It is unknown whether all its rooms are pushed, so it keeps the cursor of the response.
     Incomplete,
 }
 
@@ -24,7 +24,7 @@ pub enum SessionStart {
 pub(crate) enum NextCursor {
     /// None: it was given nothing new.
     None,
-    /// That of all the hub's sessions.
+    /// It gets the cursor that all the hub's sessions share.
     Shared,
     /// One of its own.
     Own(Positions),
@@ -72,9 +72,10 @@ impl SessionCursor {
 
     /// Like [`next`](Self::next), but only a cursor that covers every push.
     pub(crate) fn exact(&mut self, delivered: &Positions) -> ExactCursor {
-        let Some(given) = self.given.as_deref().filter(|_| self.is_tracked(delivered)) else {
+        let Some(given) = self.given.as_deref() else { return ExactCursor::Unknown };
+        if !self.is_tracked(delivered) {
             return ExactCursor::Unknown;
-        };
+        }
         let mut cursor = delivered.clone();
         if let Some(SessionStart::Resumed(start)) = self.start.as_deref() {
             cursor.advance_all(start);
@@ -94,7 +95,8 @@ impl SessionCursor {
         matches!(self.start.as_deref(), Some(SessionStart::Resumed(through)) if through.has(at))
     }
 
-    /// The same for an event of a room. It may come by the feed of a shard that has given the room to a new one since.
+    /// Whether the client had an event of a room before it resumed. The event may come by the feed of a shard that
+    /// has given the room to a new one since.
     pub(crate) fn is_repeat_in(&self, room: &RoomId, pos: u64) -> bool {
         matches!(self.start.as_deref(), Some(SessionStart::Resumed(through)) if through.of_room(room) >= pos)
     }

@@ -17,16 +17,16 @@ use super::backlog::Backlog;
 use super::delivery::OutgoingFrame;
 use super::hubs::Hubs;
 use super::interest::{HubId, Interest};
-use super::machine::{HubMachine, RoomChanges, TurnEnd};
+use super::machine::{BatchEnd, HubMachine, RoomChanges};
 use super::mailbox::{
-    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice,
+    BeginRoom, ChangeWatches, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice,
     Reached, SetRooms, TransientFrame,
 };
 use super::write_pacing::{TICK, others_wait};
 use crate::session::outbound::CoarseTime;
 
-/// Writes to sessions in one turn, before the thread's other tasks run.
-const TURN_WRITES: u32 = 64;
+/// Writes to sessions in one batch, before the thread's other tasks run.
+const BATCH_WRITES: u32 = 64;
 /// The hub is one task among thousands of connections. So that it does not fall behind their new requests, it makes that
 /// many writes for each millisecond that it has waited, up to this many times.
 const CATCH_UP_TIMES_MAX: u32 = 32;
@@ -43,7 +43,7 @@ pub struct Hub {
     pub(super) backlog: Arc<Backlog>,
     pub(super) interest: Option<Arc<dyn Interest>>,
     pub(super) hubs: Hubs,
-    pub(super) has_turns: bool,
+    pub(super) runs_batches: bool,
     /// Whether a timer is set that sends the collected notices.
     pub(super) has_notice_timer: bool,
     /// Whether a timer is set for the next tick.
@@ -59,7 +59,7 @@ pub struct Hub {
 }
 
 /// Tells who listens to what.
-pub(super) fn tell_interest(interest: Option<&dyn Interest>, hub: HubId, changes: &RoomChanges) {
+pub(super) fn report_interest(interest: Option<&dyn Interest>, hub: HubId, changes: &RoomChanges) {
     let Some(interest) = interest else { return };
     if !changes.gained.is_empty() {
         interest.gained(hub, &changes.gained);
@@ -89,8 +89,8 @@ impl Hub {
     }
 
     /// Starts the turns, unless they are running.
-    fn start_turns(&mut self, ctx: &mut Context<Self>) {
-        if !std::mem::replace(&mut self.has_turns, true) {
+    fn start_batches(&mut self, ctx: &mut Context<Self>) {
+        if !std::mem::replace(&mut self.runs_batches, true) {
             ctx.spawn(Pump { yielded_at: None });
         }
     }
@@ -101,7 +101,7 @@ impl Hub {
             ctx.run_later(TICK, |hub, ctx| {
                 hub.has_tick_timer = false;
                 hub.machine.borrow_mut().tick();
-                hub.start_turns(ctx);
+                hub.start_batches(ctx);
                 hub.tick_later(ctx);
             });
         }
@@ -140,7 +140,7 @@ impl Actor for Hub {
     fn started(&mut self, ctx: &mut Context<Self>) {
         ctx.run_interval(SWEEP_INTERVAL, |hub, ctx| {
             hub.sweep();
-            hub.start_turns(ctx);
+            hub.start_batches(ctx);
         });
     }
 }
@@ -151,7 +151,7 @@ impl Drop for Hub {
     }
 }
 
-/// Runs turns until all work is done. Between two turns the thread's other tasks run, and new messages are
+/// Runs batches until all work is done. Between two batches the thread's other tasks run, and new messages are
 /// received.
 struct Pump {
     yielded_at: Option<Instant>,
@@ -168,19 +168,19 @@ impl ActorFuture<Hub> for Pump {
     ) -> Poll<()> {
         let waited_ms = self.yielded_at.map_or(0, |at| at.elapsed().as_millis());
         let times = u32::try_from(waited_ms).unwrap_or(u32::MAX).clamp(1, CATCH_UP_TIMES_MAX);
-        let turn = hub.machine.borrow_mut().turn(TURN_WRITES * times);
+        let batch_end = hub.machine.borrow_mut().run_batch(BATCH_WRITES * times);
         // A room whose run has ended may have frames that wait for a tick.
         hub.tick_later(ctx);
-        match turn {
-            TurnEnd::More => {
+        match batch_end {
+            BatchEnd::More => {
                 self.yielded_at = Some(Instant::now());
-                // Yields behind all ready tasks, and has the runtime poll for new IO before the next turn,
-                // which it otherwise does once in dozens of turns.
+                // Yields behind all ready tasks, and has the runtime poll for new IO before the next batch,
+                // which it otherwise does once in dozens of batches.
                 let _ = pin!(tokio::task::yield_now()).poll(task);
                 Poll::Pending
             }
-            TurnEnd::Idle => {
-                hub.has_turns = false;
+            BatchEnd::Idle => {
+                hub.runs_batches = false;
                 Poll::Ready(())
             }
         }
@@ -193,7 +193,7 @@ impl Handler<Deliver> for Hub {
     fn handle(&mut self, message: Deliver, ctx: &mut Context<Self>) {
         self.check_leases();
         self.machine.borrow_mut().deliver(message);
-        self.start_turns(ctx);
+        self.start_batches(ctx);
         self.count_later(ctx);
         self.tick_later(ctx);
     }
@@ -224,7 +224,7 @@ impl Handler<LeaveUser> for Hub {
 
     fn handle(&mut self, LeaveUser { user, room, seq }: LeaveUser, _: &mut Context<Self>) {
         let changes = self.machine.borrow_mut().leave_user(&user, room, seq);
-        tell_interest(self.interest.as_deref(), self.id, &changes);
+        report_interest(self.interest.as_deref(), self.id, &changes);
     }
 }
 
@@ -233,7 +233,7 @@ impl Handler<ChangeWatches> for Hub {
 
     fn handle(&mut self, message: ChangeWatches, _: &mut Context<Self>) {
         let changes = self.machine.borrow_mut().change_watches(&message);
-        tell_interest(self.interest.as_deref(), self.id, &changes);
+        report_interest(self.interest.as_deref(), self.id, &changes);
     }
 }
 
@@ -242,18 +242,18 @@ impl Handler<SetRooms> for Hub {
 
     fn handle(&mut self, message: SetRooms, _: &mut Context<Self>) -> Self::Result {
         let changes = self.machine.borrow_mut().set_rooms(&message.user, &message.entries);
-        tell_interest(self.interest.as_deref(), self.id, &changes);
+        report_interest(self.interest.as_deref(), self.id, &changes);
         MessageResult(changes.changed)
     }
 }
 
-impl Handler<Admit> for Hub {
+impl Handler<BeginRoom> for Hub {
     type Result = ();
 
-    fn handle(&mut self, Admit { user, room, seq, admission }: Admit, _: &mut Context<Self>) {
+    fn handle(&mut self, BeginRoom { user, room, seq, pushes }: BeginRoom, _: &mut Context<Self>) {
         self.check_leases();
-        let changes = self.machine.borrow_mut().admit(&user, (room, seq), admission.as_ref());
-        tell_interest(self.interest.as_deref(), self.id, &changes);
+        let changes = self.machine.borrow_mut().begin_room(&user, (room, seq), pushes.as_ref());
+        report_interest(self.interest.as_deref(), self.id, &changes);
         self.admitted.notify_waiters();
     }
 }
@@ -284,9 +284,9 @@ impl Handler<Notice> for Hub {
             ctx.run_later(self.hubs.notice_after(), |hub, ctx| {
                 hub.has_notice_timer = false;
                 if let Some(encoder) = hub.hubs.encoder() {
-                    hub.machine.borrow_mut().tell_notices(|lines| encoder.lines(lines));
+                    hub.machine.borrow_mut().send_notices(|lines| encoder.lines(lines));
                 }
-                hub.start_turns(ctx);
+                hub.start_batches(ctx);
             });
         }
     }

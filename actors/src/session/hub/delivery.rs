@@ -25,7 +25,7 @@ pub(super) struct OutgoingFrame {
     first: Option<FeedPos>,
     /// The seq of its event in the room, if it is known; of several the first.
     seq: Option<u64>,
-    /// The same, but of several the last.
+    /// The seq of its last event in the room, if it is known.
     pub(super) last_seq: Option<u64>,
     /// Whether it is for those who watch the room, and for no other member.
     pub(super) is_for_watchers: bool,
@@ -63,8 +63,11 @@ impl OutgoingFrame {
 
     /// The frame without the events before `seq`.
     pub(super) fn since(&self, seq: u64) -> impl Iterator<Item = &Self> {
-        let parts = self.parts.as_deref().filter(|_| self.begins_before(seq));
-        parts.unwrap_or(std::slice::from_ref(self)).iter().filter(move |part| !part.begins_before(seq))
+        let parts = match self.parts.as_deref() {
+            Some(parts) if self.begins_before(seq) => parts,
+            _ => std::slice::from_ref(self),
+        };
+        parts.iter().filter(move |part| !part.begins_before(seq))
     }
 
     /// Merges the content of several frames into one frame, where that is possible.
@@ -112,7 +115,7 @@ pub(super) enum FrameOrigin {
 pub(super) struct HeldFrames {
     frames: VecDeque<(FrameOrigin, OutgoingFrame)>,
     bytes: usize,
-    /// It waits for the answer to `connect`.
+    /// It waits for the response to `connect`.
     is_opening: bool,
     /// It waits for a lease.
     lacks_lease: bool,
@@ -129,10 +132,10 @@ pub(super) struct EnteredRoom {
 
 #[derive(Debug)]
 enum EnteredState {
-    /// Its frames wait for an [`InitialPushes`].
+    /// Its frames wait for its [`InitialPushes`].
     Waiting { frames: Vec<OutgoingFrame>, bytes: usize },
     /// The session has its events up to here.
-    Admitted(FeedPos),
+    Begun(FeedPos),
 }
 
 impl EnteredRoom {
@@ -148,7 +151,7 @@ impl HubSession {
         self.outbound.wake();
     }
 
-    /// The same for a frame of a room, but the caller writes the queue to the socket afterwards.
+    /// Queues a frame of a room. The caller writes the queue to the socket afterwards.
     pub(super) fn put_of_room(&mut self, room: RoomId, frame: &OutgoingFrame) {
         if self.follows(room) {
             return self.put_followed(room, frame);
@@ -189,7 +192,7 @@ impl HubSession {
                 *bytes += frame.bytes.len();
                 frames.push(frame.clone());
             }
-            Some(&mut EnteredState::Admitted(through)) => {
+            Some(&mut EnteredState::Begun(through)) => {
                 for part in
                     frame.singles().iter().filter(|part| part.at.is_none_or(|at| at.pos > through.pos))
                 {
@@ -199,17 +202,17 @@ impl HubSession {
         }
     }
 
-    /// Whether the frames of this room wait for an [`InitialPushes`].
-    pub(super) fn awaits_admission(&self, room: RoomId) -> bool {
+    /// Whether the frames of this room wait for its [`InitialPushes`].
+    pub(super) fn awaits_initial_pushes(&self, room: RoomId) -> bool {
         let waits = |entered: &EnteredRoom| matches!(entered.state, EnteredState::Waiting { .. });
         self.entered.iter().any(|entered| entered.room == room && waits(entered))
     }
 
     /// Gives the session a room that it has entered: what was said since then, and the frames that have waited.
-    pub(super) fn admit(&mut self, room: RoomId, admission: &InitialPushes) {
+    pub(super) fn begin_room(&mut self, room: RoomId, pushes: &InitialPushes) {
         let Some(entered) = self.entered.iter_mut().find(|entered| entered.room == room) else { return };
-        let before = std::mem::replace(&mut entered.state, EnteredState::Admitted(admission.through));
-        for (at, bytes) in &admission.frames {
+        let before = std::mem::replace(&mut entered.state, EnteredState::Begun(pushes.through));
+        for (at, bytes) in &pushes.frames {
             self.put(FrameOrigin::NewRoom(room), &OutgoingFrame::one(Some(*at), bytes.clone()));
         }
         if let EnteredState::Waiting { frames, .. } = before {
@@ -345,7 +348,7 @@ impl HubSession {
             delivered.has(through) && !self.cursor.is_repeat_in(room, delivered.of_room(room) + 1)
         };
         self.entered.retain(
-            |entered| !matches!(entered.state, EnteredState::Admitted(at) if is_settled(&entered.room, at)),
+            |entered| !matches!(entered.state, EnteredState::Begun(at) if is_settled(&entered.room, at)),
         );
         self.entered.shrink_to_fit();
         let cursor = match self.cursor.next(delivered) {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 
 use super::backlog::Backlog;
-use super::machine::{HubMachine, TurnEnd};
+use super::machine::{BatchEnd, HubMachine};
 use super::machine_tests::to_all;
 use super::mailbox::{DeliveryPace, Logged};
 use super::options::HubOptions;
@@ -58,7 +58,7 @@ impl Bench {
         self.work();
     }
 
-    /// Delivers a frame without running a turn.
+    /// Delivers a frame without running a batch.
     pub(super) fn put(&mut self, text: &str, seq: Option<u64>, pace: DeliveryPace) {
         let logged = seq.map(|seq| Logged { seq, at: FeedPos { shard: ShardId(0), pos: seq } });
         let frame = frame::text(text.as_bytes());
@@ -67,7 +67,7 @@ impl Bench {
     }
 
     pub(super) fn work(&mut self) {
-        while self.machine.turn(64) == TurnEnd::More {}
+        while self.machine.run_batch(64) == BatchEnd::More {}
     }
 
     pub(super) fn tick(&mut self, times: u64) {
@@ -302,21 +302,21 @@ fn a_room_gets_writes_at_a_rate_and_what_comes_meanwhile_goes_together() {
 fn a_frame_joins_a_run_at_the_next_member_and_reaches_all_in_one_round() {
     let mut bench = Bench::with(HubOptions { room_writes_per_s: 200, ..HubOptions::default() });
     let outbounds: Vec<Outbound> = (0..4).map(|number| bench.session(number).1).collect();
-    let heard = || outbounds.iter().map(|outbound| frames(outbound).join(" ")).collect::<Vec<_>>();
+    let received = || outbounds.iter().map(|outbound| frames(outbound).join(" ")).collect::<Vec<_>>();
     bench.event(1, DeliveryPace::AtOnce);
-    assert_eq!(heard(), ["1"; 4]);
+    assert_eq!(received(), ["1"; 4]);
     bench.event(2, DeliveryPace::AtOnce);
     bench.tick(2);
     bench.event(3, DeliveryPace::AtOnce);
     bench.tick(2);
-    assert_eq!(heard(), ["2", "2", "2 3", "2 3"]);
+    assert_eq!(received(), ["2", "2", "2 3", "2 3"]);
     assert!(bench.machine.is_through(ROOM, 2) && !bench.machine.is_through(ROOM, 3));
     bench.event(4, DeliveryPace::AtOnce);
     bench.tick(2);
-    assert_eq!(heard(), ["3 4", "3 4", "", ""]);
+    assert_eq!(received(), ["3 4", "3 4", "", ""]);
     assert!(bench.machine.is_through(ROOM, 3) && !bench.machine.is_through(ROOM, 4));
     bench.tick(2);
-    assert_eq!(heard(), ["", "", "4", "4"]);
+    assert_eq!(received(), ["", "", "4", "4"]);
     assert_eq!(bench.backlog.bytes(), 0);
 }
 

@@ -8,7 +8,7 @@ use crate::session::shed::Demand;
 
 /// A room with fewer deliveries on one thread since the last report is left out: it is far from every limit,
 /// on all threads together too.
-const TOLD_MIN: u64 = 4;
+const REPORTED_MIN: u64 = 4;
 
 /// Deliveries since the last report.
 #[derive(Debug, Default)]
@@ -30,7 +30,7 @@ impl Demands {
 
     /// Takes the report; rooms with few deliveries are left out.
     pub(super) fn take(&mut self) -> impl Iterator<Item = (RoomId, Demand)> + use<> {
-        std::mem::take(&mut self.0).into_iter().filter(|(_, demand)| demand.deliveries >= TOLD_MIN)
+        std::mem::take(&mut self.0).into_iter().filter(|(_, demand)| demand.deliveries >= REPORTED_MIN)
     }
 }
 

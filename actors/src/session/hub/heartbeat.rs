@@ -1,5 +1,5 @@
 //! Heartbeats in both directions. A session that has been silent for too long gets a ping (`{}`), and is
-//! closed if no answer comes. A session to which nothing was sent for a while gets `{}` too, even if it sends
+//! closed if no response comes. A session to which nothing was sent for a while gets `{}` too, even if it sends
 //! itself, because a proxy in between may cut a connection on which only one side sends.
 
 use super::options::HubOptions;
@@ -30,7 +30,8 @@ pub(super) fn check_heartbeat(session: &mut HubSession, now: CoarseTime, options
     let pinged = outbound.push(frame::PING) == Pushed::Queued;
     if pinged {
         outbound.take_spoke();
-        (session.pinged_at, session.sent_at) = (now, now);
+        session.pinged_at = now;
+        session.sent_at = now;
     }
     pinged
 }

@@ -15,12 +15,12 @@ use madang_system::ThreadLoadMeter;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::actor::{Hub, tell_interest};
+use super::actor::{Hub, report_interest};
 use super::backlog::Backlog;
 use super::machine::{HubMachine, SharedEncoder};
 use super::mailbox::{
-    Admit, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed, LeaveUser,
-    Notice, Reached, Receivers, RoomListEntry, SetRooms, TransientFrame,
+    BeginRoom, ChangeWatches, CloseSession, Deliver, DeliverUser, DeliveryPace, Handled, LeaseRenewed,
+    LeaveUser, Notice, Reached, Receivers, RoomListEntry, SetRooms, TransientFrame,
 };
 use super::options::HubOptions;
 use super::sessions::SessionKey;
@@ -213,14 +213,14 @@ impl Hubs {
     }
 
     /// Ends the wait of a user's sessions on this node that have entered a room.
-    pub(crate) fn admit(&self, admit: &Admit) {
+    pub(crate) fn begin_room(&self, message: &BeginRoom) {
         for hub in self.all().iter() {
-            hub.addr.do_send(admit.clone());
+            hub.addr.do_send(message.clone());
         }
     }
 
     /// Has all of a user's sessions on this node follow entries of the room list. Returns the rooms that one has left, or
-    /// in which one waits to be [admitted](Self::admit), sorted.
+    /// in which one waits for its [initial pushes](Self::begin_room), sorted.
     pub(crate) async fn set_rooms(&self, user: &UserId, entries: &[RoomListEntry]) -> Vec<RoomId> {
         let mut changed = Vec::new();
         for hub in self.all().iter() {
@@ -268,7 +268,7 @@ impl Hubs {
             backlog: backlog.clone(),
             interest: interest.clone(),
             hubs: self.clone(),
-            has_turns: false,
+            runs_batches: false,
             has_notice_timer: false,
             has_tick_timer: false,
             load: ThreadLoadMeter::start(),
@@ -388,7 +388,7 @@ impl LocalHub {
     /// hub adds those that the user enters later.
     pub fn list_read(&self, key: SessionKey, pos: u64) {
         let changes = self.machine.borrow_mut().list_read(key, pos);
-        tell_interest(self.interest.as_deref(), self.hub.id, &changes);
+        report_interest(self.interest.as_deref(), self.hub.id, &changes);
     }
 
     /// Adds a session to rooms, each with the seq by which its user entered it. It gets all that is delivered from now on,

@@ -2,7 +2,7 @@
 
 use madang_model::id::RoomId;
 
-use super::actor::tell_interest;
+use super::actor::report_interest;
 use super::hubs::LocalHub;
 use super::sessions::SessionKey;
 use super::watch::WatchGrant;
@@ -12,7 +12,7 @@ impl LocalHub {
     /// if it watches [too many](super::WATCHES_MAX) rooms.
     pub fn begin_watch(&self, key: SessionKey, room: RoomId) -> bool {
         let Some(changes) = self.machine.borrow_mut().begin_watch(key, room) else { return false };
-        tell_interest(self.interest.as_deref(), self.hub().id(), &changes);
+        report_interest(self.interest.as_deref(), self.hub().id(), &changes);
         true
     }
 
@@ -29,7 +29,7 @@ impl LocalHub {
     /// Ends a watch. Repeats do nothing.
     pub fn unwatch(&self, key: SessionKey, room: RoomId) {
         let changes = self.machine.borrow_mut().unwatch(key, room);
-        tell_interest(self.interest.as_deref(), self.hub().id(), &changes);
+        report_interest(self.interest.as_deref(), self.hub().id(), &changes);
     }
 
     /// Whether the session's watch shows that it may send this signal. If not, the room's rows decide.

@@ -1,13 +1,13 @@
 //! Decides which session gets which frame, in which order, and which sessions have been silent for too long.
 //!
 //! It works in turns of a bounded number of writes and takes all pending work in rotation, so that a room of
-//! thousands and a room of three each get their share. A turn is bounded in bytes too: what it gives to one
-//! session fits into the session's queue, and the connection's driver can write before the next turn. No
+//! thousands and a room of three each get their share. A batch is bounded in bytes too: what it gives to one
+//! session fits into the session's queue, and the connection's driver can write before the next batch. No
 //! clock and no waiting: the actor provides both.
 
+mod batches;
 mod following;
 mod membership;
-mod turns;
 mod watching;
 
 use std::collections::VecDeque;
@@ -36,9 +36,9 @@ use crate::session::lease::ExpiredLeases;
 use crate::session::outbound::{Close, CoarseTime, Outbound};
 use crate::session::shed::{Demand, ShedTable};
 
-/// Whether work is left after a turn.
+/// Whether work is left after a batch.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum TurnEnd {
+pub(super) enum BatchEnd {
     More,
     Idle,
 }
@@ -66,7 +66,7 @@ pub(super) struct HubMachine {
     sessions: HubSessions,
     rooms: HubRooms,
     work: VecDeque<HubWork>,
-    /// Sessions whose queues are written to the sockets at the end of the turn.
+    /// Sessions whose queues are written to the sockets at the end of the batch.
     unwritten: Vec<u32>,
     /// Rooms whose frames wait for a tick.
     held: Vec<u32>,
@@ -290,7 +290,10 @@ impl HubMachine {
             let sessions = &self.sessions;
             let to = room.members.iter().filter_map(|index| {
                 let listener = sessions.user_of(*index)?;
-                (listener != about && !except.contains(listener)).then(|| sessions.key_of(*index)).flatten()
+                if listener == about || except.contains(listener) {
+                    return None;
+                }
+                sessions.key_of(*index)
             });
             notices.add(about, line, to);
         }
@@ -302,7 +305,7 @@ impl HubMachine {
     }
 
     /// Starts to send the collected notices; `frame` merges several lines into one frame.
-    pub(super) fn tell_notices(&mut self, frame: impl Fn(&[Bytes]) -> Bytes) {
+    pub(super) fn send_notices(&mut self, frame: impl Fn(&[Bytes]) -> Bytes) {
         let mut frames = self.notices.take(&frame);
         frames.extend(self.profile_notices.take(&frame));
         self.work.push_back(HubWork::Notices(frames.into_iter()));
@@ -325,7 +328,7 @@ impl HubMachine {
 
     pub(super) fn close_session(&mut self, session: SessionId, close: Close) {
         for ended in self.sessions.iter_mut().filter(|other| other.session == session) {
-            // The connection may stay open for an answer.
+            // The connection may stay open for a response.
             ended.hold();
             ended.outbound.close_after_queue(close);
         }
@@ -370,11 +373,11 @@ impl HubMachine {
                 }
             }
             self.held.iter().for_each(|index| self.rooms.mark(*index));
-            self.look_at_mark();
+            self.check_mark();
         }
     }
 
-    fn look_at_mark(&mut self) {
+    fn check_mark(&mut self) {
         if self.rooms.marked() == 0 {
             self.delivered_positions.passed();
         }

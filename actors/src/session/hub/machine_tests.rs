@@ -6,7 +6,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 
 use super::backlog::Backlog;
 use super::delivery::OutgoingFrame;
-use super::machine::{HubMachine, TurnEnd};
+use super::machine::{BatchEnd, HubMachine};
 use super::mailbox::{Deliver, DeliveryPace, Logged, Receivers};
 use super::options::HubOptions;
 use super::sessions::SessionKey;
@@ -72,7 +72,7 @@ impl Bench {
     }
 
     pub(super) fn settle(&mut self) {
-        while self.machine.turn(64) == TurnEnd::More {}
+        while self.machine.run_batch(64) == BatchEnd::More {}
         assert_eq!(self.backlog.bytes(), 0, "all that was delivered is accounted for");
     }
 }
@@ -102,7 +102,7 @@ fn session_id(n: usize) -> SessionId {
 }
 
 /// Everything that waits in a queue, as text.
-pub(super) fn heard(outbound: &Outbound) -> String {
+pub(super) fn received(outbound: &Outbound) -> String {
     String::from_utf8(written(outbound)).unwrap()
 }
 
@@ -124,8 +124,8 @@ fn a_frame_reaches_the_rooms_sessions_and_nobody_else() {
     bench.deliver(ROOM, 1, "a");
     bench.deliver(ROOM, 2, "b");
     bench.settle();
-    assert!(inside.iter().all(|(_, outbound)| heard(outbound) == "ab"));
-    assert_eq!(heard(&outside.1), "");
+    assert!(inside.iter().all(|(_, outbound)| received(outbound) == "ab"));
+    assert_eq!(received(&outside.1), "");
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn repeats_are_dropped_and_what_is_not_logged_passes() {
     bench.machine.deliver(to_all(ROOM, None, Bytes::from_static(b"t"), DeliveryPace::AtOnce));
     bench.deliver(OTHER, 1, "nobody");
     bench.settle();
-    assert_eq!(heard(&outbound), "xxt");
+    assert_eq!(received(&outbound), "xxt");
 }
 
 #[test]
@@ -149,13 +149,13 @@ fn a_small_room_does_not_wait_for_a_large_one() {
     let (_, small) = bench.crowd(OTHER, 1).remove(0);
     bench.deliver(ROOM, 1, "a");
     bench.deliver(OTHER, 1, "b");
-    assert_eq!(bench.machine.turn(64), TurnEnd::More);
-    assert_eq!(bench.machine.turn(64), TurnEnd::More);
-    assert_eq!(heard(&small), "b");
+    assert_eq!(bench.machine.run_batch(64), BatchEnd::More);
+    assert_eq!(bench.machine.run_batch(64), BatchEnd::More);
+    assert_eq!(received(&small), "b");
     let served = crowd.iter().filter(|(_, outbound)| outbound.waiting_bytes() > 0).count();
     assert!((64..=128).contains(&served), "{served}");
     bench.settle();
-    assert!(crowd.iter().all(|(_, outbound)| heard(outbound) == "a"));
+    assert!(crowd.iter().all(|(_, outbound)| received(outbound) == "a"));
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn who_leaves_in_the_middle_of_a_run_gets_what_was_delivered_before_and_nobody_i
     let mut bench = Bench::new();
     let crowd = bench.crowd(ROOM, 10);
     bench.deliver(ROOM, 1, "a");
-    assert_eq!(bench.machine.turn(4), TurnEnd::More);
+    assert_eq!(bench.machine.run_batch(4), BatchEnd::More);
     bench.deliver(ROOM, 2, "b");
     assert!(!bench.machine.forget(crowd[0].0, ROOM, 0), "served already");
     assert!(!bench.machine.forget(crowd[9].0, ROOM, 0), "not served yet");
@@ -178,14 +178,14 @@ fn who_leaves_in_the_middle_of_a_run_gets_what_was_delivered_before_and_nobody_i
             5 => "",
             _ => "abc",
         };
-        assert_eq!(heard(outbound), expected, "session {n}");
+        assert_eq!(received(outbound), expected, "session {n}");
     }
-    assert!(heard(&late_outbound).ends_with('c'), "what comes after a join is heard");
+    assert!(received(&late_outbound).ends_with('c'), "what comes after a join is heard");
     bench.deliver(ROOM, 4, "d");
     bench.settle();
-    assert_eq!(heard(&crowd[1].1), "d");
-    assert_eq!(heard(&late_outbound), "d");
-    assert_eq!(heard(&crowd[9].1), "");
+    assert_eq!(received(&crowd[1].1), "d");
+    assert_eq!(received(&late_outbound), "d");
+    assert_eq!(received(&crowd[9].1), "");
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn an_old_key_never_reaches_the_session_that_came_after() {
     assert!(!bench.machine.join(old, ROOM, 0));
     bench.deliver(ROOM, 1, "secret");
     bench.settle();
-    assert_eq!(heard(&outbound), "");
+    assert_eq!(received(&outbound), "");
 }
 
 #[test]
@@ -220,17 +220,17 @@ fn a_room_emptied_in_the_middle_of_a_run_starts_anew() {
     let mut bench = Bench::new();
     let crowd = bench.crowd(ROOM, 3);
     bench.deliver(ROOM, 1, "a");
-    assert_eq!(bench.machine.turn(1), TurnEnd::More);
+    assert_eq!(bench.machine.run_batch(1), BatchEnd::More);
     for (key, _) in &crowd {
         bench.machine.unregister(*key);
     }
     let (key, outbound) = bench.session("next");
     assert!(bench.machine.join(key, ROOM, 0));
     bench.settle();
-    heard(&outbound);
+    received(&outbound);
     bench.deliver(ROOM, 2, "b");
     bench.settle();
-    assert_eq!(heard(&outbound), "b");
+    assert_eq!(received(&outbound), "b");
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn a_slow_reader_is_closed_and_the_others_hear_on() {
     for seq in 1..=60 {
         bench.deliver(ROOM, seq, "abc");
         bench.settle();
-        fast.push_str(&heard(&crowd[1].1));
+        fast.push_str(&received(&crowd[1].1));
     }
     assert_eq!(crowd[0].1.closing(), Some(Close::SLOW_READER));
     assert_eq!(fast, "abc".repeat(60));
@@ -269,13 +269,13 @@ fn a_burst_of_large_messages_to_a_client_that_reads_does_not_close_it() {
     }
     let mut bytes = 0;
     loop {
-        let turn = bench.machine.turn(64);
+        let batch_end = bench.machine.run_batch(64);
         // Between turns the driver writes what the socket takes.
         while outbound.waiting_bytes() > 0 && outbound.is_open() {
             bytes += written(&outbound).len();
         }
         assert_eq!(outbound.closing(), None);
-        if turn == TurnEnd::Idle {
+        if batch_end == BatchEnd::Idle {
             break;
         }
     }
@@ -336,7 +336,7 @@ fn all_of_a_users_sessions_are_reached() {
     bench.machine.deliver_user(&minji, &OutgoingFrame::one(None, Bytes::from_static(b"m")), &[]);
     bench.settle();
     assert_eq!(
-        (heard(&phone_out), heard(&laptop_out), heard(&joon_out)),
+        (received(&phone_out), received(&laptop_out), received(&joon_out)),
         ("m".into(), "m".into(), "".into())
     );
     bench.machine.join(phone, ROOM, 0);
@@ -345,9 +345,9 @@ fn all_of_a_users_sessions_are_reached() {
     bench.deliver(ROOM, 1, "r");
     bench.settle();
     for outbound in [&phone_out, &laptop_out] {
-        assert_eq!(heard(outbound), "r", "once each");
+        assert_eq!(received(outbound), "r", "once each");
     }
-    assert_eq!(heard(&joon_out), "r");
+    assert_eq!(received(&joon_out), "r");
     bench.machine.close_session(session_id(1), Close::REVOKED);
     bench.settle();
     assert_eq!(laptop_out.closing(), Some(Close::REVOKED));
@@ -373,14 +373,14 @@ fn what_is_on_its_way_through_busy_rooms_is_not_told_yet() {
     bench.deliver(ROOM, 1, "a");
     bench.machine.reached(at(1));
     bench.machine.sweep(CoarseTime::now());
-    assert_eq!(bench.machine.turn(64), TurnEnd::More);
+    assert_eq!(bench.machine.run_batch(64), BatchEnd::More);
     assert_eq!(*bench.machine.delivered_positions(), through(0));
     // Frames behind the mark keep the room busy, but do not delay the cursor.
     bench.deliver(ROOM, 2, "b");
     bench.machine.reached(at(2));
     while *bench.machine.delivered_positions() == through(0) {
         assert!(crowd.iter().any(|(_, outbound)| outbound.waiting_bytes() == 0), "all have it by now");
-        assert_eq!(bench.machine.turn(16), TurnEnd::More);
+        assert_eq!(bench.machine.run_batch(16), BatchEnd::More);
     }
     assert!(crowd.iter().all(|(_, outbound)| outbound.waiting_bytes() >= 1));
     assert_eq!(*bench.machine.delivered_positions(), through(1));
@@ -399,14 +399,14 @@ fn a_cursor_goes_to_those_who_were_given_what_it_covers() {
     bench.machine.reached(at(1));
     bench.deliver(ROOM, 2, "b");
     assert_eq!(cursor_round(&mut bench), Some(1));
-    assert_eq!((heard(&inside), heard(&outside)), ("ab#".into(), String::new()));
+    assert_eq!((received(&inside), received(&outside)), ("ab#".into(), String::new()));
     assert_eq!(cursor_round(&mut bench), None);
     bench.machine.reached(at(2));
     assert_eq!(cursor_round(&mut bench), Some(2), "it is still owed for the second");
-    assert_eq!(heard(&inside), "#");
+    assert_eq!(received(&inside), "#");
     bench.machine.reached(at(9));
     assert_eq!(cursor_round(&mut bench), Some(9));
-    assert_eq!(heard(&inside), "", "it was given nothing since");
+    assert_eq!(received(&inside), "", "it was given nothing since");
 }
 
 #[test]
@@ -423,12 +423,12 @@ fn what_is_pushed_to_a_session_that_resumes_waits_and_what_it_was_told_meanwhile
     bench.machine.deliver_user(&minji, &OutgoingFrame::one(None, Bytes::from_static(b"m")), &[]);
     bench.machine.reached(at(3));
     assert_eq!(cursor_round(&mut bench), Some(3));
-    assert_eq!(heard(&outbound), "", "no cursor either: it was not told what it missed");
+    assert_eq!(received(&outbound), "", "no cursor either: it was not told what it missed");
     bench.machine.release(key, SessionStart::Resumed(through(2)));
-    assert_eq!(heard(&outbound), "cm");
+    assert_eq!(received(&outbound), "cm");
     bench.deliver(ROOM, 4, "d");
     bench.settle();
-    assert_eq!(heard(&outbound), "d");
+    assert_eq!(received(&outbound), "d");
 }
 
 #[test]
@@ -445,7 +445,7 @@ fn what_it_was_told_is_dropped_also_when_it_comes_after_the_release() {
         bench.machine.sweep(CoarseTime::now());
         bench.settle();
     }
-    assert_eq!(heard(&outbound), "c");
+    assert_eq!(received(&outbound), "c");
 }
 
 #[test]
@@ -469,7 +469,7 @@ fn pieces(outbound: &Outbound) -> (usize, String) {
         count = slices.len();
         Err::<usize, _>(())
     });
-    (count, heard(outbound))
+    (count, received(outbound))
 }
 
 #[test]

@@ -108,7 +108,7 @@ pub struct LeaveUser {
 }
 
 /// From the user's dispatcher: entries of a user's room list, for all of the user's sessions on this thread. Late ones and
-/// repeats change nothing. The answer is the rooms that a session has left, or in which one waits for [`Admit`].
+/// repeats change nothing. The response is the rooms that a session has left, or in which one waits for [`BeginRoom`].
 #[derive(Debug, Clone, Message)]
 #[rtype(result = "Vec<RoomId>")]
 pub struct SetRooms {
@@ -143,7 +143,7 @@ pub enum RoomSeat {
 /// From the user's dispatcher, behind [`SetRooms`]: ends the wait of the sessions that have entered a room by this seq.
 #[derive(Debug, Clone, Message)]
 #[rtype(result = "()")]
-pub struct Admit {
+pub struct BeginRoom {
     /// The user.
     pub user: UserId,
     /// The room.
@@ -151,7 +151,7 @@ pub struct Admit {
     /// The seq of the event by which the user entered.
     pub seq: u64,
     /// `None`: the user has left again, and so do the sessions.
-    pub admission: Option<InitialPushes>,
+    pub pushes: Option<InitialPushes>,
 }
 
 /// What a session gets first of a room that it has entered.

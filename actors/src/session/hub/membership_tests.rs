@@ -6,7 +6,7 @@ use madang_rules::slots::SlotMap;
 use tokio::time::Instant;
 
 use super::delivery::OutgoingFrame;
-use super::machine_tests::{Bench, OTHER, ROOM, at, cursor_round, heard, through};
+use super::machine_tests::{Bench, OTHER, ROOM, at, cursor_round, received, through};
 use super::mailbox::{InitialPushes, RoomListEntry, RoomSeat};
 use crate::session::feed_position::{Positions, SessionStart};
 use crate::session::lease::{SESSION_LEASE, SessionLeases};
@@ -23,9 +23,9 @@ fn enters(bench: &mut Bench, seq: u64) -> bool {
     !bench.machine.set_rooms(&jun(), &[entry]).changed.is_empty()
 }
 
-fn admit(bench: &mut Bench, seq: u64, text: &'static str, through: u64) {
-    let admission = InitialPushes { frames: vec![(at(through), Bytes::from(text))], through: at(through) };
-    bench.machine.admit(&jun(), (ROOM, seq), Some(&admission));
+fn begin_room(bench: &mut Bench, seq: u64, text: &'static str, through: u64) {
+    let pushes = InitialPushes { frames: vec![(at(through), Bytes::from(text))], through: at(through) };
+    bench.machine.begin_room(&jun(), (ROOM, seq), Some(&pushes));
 }
 
 fn say(bench: &mut Bench, events: &[(u64, &'static str)]) {
@@ -40,12 +40,12 @@ fn a_room_that_was_entered_comes_with_all_that_was_said_since_once_and_in_order(
     assert!(enters(&mut bench, 2));
     assert!(enters(&mut bench, 2), "it still waits");
     say(&mut bench, &[(1, "early"), (4, "d"), (5, "e")]);
-    assert_eq!((heard(&outbound), bench.machine.hears(key, ROOM)), (String::new(), false));
-    admit(&mut bench, 2, "+cd", 4);
-    admit(&mut bench, 2, "again", 4);
+    assert_eq!((received(&outbound), bench.machine.hears(key, ROOM)), (String::new(), false));
+    begin_room(&mut bench, 2, "+cd", 4);
+    begin_room(&mut bench, 2, "again", 4);
     assert!(!enters(&mut bench, 2) && bench.machine.hears(key, ROOM));
     say(&mut bench, &[(6, "f")]);
-    assert_eq!(heard(&outbound), "+cdef");
+    assert_eq!(received(&outbound), "+cdef");
 }
 
 #[test]
@@ -57,8 +57,8 @@ fn nothing_is_pushed_behind_the_event_by_which_a_user_left() {
     assert_eq!(bench.machine.leave_user(&jun(), ROOM, 3).lost, [ROOM]);
     assert!(enters(&mut bench, 2), "the list is late");
     say(&mut bench, &[(4, "secret")]);
-    assert_eq!(bench.machine.admit(&jun(), (ROOM, 2), None).lost, [ROOM]);
-    assert_eq!(heard(&outbound), "kicked");
+    assert_eq!(bench.machine.begin_room(&jun(), (ROOM, 2), None).lost, [ROOM]);
+    assert_eq!(received(&outbound), "kicked");
 }
 
 #[test]
@@ -70,13 +70,13 @@ fn a_feed_that_lags_behind_the_list_pushes_nothing_from_before_the_entering() {
     say(&mut bench, &[(2, "b")]);
     say(&mut bench, &[(3, "c"), (4, "d"), (5, "+"), (6, "f")]);
     say(&mut bench, &[(7, "g")]);
-    assert_eq!([heard(&of_back), heard(&of_stays)], ["+fg", "bcd+fg"]);
+    assert_eq!([received(&of_back), received(&of_stays)], ["+fg", "bcd+fg"]);
 
     let (late, of_late) = bench.session("jun");
     bench.machine.join(late, ROOM, 9);
     [(8, "h"), (9, "+"), (10, "-")].into_iter().for_each(|(seq, text)| bench.deliver(ROOM, seq, text));
     bench.machine.leave_user(&jun(), ROOM, 10);
-    assert_eq!(heard(&of_late), "+-");
+    assert_eq!(received(&of_late), "+-");
 }
 
 #[test]
@@ -85,12 +85,12 @@ fn a_late_leaving_does_not_end_a_later_stay() {
     let (key, outbound) = bench.session("jun");
     bench.machine.join(key, ROOM, 2);
     assert!(enters(&mut bench, 5));
-    admit(&mut bench, 5, "+", 5);
+    begin_room(&mut bench, 5, "+", 5);
     say(&mut bench, &[(3, "left"), (4, "away")]);
     bench.machine.leave_user(&jun(), ROOM, 3);
     bench.machine.set_rooms(&jun(), &[RoomListEntry { room: ROOM, seat: RoomSeat::Out, seq: 3, pos: 3 }]);
     say(&mut bench, &[(5, "joined"), (6, "f")]);
-    assert_eq!(heard(&outbound), "+f");
+    assert_eq!(received(&outbound), "+f");
 }
 
 #[test]
@@ -110,13 +110,13 @@ fn a_resume_covers_nothing_of_a_room_that_was_not_in_its_list() {
     bench.machine.hold(key);
     bench.machine.list_read(key, 1);
     assert!(enters(&mut bench, 2));
-    admit(&mut bench, 2, "+c", 3);
+    begin_room(&mut bench, 2, "+c", 3);
     say(&mut bench, &[(4, "d")]);
     bench.machine.release(key, SessionStart::Resumed(through(6)));
     bench.machine.reached(at(4));
     cursor_round(&mut bench);
     say(&mut bench, &[(5, "e")]);
-    assert_eq!(heard(&outbound), "+cd#e");
+    assert_eq!(received(&outbound), "+cd#e");
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn what_is_in_the_list_of_a_session_that_opens_is_left_to_it() {
     assert!(!enters(&mut bench, 2), "it has not read its list yet");
     bench.machine.list_read(key, 1);
     assert!(enters(&mut bench, 2));
-    admit(&mut bench, 2, "+c", 3);
+    begin_room(&mut bench, 2, "+c", 3);
     assert_eq!(bench.machine.list_read(key, 2).lost, [ROOM]);
     assert!(!enters(&mut bench, 2));
     bench.machine.deliver_user(&jun(), &OutgoingFrame::one(Some(at(1)), Bytes::from("old")), &[]);
@@ -138,7 +138,7 @@ fn what_is_in_the_list_of_a_session_that_opens_is_left_to_it() {
     bench.settle();
     assert!(bench.machine.forget(key, OTHER, 1));
     bench.machine.release(key, SessionStart::Anew(through(2)));
-    assert_eq!(heard(&outbound), "d");
+    assert_eq!(received(&outbound), "d");
 }
 
 #[test]
@@ -153,11 +153,11 @@ fn without_a_lease_pushes_wait_and_a_session_that_has_ended_never_gets_them() {
     say(&mut bench, &[(1, "a")]);
     bench.machine.reached(at(1));
     cursor_round(&mut bench);
-    assert_eq!((heard(&stays_out), heard(&ends_out)), (String::new(), String::new()));
+    assert_eq!((received(&stays_out), received(&ends_out)), (String::new(), String::new()));
     ends_out.close_after_queue(Close::REVOKED);
     let closed_bytes = ends_out.waiting_bytes();
     bench.machine.set_expired_leases(leases.expired(now).0);
-    assert_eq!((heard(&stays_out), ends_out.waiting_bytes()), ("a".to_owned(), closed_bytes));
+    assert_eq!((received(&stays_out), ends_out.waiting_bytes()), ("a".to_owned(), closed_bytes));
 }
 
 #[test]
@@ -176,5 +176,5 @@ fn what_a_resume_brought_from_a_new_shard_is_dropped_when_it_comes_by_the_feed_o
     let mut told = Positions::start_of(slots);
     told.advance(child, 2);
     bench.machine.release(key, SessionStart::Resumed(told));
-    assert_eq!(heard(&outbound), "c");
+    assert_eq!(received(&outbound), "c");
 }

@@ -83,9 +83,9 @@ mod tests {
         add(&mut notices, "minji", "minji came. ", &[one, one]);
         add(&mut notices, "haneul", "haneul came. ", &[one, two]);
         add(&mut notices, "minji", "minji went. ", &[two]);
-        let heard = told(&mut notices);
-        assert_eq!(heard[&one], "minji came. haneul came. ");
-        assert_eq!(heard[&two], "haneul came. minji went. ");
+        let received = told(&mut notices);
+        assert_eq!(received[&one], "minji came. haneul came. ");
+        assert_eq!(received[&two], "haneul came. minji went. ");
         assert_eq!(told(&mut notices), HashMap::new());
     }
 

@@ -153,7 +153,7 @@ impl RoomFeed {
     }
 
     /// Lets the waiting frames join the run, if they may go and fit. This happens at the hub's turn, not with the first
-    /// frame, so that frames that come before the turn go out with it.
+    /// frame, so that frames that come before the batch go out with it.
     pub(super) fn begin(&mut self) {
         while self.goes
             && self.running < RUN_FRAMES_MAX
@@ -166,7 +166,8 @@ impl RoomFeed {
             self.run.clear();
         }
         if self.running == self.frames.len() {
-            (self.goes, self.due) = (false, None);
+            self.goes = false;
+            self.due = None;
         }
         if self.run.is_empty() {
             let run = self.frames.iter().take(self.running).map(|each| each.frame.clone()).collect();
@@ -177,14 +178,18 @@ impl RoomFeed {
 
     /// The members who are left of this stretch.
     pub(super) fn stretch<'a>(&self, members: &'a [u32]) -> &'a [u32] {
-        let oldest = self.frames.front().filter(|_| self.wrapped > 0);
-        members.get(self.next..oldest.map_or(members.len(), |oldest| oldest.joined_at)).unwrap_or_default()
+        let end = match self.frames.front() {
+            Some(oldest) if self.wrapped > 0 => oldest.joined_at,
+            _ => members.len(),
+        };
+        members.get(self.next..end).unwrap_or_default()
     }
 
     /// Ends a stretch: the frames that all members have now leave the run. Returns their bytes.
     pub(super) fn end_stretch(&mut self) -> usize {
         if self.wrapped == 0 {
-            (self.next, self.wrapped) = (0, self.running);
+            self.next = 0;
+            self.wrapped = self.running;
         }
         let through = self.frames.iter().take(self.wrapped).take_while(|each| each.joined_at <= self.next);
         let count = through.count();

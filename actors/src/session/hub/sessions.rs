@@ -27,9 +27,9 @@ pub(super) struct HubSession {
     pub(super) session: SessionId,
     /// The rooms that it is in: the index of each, and the seq by which the user entered it.
     pub(super) rooms: Vec<(u32, u64)>,
-    /// Those of them that the user has just entered.
+    /// The rooms that the user has just entered.
     pub(super) entered: Vec<EnteredRoom>,
-    /// Those of which it was not known, when `connect` was answered, from where on they are pushed. Sorted.
+    /// The rooms of which it was not known, when `connect` was answered, from where on they are pushed. Sorted.
     pub(super) not_begun: Box<[RoomId]>,
     /// The rooms that it watches.
     pub(super) watches: Vec<RoomWatch>,

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use madang_rules::watch_change::WatchChange;
 
-use super::machine_tests::{Bench, OTHER, ROOM, at, heard};
+use super::machine_tests::{Bench, OTHER, ROOM, at, received};
 use super::mailbox::{ChangeWatches, Deliver, DeliveryPace, Logged, Receivers};
 use super::sessions::SessionKey;
 use super::watch::WatchGrant;
@@ -59,14 +59,14 @@ fn a_watcher_gets_what_follows_its_page_and_is_told_what_it_may_skip() {
     bench.deliver(ROOM, 4, "d");
     bench.deliver(ROOM, 5, "e");
     bench.settle();
-    assert_eq!(heard(&outbound), "");
+    assert_eq!(received(&outbound), "");
     assert!(grant(&mut bench, &crowds, key, 4));
     deliver(&mut bench, Receivers::Members, Some(6), "joined");
     deliver(&mut bench, Receivers::Members, None, "receipt");
     deliver(&mut bench, Receivers::Members, Some(7), "left");
     bench.deliver(ROOM, 8, "h");
     bench.settle();
-    assert_eq!(heard(&outbound), "eskip 5..7\nh");
+    assert_eq!(received(&outbound), "eskip 5..7\nh");
     assert_eq!(crowds.watchers(&ROOM), 1);
     assert_eq!(bench.machine.unregister(key), [ROOM]);
     assert_eq!(crowds.watchers(&ROOM), 0);
@@ -84,7 +84,7 @@ fn a_ban_ends_a_watch_behind_the_earlier_events_and_an_older_ban_does_not() {
     assert_eq!(change(&mut bench, 7, WatchChange::Banned(user("jun"))), 1);
     bench.deliver(ROOM, 8, "secret");
     bench.settle();
-    assert_eq!(heard(&outbound), "eunwatched Banned\n");
+    assert_eq!(received(&outbound), "eunwatched Banned\n");
     assert_eq!(crowds.watchers(&ROOM), 0);
 }
 
@@ -97,7 +97,7 @@ fn rights_that_have_changed_during_the_read_must_be_read_again() {
     bench.deliver(ROOM, 6, "secret");
     bench.settle();
     assert!(!grant(&mut bench, &crowds, key, 4));
-    assert_eq!(heard(&outbound), "");
+    assert_eq!(received(&outbound), "");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_watcher_who_joins_gets_each_event_once_and_still_the_crowd() {
     bench.settle();
     deliver(&mut bench, Receivers::Watchers, None, "crowd");
     bench.settle();
-    assert_eq!(heard(&outbound), "bskip 2..3\ndcrowd");
+    assert_eq!(received(&outbound), "bskip 2..3\ndcrowd");
     assert_eq!(bench.machine.leave_user(&user("jun"), ROOM, 5).lost, []);
     assert_eq!(change(&mut bench, 5, WatchChange::Left(user("jun"))), 1);
 }
@@ -144,8 +144,8 @@ fn a_room_that_is_not_followed_brings_one_head_a_second() {
     (1..=3).for_each(|seq| bench.deliver(ROOM, seq, "hidden"));
     bench.deliver(OTHER, 4, "shown");
     bench.settle();
-    assert_eq!(heard(&outbound), "shown");
+    assert_eq!(received(&outbound), "shown");
     bench.machine.sweep(CoarseTime::now());
     bench.settle();
-    assert_eq!(heard(&outbound).as_bytes(), Words.head(&ROOM, 3));
+    assert_eq!(received(&outbound).as_bytes(), Words.head(&ROOM, 3));
 }

@@ -22,8 +22,8 @@ enum Step {
     Tick,
     /// The thread was busy for so many percent of its time.
     Load(u64),
-    /// The hub's thread has a turn of this many writes.
-    Turn(u32),
+    /// The hub's thread has a batch of this many writes.
+    Batch(u32),
     Come,
     Go(prop::sample::Index),
     /// A mark is set behind the waiting frames.
@@ -36,7 +36,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
         4 => Just(Step::Say(DeliveryPace::Gathered)),
         6 => Just(Step::Tick),
         1 => (0..=100_u64).prop_map(Step::Load),
-        4 => (1..4_u32).prop_map(Step::Turn),
+        4 => (1..4_u32).prop_map(Step::Batch),
         2 => Just(Step::Come),
         1 => any::<prop::sample::Index>().prop_map(Step::Go),
         2 => Just(Step::Mark),
@@ -51,7 +51,7 @@ struct Listener {
     /// The last event before the session entered, and before it left.
     came: u64,
     went: Option<u64>,
-    heard: Vec<u64>,
+    received: Vec<u64>,
 }
 
 struct World {
@@ -65,7 +65,7 @@ impl World {
         // Session ids are numbers of one byte.
         let Ok(number) = u8::try_from(self.listeners.len()) else { return };
         let (key, outbound) = self.bench.session(number);
-        self.listeners.push(Listener { key, outbound, came: self.last, went: None, heard: Vec::new() });
+        self.listeners.push(Listener { key, outbound, came: self.last, went: None, received: Vec::new() });
     }
 
     fn go(&mut self, which: usize) {
@@ -86,22 +86,22 @@ impl World {
         let told = self.bench.told();
         for listener in &mut self.listeners {
             for frame in frames(&listener.outbound) {
-                listener.heard.extend(frame.split('/').map(|seq| seq.parse::<u64>().unwrap()));
+                listener.received.extend(frame.split('/').map(|seq| seq.parse::<u64>().unwrap()));
             }
-            let heard = &listener.heard;
-            assert!(heard.is_sorted_by(|one, next| one < next), "{heard:?}");
+            let received = &listener.received;
+            assert!(received.is_sorted_by(|one, next| one < next), "{received:?}");
             // A new listener may get some earlier events that were still being delivered.
-            let new = heard.iter().copied().filter(|seq| *seq > listener.came);
+            let new = received.iter().copied().filter(|seq| *seq > listener.came);
             assert!(
                 new.zip(listener.came + 1..).all(|(seq, due)| seq == due),
-                "{heard:?} behind {}",
+                "{received:?} behind {}",
                 listener.came
             );
             let covered = told.min(listener.went.unwrap_or(u64::MAX));
-            let through = heard.last().copied().unwrap_or(0).max(listener.came);
+            let through = received.last().copied().unwrap_or(0).max(listener.came);
             assert!(
                 through >= covered,
-                "a cursor of {told} for somebody who came at {}: {heard:?}",
+                "a cursor of {told} for somebody who came at {}: {received:?}",
                 listener.came
             );
         }
@@ -126,7 +126,7 @@ proptest! {
                 }
                 Step::Tick => world.bench.machine.tick(),
                 Step::Load(percent) => world.bench.machine.measured(load_of(percent)),
-                Step::Turn(writes) => drop(world.bench.machine.turn(writes)),
+                Step::Batch(writes) => drop(world.bench.machine.run_batch(writes)),
                 Step::Come => world.come(),
                 Step::Go(which) if !world.listeners.is_empty() => {
                     let which = which.index(world.listeners.len());
@@ -148,7 +148,7 @@ proptest! {
         for listener in &world.listeners {
             let through = listener.went.unwrap_or(world.last);
             let due = listener.came + 1..=through;
-            prop_assert!(due.clone().all(|seq| listener.heard.contains(&seq)), "{due:?} of {:?}", listener.heard);
+            prop_assert!(due.clone().all(|seq| listener.received.contains(&seq)), "{due:?} of {:?}", listener.received);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Backpressure: a client's commands wait while its outbound queue is full.
 //!
-//! A command brings bytes back to its sender: the answer, and often an event as long as the command. Half of
+//! A command brings bytes back to its sender: the response, and often an event as long as the command. Half of
 //! the queue is for these. Once queued bytes and the bytes expected from commands in progress fill that half,
 //! no further command is read until the client has read some of them. So a client that reads is never closed
 //! as a slow reader because of its own commands. The other half is for events of others; a client that does

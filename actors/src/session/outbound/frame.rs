@@ -88,7 +88,7 @@ fn payload(frame: &[u8]) -> Option<&[u8]> {
     frame.get(header..)
 }
 
-/// The answer to a WebSocket ping, with the ping's payload.
+/// The response to a WebSocket ping, with the ping's payload.
 pub fn pong(payload: &[u8]) -> Bytes {
     frame(FIN_PONG, payload)
 }

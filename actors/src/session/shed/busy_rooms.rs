@@ -12,7 +12,7 @@ use super::level::{ShedLevel, ShedSteps};
 /// busy rooms each is small.
 const ROOMS_MAX: usize = 16_384;
 /// The load is averaged over this many looks.
-const LOOKS: usize = 5;
+const POLLS: usize = 5;
 /// A shorter window counts as this long, because a load that has just begun is no rate yet.
 const WINDOW_MS_MIN: u64 = 500;
 /// The shortest and longest time over which clients spread their reads after a head.
@@ -55,7 +55,7 @@ pub(crate) struct BusyRooms {
 
 #[derive(Debug, Default)]
 struct RoomDemand {
-    looks: [DemandLook; LOOKS],
+    polls: [DemandLook; POLLS],
     ladder: Ladder,
     taken: ShedSteps,
     listeners: u64,
@@ -70,7 +70,7 @@ struct DemandLook {
 impl BusyRooms {
     /// Takes the deliveries since the last look. Returns the changes, and the current state of all measured
     /// rooms.
-    pub(crate) fn look(
+    pub(crate) fn poll(
         &mut self,
         demands: HashMap<RoomId, Demand>,
         limits: &ShedLimits,
@@ -88,7 +88,7 @@ impl BusyRooms {
         self.rooms.retain(|id, room| {
             let demand = demands.get(id).copied().unwrap_or_default();
             let load = room.load(demand, took_ms);
-            room.ladder.look(load, limits, now_ms);
+            room.ladder.poll(load, limits, now_ms);
             let (level, taken) = (room.ladder.level(), ShedSteps::at(room.ladder.level(), limits));
             if taken != room.taken {
                 room.taken = taken;
@@ -109,15 +109,15 @@ impl BusyRooms {
 impl RoomDemand {
     /// Deliveries a second over the last looks.
     fn load(&mut self, demand: Demand, took_ms: u64) -> u64 {
-        self.looks.rotate_right(1);
-        if let Some(newest) = self.looks.first_mut() {
+        self.polls.rotate_right(1);
+        if let Some(newest) = self.polls.first_mut() {
             *newest = DemandLook { deliveries: demand.deliveries, took_ms };
         }
         if demand.listeners > 0 {
             self.listeners = demand.listeners;
         }
-        let deliveries: u64 = self.looks.iter().map(|look| look.deliveries).sum();
-        let window_ms: u64 = self.looks.iter().map(|look| look.took_ms).sum();
+        let deliveries: u64 = self.polls.iter().map(|poll| poll.deliveries).sum();
+        let window_ms: u64 = self.polls.iter().map(|poll| poll.took_ms).sum();
         deliveries.saturating_mul(1_000) / window_ms.max(WINDOW_MS_MIN)
     }
 

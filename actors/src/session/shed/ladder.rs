@@ -26,7 +26,7 @@ impl Ladder {
     }
 
     /// Takes the load, in deliveries a second.
-    pub(super) fn look(&mut self, load: u64, limits: &ShedLimits, now_ms: u64) {
+    pub(super) fn poll(&mut self, load: u64, limits: &ShedLimits, now_ms: u64) {
         let mut reached = None;
         for (class, since_ms) in ShedClass::ALL.into_iter().zip(&mut self.over_since_ms) {
             let limit = class.limit(limits);
@@ -40,9 +40,11 @@ impl Ladder {
         // A level that META has switched off is left at once.
         let never = self.level.is_some_and(|class| class.limit(limits) == 0);
         if reached > self.level && !never {
-            (self.level, self.under_since_ms) = (reached, None);
+            self.level = reached;
+            self.under_since_ms = None;
         } else if lasted(&mut self.under_since_ms, under, limits.step_down_ms, now_ms) || never {
-            (self.level, self.under_since_ms) = (self.before(limits), None);
+            self.level = self.before(limits);
+            self.under_since_ms = None;
         }
     }
 

@@ -86,7 +86,7 @@ impl ShedTable {
     }
 
     /// A shedder reads the deliveries from now on.
-    pub(crate) fn look(&self) {
+    pub(crate) fn poll(&self) {
         self.0.looked_at.store(true, Ordering::Release);
     }
 

@@ -33,7 +33,7 @@ pub(crate) struct NodePressure {
 
 impl NodePressure {
     /// Takes whether others wait now. Returns the thresholds that hold.
-    pub(crate) fn look(&mut self, others_wait: bool, limits: &ShedLimits, now_ms: u64) -> ShedLimits {
+    pub(crate) fn poll(&mut self, others_wait: bool, limits: &ShedLimits, now_ms: u64) -> ShedLimits {
         if others_wait {
             let since_ms = *self.waiting_since_ms.get_or_insert(now_ms);
             if now_ms.saturating_sub(since_ms) >= limits.step_up_ms {
@@ -67,7 +67,7 @@ mod tests {
     fn a_node_is_busy_once_others_have_waited_for_a_while_and_a_minute_longer() {
         let limits = ShedLimits::default();
         let mut pressure = NodePressure::default();
-        let mut typing = |others_wait, now_ms| pressure.look(others_wait, &limits, now_ms).typing;
+        let mut typing = |others_wait, now_ms| pressure.poll(others_wait, &limits, now_ms).typing;
         assert_eq!([0, 400].map(|now_ms| typing(true, now_ms)), [20_000; 2]);
         assert_eq!(typing(false, 450), 20_000, "a moment is nothing");
         assert_eq!([500, 900, 1_000].map(|now_ms| typing(true, now_ms)), [20_000, 20_000, 2_000]);

@@ -24,34 +24,34 @@ const LIMITS: ShedLimits = ShedLimits {
     step_down_ms: 2_000,
     pages_per_s: 100,
 };
-const LOOK_MS: u64 = 100;
+const POLL_MS: u64 = 100;
 
 /// The level after each of several looks at a constant load, and the time after them.
-fn looks(
+fn polls(
     ladder: &mut Ladder,
     load: u64,
     limits: &ShedLimits,
     from_ms: u64,
     count: u64,
 ) -> (Vec<ShedLevel>, u64) {
-    let levels = (0..count).map(|look| {
-        ladder.look(load, limits, from_ms + look * LOOK_MS);
+    let levels = (0..count).map(|poll| {
+        ladder.poll(load, limits, from_ms + poll * POLL_MS);
         ladder.level()
     });
-    (levels.collect(), from_ms + count * LOOK_MS)
+    (levels.collect(), from_ms + count * POLL_MS)
 }
 
 #[test]
 fn what_lasted_long_enough_takes_all_steps_that_it_is_enough_for() {
     let mut ladder = Ladder::default();
-    let (levels, now_ms) = looks(&mut ladder, 350, &LIMITS, 0, 6);
+    let (levels, now_ms) = polls(&mut ladder, 350, &LIMITS, 0, 6);
     assert_eq!(levels, [vec![None; 5], vec![Some(ShedClass::Receipts)]].concat());
-    let (levels, _) = looks(&mut ladder, 10_000, &LIMITS, now_ms, 6);
+    let (levels, _) = polls(&mut ladder, 10_000, &LIMITS, now_ms, 6);
     assert_eq!(levels, [vec![Some(ShedClass::Receipts); 5], vec![Some(ShedClass::Heads)]].concat());
     let mut rising = Ladder::default();
     let levels: Vec<ShedLevel> = (0..12)
-        .map(|look| {
-            rising.look((look + 1) * 100, &LIMITS, look * LOOK_MS);
+        .map(|poll| {
+            rising.poll((poll + 1) * 100, &LIMITS, poll * POLL_MS);
             rising.level()
         })
         .collect();
@@ -71,7 +71,7 @@ fn a_load_goes_as_far_as_its_threshold_and_no_further() {
         (600, Some(ShedClass::Heads)),
     ] {
         let mut ladder = Ladder::default();
-        looks(&mut ladder, load, &LIMITS, 0, 100);
+        polls(&mut ladder, load, &LIMITS, 0, 100);
         assert_eq!(ladder.level(), level, "{load}");
     }
 }
@@ -81,8 +81,8 @@ fn a_moment_of_calm_begins_the_wait_anew() {
     let mut ladder = Ladder::default();
     let mut now_ms = 0;
     for _ in 0..50 {
-        (_, now_ms) = looks(&mut ladder, 1_000, &LIMITS, now_ms, 5);
-        (_, now_ms) = looks(&mut ladder, 99, &LIMITS, now_ms, 1);
+        (_, now_ms) = polls(&mut ladder, 1_000, &LIMITS, now_ms, 5);
+        (_, now_ms) = polls(&mut ladder, 99, &LIMITS, now_ms, 1);
     }
     assert_eq!(ladder.level(), None);
 }
@@ -90,9 +90,9 @@ fn a_moment_of_calm_begins_the_wait_anew() {
 #[test]
 fn steps_are_taken_back_one_at_a_time_and_slower() {
     let mut ladder = Ladder::default();
-    let (_, now_ms) = looks(&mut ladder, 300, &LIMITS, 0, 20);
+    let (_, now_ms) = polls(&mut ladder, 300, &LIMITS, 0, 20);
     assert_eq!(ladder.level(), Some(ShedClass::Receipts));
-    let (levels, _) = looks(&mut ladder, 0, &LIMITS, now_ms, 70);
+    let (levels, _) = polls(&mut ladder, 0, &LIMITS, now_ms, 70);
     let changes: Vec<ShedLevel> =
         levels.windows(2).filter(|two| two[0] != two[1]).map(|two| two[1]).collect();
     assert_eq!(changes, [Some(ShedClass::Presence), Some(ShedClass::Typing), None]);
@@ -102,10 +102,10 @@ fn steps_are_taken_back_one_at_a_time_and_slower() {
 #[test]
 fn between_its_thresholds_a_room_stays_where_it_is() {
     let mut ladder = Ladder::default();
-    let (_, now_ms) = looks(&mut ladder, 300, &LIMITS, 0, 20);
-    let (levels, now_ms) = looks(&mut ladder, 151, &LIMITS, now_ms, 200);
+    let (_, now_ms) = polls(&mut ladder, 300, &LIMITS, 0, 20);
+    let (levels, now_ms) = polls(&mut ladder, 151, &LIMITS, now_ms, 200);
     assert!(levels.iter().all(|level| *level == Some(ShedClass::Receipts)));
-    let (levels, _) = looks(&mut ladder, 150, &LIMITS, now_ms, 200);
+    let (levels, _) = polls(&mut ladder, 150, &LIMITS, now_ms, 200);
     assert_eq!(levels.last(), Some(&Some(ShedClass::Presence)), "150 is more than half of 200");
 }
 
@@ -113,7 +113,7 @@ fn between_its_thresholds_a_room_stays_where_it_is() {
 fn a_step_that_is_never_taken_is_passed_over() {
     let limits = ShedLimits { presence: 0, coalesced: 0, ..LIMITS };
     let mut ladder = Ladder::default();
-    let (levels, now_ms) = looks(&mut ladder, 10_000, &limits, 0, 100);
+    let (levels, now_ms) = polls(&mut ladder, 10_000, &limits, 0, 100);
     assert!(!levels.contains(&Some(ShedClass::Presence)) && !levels.contains(&Some(ShedClass::Coalesced)));
     let taken = ShedSteps::at(ladder.level(), &limits);
     assert_eq!(
@@ -126,7 +126,7 @@ fn a_step_that_is_never_taken_is_passed_over() {
         ShedSteps::default(),
         "what META takes back ends at once"
     );
-    let (levels, _) = looks(&mut ladder, 10_000, &off, now_ms, 2);
+    let (levels, _) = polls(&mut ladder, 10_000, &off, now_ms, 2);
     assert_eq!(levels.last(), Some(&None));
 }
 
@@ -134,18 +134,18 @@ fn a_step_that_is_never_taken_is_passed_over() {
 fn a_room_is_told_of_each_step_with_what_is_taken_and_over_how_long_to_read() {
     let mut crowd = BusyRooms::default();
     let mut told: Vec<ShedChange> = Vec::new();
-    for look in 0..40 {
+    for poll in 0..40 {
         // The load grows with each look.
-        let demand = Demand { deliveries: 5 * look, listeners: 500 };
-        told.extend(crowd.look(HashMap::from([(ROOM, demand)]), &LIMITS, look * LOOK_MS).0);
+        let demand = Demand { deliveries: 5 * poll, listeners: 500 };
+        told.extend(crowd.poll(HashMap::from([(ROOM, demand)]), &LIMITS, poll * POLL_MS).0);
     }
     let levels: Vec<ShedLevel> = told.iter().map(|change| change.level).collect();
     assert_eq!(levels, ShedClass::ALL.map(Some));
     assert!(told.iter().all(|change| change.spread_ms == 5_000), "{told:?}");
     assert_eq!(told[2].taken.classes(), [ShedClass::Typing, ShedClass::Presence, ShedClass::Receipts]);
     let (mut watched, mut back) = (Vec::new(), Vec::new());
-    for look in 40..240 {
-        let (changes, now) = crowd.look(HashMap::new(), &LIMITS, look * LOOK_MS);
+    for poll in 40..240 {
+        let (changes, now) = crowd.poll(HashMap::new(), &LIMITS, poll * POLL_MS);
         back.extend(changes.into_iter().map(|change| change.level));
         watched = now;
     }
@@ -157,10 +157,10 @@ fn a_room_is_told_of_each_step_with_what_is_taken_and_over_how_long_to_read() {
 fn a_load_is_what_was_delivered_in_the_last_half_second() {
     let mut crowd = BusyRooms::default();
     let mut loads = Vec::new();
-    for look in 0..10 {
-        let demand = Demand { deliveries: if look < 5 { 100 } else { 0 }, listeners: 10 };
+    for poll in 0..10 {
+        let demand = Demand { deliveries: if poll < 5 { 100 } else { 0 }, listeners: 10 };
         let (_, watched) =
-            crowd.look(HashMap::from([(ROOM, demand)]), &ShedLimits::default(), look * LOOK_MS);
+            crowd.poll(HashMap::from([(ROOM, demand)]), &ShedLimits::default(), poll * POLL_MS);
         loads.push(watched.first().map_or(0, |room| room.load));
     }
     assert_eq!(loads, [200, 400, 600, 800, 1_000, 800, 600, 400, 200, 0]);
@@ -172,14 +172,14 @@ proptest! {
         loads in proptest::collection::vec(0_u64..2_000, 1..400),
     ) {
         let mut ladder = Ladder::default();
-        let (mut down_ms, patience) = (None, LIMITS.step_up_ms / LOOK_MS);
-        for (look, load) in loads.iter().copied().enumerate() {
-            let (before, now_ms) = (ladder.level(), look as u64 * LOOK_MS);
-            ladder.look(load, &LIMITS, now_ms);
+        let (mut down_ms, patience) = (None, LIMITS.step_up_ms / POLL_MS);
+        for (poll, load) in loads.iter().copied().enumerate() {
+            let (before, now_ms) = (ladder.level(), poll as u64 * POLL_MS);
+            ladder.poll(load, &LIMITS, now_ms);
             let place = |level: ShedLevel| level.map_or(0, |class| 1 + ShedClass::ALL.iter().position(|one| *one == class).unwrap());
             let (was, is) = (place(before), place(ladder.level()));
             if is > was {
-                let lasted = loads[..=look].iter().rev().take(1 + patience as usize);
+                let lasted = loads[..=poll].iter().rev().take(1 + patience as usize);
                 prop_assert!(lasted.clone().count() as u64 == 1 + patience);
                 prop_assert!(lasted.min() >= Some(&(100 * is as u64)));
             }

@@ -1,4 +1,4 @@
-//! Forwards typing notices from a room's owner to the listeners of all nodes.
+//! Forwards typing notices from a room's actor to the listeners of all nodes.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::session::hub::{Hubs, TransientFrame};
 use crate::session::shed::ShedClass;
 use crate::signals::notice_relay::{NoticeRelay, RelayedNotice};
 
-/// Forwards typing notices from this node's room owners to all listeners. Clones share it.
+/// Forwards typing notices from this node's room actors to all listeners. Clones share it.
 #[derive(Clone)]
 pub(crate) struct TypingRelay(Arc<NoticeRelay<TypingNotice>>);
 
@@ -27,7 +27,7 @@ impl TypingRelay {
         encoder: Arc<dyn FrameEncoder>,
     ) -> Self {
         Self(NoticeRelay::new(cluster, move |note: &TypingNotice| {
-            if dispatchers.is_heard(&note.room) && !hubs.levels().sheds(&note.room, ShedClass::Typing) {
+            if dispatchers.is_listened_to(&note.room) && !hubs.levels().sheds(&note.room, ShedClass::Typing) {
                 let frame = encoder.typing(&note.room, &note.user, note.typing);
                 hubs.send_transient(&TransientFrame { room: note.room, except: note.session, frame });
             }

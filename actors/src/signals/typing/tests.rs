@@ -27,8 +27,8 @@ fn listen(yard: &TestNode, cluster: &FakeCluster, session: SessionId) -> Listene
 }
 
 async fn types(yard: &TestNode, typing: Typing) -> Result<Result<(), Refusal>, ActorError> {
-    let answer = yard.actors.rooms().typing(ROOM, user("jun"), PHONE, typing).await;
-    answer.unwrap().map(|outcome| outcome.map(drop))
+    let response = yard.actors.rooms().typing(ROOM, user("jun"), PHONE, typing).await;
+    response.unwrap().map(|outcome| outcome.map(drop))
 }
 
 #[test]

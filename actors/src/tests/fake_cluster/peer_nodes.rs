@@ -65,7 +65,7 @@ impl PeerNodes for FakeCluster {
             return Box::pin(ready(Err(ClusterError::Unavailable { why })));
         };
         // Called now, so that requests begin in the order of calls.
-        let answer = handler.request(self.node, payload);
-        Box::pin(async move { answer.await.map_err(|why| ClusterError::Interrupted { why }) })
+        let response = handler.request(self.node, payload);
+        Box::pin(async move { response.await.map_err(|why| ClusterError::Interrupted { why }) })
     }
 }

@@ -1,4 +1,4 @@
-//! The thresholds for hot rooms, which room owners apply. Part of the tunable settings of META.
+//! The thresholds for hot rooms, which room actors apply. Part of the tunable settings of META.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The rate limit for joins, which room owners apply. Part of the tunable settings of META.
+//! The rate limit for joins, which room actors apply. Part of the tunable settings of META.
 
 use serde::{Deserialize, Serialize};
 

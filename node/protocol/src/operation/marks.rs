@@ -213,7 +213,7 @@ pub enum OperationPlace {
     /// At the entry: it needs no token, hashes a password, counts by the client's address, is too large to be passed on as
     /// text, or concerns the entry itself, such as the settings in force there.
     Entry,
-    /// A session hands it straight to the room's owner, which takes one round trip already. Over HTTP it is like `Data`.
+    /// A session hands it straight to the room's actor, which takes one round trip already. Over HTTP it is like `Data`.
     RoomOwner,
     /// At the leader of its [room's](super::Request::room) shard, or else of the caller's.
     Data,

@@ -34,7 +34,7 @@ const TURN: Duration = millis(20);
 
 /// Each has one message under way, in a room of two.
 const SENDERS: usize = 48;
-/// Messages of each sender before the count begins: room owners start, and the nodes find that they are busy.
+/// Messages of each sender before the count begins: room actors start, and the nodes find that they are busy.
 const WARM_UP_MESSAGES: usize = 4;
 const COUNTED_MESSAGES: usize = 12;
 

@@ -77,7 +77,7 @@ fn a_message_of_a_realistic_workload_stays_within_its_counts() -> Script {
     counted(Script::nodes(3), 9, REST, BUSY_ROOMS)
 }
 
-/// After the silence the rooms have no owners, and each notifies at once. Most then get a single message, or none.
+/// After the silence the rooms have no actors, and each notifies at once. Most then get a single message, or none.
 fn a_message_to_a_silent_room_stays_within_its_counts() -> Script {
     let setup = Script::nodes(3).set("rooms.idle_hibernate_ms", 10_000).set("notifications.later_ms", 10_000);
     counted(setup, 3, secs(25), SILENT_ROOMS)

@@ -16,15 +16,15 @@ impl DispatcherState {
         myself: &ActorRef<DispatcherMessage>,
     ) {
         for (room, user, mark) in receipts {
-            let heard = self.dispatcher.table.lock().is_heard(&room);
-            let told = heard && !self.parts.hubs.levels().sheds(&room, ShedClass::Receipts);
+            let has_listeners = self.dispatcher.table.lock().is_listened_to(&room);
+            let told = has_listeners && !self.parts.hubs.levels().sheds(&room, ShedClass::Receipts);
             if told && self.receipts.add(room, user, mark) == Gathered::First {
                 myself.send_after(GATHER_FOR, || DispatcherMessage::SendReceipts);
             }
         }
     }
 
-    pub(super) fn tell_receipts(&mut self) {
+    pub(super) fn send_receipts(&mut self) {
         let receipts = self.receipts.take();
         let mut sink = self.sink();
         let table = self.dispatcher.table.lock();

@@ -16,7 +16,7 @@ use crate::session::outbound::Close;
 /// What a change of rooms has done.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(in crate::session::hub) struct RoomChanges {
-    /// Rooms that a session has left, or in which one waits for its admission.
+    /// Rooms that a session has left, or in which one waits for its initial pushes.
     pub(in crate::session::hub) changed: Vec<RoomId>,
     /// Rooms that have their first session on this thread now.
     pub(in crate::session::hub) gained: Vec<RoomId>,
@@ -57,7 +57,7 @@ impl HubMachine {
 
     /// Whether a session gets the frames of a room as they come.
     pub(in crate::session::hub) fn hears(&mut self, key: SessionKey, room: RoomId) -> bool {
-        self.sessions.by_key(key).is_some_and(|session| !session.awaits_admission(room))
+        self.sessions.by_key(key).is_some_and(|session| !session.awaits_initial_pushes(room))
             && self.entered_seq(key.index, room).is_some()
     }
 
@@ -93,20 +93,22 @@ impl HubMachine {
         changes
     }
 
-    /// Ends the wait of a user's sessions that have entered a room by `seq`. Without an admission they leave it.
-    pub(in crate::session::hub) fn admit(
+    /// Ends the wait of a user's sessions that have entered a room by `seq`. Without initial pushes they leave it.
+    pub(in crate::session::hub) fn begin_room(
         &mut self,
         user: &UserId,
         (room, seq): (RoomId, u64),
-        admission: Option<&InitialPushes>,
+        pushes: Option<&InitialPushes>,
     ) -> RoomChanges {
         let mut changes = RoomChanges::default();
         for index in self.sessions.of_user(user).collect::<Vec<_>>() {
             let is_meant = self.entered_seq(index, room) == Some(seq);
-            let waiting =
-                self.sessions.by_index(index).filter(|session| is_meant && session.awaits_admission(room));
-            match (waiting, admission) {
-                (Some(session), Some(admission)) => session.admit(room, admission),
+            let waiting = self
+                .sessions
+                .by_index(index)
+                .filter(|session| is_meant && session.awaits_initial_pushes(room));
+            match (waiting, pushes) {
+                (Some(session), Some(pushes)) => session.begin_room(room, pushes),
                 (Some(_), None) => self.leave_before(index, room, u64::MAX, &mut changes),
                 (None, _) => {}
             }
@@ -120,9 +122,11 @@ impl HubMachine {
         let known = self.entered_seq(index, room);
         let is_new = !is_listed && known.is_none_or(|known| known < seq);
         // The user left and came back just before the session opened, and it has heard a part of the new stay.
-        let has_heard = is_new && known.is_some() && self.rooms.last_seq(room) > seq;
-        if let Some(session) =
-            self.sessions.by_index(index).filter(|session| has_heard && !session.awaits_admission(room))
+        let has_received = is_new && known.is_some() && self.rooms.last_seq(room) > seq;
+        if let Some(session) = self
+            .sessions
+            .by_index(index)
+            .filter(|session| has_received && !session.awaits_initial_pushes(room))
         {
             return session.outbound.close_after_queue(Close::INTERNAL);
         }
@@ -138,7 +142,7 @@ impl HubMachine {
             session.entered.retain(|entered| entered.room != room);
             session.entered.push(EnteredRoom::new(room, pos));
         }
-        if session.awaits_admission(room) {
+        if session.awaits_initial_pushes(room) {
             changes.changed.push(room);
         }
     }

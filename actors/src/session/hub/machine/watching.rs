@@ -120,7 +120,7 @@ impl HubMachine {
                     continue;
                 }
                 WatchChange::Left(_) if grant.is_member => WatchEnd::Left,
-                // The same event may have changed the signals, or archived the room.
+                // The event that ended the preview may have changed the signals, or archived the room.
                 WatchChange::PreviewEnded if grant.is_member => {
                     grant.signals = None;
                     continue;

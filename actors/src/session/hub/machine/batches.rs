@@ -1,59 +1,59 @@
-//! Carries out the hub's waiting work, one bounded turn at a time.
+//! Carries out the hub's waiting work, one bounded batch at a time.
 
 use bytes::Bytes;
 
-use super::{HubMachine, HubWork, SessionPass, TurnEnd};
+use super::{BatchEnd, HubMachine, HubWork, SessionPass};
 use crate::session::hub::heartbeat::check_heartbeat;
 use crate::session::hub::room_feed::{AfterRun, RUN_BYTES_MAX};
 use crate::session::hub::rooms::{HOLE, HubList};
 use crate::session::hub::sessions::SessionKey;
 
 /// Checking this many sessions costs as much as one write.
-const LOOKS_PER_WRITE: u32 = 16;
+const CHECKS_PER_WRITE: u32 = 16;
 /// A write of this many bytes counts as two, of twice as many as three, and so on.
 const LONG_WRITE_BYTES: usize = 4 * 1024;
-/// A turn ends once its runs have this many bytes (the last one may overshoot), because a session in all
+/// A batch ends once its runs have this many bytes (the last one may overshoot), because a session in all
 /// these rooms gets all of them.
-const TURN_BYTES_MAX: usize = RUN_BYTES_MAX;
+const BATCH_BYTES_MAX: usize = RUN_BYTES_MAX;
 
 impl HubMachine {
     /// Makes up to `writes` writes, and gives no session more than its queue can take. A session gets
-    /// everything that the turn has for it in one write, from whatever rooms.
-    pub(in crate::session::hub) fn turn(&mut self, writes: u32) -> TurnEnd {
-        let turn = self.take_turn(writes);
+    /// everything that the batch has for it in one write, from whatever rooms.
+    pub(in crate::session::hub) fn run_batch(&mut self, writes: u32) -> BatchEnd {
+        let end = self.fill_batch(writes);
         for index in self.unwritten.drain(..) {
             if let Some(session) = self.sessions.by_index(index) {
                 session.outbound.write_now();
             }
         }
-        turn
+        end
     }
 
-    fn take_turn(&mut self, writes: u32) -> TurnEnd {
-        let mut looks = writes.saturating_mul(LOOKS_PER_WRITE);
+    fn fill_batch(&mut self, writes: u32) -> BatchEnd {
+        let mut checks = writes.saturating_mul(CHECKS_PER_WRITE);
         let mut bytes = 0;
-        while looks > 0 && bytes < TURN_BYTES_MAX {
-            let Some(work) = self.work.pop_front() else { return TurnEnd::Idle };
+        while checks > 0 && bytes < BATCH_BYTES_MAX {
+            let Some(work) = self.work.pop_front() else { return BatchEnd::Idle };
             match work {
-                HubWork::Room(index) => bytes += self.turn_room(index, &mut looks),
-                HubWork::Notices(notices) => self.turn_notices(notices, &mut looks),
-                HubWork::AllSessions { next, what } => self.turn_everybody(next, what, &mut looks),
+                HubWork::Room(index) => bytes += self.serve_room(index, &mut checks),
+                HubWork::Notices(notices) => self.serve_notices(notices, &mut checks),
+                HubWork::AllSessions { next, what } => self.serve_all_sessions(next, what, &mut checks),
             }
         }
-        if self.work.is_empty() { TurnEnd::Idle } else { TurnEnd::More }
+        if self.work.is_empty() { BatchEnd::Idle } else { BatchEnd::More }
     }
 
     /// Continues a room's run, at most to the end of a stretch. Returns the bytes of the run.
-    fn turn_room(&mut self, index: u32, looks: &mut u32) -> usize {
+    fn serve_room(&mut self, index: u32, checks: &mut u32) -> usize {
         let Some(room) = self.rooms.get(index) else { return 0 };
         let Some(feed) = &mut room.feed else { return 0 };
         feed.begin();
         let bytes = feed.run_bytes();
         // Long writes count for more.
-        let looks_each = LOOKS_PER_WRITE * u32::try_from(bytes / LONG_WRITE_BYTES + 1).unwrap_or(u32::MAX);
+        let checks_each = CHECKS_PER_WRITE * u32::try_from(bytes / LONG_WRITE_BYTES + 1).unwrap_or(u32::MAX);
         let is_early = feed.run.iter().any(|frame| frame.begins_before(room.entered_seq_max));
         for member in feed.stretch(&room.members) {
-            if *looks == 0 {
+            if *checks == 0 {
                 self.work.push_back(HubWork::Room(index));
                 return bytes;
             }
@@ -69,14 +69,14 @@ impl HubMachine {
             let Some(session) = self.sessions.by_index(*member) else { continue };
             if room.kind == HubList::Watcher {
                 feed.run.iter().for_each(|frame| session.put_watched(room.id, frame));
-            } else if let Some(seq) = is_early.then(|| session.entered_seq(index)).flatten() {
+            } else if is_early && let Some(seq) = session.entered_seq(index) {
                 let since = feed.run.iter().flat_map(|frame| frame.since(seq));
                 since.for_each(|frame| session.put_of_room(room.id, frame));
             } else {
                 feed.run.iter().for_each(|frame| session.put_of_room(room.id, frame));
             }
             self.unwritten.push(*member);
-            *looks = looks.saturating_sub(looks_each);
+            *checks = checks.saturating_sub(checks_each);
         }
         let (next, delivered_bytes) = self.rooms.end_stretch(index);
         self.backlog.remove(delivered_bytes);
@@ -85,24 +85,24 @@ impl HubMachine {
             AfterRun::Held => self.held.push(index),
             AfterRun::Nothing => {}
         }
-        self.look_at_mark();
+        self.check_mark();
         bytes
     }
 
-    fn turn_notices(&mut self, mut notices: std::vec::IntoIter<(SessionKey, Bytes)>, looks: &mut u32) {
-        while *looks > 0 {
+    fn serve_notices(&mut self, mut notices: std::vec::IntoIter<(SessionKey, Bytes)>, checks: &mut u32) {
+        while *checks > 0 {
             let Some((key, frame)) = notices.next() else { return };
             if let Some(session) = self.sessions.by_key(key) {
                 session.give_if_it_fits(&frame);
             }
-            *looks = looks.saturating_sub(LOOKS_PER_WRITE);
+            *checks = checks.saturating_sub(CHECKS_PER_WRITE);
         }
         self.work.push_back(HubWork::Notices(notices));
     }
 
-    fn turn_everybody(&mut self, first: u32, what: SessionPass, looks: &mut u32) {
+    fn serve_all_sessions(&mut self, first: u32, what: SessionPass, checks: &mut u32) {
         for index in first..self.sessions.end() {
-            if *looks == 0 {
+            if *checks == 0 {
                 self.work.push_back(HubWork::AllSessions { next: index, what });
                 return;
             }
@@ -115,7 +115,7 @@ impl HubMachine {
                 SessionPass::Sweep(now) => check_heartbeat(session, *now, &self.options),
                 SessionPass::Cursor { told, frame, encode } => session.give_cursor(told, frame, &**encode),
             };
-            *looks = looks.saturating_sub(if wrote { LOOKS_PER_WRITE } else { 1 });
+            *checks = checks.saturating_sub(if wrote { CHECKS_PER_WRITE } else { 1 });
         }
         if matches!(what, SessionPass::Sweep(_)) {
             self.sweeping = false;
